@@ -1,7 +1,5 @@
 //! The engine in trouble: a store that fails, a server that went away in mid-query, bodies that take their time.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "a test that cannot go on fails")]
-
 use app::api::backend::{Backend, Session};
 use app::api::error::ApiError;
 use app::api::records::{LeadershipAsk, Me, RedactForm, RunForm, RunStarted, TakeOverForm};

@@ -1,7 +1,5 @@
 //! Bodies: whole or not there, and checked on the way back.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "a test that cannot go on fails")]
-
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
 use server::bodies::{Bodies, BodyError, FileBodies};

@@ -1,7 +1,7 @@
 //! Answers that come whole.
 
-use crate::room::{ONE_SERIES, Room, range};
-use crate::stub::{Stub, answer, json, serve};
+use super::room::{ONE_SERIES, Room, range};
+use super::stub::{Stub, answer, json, serve};
 use axum::Router;
 use axum::http::{Method, StatusCode};
 use evidence::query::{Ask, Query};

@@ -1,7 +1,7 @@
 //! The configuration: what is read, what is refused with line and key, and that secrets stay secret.
 
-use crate::room::{ONE_SERIES, Room, parse, range};
-use crate::stub::Stub;
+use super::room::{ONE_SERIES, Room, parse, range};
+use super::stub::Stub;
 use server::config::{Policy, Reach};
 
 const SOURCE: &str = "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:9090\"\n";

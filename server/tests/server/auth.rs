@@ -1,9 +1,6 @@
 //! Coming in: accounts, sessions, join links, upload tokens.
 
-#![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
-
-mod support;
-
+use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
 use ledger::actor::{Actor, Name, Nature, Via};
 use ledger::event::Role;
@@ -11,7 +8,6 @@ use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use server::auth::{Auth, AuthError, NewPerson, SignIn};
 use server::store::{DataFolder, SqliteStore};
 use std::fs;
-use support::{START, empty_ledger};
 use tempfile::TempDir;
 
 const PASSWORD: &str = "correct horse battery";

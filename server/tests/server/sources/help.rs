@@ -1,7 +1,7 @@
 //! Completion and health: never before evidence, never more than needed.
 
-use crate::room::{ONE_SERIES, Room, START, request};
-use crate::stub::{Arrived, Gate, Stub, json};
+use super::room::{ONE_SERIES, Room, START, request};
+use super::stub::{Arrived, Gate, Stub, json};
 use axum::http::header;
 use axum::response::Response;
 use server::sources::{HealthState, HelpAsk, HelpItem};
@@ -146,7 +146,7 @@ async fn a_source_that_fails_fails_since_it_was_first_seen_to() {
 async fn a_source_that_does_not_tell_its_version_may_still_answer() {
     let stub = Stub::start(|arrived| {
         if arrived.target.contains("buildinfo") {
-            crate::stub::answer(axum::http::StatusCode::NOT_FOUND, "text/plain", "404 page not found")
+            super::stub::answer(axum::http::StatusCode::NOT_FOUND, "text/plain", "404 page not found")
         } else {
             json(r#"{"status":"success","data":{"resultType":"scalar","result":[1789045200,"1"]}}"#)
         }

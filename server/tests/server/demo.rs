@@ -1,7 +1,5 @@
 //! The demo incident holds together: it keeps the product's own rules, and its figures are those of the account.
 
-#![expect(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
-
 use app::api::backend::{Backend, Session};
 use app::api::records::Me;
 use evidence::query::{Ask, Query};

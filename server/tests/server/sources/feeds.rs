@@ -1,7 +1,7 @@
 //! What sources and files say happened when, put on the timeline: once, with its end, and never again after it was retracted.
 
-use crate::room::{START, parse};
-use crate::stub::{Stub, answer, json};
+use super::room::{START, parse};
+use super::stub::{Stub, answer, json};
 use app::api::error::ApiError;
 use app::api::records::{RunForm, TakeOverForm};
 use axum::http::StatusCode;

@@ -1,7 +1,7 @@
 //! What is refused before it is sent, and what is offered instead.
 
-use crate::room::{ONE_SERIES, Room, START, range, request};
-use crate::stub::Stub;
+use super::room::{ONE_SERIES, Room, START, range, request};
+use super::stub::Stub;
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 use server::sources::{Asked, NotSent, Offer};

@@ -1,7 +1,7 @@
 //! Recorded answers: made from a real source, and standing for it.
 
-use crate::room::{ONE_SERIES, Room, START, range};
-use crate::stub::{Stub, json};
+use super::room::{ONE_SERIES, Room, START, range};
+use super::stub::{Stub, json};
 use evidence::reading::Outcome;
 use server::clock::Clock;
 use server::config::SourceConfig;

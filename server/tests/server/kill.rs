@@ -3,22 +3,16 @@
 //! The test runs itself again as a process that writes bodies and records and prints each seq once it is acknowledged, kills it
 //! at a moment of its own choice, and looks at what is on disk. `INQUEST_KILL_ROUNDS` sets how often (50 unless set).
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "a test that cannot go on fails")]
-
-#[path = "support/records.rs"]
-mod records;
-mod support;
-
+use crate::support::empty_ledger;
+use crate::support::records::records_after;
 use ledger::id::{CommandId, Slug};
 use ledger::record::verify;
-use records::records_after;
 use server::bodies::{Bodies, FileBodies};
 use server::store::{Appended, DataFolder, Ledgers, SqliteStore};
 use std::collections::HashSet;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use support::empty_ledger;
 
 /// Names the folder to write to, for the process that writes.
 const FOLDER: &str = "INQUEST_KILL_FOLDER";
@@ -76,7 +70,7 @@ async fn prepare(folder: &Path) {
 /// Lets the writer acknowledge a number of commands, kills it, and answers the last seq it acknowledged.
 fn write_and_kill(folder: &Path, wanted: u64, mut acknowledged: u64) -> u64 {
     let mut writer: Child = Command::new(std::env::current_exe().unwrap())
-        .args(["--exact", "write_until_killed", "--ignored", "--nocapture"])
+        .args(["--exact", "kill::write_until_killed", "--ignored", "--nocapture"])
         .env(FOLDER, folder)
         .stdout(Stdio::piped())
         .stderr(Stdio::null())

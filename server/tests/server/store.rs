@@ -1,27 +1,19 @@
 //! The contract of the store: every method, on SQLite and on a real Postgres.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
-
-#[path = "support/postgres.rs"]
-mod postgres;
-#[path = "support/records.rs"]
-mod records;
-mod support;
-
+use crate::support::postgres::Postgres;
+use crate::support::records::records_after;
+use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
 use futures::future::{BoxFuture, join_all};
 use ledger::event::{Event, Rewritten};
 use ledger::id::{ActorId, CommandId, LedgerId, ParagraphId, Slug};
 use ledger::record::{Envelope, GENESIS, Record, body_sha256, redact, seal, verify};
-use postgres::Postgres;
-use records::records_after;
 use server::store::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore, SqliteStore, StoreError};
 use sqlx::postgres::PgConnectOptions;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor};
 use std::sync::Arc;
 use std::time::Duration;
-use support::{START, empty_ledger};
 use tempfile::TempDir;
 
 /// Where one case keeps its data.

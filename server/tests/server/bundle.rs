@@ -1,7 +1,5 @@
 //! An incident goes into a bundle and comes out of it as it was; a changed byte is found and named.
 
-#![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
-
 use evidence::time::Micros;
 use ledger::apply::fold;
 use ledger::id::Slug;

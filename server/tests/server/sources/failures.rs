@@ -1,7 +1,7 @@
 //! Sources that fail in the ways real ones do: each ends in its own words, and none in a zero.
 
-use crate::room::{ONE_SERIES, Room};
-use crate::stub::{Gate, Stub, answer, dead_address, json, pieces, serve_bytes};
+use super::room::{ONE_SERIES, Room};
+use super::stub::{Gate, Stub, answer, dead_address, json, pieces, serve_bytes};
 use axum::body::Bytes;
 use axum::http::{StatusCode, header};
 use evidence::reading::{Outcome, Reason};

@@ -1,13 +1,6 @@
 //! The war room and the pages around it, as the server renders them: whole, and with forms that work before any script.
 
-#![expect(clippy::unwrap_used, clippy::panic, reason = "a test that cannot go on fails")]
-
-#[path = "../evidence_pages/incident.rs"]
-mod incident;
-#[path = "../evidence_pages/site.rs"]
-mod site;
-
-use site::page;
+use crate::site::page;
 
 const ROOM: &str = "/i/lock-convoy";
 

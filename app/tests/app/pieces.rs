@@ -1,7 +1,5 @@
 //! The pieces that pages are made of, as the server renders them.
 
-#![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
-
 use app::api::error::ApiError;
 use app::ui::chip::Chip;
 use app::ui::error::FormError;

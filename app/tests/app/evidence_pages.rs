@@ -1,12 +1,7 @@
 //! The pages around evidence as the server renders them: a stream's page, and the permanent page of every kind of id.
 
-#![expect(clippy::unwrap_used, clippy::panic, reason = "helpers of tests fail the test")]
-
-mod incident;
-mod site;
-
+use crate::site::{get, page};
 use axum::http::StatusCode;
-use site::{get, page};
 
 const STREAM: &str = "/i/lock-convoy/s/metrics";
 

@@ -1,7 +1,7 @@
 //! A query that is asked in pieces.
 
-use crate::room::{Room, range};
-use crate::stub::{Arrived, Stub, answer, json};
+use super::room::{Room, range};
+use super::stub::{Arrived, Stub, answer, json};
 use axum::http::StatusCode;
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;

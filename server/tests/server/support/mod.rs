@@ -1,5 +1,8 @@
 //! What several tests of the server need.
 
+pub mod postgres;
+pub mod records;
+
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use server::store::{Created, LedgerKind, Ledgers};

@@ -1,7 +1,7 @@
 //! Who is next, who is stopped, and that no permit is ever lost.
 
-use crate::room::{ONE_SERIES, Room, ledger, request, until};
-use crate::stub::{Gate, Stub};
+use super::room::{ONE_SERIES, Room, ledger, request, until};
+use super::stub::{Gate, Stub};
 use async_trait::async_trait;
 use evidence::reading::Outcome;
 use ledger::event::BodyRef;

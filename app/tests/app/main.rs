@@ -1,0 +1,9 @@
+//! Tests of server-rendered pages, in one binary so that it is linked once.
+
+#![expect(clippy::unwrap_used, clippy::panic, reason = "test helpers fail by panicking")]
+
+mod evidence_pages;
+mod incident;
+mod pieces;
+mod room_pages;
+mod site;
