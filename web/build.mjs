@@ -71,9 +71,9 @@ async function compress(name) {
   const bytes = await readFile(path);
   if (bytes.length < smallest_bytes) return { name, raw: bytes.length };
   const brotli = await promisify(brotliCompress)(bytes, {
-    params: { [constants.BROTLI_PARAM_QUALITY]: quick ? 5 : 11, [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length },
+    params: { [constants.BROTLI_PARAM_QUALITY]: quick ? 1 : 11, [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length },
   });
-  const gzipped = await promisify(gzip)(bytes, { level: quick ? 5 : 9 });
+  const gzipped = await promisify(gzip)(bytes, { level: quick ? 1 : 9 });
   await Promise.all([writeFile(`${path}.br`, brotli), writeFile(`${path}.gz`, gzipped)]);
   return { name, raw: bytes.length, brotli: brotli.length, gzip: gzipped.length };
 }

@@ -65,10 +65,17 @@ pub fn App() -> impl IntoView {
     }
 }
 
-/// Takes the page over in the browser.
+/// Hydrates the server-rendered page, then sets `data-hydrated` on the root element.
 #[cfg(feature = "hydrate")]
 #[wasm_bindgen::prelude::wasm_bindgen]
 pub fn hydrate() {
     console_error_panic_hook::set_once();
-    leptos::mount::hydrate_lazy(App);
+    // Fails only if the executor is already running.
+    let _ = leptos::task::Executor::init_wasm_bindgen();
+    leptos::task::spawn_local(async {
+        let (Some(root), Some(body)) = (document().document_element(), document().body()) else { return };
+        leptos::mount::hydrate_from_async(body, App).await.forget();
+        // By the next frame, the effects that attach listeners have run.
+        request_animation_frame(move || drop(root.set_attribute("data-hydrated", "")));
+    });
 }

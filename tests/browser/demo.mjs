@@ -32,23 +32,9 @@ export async function startDemo(options) {
   return { ...server, be, enter, open };
 }
 
-/** Waits until the browser's code has taken the page over: the clock in the header then ticks. */
+/** Waits until the page is hydrated. */
 export async function hydrated(page) {
-  await page.locator("html").evaluate(
-    () =>
-      new Promise((resolve, reject) => {
-        setTimeout(() => reject(new Error(`the browser's code has not taken ${location.href} over within 30 s`)), 30_000);
-        const clock = () => document.querySelector("header time")?.textContent;
-        const before = clock();
-        if (before === undefined) return resolve();
-        const observer = new MutationObserver(() => {
-          if (clock() === before) return;
-          observer.disconnect();
-          resolve();
-        });
-        observer.observe(document.body, { subtree: true, childList: true, characterData: true });
-      }),
-  );
+  await page.locator("html[data-hydrated]").waitFor({ state: "attached" });
 }
 
 /** The state of the demo incident as JSON. */

@@ -1,9 +1,7 @@
-//! The loop on real input: a real Prometheus and a real search engine hold the lock convoy, and `loop.test.mjs` investigates it
-//! through the real server, by HTTP and in a browser.
+//! Starts the lab (a real Prometheus and a real search engine) and runs every `*.test.mjs` file of this folder against it.
 
 use lab::Lab;
 use std::fs;
-use std::path::Path;
 use std::process::Command;
 
 #[test]
@@ -13,11 +11,12 @@ fn an_investigation_runs_on_real_sources() {
     let config = folder.path().join("inquest.toml");
     fs::write(&config, lab.config_toml()).expect("the configuration can be written");
     // Cargo runs tests in the folder of their package.
-    let script = Path::new("lab").join("loop.test.mjs");
+    let files = fs::read_dir("lab").expect("tests/lab can be listed").map(|entry| entry.expect("tests/lab can be listed").path());
+    let scripts = files.filter(|path| path.to_string_lossy().ends_with(".test.mjs"));
     // The servers' addresses let the script put something between that alters an answer.
     let status = Command::new("node")
         .arg("--test")
-        .arg(script)
+        .args(scripts)
         .env("INQUEST_CONFIG", &config)
         .env("LAB_PROMETHEUS", &lab.prometheus_url)
         .env("LAB_SEARCH", &lab.search_url)

@@ -8,7 +8,7 @@ use crate::programs;
 use crate::setup;
 use crate::step::{self, Failure, Steps};
 use crate::wasm;
-use crate::web::{self, Compression};
+use crate::web::{self, Profile};
 use crate::workspace::Workspace;
 
 /// What the server is made of. Its tests and its program are built by one selection of packages: another selection gives the crates below
@@ -91,15 +91,15 @@ impl Group {
                 "keep input, output, clocks and randomness out of these two crates",
             ),
             Self::Unit => {
-                let next = "fix the tests named above; run one again with `cargo test --package CRATE NAME`";
+                let next = "fix the tests named above; run one again with `cargo xtask unit NAME`";
                 step::run(workspace.cargo().arg("test").args(PRODUCT), next)?;
                 cargo(&["test", "--package", "xtask"], next)?;
                 // The lab's other tests start its servers; they belong to its own group.
                 cargo(&["test", "--package", "lab", "--lib"], next)
             }
             Self::Site => {
-                wasm::build(workspace)?;
-                web::build(workspace, Compression::Best)
+                wasm::build(workspace, Profile::Release)?;
+                web::build(workspace, Profile::Release)
             }
             Self::Integration => {
                 let mut tests = with_server(workspace, workspace.cargo())?;
@@ -155,9 +155,14 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
     Err(Failure::new("pass every group", format!("failed: {}", failed.join(", ")), again))
 }
 
+/// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full suite.
+pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
+    step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(PRODUCT).args(arguments), "fix the tests named above")
+}
+
 /// Builds the server and tells `command` where it and the browser are.
 fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, Failure> {
-    step::run(workspace.cargo().arg("build").args(PRODUCT), "fix what the compiler names above, then try again")?;
+    step::run(workspace.cargo().arg("build").args(PRODUCT), step::FIX_BUILD)?;
     let chromium = step::read(Command::new("sh").args(["-c", "command -v chromium"]), "install Chromium, then try again")?;
     command.env("INQUEST_BIN", workspace.target.join("debug").join("inquest")).env("INQUEST_CHROMIUM", chromium.trim());
     Ok(command)

@@ -18,7 +18,7 @@ use std::process::{Command, ExitCode};
 
 use crate::groups::Group;
 use crate::step::{Failure, Steps};
-use crate::web::Compression;
+use crate::web::Profile;
 use crate::workspace::Workspace;
 
 const USAGE: &str = "\
@@ -30,6 +30,8 @@ usage: cargo xtask COMMAND
   test [GROUP ...]      set up the tests and run every group, or only those named
        [--keep-going]   go on after a group that fails
                         groups: fmt clippy doc pure site unit integration browser lab
+  unit [NAME]           run the Rust tests whose name contains NAME
+  site                  rebuild only the web assets, for development
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab record            ask both every query of the demo incident, and keep the answers in demo/recording
   bench                 build the release binary and measure it beside its goals
@@ -48,6 +50,8 @@ fn main() -> ExitCode {
         ("run", [separator, passed_on @ ..]) if separator == "--" => run(&mut steps, passed_on),
         ("build", []) => build(&mut steps),
         ("test", options) => test(&mut steps, options),
+        ("site", []) => rebuild_site(&mut steps),
+        ("unit", arguments) => groups::run_filtered(arguments),
         ("lab", []) => lab::run(&mut steps),
         ("bench", []) => bench::run(&mut steps),
         ("lab", [what]) if what == "record" => lab::record(&mut steps),
@@ -74,10 +78,8 @@ fn main() -> ExitCode {
 fn run(steps: &mut Steps, passed_on: &[String]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
-    site(steps, &workspace, Compression::Quick)?;
-    steps.run("server", || {
-        step::run(workspace.cargo().args(["build", "--package", "server"]), "fix what the compiler names above, then try again")
-    })?;
+    site(steps, &workspace, Profile::Development)?;
+    steps.run("server", || step::run(workspace.cargo().args(["build", "--package", "server"]), step::FIX_BUILD))?;
     steps.report();
 
     let data = workspace.root.join("inquest-data").join("demo");
@@ -100,13 +102,8 @@ fn run(steps: &mut Steps, passed_on: &[String]) -> Result<(), Failure> {
 fn build(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
-    site(steps, &workspace, Compression::Best)?;
-    steps.run("server", || {
-        step::run(
-            workspace.cargo().args(["build", "--release", "--package", "server"]),
-            "fix what the compiler names above, then try again",
-        )
-    })?;
+    site(steps, &workspace, Profile::Release)?;
+    steps.run("server", || step::run(workspace.cargo().args(["build", "--release", "--package", "server"]), step::FIX_BUILD))?;
     steps.report();
 
     let binary = workspace.target.join("release").join("inquest");
@@ -137,10 +134,18 @@ fn test(steps: &mut Steps, options: &[String]) -> Result<(), Failure> {
     groups::run(steps, &chosen, !flags.is_empty())
 }
 
+fn rebuild_site(steps: &mut Steps) -> Result<(), Failure> {
+    let workspace = Workspace::find()?;
+    setup::toolchain(steps, &workspace)?;
+    site(steps, &workspace, Profile::Development)?;
+    steps.report();
+    Ok(())
+}
+
 /// Builds what the browser loads: the wasm with its bindings, then the bundles, the style sheet and the compressed copies.
-fn site(steps: &mut Steps, workspace: &Workspace, compression: Compression) -> Result<(), Failure> {
-    steps.run("wasm", || wasm::build(workspace))?;
-    steps.run("web", || web::build(workspace, compression))
+fn site(steps: &mut Steps, workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
+    steps.run("wasm", || wasm::build(workspace, profile))?;
+    steps.run("web", || web::build(workspace, profile))
 }
 
 #[expect(clippy::cast_precision_loss, reason = "a size shown with one decimal")]

@@ -1,12 +1,14 @@
 //! Steps with names and times, commands that say why they failed.
 
-use std::fmt::Display;
+use std::fmt::{self, Display};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+/// The advice that follows a failed build.
+pub const FIX_BUILD: &str = "fix the compiler errors above, then try again";
+
 /// Why a command of `cargo xtask` ended: what was attempted, the reason, and what to do next.
-#[derive(Debug, thiserror::Error)]
-#[error("could not {attempted}\n  reason: {reason}\n  next:   {next}")]
+#[derive(Debug)]
 pub struct Failure {
     attempted: String,
     reason: String,
@@ -17,6 +19,12 @@ impl Failure {
     /// `attempted` completes "could not ...", `next` is what the reader should do.
     pub fn new(attempted: impl Into<String>, reason: impl Display, next: impl Into<String>) -> Self {
         Self { attempted: attempted.into(), reason: reason.to_string(), next: next.into() }
+    }
+}
+
+impl Display for Failure {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "could not {}\n  reason: {}\n  next:   {}", self.attempted, self.reason, self.next)
     }
 }
 

@@ -1,25 +1,23 @@
-//! The bundles, the style sheet and the compressed copies that the server hands out.
+//! Bundles and compresses the scripts and the style sheet.
 
 use std::process::Command;
 
 use crate::step::{self, Failure};
 use crate::workspace::Workspace;
 
-/// How hard the assets are compressed.
+/// Whether the web assets are built for a short build time or for a small download.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Compression {
-    /// For development: seconds matter more than kilobytes.
-    Quick,
-    /// For what is shipped.
-    Best,
+pub enum Profile {
+    Development,
+    Release,
 }
 
 /// Runs `web/build.mjs`, which fills `web/dist`.
-pub fn build(workspace: &Workspace, compression: Compression) -> Result<(), Failure> {
+pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     let mut node = Command::new("node");
     node.arg("build.mjs").current_dir(workspace.web());
-    if compression == Compression::Quick {
+    if profile == Profile::Development {
         node.arg("--quick");
     }
-    step::run(&mut node, "fix what the bundler names above, then try again")
+    step::run(&mut node, "fix the bundler errors above, then try again")
 }

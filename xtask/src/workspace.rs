@@ -17,18 +17,15 @@ impl Workspace {
     /// Asks cargo for the workspace of the current folder.
     pub fn find() -> Result<Self, Failure> {
         let next = "run it inside a checkout of Inquest";
-        let metadata = step::read(Command::new("cargo").args(["metadata", "--format-version", "1", "--no-deps"]), next)?;
-        Self::from_metadata(&metadata).map_err(|reason| Failure::new("read the answer of `cargo metadata`", reason, next))
+        let manifest = step::read(Command::new("cargo").args(["locate-project", "--workspace", "--message-format", "plain"]), next)?;
+        let executable = std::env::current_exe().map_err(|reason| Failure::new("locate the xtask program", reason, next))?;
+        Self::from_paths(Path::new(manifest.trim()), &executable)
+            .ok_or_else(|| Failure::new("find the target folder", "xtask was not started by Cargo", "run `cargo xtask`"))
     }
 
-    fn from_metadata(metadata: &str) -> Result<Self, serde_json::Error> {
-        #[derive(serde::Deserialize)]
-        struct Metadata {
-            workspace_root: PathBuf,
-            target_directory: PathBuf,
-        }
-        let Metadata { workspace_root, target_directory } = serde_json::from_str(metadata)?;
-        Ok(Self { root: workspace_root, target: target_directory })
+    /// Cargo builds this program as `TARGET/debug/xtask`.
+    fn from_paths(manifest: &Path, executable: &Path) -> Option<Self> {
+        Some(Self { root: manifest.parent()?.to_owned(), target: executable.parent()?.parent()?.to_owned() })
     }
 
     /// `cargo`, to be run in the workspace's folder.
@@ -55,8 +52,7 @@ mod tests {
 
     #[test]
     fn folders_are_taken_from_cargo() {
-        let workspace =
-            Workspace::from_metadata(r#"{"packages":[],"target_directory":"/cache/target","workspace_root":"/src/inquest"}"#).unwrap();
+        let workspace = Workspace::from_paths(Path::new("/src/inquest/Cargo.toml"), Path::new("/cache/target/debug/xtask")).unwrap();
         assert_eq!((workspace.root, workspace.target), (PathBuf::from("/src/inquest"), PathBuf::from("/cache/target")));
     }
 }
