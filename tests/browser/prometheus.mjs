@@ -1,0 +1,54 @@
+// A real Prometheus on loopback that serves stored samples and scrapes nothing.
+
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+
+const run = promisify(execFile);
+
+/** The recording of a real Kafka cluster. Its INDEX.md holds the expected values. */
+export const RECORDING = fileURLToPath(new URL("../samples/kafka-recording", import.meta.url));
+
+/** Serves the recording of the Kafka cluster. Returns `{ url, stop }`. */
+export function serveRecording() {
+  return serve((folder) => run("tar", ["xzf", join(RECORDING, "prometheus-tsdb.tar.gz"), "-C", folder]));
+}
+
+/** Serves samples given as OpenMetrics text with timestamps. Returns `{ url, stop }`. */
+export function serveSamples(openMetrics) {
+  return serve(async (folder) => {
+    await writeFile(join(folder, "samples.om"), openMetrics);
+    await run("promtool", ["tsdb", "create-blocks-from", "--max-block-duration=486h", "openmetrics", "--quiet", "samples.om", "tsdb"], { cwd: folder });
+  });
+}
+
+async function serve(createDatabase) {
+  const folder = await mkdtemp(join(tmpdir(), "inquest-prometheus-"));
+  await createDatabase(folder);
+  await writeFile(join(folder, "empty.yml"), "{}");
+  const flags = ["--config.file=empty.yml", "--storage.tsdb.path=tsdb", "--storage.tsdb.retention.time=100y", "--web.listen-address=127.0.0.1:0"];
+  const server = spawn("prometheus", flags, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
+  const ended = once(server, "exit");
+  const url = await new Promise((resolve, reject) => {
+    let log = "";
+    createInterface({ input: server.stderr }).on("line", (line) => {
+      log += `${line}\n`;
+      const address = log.match(/address=(127\.0\.0\.1:[1-9]\d*)/);
+      if (address && log.includes("Server is ready")) resolve(`http://${address[1]}`);
+    });
+    ended.then(() => reject(new Error(`Prometheus exited before it was ready:\n${log}`)), reject);
+  });
+  return {
+    url,
+    async stop() {
+      server.kill();
+      await ended;
+      await rm(folder, { recursive: true, force: true });
+    },
+  };
+}
