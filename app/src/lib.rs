@@ -71,7 +71,7 @@ pub fn App() -> impl IntoView {
 pub fn hydrate() {
     console_error_panic_hook::set_once();
     // Fails only if the executor is already running.
-    let _ = leptos::task::Executor::init_wasm_bindgen();
+    let _ = any_spawner::Executor::init_wasm_bindgen();
     leptos::task::spawn_local(async {
         let (Some(root), Some(body)) = (document().document_element(), document().body()) else { return };
         leptos::mount::hydrate_from_async(body, App).await.forget();
