@@ -61,13 +61,14 @@ impl Chain {
         if let Some(what) = self.misfit(record) {
             return Err(Broken { seq: record.seq, what });
         }
-        if record.nonce.is_none() && record.body.is_some() {
+        if record.nonce.is_none() && !is_withheld_rating(record) {
             self.rewritten.insert(record.seq, body_sha256(record));
         }
         if record.kind == "text.redacted"
             && let Some(announcement) = record.body.as_ref().and_then(|body| serde_json::from_slice::<Announcement>(body).ok())
         {
-            self.announced.extend(announcement.rewritten.into_iter().map(|one| (one.seq, one.digest)));
+            let earlier = announcement.rewritten.into_iter().filter(|one| one.seq < record.seq);
+            self.announced.extend(earlier.map(|one| (one.seq, one.digest)));
         }
         self.head = Head { ledger: Some(record.ledger.clone()), seq: record.seq, at: record.at, hash: record.hash };
         Ok(())
@@ -76,7 +77,7 @@ impl Chain {
     /// Says, after the last record, whether every event that reads otherwise than it was written was announced to read so.
     pub fn finish(&self) -> Result<(), Broken> {
         let unannounced = self.rewritten.iter().find(|(seq, digest)| self.announced.get(seq) != Some(digest));
-        let what = "it reads otherwise than it was written, and no later event says that something was taken out of it";
+        let what = "its content was changed or erased, and no recorded redaction accounts for that";
         unannounced.map_or(Ok(()), |(seq, _)| Err(Broken { seq: *seq, what: what.to_owned() }))
     }
 
@@ -109,6 +110,11 @@ impl Chain {
             (Some(_), None) => Some("a redaction takes the nonce with the body; here the nonce is left".to_owned()),
         }
     }
+}
+
+/// The bundle of an open incident omits the content of ratings, so that nobody can read them before giving their own.
+fn is_withheld_rating(record: &Record) -> bool {
+    record.kind == "evidence.rated" && record.body.is_none()
 }
 
 /// Follows a whole ledger from its first record.

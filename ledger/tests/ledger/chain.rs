@@ -90,11 +90,14 @@ fn every_house_event_comes_back_from_its_record() {
 }
 
 #[test]
-fn a_redacted_record_still_verifies() {
-    let mut records = chain(&events(0));
-    (records[3].body, records[3].nonce) = (None, None);
-    assert_eq!(broken_at(&records), None);
-    assert_eq!(decode::<Event>(&records[3]).event, Content::Redacted);
+fn erasing_any_event_except_a_rating_breaks_the_chain() {
+    let whole = chain(&events(0));
+    for (index, record) in whole.iter().enumerate() {
+        let mut records = whole.clone();
+        (records[index].body, records[index].nonce) = (None, None);
+        assert_eq!(broken_at(&records), (record.kind != "evidence.rated").then_some(record.seq), "{}", record.kind);
+        assert_eq!(decode::<Event>(&records[index]).event, Content::Redacted);
+    }
 }
 
 #[test]
@@ -238,7 +241,7 @@ fn alter(record: &mut Record, part: usize, bit: usize) {
 
 proptest! {
     #[test]
-    fn any_altered_bit_breaks_the_chain(index in 0usize..30, part in 0usize..13, bit in 0usize..4_096) {
+    fn any_altered_bit_breaks_the_chain(index in 0..events(0).len(), part in 0usize..13, bit in 0usize..4_096) {
         let mut records = chain(&events(0));
         alter(&mut records[index], part, bit);
         prop_assert!(verify(&records).is_err());
@@ -257,7 +260,7 @@ proptest! {
     }
 
     #[test]
-    fn any_body_is_read_or_called_unreadable(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0usize..40) {
+    fn any_body_is_read_or_called_unreadable(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::KINDS.len()) {
         let mut record = chain(&events(0)).remove(0);
         record.kind = Event::KINDS.get(kind).map_or("unknown", |(kind, _)| kind).into();
         record.body = Some(body);

@@ -311,6 +311,15 @@ mod verify {
     }
 
     #[tokio::test]
+    async fn an_erased_event_is_2() {
+        let place = Place::with_incident().await;
+        let mut connection = SqliteConnectOptions::new().filename(place.data.join("inquest.db")).connect().await.unwrap();
+        connection.execute("update events set body = null, nonce = null where seq = 2").await.unwrap();
+        let ran = verify(&place).await;
+        assert!(ran.code == 2 && ran.out.contains("event 2: its content was changed or erased"), "{}", ran.out);
+    }
+
+    #[tokio::test]
     async fn an_edited_event_is_2() {
         let place = Place::with_incident().await;
         let mut connection = SqliteConnectOptions::new().filename(place.data.join("inquest.db")).connect().await.unwrap();

@@ -322,7 +322,7 @@ async fn events_can_be_emptied_and_nothing_else(place: Place) {
     }
     assert_eq!(place.execute("update events set body = null, nonce = null where seq = 1").await, Ok(1));
     let records = store.read_after(&ledger, 0, 10).await.unwrap();
-    assert_eq!((&records[0].body, verify(&records).unwrap().seq), (&None, 2));
+    assert_eq!((&records[0].body, verify(&records).unwrap_err().seq), (&None, 1));
 }
 
 fn paragraph(number: u32, text: &str) -> Event {
