@@ -121,10 +121,20 @@ pub fn taken_over(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
     source.replace('`', "").split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
+/// The characters of `text` without terminal colour codes and without the characters that XML forbids.
+pub fn printable(text: &str) -> impl Iterator<Item = char> {
+    fn skip_colour_code(after_escape: &str) -> Option<&str> {
+        after_escape.strip_prefix('[')?.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';').strip_prefix('m')
+    }
+    let mut parts = text.split('\u{1b}');
+    let uncoloured = parts.next().into_iter().chain(parts.map(|part| skip_colour_code(part).unwrap_or(part)));
+    uncoloured.flat_map(str::chars).filter(|letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..))
+}
+
 /// A text as the content or an attribute of an element of HTML or SVG.
 pub fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    for letter in text.chars() {
+    for letter in printable(text) {
         match letter {
             '&' => out.push_str("&amp;"),
             '<' => out.push_str("&lt;"),

@@ -171,7 +171,7 @@ fn draw(engine: &mut Option<Engine>, job: &Job) -> Result<Arc<str>, NotDrawn> {
         let drawn: Result<String, _> = draw.call((job.option.as_str(), job.size.width, job.size.height));
         drawn.catch(&ctx).map_err(|error| NotDrawn::Failed(error.to_string()))
     })?;
-    Ok(svg.into())
+    Ok(ledger::text::printable(&svg).collect::<String>().into())
 }
 
 fn load() -> Result<Engine, NotDrawn> {
@@ -284,6 +284,13 @@ mod tests {
         assert!(drawing.starts_with("<svg") && drawing.ends_with("</svg>"), "{drawing}");
         assert!(drawing.contains("var(--series-1)") && drawing.contains("a &lt;b&gt;&amp;"), "{drawing}");
         assert!(!drawing.contains("<b>"), "{drawing}");
+    }
+
+    #[tokio::test]
+    async fn control_characters_in_a_label_do_not_reach_the_svg() {
+        let option = OPTION.replace(r#""name":"b""#, r#""name":"\u001b[31mred\u0007""#);
+        let drawing = Drawings::default().draw(option, Size::WIDE).await.unwrap();
+        assert!(drawing.contains(">red<") && !drawing.contains(['\u{1b}', '\u{7}']), "{drawing}");
     }
 
     #[tokio::test]
