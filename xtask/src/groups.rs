@@ -106,7 +106,10 @@ impl Group {
                 step::run(
                     tests.args(["test", "--package", "tests"]),
                     "fix the tests named above; run one again with `cargo test --package tests NAME`",
-                )
+                )?;
+                let mut check = Command::new("python3");
+                check.arg("tests/compat/check.py").arg(workspace.target.join("debug/inquest")).current_dir(&workspace.root);
+                step::run(&mut check, "restore compatibility with the released version; never regenerate the fixtures")
             }
             Self::Browser => {
                 let mut node = with_server(workspace, Command::new("node"))?;

@@ -30,10 +30,7 @@ fn in_order(events: impl IntoIterator<Item = Event>) -> Vec<Entry> {
 /// Any event of any of a few investigations that share their numbers in part, redacted, or unknown.
 pub fn content() -> impl Strategy<Value = Content> {
     prop_oneof![
-        20 => (0u32..3, 0usize..64).prop_map(|(shift, index)| {
-            let events = events(shift);
-            Content::Event(events[index % events.len()].clone())
-        }),
+        20 => (0u32..3, 0..events(0).len()).prop_map(|(shift, index)| Content::Event(events(shift).swap_remove(index))),
         1 => Just(Content::Redacted),
         1 => Just(Content::Unreadable { kind: "weather.changed".into(), version: 1, why: "unknown".into() }),
     ]

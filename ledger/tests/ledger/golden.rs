@@ -1,7 +1,9 @@
 //! Ledgers of released versions fold for ever.
 
-use ledger::apply::{Entry, fold};
+use ledger::apply::{Content, Entry, fold};
+use ledger::event::Event;
 use ledger::record::{Record, decode, verify};
+use serde_json::{Value, json};
 use std::fs;
 
 fn read(name: &str) -> Vec<Record> {
@@ -10,9 +12,9 @@ fn read(name: &str) -> Vec<Record> {
     lines.lines().map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{path}: {error}: {line}"))).collect()
 }
 
-fn check(name: &str) {
+fn check(name: &str, broken_at: Option<u64>) {
     let records = read(name);
-    assert_eq!(verify(&records).err(), None, "{name}");
+    assert_eq!(verify(&records).err().map(|broken| broken.seq), broken_at, "{name}");
     let entries: Vec<Entry> = records.iter().map(decode).collect();
     insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
         insta::assert_json_snapshot!(name.replace('/', "-"), fold(entries));
@@ -21,20 +23,25 @@ fn check(name: &str) {
 
 #[test]
 fn every_kind_of_version_1() {
-    check("v1/every-kind");
-}
-
-/// A golden ledger of a released version is never written again. This writes that of the version which is not released yet.
-#[test]
-#[ignore = "writes tests/ledgers/v1/every-kind.jsonl, for kinds that were added before the first release"]
-fn write_every_kind_of_version_1() {
-    let records = crate::chain::chain(&crate::every_kind::events(0));
-    let lines: Vec<String> = records.iter().map(|record| serde_json::to_string(record).expect("a record is JSON")).collect();
-    let path = format!("{}/../tests/ledgers/v1/every-kind.jsonl", env!("CARGO_MANIFEST_DIR"));
-    fs::write(path, lines.join("\n") + "\n").expect("the folder is there");
+    check("v1/every-kind", None);
 }
 
 #[test]
-fn a_redacted_event_and_an_unknown_kind() {
-    check("v1/redacted-and-unknown");
+fn a_ledger_with_an_erased_event_and_an_unknown_kind_still_folds() {
+    check("v1/redacted-and-unknown", Some(3));
+}
+
+#[test]
+fn every_field_and_enum_value_of_version_1() {
+    check("v1/every-field", None);
+}
+
+/// Serde ignores unknown keys, so renaming an optional field would otherwise drop stored data without an error.
+#[test]
+fn no_stored_field_is_lost_in_decoding() {
+    for record in read("v1/every-field") {
+        let Content::Event(event) = decode::<Event>(&record).event else { panic!("event {} is unreadable", record.seq) };
+        let stored: Value = serde_json::from_slice(&record.body.expect("a body")).expect("JSON");
+        assert_eq!(json!(event), json!({ record.kind: stored }));
+    }
 }
