@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 mod brief;
+mod customer;
 mod html;
 mod later;
 mod lint;
@@ -37,7 +38,7 @@ pub struct Document {
     pub title: String,
     /// Severity, course, onset and end: name and value.
     pub facts: Vec<(String, String)>,
-    /// What is open: printed on the first page of every export.
+    /// Open points, listed in the editor and in the appendix of the internal export.
     pub lint: Vec<Lint>,
     /// The sections that have something to say.
     pub sections: Vec<Section>,
@@ -67,6 +68,19 @@ pub struct Section {
     /// What it holds, in order.
     pub blocks: Vec<Block>,
 }
+
+impl Section {
+    fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
+        self.blocks.iter_mut().flat_map(|block| match block {
+            Block::Heading(_) => Vec::new(),
+            Block::Prose(text) | Block::Drawing { caption: text, .. } | Block::Chart { caption: text, .. } => vec![text],
+            Block::Table { rows, .. } => rows.iter_mut().flatten().collect(),
+        })
+    }
+}
+
+/// The heading of the internal export's last section.
+pub const OPEN_POINTS: &str = "Appendix: open points";
 
 /// A block of a section. All texts are in the grammar of the note, so that ids lead on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,7 +121,7 @@ pub type Charts = BTreeMap<AnyId, Arc<str>>;
 pub struct Imprint<'a> {
     /// Whose name stands over the open points.
     pub exporter: &'a str,
-    /// The open points in words, printed first.
+    /// The open points for the appendix.
     pub lint: &'a [String],
     /// The hash of the last event in hex, by which each claim can be traced.
     pub head: &'a str,
@@ -135,8 +149,8 @@ pub fn charts_of(document: &Document) -> Vec<AnyId> {
     blocks.filter_map(|block| if let Block::Chart { of, .. } = block { Some(*of) } else { None }).collect()
 }
 
-/// Makes the post-mortem; none while the incident is not open.
-pub fn post_mortem(state: &State) -> Option<Document> {
+/// Severity, status and the main times; `None` before the incident is opened.
+fn status_facts(state: &State) -> Option<Vec<(String, String)>> {
     let incident = state.incident.as_ref()?;
     let since = state_since(state)?.day_time();
     let course = match (&incident.closed, incident.state) {
@@ -148,6 +162,13 @@ pub fn post_mortem(state: &State) -> Option<Document> {
     let mut facts = vec![("Severity".to_owned(), incident.severity.to_string()), ("State".to_owned(), course)];
     facts.extend(incident.onset.map(|onset| ("Onset".to_owned(), format!("{} UTC", onset.day_time()))));
     facts.push(("Investigated since".to_owned(), format!("{} UTC", incident.opened.at.day_time())));
+    Some(facts)
+}
+
+/// Builds the full post-mortem; `None` before the incident is opened.
+pub fn post_mortem(state: &State) -> Option<Document> {
+    let incident = state.incident.as_ref()?;
+    let mut facts = status_facts(state)?;
     facts.extend(incident.labels.iter().map(|(name, value)| (name.clone(), value.clone())));
     let sections = sections::all(state);
     let fallen = fallen_of(state, &sections);

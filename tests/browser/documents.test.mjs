@@ -70,7 +70,7 @@ test("a pinned moment stands alone in the timeline, and the file for customers h
   const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "Markdown", exact: true }).click()]);
   const text = await readFile(await file.path(), "utf8");
   assert.ok(text.includes("one server stalls") && !text.includes("broker-1") && !text.includes("a dump is taken"), text);
-  assert.ok(text.includes("1 more moment is on record") && !text.includes("## Evidence"), text);
+  assert.ok(text.includes("## Timeline") && !text.includes("## Evidence"), text);
   await context.close();
 });
 

@@ -39,16 +39,16 @@ test("the open points follow what is written, without a reload", async () => {
   await reader.context.close();
 });
 
-test("the HTML file opens without a network, leads from an id to its evidence, and prints the open points first", async () => {
+test("the HTML file opens without a network, leads from an id to its evidence, and ends with the open points", async () => {
   const { context, page } = await demo.open(browser, "demo-coordinator", path);
   const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "HTML file" }).click()]);
   const text = await readFile(await file.path(), "utf8");
   await context.close();
   const alone = await openPage(browser, { offline: true });
   await alone.page.setContent(text);
-  const first = alone.page.locator("aside.open");
-  await first.getByText(/^Exported by Coordinator with \d+ open points$/).waitFor();
-  await first.getByText("X-2 is not explained").waitFor();
+  const appendix = alone.page.locator("section.open:last-of-type");
+  await appendix.getByText("Exported by Coordinator.").waitFor();
+  await appendix.getByText("X-2 is not explained").waitFor();
   const target = await alone.page.locator("#hypotheses a.id").first().getAttribute("href");
   assert.equal(await alone.page.locator(`[id="${target.slice(1)}"]`).count(), 1, `${target} leads somewhere`);
   assert.deepEqual(await findBarriers(alone.page), []);

@@ -10,7 +10,7 @@ use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::prose::{InlineProse, Prose};
 use ledger::event::{Profile, Role};
 use ledger::id::Slug;
-use ledger::post_mortem::{Block, Document, Lint, Place, Section};
+use ledger::post_mortem::{Block, Document, Lint, OPEN_POINTS, Place, Section};
 use ledger::view::chip::Chips;
 use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;
@@ -54,6 +54,7 @@ fn post_mortem(context: PageContext, first: PostMortemPage) -> AnyView {
         <main id="main" class="page pm" tabindex="-1">
             <article class="pm-doc" id="post-mortem-text">
                 {move || page.with(|page| document_view(&page.document, chips))}
+                {move || page.with(appendix_view)}
             </article>
             <aside class="pm-side" aria-label="Before export">
                 <section class="side-sec" aria-labelledby="h-for">
@@ -81,7 +82,6 @@ fn post_mortem(context: PageContext, first: PostMortemPage) -> AnyView {
                             {move || copied.get().map(|worked| if worked { "Copied." } else { "This browser did not let it be copied." })}
                         </span>
                     </p>
-                    <p class="meta">"What is open is printed on the first page, under your name. Nothing forbids the export."</p>
                 </section>
                 <section class="side-sec" aria-labelledby="h-follow">
                     <h2 class="colhead" id="h-follow">"Follow-ups"</h2>
@@ -105,6 +105,14 @@ fn post_mortem(context: PageContext, first: PostMortemPage) -> AnyView {
         </main>
     }
     .into_any()
+}
+
+/// Previews the appendix, which only the internal export has.
+fn appendix_view(page: &PostMortemPage) -> Option<AnyView> {
+    (page.profile == Profile::Internal && !page.document.lint.is_empty()).then(|| {
+        let points = page.document.lint.iter().map(|point| view! { <li>{point.words()}</li> }).collect_view();
+        view! { <section><h3>{OPEN_POINTS}</h3><ul>{points}</ul></section> }.into_any()
+    })
 }
 
 /// The open points, each with what to open to mend it.

@@ -1,6 +1,6 @@
 //! A post-mortem as one HTML file: it opens without a network and prints well.
 
-use super::{Block, Document, Imprint};
+use super::{Block, Document, Imprint, OPEN_POINTS};
 use crate::id::AnyId;
 use crate::text::escaped;
 use crate::text::{self, Inline, Prose};
@@ -20,17 +20,6 @@ pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
         out.push_str(&format!("<div><dt>{}</dt><dd>{}</dd></div>\n", escaped(name), escaped(value)));
     }
     out.push_str("</dl>\n");
-    if !lint.is_empty() {
-        out.push_str(&format!(
-            "<aside class=\"open\">\n<p><b>Exported by {} with {} open points</b></p>\n<ul>\n",
-            escaped(exporter),
-            lint.len()
-        ));
-        for point in lint {
-            out.push_str(&format!("<li>{}</li>\n", escaped(point)));
-        }
-        out.push_str("</ul>\n</aside>\n");
-    }
     let anchors = anchors_of(document);
     for section in &document.sections {
         out.push_str(&format!("<section id=\"{}\">\n<h2>{}</h2>\n", escaped(&section.anchor), escaped(&section.heading)));
@@ -56,6 +45,13 @@ pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
             }
         }
         out.push_str("</section>\n");
+    }
+    if !lint.is_empty() {
+        let points: String = lint.iter().map(|point| format!("<li>{}</li>\n", escaped(point))).collect();
+        let exporter = escaped(exporter);
+        out.push_str(&format!(
+            "<section class=\"open\">\n<h2>{OPEN_POINTS}</h2>\n<ul>\n{points}</ul>\n<p>Exported by {exporter}.</p>\n</section>\n"
+        ));
     }
     out.push_str(&format!(
         "<footer><p>Made of {} events. Ledger head <code>{}</code>.</p></footer>\n</main>\n</body>\n</html>\n",

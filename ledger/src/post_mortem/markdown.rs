@@ -1,6 +1,6 @@
 //! A post-mortem as Markdown (CommonMark with tables).
 
-use super::{Block, Document, Imprint, drawing_file};
+use super::{Block, Document, Imprint, OPEN_POINTS, drawing_file};
 use crate::id::AnyId;
 use crate::text::{self, Inline, Prose};
 
@@ -13,13 +13,6 @@ pub fn markdown(document: &Document, imprint: Imprint<'_>) -> String {
         out.push_str(&format!("- {}: {}\n", escaped(name), escaped(value)));
     }
     out.push('\n');
-    if !lint.is_empty() {
-        out.push_str(&format!("> **Exported by {} with {} open points**\n>\n", escaped(exporter), lint.len()));
-        for point in lint {
-            out.push_str(&format!("> - {}\n", escaped(point)));
-        }
-        out.push('\n');
-    }
     for section in &document.sections {
         out.push_str(&format!("## {}\n\n", escaped(&section.heading)));
         let fallen = document.fallen_in(section);
@@ -42,6 +35,10 @@ pub fn markdown(document: &Document, imprint: Imprint<'_>) -> String {
                 }
             }
         }
+    }
+    if !lint.is_empty() {
+        let points: String = lint.iter().map(|point| format!("- {}\n", escaped(point))).collect();
+        out.push_str(&format!("## {OPEN_POINTS}\n\n{points}\nExported by {}.\n\n", escaped(exporter)));
     }
     out.push_str(&format!("---\n\nMade of {} events. Ledger head {head}.\n", document.seq));
     out
@@ -71,7 +68,7 @@ fn write_table(columns: &[String], rows: &[Vec<Prose>], fallen: &[AnyId], out: &
     out.push_str(&line(columns.iter().map(|column| escaped(column)).collect()));
     out.push_str(&line(columns.iter().map(|_| "---".to_owned()).collect()));
     for row in rows {
-        out.push_str(&line(row.iter().map(|cell| inline(&cell.inline(), fallen).replace('|', "\\|")).collect()));
+        out.push_str(&line(row.iter().map(|cell| inline(&cell.inline(), fallen).replace("\\|", "|").replace('|', "\\|")).collect()));
     }
     out.push('\n');
 }
@@ -80,14 +77,18 @@ fn inline(inlines: &[Inline], fallen: &[AnyId]) -> String {
     let mut out = String::new();
     for piece in inlines {
         match piece {
-            Inline::Text(text) => out.push_str(&escaped(&text.replace('\n', " "))),
+            Inline::Text(text) => out.push_str(&escaped(text)),
             Inline::Bold(inner) => out.push_str(&format!("**{}**", inline(inner, fallen))),
             Inline::Code(code) => {
                 // A fence longer than any inside, as CommonMark has it.
                 let fence = if code.contains('`') { "``" } else { "`" };
-                out.push_str(&format!("{fence}{code}{fence}"));
+                // A line break could start an HTML block, which takes precedence over the code span.
+                out.push_str(&format!("{fence}{}{fence}", code.replace(['\n', '\r'], " ")));
             }
-            Inline::Link { text, url } => out.push_str(&format!("[{}](<{url}>)", escaped(text))),
+            Inline::Link { text, url } => {
+                let target = url.replace('<', "%3C").replace('>', "%3E").replace('\\', "%5C");
+                out.push_str(&format!("[{}](<{target}>)", escaped(text)));
+            }
             Inline::Id { id, line } => {
                 out.push_str(&id.to_string());
                 if let Some(line) = line {
@@ -106,10 +107,10 @@ fn inline(inlines: &[Inline], fallen: &[AnyId]) -> String {
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in text.chars() {
-        if matches!(letter, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '#' | '|' | '~') {
+        if matches!(letter, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '#' | '|' | '~' | '!' | '&') {
             out.push('\\');
         }
-        out.push(letter);
+        out.push(if matches!(letter, '\n' | '\r') { ' ' } else { letter });
     }
     out
 }
@@ -154,13 +155,13 @@ mod tests {
     }
 
     #[test]
-    fn open_points_stand_first_under_the_name_of_the_exporter() {
+    fn open_points_are_an_appendix_that_names_the_exporter() {
         let document =
             Document { title: "T".to_owned(), facts: Vec::new(), lint: Vec::new(), sections: Vec::new(), fallen: Vec::new(), seq: 1 };
         let text = markdown(
             &document,
             Imprint { exporter: "Carla", lint: &["Q-4 is open".to_owned()], head: "00", charts: &Charts::new(), has_files: false },
         );
-        assert!(text.starts_with("# T\n\n\n> **Exported by Carla with 1 open points**\n>\n> - Q-4 is open\n"), "{text}");
+        assert!(text.contains("## Appendix: open points\n\n- Q-4 is open\n\nExported by Carla.\n\n---"), "{text}");
     }
 }

@@ -1,26 +1,29 @@
 //! Who a post-mortem is for: which sections it has, and what names read as.
 
-use super::{Block, Document, Lint};
+use super::{Block, Document, customer};
 use crate::event::Profile;
 use crate::state::State;
 use crate::text::Prose;
 
 /// The sections of those who decide: what fits on two pages.
 const MANAGEMENT: [&str; 7] = ["summary", "impact", "what-happened", "hypotheses", "actions", "not-known", "follow-ups"];
-/// The sections of those who were hurt.
-const CUSTOMER: [&str; 5] = ["summary", "impact", "what-happened", "timeline", "follow-ups"];
 
 /// The document as a profile has it. Outside the house names read as their aliases, in every text of it, code among them.
 ///
 /// The running note is the talk of a room and stays inside: elsewhere "what happened" is there where somebody wrote it for that.
 pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> Document {
-    let keeps: &[&str] = match profile {
+    match profile {
         Profile::Internal => return document,
-        Profile::Management => &MANAGEMENT,
-        Profile::Customer => &CUSTOMER,
-    };
-    let by_hand = state.parts.contains_key(&crate::event::Part::WhatHappened);
-    document.sections.retain(|section| keeps.contains(&section.anchor.as_str()) && (section.anchor != "what-happened" || by_hand));
+        Profile::Management => {
+            let by_hand = state.parts.contains_key(&crate::event::Part::WhatHappened);
+            document
+                .sections
+                .retain(|section| MANAGEMENT.contains(&section.anchor.as_str()) && (section.anchor != "what-happened" || by_hand));
+        }
+        Profile::Customer => document = customer::restrict(document, state),
+    }
+    // Open points quote the running note.
+    document.lint.clear();
     let mut aliases: Vec<(&str, &str)> = state.aliases.iter().map(|(name, alias)| (name.as_str(), alias.as_str())).collect();
     // A name that holds another goes first.
     aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
@@ -31,14 +34,9 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
         outside(name);
         outside(value);
     }
-    for point in &mut document.lint {
-        if let Lint::UncitedNumber { sentence, .. } = point {
-            outside(sentence);
-        }
-    }
     for section in &mut document.sections {
         // Names stand in a drawing where no alias reaches them.
-        section.blocks.retain(|block| aliases.is_empty() || !matches!(block, Block::Drawing { .. }));
+        section.blocks.retain(|block| aliases.is_empty() || !matches!(block, Block::Drawing { .. } | Block::Chart { .. }));
     }
     for block in document.sections.iter_mut().flat_map(|section| &mut section.blocks) {
         match block {

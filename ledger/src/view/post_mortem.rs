@@ -65,7 +65,9 @@ pub struct BriefPage {
 
 /// Makes the page; none while the incident is not open.
 pub fn post_mortem_page(state: &State, names: &Names, who: &ActorId, profile: Profile) -> Option<PostMortemPage> {
-    let document = for_profile(post_mortem(state)?, profile, state);
+    let full = post_mortem(state)?;
+    // The editor lists the open points for every audience.
+    let document = Document { lint: full.lint.clone(), ..for_profile(full, profile, state) };
     let look = Look::at(state, names, who);
     let mut wanted = Wanted::default();
     wanted.ids(&ids_of(&document));

@@ -16,6 +16,7 @@ mod decisions;
 mod desk;
 mod documents;
 mod every_kind;
+mod exports;
 mod falls;
 mod feeds;
 mod folding;

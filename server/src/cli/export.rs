@@ -19,7 +19,7 @@ use std::path::PathBuf;
 
 /// Export the post-mortem of an incident, or the whole incident as a bundle.
 ///
-/// Markdown (md) and HTML are the post-mortem as it reads now; open points are printed on its first page. HTML holds its charts; tar is the
+/// Markdown (md) and HTML are the post-mortem as it reads now; the internal version lists open points in an appendix. HTML holds its charts; tar is the
 /// Markdown with its charts as SVG files. JSON is the bundle: the ledger with
 /// its hashes and every body of evidence, for `inquest import` and `inquest verify` elsewhere. Works beside a running server.
 #[derive(Args)]

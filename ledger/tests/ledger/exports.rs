@@ -1,0 +1,105 @@
+//! Exports contain only what their audience may see, and user text stays text.
+
+use crate::chain::chain;
+use crate::desk::{Desk, person};
+use crate::every_kind::events;
+use ledger::apply::fold;
+use ledger::command::Command;
+use ledger::event::{Event, Profile};
+use ledger::post_mortem::{Charts, Imprint, Lint, for_profile, html, markdown, post_mortem};
+use ledger::record::{Kinded, decode};
+use ledger::state::State;
+use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
+use serde_json::Value;
+
+const MARKER: &str = "CONFIDENTIAL";
+
+/// The event fields that customers see. Timeline entries are added to these when they are pinned or milestones.
+const PUBLIC: [(&str, &str); 7] = [
+    ("incident.opened", "title"),
+    ("incident.described", "title"),
+    ("stand.written", "text"),
+    ("impact.written", "text"),
+    ("part.written", "text"),
+    ("follow_up.recorded", "text"),
+    ("alias.set", "alias"),
+];
+
+/// Returns the Markdown and the HTML export.
+fn export(state: &State, profile: Profile) -> [String; 2] {
+    let document = for_profile(post_mortem(state).expect("the incident is open"), profile, state);
+    let lint: Vec<String> = document.lint.iter().map(Lint::words).collect();
+    let imprint = Imprint { exporter: MARKER, lint: &lint, head: "00", charts: &Charts::new(), has_files: false };
+    [markdown(&document, imprint), html(&document, "", imprint)]
+}
+
+fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {
+    match value {
+        Value::String(_) => vec![pointer.to_owned()],
+        Value::Array(items) => {
+            items.iter().zip(0..).flat_map(|(item, index)| string_pointers(item, &format!("{pointer}/{index}"))).collect()
+        }
+        Value::Object(fields) => fields.iter().flat_map(|(name, field)| string_pointers(field, &format!("{pointer}/{name}"))).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Adds the marker to every free-text field that is not public. IDs and enum values reject it and stay unchanged.
+fn mark_internal_fields(event: Event) -> Event {
+    let to_json = |event: &Event| serde_json::to_value(event).expect("an event is JSON");
+    let mut pointers = string_pointers(&to_json(&event), "");
+    pointers.retain(|pointer| !PUBLIC.iter().any(|(kind, field)| *pointer == format!("/{kind}/{field}")));
+    pointers.iter().fold(event, |event, pointer| {
+        let mut json = to_json(&event);
+        if let Some(Value::String(text)) = json.pointer_mut(pointer) {
+            // An uncited number makes the text an open point as well.
+            text.insert_str(0, &format!("{MARKER} took 54 s. "));
+        }
+        serde_json::from_value(json).unwrap_or(event)
+    })
+}
+
+#[test]
+fn no_internal_field_reaches_the_customer_export() {
+    let unpinned = events(0).into_iter().filter(|event| !["thing.pinned", "milestone.named"].contains(&event.kind()));
+    let records = chain(&unpinned.map(mark_internal_fields).collect::<Vec<_>>());
+    for length in 1..=records.len() {
+        let state = fold(records[..length].iter().map(decode));
+        assert!(export(&state, Profile::Internal).iter().all(|text| text.contains(MARKER)));
+        for text in export(&state, Profile::Customer) {
+            assert!(text.contains("Publisher batches fail") && !text.contains(MARKER), "after {length} events: {text}");
+        }
+    }
+}
+
+#[test]
+fn only_the_internal_export_lists_open_points() {
+    let mut desk = Desk::open();
+    desk.must(&person("carla"), Command::WriteParagraph { text: "kubectl restarted 12 pods.".into() });
+    assert!(export(&desk.state, Profile::Internal).iter().all(|text| text.contains("Appendix: open points")));
+    assert!(export(&desk.state, Profile::Management).iter().all(|text| !text.contains("kubectl") && !text.contains("open points")));
+}
+
+#[test]
+fn a_markdown_renderer_finds_no_html_or_remote_image_in_the_export() {
+    for text in [
+        "`a\n<script>x()</script>`",
+        "`a\r<script>x()</script>`",
+        "![i](https://a.example/p.png)",
+        "[b](https://a.example/><b>)",
+        "[b](https://a.example/\\)<i>",
+        "`a``b` `<i>`",
+    ] {
+        let mut desk = Desk::open();
+        desk.must(&person("carla"), Command::WriteStand { text: text.into() });
+        let [exported, _] = export(&desk.state, Profile::Internal);
+        let markup = Parser::new_ext(&exported, Options::ENABLE_TABLES)
+            .find(|event| matches!(event, Markdown::Html(_) | Markdown::InlineHtml(_) | Markdown::Start(Tag::Image { .. })));
+        assert_eq!(markup, None, "{exported}");
+    }
+}
+
+#[test]
+fn escaped_text_has_no_character_that_xml_forbids() {
+    assert_eq!(ledger::text::escaped("\u{1b}[1;31mred\u{1b}[0m\0\u{ffff}\t<"), "red\t&lt;");
+}
