@@ -1,6 +1,6 @@
 // What every browser test needs: a browser that remembers each complaint, and the real server in a folder of its own.
 
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
@@ -14,9 +14,9 @@ const { chromium: driver } = require("playwright-core");
 const axe = require.resolve("axe-core/axe.min.js");
 
 /** The system's Chromium, and how it is started. */
-export const chromium = process.env.INQUEST_CHROMIUM ?? "/usr/bin/chromium";
+export const chromium = process.env.INQUEST_CHROMIUM ?? execFileSync("sh", ["-c", "command -v chromium || command -v chromium-browser"], { encoding: "utf8" }).trim();
 export const flags = [
-  "--no-sandbox", // Tests often run as root in a container, where the sandbox can't start.
+  ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []), // The sandbox cannot start as root.
   "--disable-gpu",
   "--disable-quic",
   "--no-first-run",

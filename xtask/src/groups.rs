@@ -20,6 +20,8 @@ const PRODUCT: [&str; 8] = ["--package", "evidence", "--package", "ledger", "--p
 pub enum Group {
     /// Formatting.
     Fmt,
+    /// ESLint and the TypeScript checker.
+    Js,
     /// Lints of both sides of the interface and of all tests.
     Clippy,
     /// The documentation builds without a warning.
@@ -40,13 +42,14 @@ pub enum Group {
 
 impl Group {
     /// All groups in running order.
-    pub const ALL: [Self; 9] =
-        [Self::Fmt, Self::Clippy, Self::Doc, Self::Pure, Self::Site, Self::Unit, Self::Integration, Self::Browser, Self::Lab];
+    pub const ALL: [Self; 10] =
+        [Self::Fmt, Self::Js, Self::Clippy, Self::Doc, Self::Pure, Self::Site, Self::Unit, Self::Integration, Self::Browser, Self::Lab];
 
     /// The name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Fmt => "fmt",
+            Self::Js => "js",
             Self::Clippy => "clippy",
             Self::Doc => "doc",
             Self::Pure => "pure",
@@ -75,6 +78,7 @@ impl Group {
         let cargo = |arguments: &[&str], next: &str| step::run(workspace.cargo().args(arguments), next);
         match self {
             Self::Fmt => cargo(&["fmt", "--all", "--check"], "run `cargo fmt --all`"),
+            Self::Js => step::run(Command::new("node").arg(workspace.web().join("check.mjs")), "fix the problems above"),
             Self::Clippy => {
                 let next = "fix what clippy names above; an exception is `#[expect(lint, reason = \"...\")]`";
                 cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"], next)?;
@@ -163,11 +167,10 @@ pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
     step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(PRODUCT).args(arguments), "fix the tests named above")
 }
 
-/// Builds the server and tells `command` where it and the browser are.
+/// Builds the server and tells `command` where it is.
 fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, Failure> {
     step::run(workspace.cargo().arg("build").args(PRODUCT), step::FIX_BUILD)?;
-    let chromium = step::read(Command::new("sh").args(["-c", "command -v chromium"]), "install Chromium, then try again")?;
-    command.env("INQUEST_BIN", workspace.target.join("debug").join("inquest")).env("INQUEST_CHROMIUM", chromium.trim());
+    command.env("INQUEST_BIN", workspace.target.join("debug").join("inquest"));
     Ok(command)
 }
 
@@ -200,6 +203,6 @@ mod tests {
     #[test]
     fn an_unknown_group_is_refused_with_the_names_that_exist() {
         let failure = Group::from_name("units").unwrap_err().to_string();
-        assert!(failure.contains("units is not one of them") && failure.contains("fmt clippy doc pure site unit"), "{failure}");
+        assert!(failure.contains("units is not one of them") && failure.contains("fmt js clippy doc pure site unit"), "{failure}");
     }
 }

@@ -1,0 +1,57 @@
+// Lints all JavaScript and type-checks the files that are not tests. Files listed in unchecked.json predate these checks.
+
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import js from "@eslint/js";
+import { ESLint } from "eslint";
+import globals from "globals";
+import ts from "typescript";
+
+const root = fileURLToPath(new URL("..", import.meta.url));
+
+/** @returns {string[]} the paths to check, relative to the repository */
+function listFiles() {
+  const unchecked = new Set(JSON.parse(readFileSync(join(root, "web/unchecked.json"), "utf8")));
+  const listing = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "*.js", "*.mjs"], { cwd: root, encoding: "utf8" });
+  return listing.split("\n").filter((file) => file && !unchecked.has(file) && existsSync(join(root, file)));
+}
+
+/**
+ * @param {string[]} files
+ * @returns {Promise<string>} the problems found
+ */
+async function lint(files) {
+  // Tests run in Node and send functions to the browser, so they use the globals of both.
+  const overrideConfig = [js.configs.recommended, { languageOptions: { globals: { ...globals.browser, ...globals.node } } }];
+  const eslint = new ESLint({ cwd: root, overrideConfigFile: true, overrideConfig });
+  return (await eslint.loadFormatter()).format(await eslint.lintFiles(files));
+}
+
+/**
+ * Does what `tsc --checkJs --strict` does, but reports nothing about the unchecked files that `files` import.
+ * @param {string[]} files
+ * @returns {string} the problems found
+ */
+function checkTypes(files) {
+  const options = {
+    allowJs: true,
+    checkJs: true,
+    strict: true,
+    noEmit: true,
+    target: ts.ScriptTarget.ES2023,
+    module: ts.ModuleKind.Preserve,
+    typeRoots: [join(root, "web/node_modules/@types")],
+    types: ["node"],
+  };
+  const paths = files.map((file) => join(root, file));
+  const program = ts.createProgram(paths, options);
+  const problems = paths.flatMap((path) => ts.getPreEmitDiagnostics(program, program.getSourceFile(path)));
+  return ts.formatDiagnostics(problems, ts.createCompilerHost(options));
+}
+
+const files = listFiles();
+const problems = (await lint(files)) + checkTypes(files.filter((file) => !file.startsWith("tests/")));
+console.log(problems || `   ${files.length} JavaScript files checked`);
+process.exitCode = problems ? 1 : 0;
