@@ -1,10 +1,48 @@
-//! Tells Cargo which embedded files the binary depends on.
+//! Makes sure that a release binary embeds current web assets, however it is built.
+
+#![expect(clippy::disallowed_methods, reason = "Cargo passes the build configuration in environment variables")]
+
+use std::env;
+use std::path::PathBuf;
+use std::process::Command;
+
+/// Set by `cargo xtask build`, which builds the assets itself and shows the progress.
+const ASSETS_BUILT: &str = "INQUEST_ASSETS_BUILT";
+
+/// What the assets are built from.
+const ASSET_SOURCES: [&str; 5] = ["app/src", "ledger/src", "style", "web/src", "Cargo.lock"];
 
 fn main() {
     println!("cargo::rerun-if-changed=../migrations");
-    // With debug assertions, `rust-embed` reads the web assets from disk at run time, so changing them needs no rebuild.
-    #[expect(clippy::disallowed_methods, reason = "Cargo passes the build configuration in environment variables")]
-    if std::env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_none() {
-        println!("cargo::rerun-if-changed=../web/dist");
+    // With debug assertions, `rust-embed` reads the assets from disk at run time.
+    if env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some() {
+        return;
     }
+    println!("cargo::rerun-if-env-changed={ASSETS_BUILT}");
+    if env::var_os(ASSETS_BUILT).is_some() {
+        println!("cargo::rerun-if-changed=../web/dist");
+        return;
+    }
+    for source in ASSET_SOURCES {
+        println!("cargo::rerun-if-changed=../{source}");
+    }
+    if let Err(reason) = build_assets() {
+        eprintln!("The web assets could not be built: {reason}");
+        std::process::exit(1);
+    }
+}
+
+fn build_assets() -> Result<(), Box<dyn std::error::Error>> {
+    let mut cargo = Command::new(env::var("CARGO")?);
+    cargo.args(["xtask", "site", "--release"]).current_dir("..");
+    // The outer build holds the lock on its own target folder.
+    cargo.env("CARGO_TARGET_DIR", PathBuf::from(env::var("OUT_DIR")?).join("site"));
+    // These describe the native build and would override the settings of the wasm build.
+    let native_settings = ["CARGO_CFG_", "CARGO_FEATURE_", "CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_TARGET", "RUSTC_WORKSPACE_WRAPPER"];
+    for (name, _) in env::vars_os() {
+        if native_settings.iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
+            cargo.env_remove(name);
+        }
+    }
+    if cargo.stdout(std::io::stderr()).status()?.success() { Ok(()) } else { Err("see the reason above".into()) }
 }

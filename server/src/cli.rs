@@ -5,6 +5,7 @@
 
 mod add;
 mod backup;
+mod completions;
 mod demo;
 mod export;
 mod import;
@@ -63,6 +64,7 @@ enum Command {
     Verify(verify::Arguments),
     Backup(backup::Arguments),
     Reindex(reindex::Arguments),
+    Completions(completions::Arguments),
 }
 
 /// Reads the command line, does what it says, and answers the exit code.
@@ -97,6 +99,7 @@ async fn carry_out(command: Command) -> Result<u8, Problem> {
         Command::Verify(arguments) => verify::run(arguments).await,
         Command::Backup(arguments) => backup::run(arguments).await,
         Command::Reindex(arguments) => reindex::run(arguments).await,
+        Command::Completions(arguments) => completions::run(&arguments),
     }
 }
 

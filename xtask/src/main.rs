@@ -4,6 +4,7 @@
 //! It must stay light: a fresh clone compiles this crate before anything else can start.
 
 mod bench;
+mod dist;
 mod groups;
 mod lab;
 mod programs;
@@ -29,13 +30,14 @@ usage: cargo xtask COMMAND
   build                 set up and build one self-contained release binary
   test [GROUP ...]      set up the tests and run every group, or only those named
        [--keep-going]   go on after a group that fails
-                        groups: fmt clippy doc pure site unit integration browser lab
+                        groups: fmt js clippy doc pure site unit integration browser lab
   unit [NAME]           run the Rust tests whose name contains NAME
-  site                  rebuild only the web assets, for development
+  site [--release]      rebuild only the web assets
+  dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab record            ask both every query of the demo incident, and keep the answers in demo/recording
   bench                 build the release binary and measure it beside its goals
-  check                 the quick groups only: fmt clippy doc
+  check                 the quick groups only: fmt js clippy doc
 ";
 
 fn main() -> ExitCode {
@@ -50,12 +52,15 @@ fn main() -> ExitCode {
         ("run", [separator, passed_on @ ..]) if separator == "--" => run(&mut steps, passed_on),
         ("build", []) => build(&mut steps),
         ("test", options) => test(&mut steps, options),
-        ("site", []) => rebuild_site(&mut steps),
+        ("site", []) => rebuild_site(&mut steps, Profile::Development),
+        ("site", [flag]) if flag == "--release" => rebuild_site(&mut steps, Profile::Release),
+        ("dist", []) => dist::run(&mut steps, None),
+        ("dist", [binary]) => dist::run(&mut steps, Some(binary.as_ref())),
         ("unit", arguments) => groups::run_filtered(arguments),
         ("lab", []) => lab::run(&mut steps),
         ("bench", []) => bench::run(&mut steps),
         ("lab", [what]) if what == "record" => lab::record(&mut steps),
-        ("check", []) => groups::run(&mut steps, &[Group::Fmt, Group::Clippy, Group::Doc], false),
+        ("check", []) => groups::run(&mut steps, &[Group::Fmt, Group::Js, Group::Clippy, Group::Doc], false),
         ("help" | "--help" | "-h", _) => {
             print!("{USAGE}");
             return ExitCode::SUCCESS;
@@ -103,7 +108,9 @@ fn build(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
     site(steps, &workspace, Profile::Release)?;
-    steps.run("server", || step::run(workspace.cargo().args(["build", "--release", "--package", "server"]), step::FIX_BUILD))?;
+    steps.run("server", || {
+        step::run(workspace.cargo().args(["build", "--release", "--package", "server"]).env("INQUEST_ASSETS_BUILT", "1"), step::FIX_BUILD)
+    })?;
     steps.report();
 
     let binary = workspace.target.join("release").join("inquest");
@@ -134,10 +141,10 @@ fn test(steps: &mut Steps, options: &[String]) -> Result<(), Failure> {
     groups::run(steps, &chosen, !flags.is_empty())
 }
 
-fn rebuild_site(steps: &mut Steps) -> Result<(), Failure> {
+fn rebuild_site(steps: &mut Steps, profile: Profile) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
-    site(steps, &workspace, Profile::Development)?;
+    site(steps, &workspace, profile)?;
     steps.report();
     Ok(())
 }

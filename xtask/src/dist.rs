@@ -1,0 +1,98 @@
+//! `cargo xtask dist`: packs the release binary as a tarball and as a Debian package.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use crate::step::{self, Failure, Steps};
+use crate::workspace::Workspace;
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+const NEEDS_DPKG: &str = "build the Debian package on Debian or Ubuntu; the tarball is complete";
+
+/// Files of the checkout and where they are installed.
+const FILES: [(&str, &str); 5] = [
+    ("xtask/packaging/inquest.toml", "etc/inquest/inquest.toml"),
+    ("xtask/packaging/inquest.service", "usr/lib/systemd/system/inquest.service"),
+    ("LICENSE", "usr/share/doc/inquest/copyright"),
+    ("README.md", "usr/share/doc/inquest/README.md"),
+    ("docs", "usr/share/doc/inquest/docs"),
+];
+
+const COMPLETIONS: [(&str, &str); 3] = [
+    ("bash", "usr/share/bash-completion/completions/inquest"),
+    ("zsh", "usr/share/zsh/vendor-completions/_inquest"),
+    ("fish", "usr/share/fish/vendor_completions.d/inquest.fish"),
+];
+
+/// Packs `binary`, or a fresh release build, into `TARGET/dist`.
+pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failure> {
+    if binary.is_none() {
+        crate::build(steps)?;
+    }
+    let workspace = Workspace::find()?;
+    let release = workspace.target.join("release/inquest");
+    let output = workspace.target.join("dist");
+    let name = format!("inquest-{VERSION}-{}-{}", std::env::consts::ARCH, std::env::consts::OS);
+    let tree = output.join(&name);
+    steps.run("tarball", || {
+        step::run(Command::new("rm").arg("-rf").arg(&output), "check who owns the folder")?;
+        stage(&workspace.root, binary.unwrap_or(&release), &tree)?;
+        step::run(Command::new("tar").args(["czf", &format!("{name}.tar.gz"), &name]).current_dir(&output), "install tar")
+    })?;
+    steps.run("Debian package", || pack_debian(&workspace.root, &tree, &output))?;
+    println!("\nThe packages are in {}", output.display());
+    Ok(())
+}
+
+/// Lays out the installed files under `tree`.
+fn stage(root: &Path, binary: &Path, tree: &Path) -> Result<(), Failure> {
+    let installed = tree.join("usr/bin/inquest");
+    copy(binary, &installed)?;
+    for (source, destination) in FILES {
+        copy(&root.join(source), &tree.join(destination))?;
+    }
+    for (shell, destination) in COMPLETIONS {
+        let script = step::read(Command::new(&installed).args(["completions", shell]), "rebuild the binary")?;
+        write(&tree.join(destination), &script)?;
+    }
+    Ok(())
+}
+
+fn pack_debian(root: &Path, tree: &Path, output: &Path) -> Result<(), Failure> {
+    let architecture = step::read(Command::new("dpkg").arg("--print-architecture"), NEEDS_DPKG)?;
+    let glibc = step::read(Command::new("getconf").arg("GNU_LIBC_VERSION"), NEEDS_DPKG)?;
+    let (architecture, glibc) = (architecture.trim(), glibc.trim().trim_start_matches("glibc "));
+    let control = format!(
+        "Package: inquest\nVersion: {VERSION}\nArchitecture: {architecture}\nSection: admin\nPriority: optional\n\
+         Maintainer: Inquest maintainers\nDepends: libc6 (>= {glibc}), libgcc-s1, passwd, ca-certificates\n\
+         Description: Dashboard for investigating incidents\n"
+    );
+    let metadata = tree.join("DEBIAN");
+    write(&metadata.join("control"), &control)?;
+    write(&metadata.join("conffiles"), "/etc/inquest/inquest.toml\n")?;
+    for script in ["postinst", "prerm"] {
+        copy(&root.join("xtask/packaging").join(script), &metadata.join(script))?;
+    }
+    // dpkg-deb refuses the modes that a strict umask produces.
+    step::run(Command::new("chmod").args(["-R", "u=rwX,go=rX"]).arg(tree), "check who owns the folder")?;
+    step::run(Command::new("dpkg-deb").args(["--root-owner-group", "--build"]).arg(tree).arg(output), NEEDS_DPKG)
+}
+
+fn copy(source: &Path, destination: &Path) -> Result<(), Failure> {
+    create_parent(destination)?;
+    step::read(Command::new("cp").arg("-R").arg(source).arg(destination), "check that the file exists").map(drop)
+}
+
+fn write(file: &Path, text: &str) -> Result<(), Failure> {
+    create_parent(file)?;
+    fs::write(file, text).map_err(|reason| write_failure(file, &reason))
+}
+
+fn create_parent(file: &Path) -> Result<(), Failure> {
+    file.parent().map_or(Ok(()), fs::create_dir_all).map_err(|reason| write_failure(file, &reason))
+}
+
+fn write_failure(file: &Path, reason: &std::io::Error) -> Failure {
+    Failure::new(format!("write {}", file.display()), reason, "check the free space and who owns the folder")
+}
