@@ -5,14 +5,16 @@
 
 mod across;
 mod bars;
+mod compat;
 mod effect;
 mod leadership;
 mod lines;
 mod ranking;
 
 pub use across::{Noted, on_clock, with_noted};
+pub use compat::leadership_json;
 pub use effect::{EffectChart, Side, as_small, effect_json};
-pub use leadership::leadership_json;
+pub use leadership::distribution_json;
 pub use ranking::{BrokerChart, Mark, RankingRow, broker_json, ranking_json};
 
 use charming::Chart;

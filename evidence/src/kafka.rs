@@ -10,9 +10,21 @@ mod ask;
 #[cfg(feature = "readers")]
 mod brokers;
 #[cfg(feature = "readers")]
+mod compat;
+#[cfg(feature = "readers")]
+mod conditions;
+#[cfg(feature = "readers")]
+mod context;
+#[cfg(feature = "readers")]
+mod coverage;
+#[cfg(feature = "readers")]
+mod distribution;
+#[cfg(feature = "readers")]
 mod groups;
 #[cfg(feature = "readers")]
 mod leadership;
+#[cfg(feature = "readers")]
+mod listing;
 #[cfg(feature = "readers")]
 mod metrics;
 #[cfg(feature = "readers")]
@@ -23,26 +35,43 @@ mod ranking;
 #[cfg(feature = "readers")]
 mod replicas;
 #[cfg(feature = "readers")]
+mod report;
+#[cfg(feature = "readers")]
 mod request_log;
+#[cfg(feature = "readers")]
+mod roles;
 #[cfg(feature = "readers")]
 mod rpk;
 #[cfg(feature = "readers")]
 mod scrapes;
+#[cfg(feature = "readers")]
+mod signal;
 #[cfg(feature = "readers")]
 mod stalls;
 #[cfg(feature = "readers")]
 mod topics;
 
 #[cfg(feature = "readers")]
-pub use ask::{Only, Wanted, asks_for_moves, query_for, request_metrics_query};
+pub use ask::{Only, Wanted, asks_for_moves, build_queries, query_for, request_metrics_query};
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
+#[cfg(feature = "readers")]
+#[doc(hidden)]
+pub use compat::rank;
+#[cfg(feature = "readers")]
+pub use conditions::{Condition, Conditions};
+#[cfg(feature = "readers")]
+pub use coverage::{Coverage, Samples, Shortfall};
+#[cfg(feature = "readers")]
+pub use distribution::{Difference, Distribution, Remedy, ReplicaHealth, Totals};
 #[cfg(feature = "readers")]
 pub use groups::{Subscriptions, subscriptions, subscriptions_in};
 #[cfg(feature = "readers")]
 pub use leadership::{Broker, Leadership, Move, Out, Step, leadership, moved, steps};
 #[cfg(feature = "readers")]
-pub use metrics::{Led, Origin, Signal, origin_of, worst_per_broker};
+pub use listing::Listing;
+#[cfg(feature = "readers")]
+pub use metrics::{Led, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
 pub use per_broker::led_alone;
 pub use queue_map::{
@@ -50,15 +79,19 @@ pub use queue_map::{
     Separating, Spread, Stage, StageCell, State, Tag, Verdict, queue_map,
 };
 #[cfg(feature = "readers")]
-pub use ranking::{Judgement, Ranking, Row, join, rank, spearman};
+pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]
 pub use replicas::{Missing, largest};
 #[cfg(feature = "readers")]
 pub use request_log::{LoggedRequest, logged_requests, requests_sentence, stages_table};
 #[cfg(feature = "readers")]
+pub use roles::has_context;
+#[cfg(feature = "readers")]
 pub use rpk::rpk_leadership;
 #[cfg(feature = "readers")]
 pub use scrapes::{Target, asks_for_scrapes, scrapes, scrapes_sentence};
+#[cfg(feature = "readers")]
+pub use signal::{Signal, worst_per_broker};
 #[cfg(feature = "readers")]
 pub use stalls::{Stall, stalls, stalls_sentence};
 #[cfg(feature = "readers")]

@@ -9,6 +9,7 @@
 
 #[cfg(feature = "readers")]
 mod body;
+pub mod capture_time;
 #[cfg(feature = "readers")]
 pub mod dsl;
 #[cfg(feature = "readers")]

@@ -395,7 +395,7 @@ test("Markdown with charts is an archive whose text names its pictures, which ha
   assert.ok(text.includes("![E-55](charts/E-55.svg)") && text.includes("![Timeline](charts/timeline-2.svg)") && !text.includes("var(--"));
 });
 
-test("pasted output of kafka-topics reads as partitions led, with the broker that is down and without a number for it", async () => {
+test("pasted output of kafka-topics reads as partitions led, with zero for the broker that is down", async () => {
   // Nothing is asked of the source; an incident has one.
   const own = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "http://127.0.0.1:9"\n`, "prometheus");
   try {
@@ -403,13 +403,13 @@ test("pasted output of kafka-topics reads as partitions led, with the broker tha
     await own.ada.send("open-stream", { slug: own.slug, name: "Broker tools", source: "" });
     await own.ada.send("add-paste", { slug: own.slug, stream: "broker-tools", title: "kafka-topics --describe", text });
     const { context, page, complaints } = await own.open(browser, own.ada, `/i/${own.slug}/E-1`);
-    await page.getByText("295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers, the 1 without a number included; broker 1 leads 154, broker 3 leads 141; in sync nowhere: 2.").first().waitFor();
+    await page.getByText("Not in any ISR: broker 2. 295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers. Most: broker 1 (154). Fewest: broker 2 (0).").first().waitFor();
     await page.getByText("Table, 3 of 3 rows").click();
-    const cells = await page.getByRole("row", { name: /^2 \(in sync nowhere\)/ }).getByRole("cell").allInnerTexts();
+    const cells = await page.getByRole("row", { name: /^2 \(not in any ISR\)/ }).getByRole("cell").allInnerTexts();
     await page.locator(".chart .chart-host svg").waitFor();
     assert.deepEqual(await findBarriers(page), []);
     await context.close();
-    assert.deepEqual({ cells, complaints }, { cells: ["2 (in sync nowhere)", "no value", "no value", "295", "no value", "0"], complaints: [] });
+    assert.deepEqual({ cells, complaints }, { cells: ["2 (not in any ISR)", "0", "0.00", "295", "no value", "0"], complaints: [] });
   } finally {
     await own.stop();
   }

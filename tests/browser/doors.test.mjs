@@ -69,6 +69,7 @@ const writes = [
   // No such evidence: whoever may write gets as far as hearing that.
   ["take-over", { evidence: "E-99", lines: "1", stream: "people" }, [401, 404, 403, 404, 404, 404, 404]],
   ["feed-timeline", { evidence: "E-99" }, [401, 404, 404, 404, 404, 404, 404]],
+  ["add-paste-dated", { stream: "people", title: "A text", text: "one line", taken_at: "now-1h" }, [401, 404, 403, 200, 200, 200, 200]],
   ["add-paste", { stream: "people", title: "A text", text: "one line" }, [401, 404, 403, 200, 200, 200, 200]],
   ["add-material", { stream: "people", title: "A link", is: "link", url: "http://example.test/x" }, [401, 404, 403, 200, 200, 200, 200]],
   ["upload-token", { stream: "people", hours: "720" }, [401, 404, 403, 200, 200, 200, 200]],

@@ -19,13 +19,13 @@ test("the demo shows the ranking of the account, its states and who did not repo
   const table = await rows(page);
   const text = await page.locator("main").innerText();
   await context.close();
-  assert.deepEqual(table.map(([, led]) => led), ["864", "771", "756", "739", "674", "603", "258", "77", "no value", "no value"]);
-  assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("elevated"), "clean", "clean", "unknown", "unknown"]);
+  assert.deepEqual(table.map(([, led]) => led), ["864", "771", "756", "739", "674", "603", "258", "77", "0", "0"]);
+  assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("no baseline"), "clean", "clean", "unknown", "unknown"]);
   // 864 of 4,742 over ten brokers.
-  assert.match(text, /broker-a leads 864 of 4742 partitions, 1\.82 times an even share, and is blocked\./);
+  assert.match(text, /broker-a, id 1 leads 864 of 4742 partitions, 1\.82 times an even share, and is blocked\./);
   assert.match(text, /4742 partitions have a leader; balanced would be 474 on each of 10 brokers/);
   assert.match(text, /is the order of partitions led, 8 of 8 brokers \(Spearman 1\.00; of 40320 possible orders this is one\)/);
-  assert.match(text, /did not report: broker-i, id 9, broker-j, id 10/);
+  assert.match(text, /Not in the cluster: broker-i, id 9; broker-j, id 10/);
   // By the account A blocks from 13:18 to 15:49, and the next one until the consumers are stopped at 17:41; a sample every five minutes.
   assert.match(text, /broker-a was blocked 10 Sep 13:20 to 15:45 \(free at 15:50\), then broker-d 15:50 to 17:40 \(free at 17:45\)\./);
   // By the account the first let go at 15:49, with the reassignment, and the second when the consumers were stopped at 17:41.
@@ -60,7 +60,7 @@ test("two minutes are compared broker by broker", async () => {
     rows.map((row) => [...row.children].map((cell) => cell.textContent)));
   await context.close();
   // A leads 1,649 of all while it is blocked; a broker that did not report has no change.
-  assert.deepEqual(place[0].slice(0, 2), ["broker-a", "1649"]);
+  assert.deepEqual(place[0].slice(0, 2), ["broker-a, id 1", "1649"]);
   assert.equal(Number(place[0][3]), Number(place[0][2]) - 1649);
   assert.deepEqual(place.at(-1).slice(1), ["no value", place.at(-1)[2], "no value"]);
 });
@@ -97,14 +97,14 @@ test("the table over time is a file with a row for each of the 73 readings", asy
   const lines = (await answer.text()).trim().split("\n");
   await context.close();
   assert.match(answer.headers()["content-type"], /^text\/csv/);
-  assert.deepEqual([lines[0].split(",")[1], lines.length], ["broker-a", 1 + 73]);
+  assert.deepEqual([lines[0].split('"')[1], lines.length], ["broker-a, id 1", 1 + 73]);
 });
 
 test("the owner takes a reading under the name that the source has; what the source lacks is said", async () => {
   const { context, page } = await demo.open(browser, "demo-metrics", path);
   await page.getByLabel("to", { exact: true }).fill("2026-09-10 13:30");
   await page.getByRole("button", { name: "Take reading" }).click();
-  await page.getByText(/In line as E-\d+: count_values\("broker", max by \(topic, partition\) \(kafka_topic_partition_leader\)\)/).waitFor();
+  await page.getByText(/Recorded as E-\d+: 10 series, 1140 to 1649 partitions led/).waitFor();
   await context.close();
 });
 
@@ -147,7 +147,7 @@ test("a minute that the evidence does not have is said beside the form, with the
 test("what a choice can't be read says so and asks for another", async () => {
   const cookie = await demo.be("demo-coordinator");
   for (const [query, words] of [
-    ["of=E-1", "does not count partitions per broker"],
+    ["of=E-1", "E-1 has no leader data"],
     ["minute=yesterdayish", "read the time"],
     ["topics=%2Fa%5B%2F", "read the topics"],
   ]) {
@@ -163,7 +163,7 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
     const slug = await room.ada.send("open-incident", { title: "Paste", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
     const read = async (name) => String(await sample(`kafka/cli/topics-describe-${name}.txt`));
     // Broker 2 is down, and was the last in sync of a partition that is offline now.
-    const [before, after] = [await read("0-baseline"), `${await read("1-broker2-down")}\tTopic: lost\tPartition: 0\tLeader: none\tReplicas: 2\tIsr: 2\n`];
+    const [before, after] = [await read("0-baseline"), `${await read("1-broker2-down")}Topic: lost\tPartitionCount: 1\n\tTopic: lost\tPartition: 0\tLeader: none\tReplicas: 2\tIsr: 2\n`];
     for (const text of [before, after]) await room.ada.send("add-paste", { slug, stream: "people", title: "kafka-topics --describe", text });
     /** Counted line by line, apart from the product's reader. */
     const lines = (text) => text.split("\n").map((line) => line.match(/Topic: (\S+)\s+Partition: (\d+)\s+Leader: (\S+)\s+Replicas: (\S+)\s+Isr: (\S+)/)).filter(Boolean);
@@ -172,7 +172,7 @@ test("pasted output of kafka-topics --describe is counted, over all topics and a
       const led = (broker) => String(chosen.filter(([, , , leader]) => leader === broker).length);
       const inSync = new Set(chosen.flatMap(([, , , leader, , isr]) => (leader === "none" ? [] : isr.split(","))));
       const brokers = [...new Set(chosen.flatMap(([, , , , replicas]) => replicas.split(",")))].toSorted();
-      const counted = brokers.map((broker) => (inSync.has(broker) ? [broker, led(broker)] : [`${broker} (in sync nowhere)`, "no value"]));
+      const counted = brokers.map((broker) => (inSync.has(broker) ? [broker, led(broker)] : [`${broker} (not in any ISR)`, "0"]));
       return led("none") === "0" ? counted : [...counted, ["no leader", led("none")]];
     };
     const leaders = new Map(lines(before).map(([, topic, partition, leader]) => [`${topic} ${partition}`, leader]));
@@ -301,7 +301,7 @@ test("a gap in which the exporter was not reached is said to be one, with what i
       await page.getByLabel("From", { exact: true }).fill("2026-09-10 13:00");
       await page.getByLabel("to", { exact: true }).fill("2026-09-10 13:10");
       await page.getByRole("button", { name: "Take reading" }).click();
-      await page.getByText(`In line as ${id}`).waitFor();
+      await page.getByText(`Recorded as ${id}`).waitFor();
     }
     const sheet = page.locator("section", { hasText: "Was the source of these numbers reached?" }).last();
     await sheet.locator(".chart-host svg").waitFor();
@@ -334,7 +334,9 @@ test("where a source has several clusters, a reading is of the one that is named
     await page.getByText(/several clusters, which would be counted as one: strimzi_io_cluster is prod, test/).waitFor();
     await page.getByLabel("Only series with").fill('strimzi_io_cluster="prod"');
     await page.getByRole("button", { name: "Take reading" }).click();
-    await page.getByText('In line as E-1: count_values("broker", max by (topic, partition) (kafka_topic_partition_leader{strimzi_io_cluster="prod"}))').waitFor();
+    await page.getByText("E-1 has no leader data for").waitFor();
+    const { what } = await room.ada.answered(room.slug, "E-1");
+    assert.match(what.run.query.ask.text, /^count_values\("broker", max by \(topic, partition\) \(kafka_topic_partition_leader\{strimzi_io_cluster="prod"\}/);
     await context.close();
   } finally {
     await room.stop();

@@ -178,10 +178,16 @@ test("leadership of the convoy, taken from the real Prometheus", { timeout: 240_
   await opened.close();
   const expected = [864, 771, 756, 739, 674, 603, 258, 77];
   assert.equal(expected.reduce((sum, led) => sum + led), 4742);
-  assert.deepEqual(table.map(([, led]) => led), [...expected.map(String), "no value", "no value"]);
+  assert.deepEqual(table.map(([, led]) => led), [...expected.map(String), "0", "0"]);
   assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("elevated"), "clean", "clean", "unknown", "unknown"]);
   assert.match(text, /4742 partitions have a leader; balanced would be 474 on each of 10 brokers/);
   assert.match(text, /is the order of partitions led, 8 of 8 brokers/);
+  // The lab's exporter covers only the replicated topics, so it contradicts the brokers' own counts.
+  const brokers = await take("leaders", { to: "2026-09-10 15:50:00Z" });
+  const exporter = `E-${brokers.slice(2) - 1}`;
+  await ada.answered(slug, exporter);
+  const html = await (await ada.get(`/i/${slug}/leadership`)).text();
+  assert.match(html, new RegExp(`${brokers} and ${exporter} disagree about 10 brokers[^<]* leads 984 of 9784 partitions`));
   assert.deepEqual(complaints, []);
 });
 

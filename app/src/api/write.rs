@@ -386,6 +386,21 @@ pub async fn add_paste(
     backend.add_bytes(&session, &slug, command_id, command, "text/plain", text.as_bytes()).await
 }
 
+/// Adds pasted text with the time it was captured, which may be empty.
+#[server(prefix = "/rpc", endpoint = "add-paste-dated")]
+pub async fn add_dated_paste(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    title: String,
+    text: String,
+    #[server(default)] question: String,
+    #[server(default)] taken_at: String,
+) -> Result<Made, ApiError> {
+    let title = evidence::capture_time::append(title, moment(&taken_at, now()?)?);
+    add_paste(slug, command_id, stream, title, text, question).await
+}
+
 /// Makes a join link for a role, good for so many hours.
 #[server(name = MakeJoinLink, prefix = "/rpc", endpoint = "join-link")]
 pub async fn join_link(slug: Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {

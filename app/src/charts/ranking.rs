@@ -83,7 +83,7 @@ pub struct BrokerChart<'a> {
     pub times: &'a [Micros],
     /// What it led at each; none: it did not report.
     pub led: &'a [Option<u64>],
-    /// What would have been balanced at each.
+    /// The even share at each; NaN where the total is unknown.
     pub balanced: &'a [f64],
     /// The end of the scale, the same for all brokers.
     pub most: u64,
@@ -113,7 +113,8 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let led = broker.led.iter().map(|led| led.map(|led| led as f64));
     let led: Vec<DataPoint> = broker.times.iter().zip(led).flat_map(drawn).collect();
-    let balanced: Vec<DataPoint> = broker.times.iter().zip(broker.balanced.iter().copied().map(Some)).flat_map(drawn).collect();
+    let balanced: Vec<DataPoint> =
+        broker.times.iter().zip(broker.balanced.iter().map(|share| share.is_finite().then_some(*share))).flat_map(drawn).collect();
     let thin = |colour: &str, dash: LineStyleType| LineStyle::new().color(colour).width(1.5).type_(dash);
     let mut line = Line::new()
         .name("led")

@@ -211,8 +211,8 @@ fn json(option: Option<String>) -> Value {
 fn leadership_names_brokers_that_are_out_and_counts_what_nobody_leads_apart() {
     let text = "\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1\n\tTopic: t\tPartition: 1\tLeader: none\tReplicas: 2\tIsr: ";
     let option = json(leadership_json(&evidence::kafka::leadership(&evidence::kafka::partitions(text))));
-    assert_eq!(option["yAxis"]["data"], json!(["1", "2 (in sync nowhere)"]));
-    assert_eq!(option["series"][0]["data"], json!([1.0, null]));
+    assert_eq!(option["yAxis"]["data"], json!(["1", "2 (not in any ISR)"]));
+    assert_eq!(option["series"][0]["data"], json!([1.0, 0.0]));
     assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], json!(0.5));
     assert_eq!(option["series"][0]["markLine"]["label"]["position"], "start");
     assert_eq!(option["xAxis"]["name"], "partitions led; without a leader, counted apart: 1");

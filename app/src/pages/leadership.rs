@@ -19,6 +19,7 @@ use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::sending::Sending;
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
+use ledger::state::{Progress, State, What};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -184,7 +185,7 @@ fn sheets(page: RwSignal<LeadershipPage>, slug: Slug, desk: Desk) -> impl IntoVi
         }
     };
     view! {
-        <Show when=move || page.with(|page| page.sheets.is_empty())>{nothing_counted()}</Show>
+        <Show when=move || page.with(|page| page.sheets.is_empty() && page.said.is_empty())>{nothing_counted()}</Show>
         <For each=titles key=Clone::clone children=sheet/>
     }
 }
@@ -332,11 +333,26 @@ fn ClashForm(text: String, sides: String) -> impl IntoView {
     }
 }
 
+/// `None` while the query is queued or running.
+fn describe_result(state: &State, id: EvidenceId) -> Option<String> {
+    let What::Run(run) = &state.evidence.get(&id)?.what else { return None };
+    match &run.progress {
+        Progress::Pending => None,
+        Progress::Answered(answered) => Some(answered.summary.headline.phrase()),
+        Progress::Ended { .. } => Some("stopped without a result".to_owned()),
+    }
+}
+
 /// The form that asks the source of an own stream.
 fn take_form(streams: ViewFn) -> AnyView {
     let take = Sending::to::<TakeLeadership>();
+    let live = use_context::<Live>().unwrap_or_default();
+    let result = move |id| live.shown(|room| describe_result(&room?.state, id));
     let said = move || match take.value.get() {
-        Some(Ok(RunStarted::InLine { evidence, query })) => Some(format!("In line as {evidence}: {}", query.ask.text())),
+        Some(Ok(RunStarted::InLine { evidence, .. })) => Some(match result(evidence) {
+            Some(result) => format!("Recorded as {evidence}: {result}."),
+            None => format!("Queued as {evidence}."),
+        }),
         Some(Ok(RunStarted::NotSent { reason, .. })) => Some(format!("Not asked: {}. {}", reason.what, reason.todo)),
         _ => None,
     };
@@ -363,12 +379,12 @@ fn take_form(streams: ViewFn) -> AnyView {
                 <label>"Topics, regex " <input type="text" name="topics" autocomplete="off" placeholder="all"/></label>
                 <label>"Topics of consumer group " <input type="text" name="group" autocomplete="off" placeholder="none"/></label>
                 <label>"Only series with " <input type="text" name="only" autocomplete="off" placeholder="cluster=\"prod\""/></label>
-                <label>"From " <input type="text" name="from" autocomplete="off" placeholder="one minute only"/></label>
+                <label>"From " <input type="text" name="from" autocomplete="off" placeholder="optional"/></label>
                 <label>"to " <input type="text" name="to" autocomplete="off" placeholder="now"/></label>
                 <button type="submit">"Take reading"</button>
             </p>
             <p class="meta">"Inquest checks which known metrics the source has."</p>
-            <p class="meta saved" role="status">{said}</p>
+            <p class="meta" role="status">{said}</p>
         </CommandForm>
     }
     .into_any()

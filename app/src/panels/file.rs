@@ -26,6 +26,7 @@ pub fn FileField(
     let said = RwSignal::new(String::new());
     let added = RwSignal::new(0_u64);
     let input = NodeRef::<html::Input>::new();
+    let taken_at = NodeRef::<html::Input>::new();
     let first = choose.and_then(|page| page.streams.with_untracked(|streams| streams.first().map(|(key, _)| key.0.clone())));
     let stream = RwSignal::new(first.unwrap_or_else(|| desk.stream.with_value(|stream| stream.0.clone())));
     let add = move |_| {
@@ -34,9 +35,10 @@ pub fn FileField(
             return;
         };
         let name = js_sys::encode_uri_component(&file.name());
+        let time = js_sys::encode_uri_component(&taken_at.get().map(|input| input.value()).unwrap_or_default());
         let command = command_id(&seed, "file", added.get_untracked());
         let page = format!("/i/{slug}");
-        let address = format!("{page}/s/{}/upload?name={name}&command_id={command}", stream.get_untracked());
+        let address = format!("{page}/s/{}/upload?name={name}&taken_at={time}&command_id={command}", stream.get_untracked());
         said.set("Sending the file.".to_owned());
         spawn_local(async move {
             said.set(match send(&address, &file).await {
@@ -58,6 +60,7 @@ pub fn FileField(
     view! {
         <Show when=move || hydrated.get()>
             <label>"File, at most 32 MiB" <input type="file" node_ref=input/></label>
+            <label>"Taken at, UTC " <input type="text" node_ref=taken_at autocomplete="off" placeholder="optional"/></label>
             {choose.map(pick)}
             <div class="tools">
                 <button type="button" on:click=add.clone()>"Add as evidence"</button>

@@ -3,7 +3,7 @@
 use super::desk::Desk;
 use super::file::FileField;
 use super::picture::PictureField;
-use crate::api::write::{AddMaterial, AddPaste};
+use crate::api::write::{AddDatedPaste, AddMaterial};
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
 use ledger::id::QuestionId;
@@ -20,7 +20,7 @@ pub fn MaterialForms(
 ) -> impl IntoView {
     view! {
         <details open=opened>
-            <summary>"Add what is no query: a text, a link, a place in code, a statement, a file, a picture"</summary>
+            <summary>"Add a file, text or link"</summary>
             <PasteForm question opened/>
             <MaterialForm question is="link" summary="A link">
                 <label>"Address " <input type="url" name="url" required placeholder="https://"/></label>
@@ -58,7 +58,7 @@ fn fields_of(question: Signal<Option<QuestionId>>) -> impl IntoView {
 
 #[component]
 fn PasteForm(question: Signal<Option<QuestionId>>, opened: bool) -> impl IntoView {
-    let add = Sending::to::<AddPaste>();
+    let add = Sending::to::<AddDatedPaste>();
     view! {
         <details open=opened>
             <summary>"A text or the output of a tool"</summary>
@@ -66,6 +66,7 @@ fn PasteForm(question: Signal<Option<QuestionId>>, opened: bool) -> impl IntoVie
                 {fields_of(question)}
                 <label>"What it is, in one line " <input type="text" name="title" required autocomplete="off"/></label>
                 <label>"The text" <textarea name="text" rows="6" required class="mono"></textarea></label>
+                <label>"Taken at, UTC " <input type="text" name="taken_at" autocomplete="off" placeholder="optional"/></label>
                 <button type="submit">"Add as evidence"</button>
             </CommandForm>
         </details>

@@ -1,5 +1,7 @@
 //! Which query to ask for a reading, by the metrics that a source has.
 
+use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES};
+use super::roles::Role;
 use crate::entries::CHANGE_LABEL;
 
 /// The label that tells the number of a broker's replicas from the number of partitions that it leads.
@@ -69,6 +71,9 @@ pub struct Only<'a> {
 /// The end of the name that the Kafka exporter gives to the leaders of partitions.
 const LEADER: &str = "kafka_topic_partition_leader";
 
+/// With a longer step, a signal is reduced to its worst sample per step, so that no spike is skipped.
+const MAX_PLAIN_STEP_SECS: u32 = 5;
+
 /// The metrics that a source has, and what narrows their series.
 struct Source<'a> {
     names: &'a [String],
@@ -82,9 +87,9 @@ impl Source<'_> {
         if matchers.is_empty() { name.to_owned() } else { format!("{name}{{{}}}", matchers.join(",")) }
     }
 
-    /// Those of the first metric whose name fits in small letters.
+    /// Selects the first metric whose normalized name fits.
     fn first(&self, matchers: &str, fits: impl Fn(&str) -> bool) -> Option<String> {
-        self.names.iter().find(|name| fits(&name.to_ascii_lowercase())).map(|name| self.select(name, matchers))
+        self.names.iter().find(|name| fits(&normalize_name(name))).map(|name| self.select(name, matchers))
     }
 
     /// A value of Kafka that has a metric of its `own`, or shares one and is told by the label `name`: the JMX exporter writes it so without
@@ -94,26 +99,61 @@ impl Source<'_> {
         self.first("", |metric| metric.contains(own)).or_else(by_label)
     }
 
-    /// The leader of each partition. Two exporters say everything twice: the maximum makes one of both.
-    fn leaders(&self) -> Option<String> {
+    /// The exporter's series for the selected partitions.
+    fn select_partitions(&self) -> Option<String> {
         let Only { topics, group, .. } = self.only;
         let topics = if topics.is_empty() { String::new() } else { format!("topic=~{}", quoted(topics)) };
         let leaders = self.first(&topics, |name| name.ends_with(LEADER))?;
-        let set = if group.is_empty() {
+        Some(if group.is_empty() {
             leaders
         } else {
             let lag = self.first(&format!("consumergroup={}", quoted(group)), |name| name.ends_with("kafka_consumergroup_lag"))?;
             format!("{leaders} and on (topic, partition) {lag}")
-        };
-        Some(format!("max by (topic, partition) ({set})"))
+        })
     }
 
-    /// The same with the addresses of all brokers: the exporter has no leader count of one that leads nothing.
-    fn with_brokers(&self, leaders: String) -> String {
-        match self.first("", |name| name.ends_with("kafka_broker_info")) {
-            Some(info) => format!("{leaders} or {}", with_lost(&info)),
-            None => leaders,
+    /// The leader of each partition. The maximum merges the series of redundant exporters.
+    fn leaders(&self) -> Option<String> {
+        Some(format!("max by (topic, partition) ({})", self.select_partitions()?))
+    }
+
+    fn covers_all_topics(&self) -> bool {
+        self.only.topics.is_empty() && self.only.group.is_empty()
+    }
+
+    /// Adds to a query of kafka_exporter the brokers that lead nothing, and the context for checking its total.
+    fn add_exporter_context(&self, leaders: String) -> Option<String> {
+        let ending = |end: &str| self.first("", |name| name.ends_with(end));
+        let conflicts = format!("count(stddev by (topic, partition) ({}) > 0)", self.select_partitions()?);
+        let mut parts = vec![leaders, Role::Conflicts.tag(&conflicts)];
+        if let Some(info) = ending("kafka_broker_info") {
+            parts.extend([
+                Role::Expected.tag(&format!("count_over_time({info}[1d])")),
+                Role::SampledAt.tag(&format!("max(timestamp({info}))")),
+                Role::Samples.tag(&format!("max(count_over_time({info}[5m]))")),
+                info,
+            ]);
         }
+        if self.covers_all_topics() {
+            let total = |role: Role, flags: String| role.tag(&format!("sum(max by (topic, partition) ({flags}))"));
+            parts.extend(ending("partition_under_replicated_partition").map(|flags| total(Role::UnderReplicated, flags)));
+            parts.extend(ending("partition_leader_is_preferred").map(|flags| total(Role::NonPreferred, format!("1 - {flags}"))));
+            parts.extend(self.controller_context());
+        }
+        Some(parts.join(" or "))
+    }
+
+    /// The controller's counts. Standby controllers report the same or zero, so the maximum is the active one's.
+    fn controller_context(&self) -> impl Iterator<Item = String> {
+        let gauges = [
+            (Role::Partitions, "GlobalPartitionCount"),
+            (Role::Offline, "OfflinePartitionsCount"),
+            (Role::NonPreferred, "PreferredReplicaImbalanceCount"),
+        ];
+        gauges.into_iter().filter_map(|(role, name)| {
+            let gauge = self.value(&format!("kafkacontroller_{}", name.to_ascii_lowercase()), "kafkacontroller_value", name)?;
+            Some(role.tag(&format!("max({gauge}) or max(last_over_time({gauge}[1m]))")))
+        })
     }
 
     /// How many partitions each broker leads by its own count.
@@ -121,19 +161,69 @@ impl Source<'_> {
         self.value("replicamanager_leadercount", "replicamanager_value", "LeaderCount")
     }
 
-    /// The same with brokers that are gone, and with the number of replicas that each holds. None of some topics: brokers count all.
+    /// The brokers' own counts, with the context for checking their total. `None` for a selection of topics: brokers count all.
     fn counted_by_brokers(&self) -> Option<String> {
-        let counts_all = self.only.topics.is_empty() && self.only.group.is_empty();
-        let led = with_lost(&self.led_by_broker().filter(|_| counts_all)?);
-        Some(match self.value("replicamanager_partitioncount", "replicamanager_value", "PartitionCount") {
-            Some(held) => format!("{led} or {}", labelled(&held, COUNTS_LABEL, REPLICAS)),
-            None => led,
-        })
+        let led = self.led_by_broker().filter(|_| self.covers_all_topics())?;
+        let net_change = |span: &str| format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))");
+        let mut parts = vec![
+            led.clone(),
+            Role::Expected.tag(&format!("count_over_time({led}[1d])")),
+            Role::LastValue.tag(&format!("last_over_time({led}[1m]) unless {led}")),
+            Role::SampledAt.tag(&format!("timestamp({led}) or max_over_time(timestamp({led})[1m:5s])")),
+            Role::Samples.tag(&format!("count_over_time({led}[5m])")),
+            Role::NetChange1m.tag(&net_change("1m")),
+            Role::NetChange5m.tag(&net_change("5m")),
+        ];
+        let gauge = |name: &str| self.value(&format!("replicamanager_{}", name.to_ascii_lowercase()), "replicamanager_value", name);
+        parts.extend(gauge("PartitionCount").map(|held| labelled(&held, COUNTS_LABEL, REPLICAS)));
+        parts.extend(
+            gauge("UnderReplicatedPartitions").map(|count| Role::UnderReplicated.tag(&format!("{count} or last_over_time({count}[1m])"))),
+        );
+        parts.extend(self.controller_context());
+        Some(parts.join(" or "))
+    }
+
+    /// Adds the context for judging a signal: the broker's uptime and, for a latency, its baseline and trend.
+    fn add_signal_context(&self, wanted: Wanted, signal: &str, step_secs: Option<u32>) -> String {
+        let is_selector = !signal.ends_with(')');
+        let over = |span: &str| if is_selector { format!("{signal}[{span}]") } else { format!("{signal}[{span}:1m]") };
+        let worst = if wanted == Wanted::ProcessorIdle { "min" } else { "max" };
+        let measured = match step_secs.filter(|secs| *secs > MAX_PLAIN_STEP_SECS) {
+            Some(secs) => format!("{worst} without () ({worst}_over_time({}) or {signal})", over(&format!("{secs}s"))),
+            None => signal.to_owned(),
+        };
+        let uptime = format!("(time() - {}) and on (job, instance, pod) {signal}", self.select("process_start_time_seconds", ""));
+        let mut parts = vec![measured, Role::Uptime.tag(&uptime)];
+        if wanted == Wanted::FollowerLocalTime {
+            let (history, recent) = (over("6h"), over("1m"));
+            parts.push(
+                Role::Baseline
+                    .tag(&format!("quantile_over_time(0.25, {history}) and count_over_time({history}) >= {MIN_BASELINE_SAMPLES}")),
+            );
+            // Applied to a gauge, `resets` counts its decreases.
+            parts.push(Role::Falling.tag(&format!("resets({recent}) == changes({recent}) >= {MIN_DECREASES}")));
+        }
+        parts.join(" or ")
     }
 
     /// Whatever tells who leads, by either.
     fn any_leaders(&self) -> Option<String> {
         self.first("", |name| name.ends_with(LEADER)).or_else(|| self.led_by_broker())
+    }
+}
+
+/// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the metrics.
+///
+/// Leaders are read from both kafka_exporter and the brokers where both exist. `step_secs` is `None` for an instant.
+pub fn build_queries(wanted: Wanted, names: &[String], only: Only<'_>, step_secs: Option<u32>) -> Vec<String> {
+    let source = Source { names, only };
+    let Some(query) = query_for(wanted, names, only) else { return Vec::new() };
+    match wanted {
+        Wanted::Leaders if source.leaders().is_some() => std::iter::once(query).chain(source.counted_by_brokers()).collect(),
+        Wanted::FollowerLocalTime | Wanted::ProcessorIdle | Wanted::RequestQueue => {
+            vec![source.add_signal_context(wanted, &query, step_secs)]
+        }
+        _ => vec![query],
     }
 }
 
@@ -144,9 +234,9 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
     let source = Source { names, only };
     let ending = |end: &str| source.first("", |name| name.ends_with(end));
     match wanted {
-        Wanted::Partitions => source.leaders().map(|leaders| source.with_brokers(leaders)),
+        Wanted::Partitions => source.leaders().and_then(|leaders| source.add_exporter_context(leaders)),
         Wanted::Leaders => {
-            let counted = source.leaders().map(|leaders| source.with_brokers(format!("count_values(\"broker\", {leaders})")));
+            let counted = source.leaders().and_then(|leaders| source.add_exporter_context(format!("count_values(\"broker\", {leaders})")));
             counted.or_else(|| source.counted_by_brokers())
         }
         Wanted::BrokerCounts => source.counted_by_brokers(),
@@ -163,10 +253,12 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                 source.first("name=\"LocalTimeMs\",request=\"FetchFollower\"", |name| name.ends_with("requestmetrics_75thpercentile"))
             }),
         Wanted::Scrapes => {
-            let leaders = source.any_leaders()?;
-            let targets = source.select("", "__name__=~\"up|scrape_duration_seconds\"");
-            // Its series end with the scrapes, so the job is known by what it had within the last hour.
-            Some(format!("{targets} and on (job) group by (job) (last_over_time({leaders}[1h]))"))
+            // The leadership series end when scrapes fail, so a job is recognised by what it exported within the last hour.
+            let job = |metric: String| format!("group by (job) (last_over_time({metric}[1h]))");
+            let jobs: Vec<String> = [ending(LEADER), source.led_by_broker()].into_iter().flatten().map(job).collect();
+            // `or` ignores metric names, so the durations need a label of their own.
+            let durations = labelled(&source.select("scrape_duration_seconds", ""), "unit", "seconds");
+            (!jobs.is_empty()).then(|| format!("({} or {durations}) and on (job) ({})", source.select("up", ""), jobs.join(" or ")))
         }
         Wanted::NoLeader => {
             let offline = source.value("kafkacontroller_offlinepartitionscount", "kafkacontroller_value", "OfflinePartitionsCount");
@@ -212,9 +304,9 @@ pub fn asks_for_moves(query: &str) -> bool {
     query.contains(&format!("\"{CHANGE_LABEL}\""))
 }
 
-/// A metric that each broker has, and NaN for brokers that had it within the last day and no longer do.
-fn with_lost(metric: &str) -> String {
-    format!("{metric} or NaN * last_over_time({metric}[1d])")
+/// Lower-cases a metric name and removes the `total` that Bitnami's rules insert.
+pub(super) fn normalize_name(name: &str) -> String {
+    name.to_ascii_lowercase().replace("replicamanager_total_", "replicamanager_")
 }
 
 /// A series that is there while something changes, with the words for that.
@@ -223,7 +315,7 @@ fn changed(count: &str, words: &str) -> String {
 }
 
 /// A vector whose series have one more label.
-fn labelled(vector: &str, label: &str, value: &str) -> String {
+pub(super) fn labelled(vector: &str, label: &str, value: &str) -> String {
     format!("label_replace({vector}, \"{label}\", {}, \"\", \"\")", quoted(value))
 }
 

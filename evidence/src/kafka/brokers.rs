@@ -1,6 +1,7 @@
 //! Brokers under their several names: ids, pods, addresses.
 
 use super::BROKER_LABELS;
+use super::roles::is_context;
 use crate::reading::Series;
 use crate::time::Micros;
 use std::cmp::Ordering;
@@ -17,7 +18,7 @@ struct Known {
     id: String,
     host: String,
     rack: Option<String>,
-    /// Whether it was there at each time. NaN marks a broker that has left, see [`super::query_for`].
+    /// Whether it was there at each time. A context series, or NaN in older evidence, only shows that it once was.
     samples: Vec<(Micros, bool)>,
 }
 
@@ -28,7 +29,7 @@ impl KnownBrokers {
             id: one.label("id").unwrap_or_default().to_owned(),
             host: without_port(one.label("address").unwrap_or_default()).to_owned(),
             rack: one.label("rack").filter(|rack| !rack.is_empty()).map(str::to_owned),
-            samples: one.points.iter().map(|point| (point.at, !point.value.value().is_nan())).collect(),
+            samples: one.points.iter().map(|point| (point.at, !is_context(one) && !point.value.value().is_nan())).collect(),
         };
         Self(series.iter().filter(|one| gives_address(one)).map(known).collect())
     }
@@ -85,7 +86,8 @@ pub(super) fn gives_address(series: &Series) -> bool {
 
 /// The label by which all series of an answer name their broker.
 pub(super) fn broker_label(series: &[Series]) -> Option<&'static str> {
-    BROKER_LABELS.into_iter().find(|label| !series.is_empty() && series.iter().all(|one| one.label(label).is_some()))
+    let measured = || series.iter().filter(|one| !is_context(one));
+    BROKER_LABELS.into_iter().find(|label| measured().next().is_some() && measured().all(|one| one.label(label).is_some()))
 }
 
 /// Whether a host goes by a name: the whole of it, or its first label. The first number of an IP address is no name.
@@ -99,10 +101,15 @@ pub(super) fn same(left: &str, right: &str, known: &KnownBrokers) -> bool {
     if is_number(left) && is_number(right) {
         return left == right;
     }
-    let is_pod_of =
-        |pod: &str, id: &str| is_number(id) && pod.rsplit_once('-').is_some_and(|(_, number)| number == id) && known.id(pod).is_none();
+    let is_pod_of = |pod: &str, id: &str| is_number(id) && parse_ordinal(pod) == Some(id) && known.id(pod).is_none();
     let is_known = || known.id(left).is_some_and(|id| known.id(right) == Some(id));
     left == right || is_known() || is_pod_of(left, right) || is_pod_of(right, left)
+}
+
+/// The suffix of `kafka-3` or `kafka-3.example:7071`. A host named after its IP address has none.
+fn parse_ordinal(name: &str) -> Option<&str> {
+    let (prefix, ordinal) = name.split(['.', ':']).next()?.rsplit_once('-')?;
+    (prefix.split('-').filter(|part| is_number(part)).count() < 3).then_some(ordinal)
 }
 
 fn without_port(address: &str) -> &str {

@@ -1,12 +1,10 @@
-//! Who leads how much.
+//! Leader counts per broker, as a source reports them.
 
 use super::brokers::{by_name, called, is_host, same};
 use super::{KnownBrokers, Partition};
-use crate::number::Number;
-use crate::reading::{Cell, Column, ColumnRole, Table};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Leadership over a set of partitions.
+/// Unchecked leader counts. [`Distribution`](super::Distribution) adds their coverage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Leadership {
     /// Every broker that could lead, in the order of names.
@@ -24,9 +22,9 @@ pub struct Broker {
     pub id: String,
     /// Its host, where that is known besides.
     pub host: Option<String>,
-    /// Partitions that it leads; none while it is out, which is no zero.
+    /// Partitions that it leads; `None` if unknown.
     pub led: Option<u64>,
-    /// Why there is no number.
+    /// Why it is unavailable, if it is.
     pub out: Option<Out>,
     /// Partitions of which it holds a replica, leading or following; none where the source does not say.
     pub replicas: Option<u64>,
@@ -36,7 +34,7 @@ pub struct Broker {
     pub group: Option<String>,
 }
 
-/// Why a broker has no number.
+/// Why a broker is unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Out {
     /// It holds replicas and is in sync in none that has a leader: it is down or cut off.
@@ -51,7 +49,7 @@ impl Out {
     /// The phrase for it.
     pub fn words(self) -> &'static str {
         match self {
-            Self::InSyncNowhere => "in sync nowhere",
+            Self::InSyncNowhere => "not in any ISR",
             Self::BeingAdded => "replicas still being added",
             Self::DidNotReport => "did not report",
         }
@@ -66,7 +64,12 @@ impl Broker {
 
     /// Partitions that it holds and does not lead; none while it is out: it follows nobody.
     pub fn following(&self) -> Option<u64> {
-        Some(self.replicas?.saturating_sub(self.led?))
+        self.out.is_none().then_some(self.replicas?.saturating_sub(self.led?))
+    }
+
+    /// Whether another source's id, pod or instance refers to this broker.
+    pub fn has_name(&self, name: &str, known: &KnownBrokers) -> bool {
+        same(&self.id, name, known)
     }
 
     /// Its name in a sentence.
@@ -74,35 +77,17 @@ impl Broker {
         called(&self.short_name())
     }
 
-    /// Its name, with why it has no number.
+    /// Its name, with its state if it is unavailable.
     pub fn name(&self) -> String {
         self.out.map_or_else(|| self.short_name(), |out| format!("{} ({})", self.short_name(), out.words()))
     }
 }
 
 impl Leadership {
-    /// Partitions that are led.
-    pub fn led(&self) -> u64 {
-        self.brokers.iter().filter_map(|broker| broker.led).sum()
-    }
-
-    /// What each broker would lead if all that could led the same number; none without brokers.
-    pub fn balanced(&self) -> Option<f64> {
-        #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
-        (!self.brokers.is_empty()).then(|| self.led() as f64 / self.brokers.len() as f64)
-    }
-
-    /// Led partitions over the balanced number, with two decimals.
-    pub fn ratio(&self, led: u64) -> Option<String> {
-        let balanced = self.balanced().filter(|balanced| *balanced > 0.0)?;
-        #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
-        Some(format!("{:.2}", led as f64 / balanced))
-    }
-
-    /// Gives brokers their hosts.
+    /// Adds racks and hosts. A host that several brokers share identifies none of them and is omitted.
     pub fn named(mut self, known: &KnownBrokers) -> Self {
         for broker in &mut self.brokers {
-            broker.host = known.host(&broker.id).map(str::to_owned);
+            broker.host = known.host(&broker.id).filter(|host| known.id(host).is_some()).map(str::to_owned);
             broker.group = broker.group.take().or_else(|| known.rack(&broker.id).map(str::to_owned));
         }
         self
@@ -127,148 +112,25 @@ impl Leadership {
         self.named(known)
     }
 
-    /// The table of a page: a broker that is out has no number, partitions without a leader have a row of their own, and what the
-    /// source does not say has no column.
-    pub fn table(&self) -> Table {
-        let replicas = self.brokers.iter().any(|broker| broker.replicas.is_some());
-        let in_sync = self.brokers.iter().any(|broker| broker.in_sync.is_some());
-        let mut columns = vec![
-            Column::new("broker", ColumnRole::Key),
-            Column::new("partitions led", ColumnRole::Count),
-            Column::new("ratio to balanced", ColumnRole::Value),
-        ];
-        if replicas {
-            columns.extend(["replicas", "following"].map(|name| Column::new(name, ColumnRole::Count)));
-        }
-        columns.extend(in_sync.then(|| Column::new("in sync", ColumnRole::Count)));
-        let row = |broker: &Broker| {
-            let ratio = broker.led.and_then(|led| self.ratio(led)).and_then(|ratio| Number::parse(&ratio));
-            let mut row = vec![Cell::Text(broker.name()), Cell::count(broker.led), ratio.map_or(Cell::None, Cell::Number)];
-            if replicas {
-                row.extend([Cell::count(broker.replicas), Cell::count(broker.following())]);
-            }
-            row.extend(in_sync.then(|| Cell::count(broker.in_sync)));
-            row
-        };
-        let mut rows: Vec<Vec<Cell>> = self.brokers.iter().map(row).collect();
-        if let Some(count) = self.no_leader.filter(|count| *count > 0) {
-            let mut row = vec![Cell::Text("no leader".to_owned()), Cell::count(Some(count))];
-            row.resize(columns.len(), Cell::None);
-            rows.push(row);
-        }
-        Table { columns, rows, total: None }
-    }
-
     /// Puts brokers into groups that a person names: `rack 1: a, b; rack 2: c`. A broker is named by its id, its host, or the host's first
     /// label. A name that fits no broker is given back.
     pub fn grouped(mut self, text: &str) -> (Self, Vec<String>) {
-        let mut strange = Vec::new();
+        let mut unmatched = Vec::new();
         for group in text.split(';').filter(|group| !group.trim().is_empty()) {
             let Some((group, names)) = group.split_once(':') else {
-                strange.push(group.trim().to_owned());
+                unmatched.push(group.trim().to_owned());
                 continue;
             };
             for name in names.split([',', ' ']).map(str::trim).filter(|name| !name.is_empty()) {
                 let is = |broker: &&mut Broker| broker.id == name || broker.host.as_deref().is_some_and(|host| is_host(host, name));
                 match self.brokers.iter_mut().find(is) {
                     Some(broker) => broker.group = Some(group.trim().to_owned()),
-                    None => strange.push(name.to_owned()),
+                    None => unmatched.push(name.to_owned()),
                 }
             }
         }
-        (self, strange)
+        (self, unmatched)
     }
-
-    /// What some brokers lead over what so many would lead if all that could led the same number.
-    #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
-    fn share(&self, led: u64, brokers: usize) -> Option<f64> {
-        self.balanced().filter(|balanced| *balanced > 0.0).map(|balanced| led as f64 / (balanced * brokers as f64))
-    }
-
-    /// The brokers of each rack or node; none for those of which it is not known.
-    fn by_group(&self) -> BTreeMap<Option<&str>, Vec<&Broker>> {
-        let mut groups: BTreeMap<Option<&str>, Vec<&Broker>> = BTreeMap::new();
-        for broker in &self.brokers {
-            groups.entry(broker.group.as_deref()).or_default().push(broker);
-        }
-        groups
-    }
-
-    /// The rack or node that leads most for its number of brokers: its name, what it leads, and its share in percent.
-    pub fn heaviest_group(&self) -> Option<(String, u64, String)> {
-        let share = |(group, brokers): (Option<&str>, Vec<&Broker>)| {
-            let led = led_by(&brokers)?;
-            Some((group?.to_owned(), led, self.share(led, brokers.len())?))
-        };
-        let (group, led, share) = self.by_group().into_iter().filter_map(share).max_by(|one, other| one.2.total_cmp(&other.2))?;
-        Some((group, led, format!("{:.0} %", 100.0 * share)))
-    }
-
-    /// A row a rack or node; none where no broker is known to stand in one. The ratio is to what its brokers would lead if all that could led
-    /// the same number.
-    pub fn groups(&self) -> Option<Table> {
-        let groups = self.by_group();
-        if !groups.keys().any(Option::is_some) {
-            return None;
-        }
-        let columns = vec![
-            Column::new("rack or node", ColumnRole::Key),
-            Column::new("brokers", ColumnRole::Count),
-            Column::new("without a number", ColumnRole::Count),
-            Column::new("partitions led", ColumnRole::Count),
-            Column::new("ratio to balanced", ColumnRole::Value),
-        ];
-        let count = |count: usize| Cell::count(u64::try_from(count).ok());
-        let row = |(group, brokers): (Option<&str>, Vec<&Broker>)| {
-            let led = led_by(&brokers);
-            let ratio = led.and_then(|led| self.share(led, brokers.len())).and_then(|ratio| Number::parse(&format!("{ratio:.2}")));
-            vec![
-                Cell::Text(group.unwrap_or("not known").to_owned()),
-                count(brokers.len()),
-                count(brokers.iter().filter(|broker| broker.led.is_none()).count()),
-                Cell::count(led),
-                ratio.map_or(Cell::None, Cell::Number),
-            ]
-        };
-        Some(Table { columns, rows: groups.into_iter().map(row).collect(), total: None })
-    }
-
-    /// One sentence: the sum, the balanced number, who leads most and least, who has no number, what nobody leads.
-    pub fn sentence(&self) -> String {
-        let led = self.led();
-        let mut parts = vec![match self.no_leader {
-            Some(none) => format!("{led} of {} partitions have a leader", led + none),
-            None => format!("{led} partitions have a leader"),
-        }];
-        if let Some(balanced) = self.balanced() {
-            let (brokers, out) = (self.brokers.len(), self.brokers.iter().filter(|broker| broker.led.is_none()).count());
-            let out = if out == 0 { String::new() } else { format!(", the {out} without a number included") };
-            parts.push(format!("balanced would be {balanced:.0} on each of {brokers} brokers{out}"));
-        }
-        if self.only_leaders {
-            parts.push("brokers that lead nothing are not in this metric".to_owned());
-        }
-        let leads = |(broker, led): (&Broker, u64)| format!("{} leads {led}", broker.called());
-        let up = || self.brokers.iter().filter_map(|broker| Some((broker, broker.led?)));
-        if let (Some(most), Some(least)) = (up().max_by_key(|(_, led)| *led), up().min_by_key(|(_, led)| *led)) {
-            parts.push(format!("{}, {}", leads(most), leads(least)));
-        }
-        for out in [Out::InSyncNowhere, Out::BeingAdded, Out::DidNotReport] {
-            let names: Vec<String> = self.brokers.iter().filter(|broker| broker.out == Some(out)).map(Broker::short_name).collect();
-            if !names.is_empty() {
-                parts.push(format!("{}: {}", out.words(), names.join(", ")));
-            }
-        }
-        if let Some(count) = self.no_leader.filter(|count| *count > 0) {
-            parts.push(format!("without a leader: {count}"));
-        }
-        format!("{}.", parts.join("; "))
-    }
-}
-
-/// What some brokers lead together; none if none of them has a number.
-fn led_by(brokers: &[&Broker]) -> Option<u64> {
-    brokers.iter().filter_map(|broker| broker.led).reduce(u64::saturating_add)
 }
 
 /// Counts partitions per broker.

@@ -1,15 +1,20 @@
-//! Partitions led per broker as Prometheus has them, and the signals of a broker that stalls.
+//! Partitions led per broker as Prometheus has them.
 //!
 //! Names: the Kafka exporter's `kafka_topic_partition_leader` has the leader's id as its value; `LeaderCount` of Kafka's replica manager
 //! is exported under several spellings by the JMX exporter's usual rules, by Strimzi and by managed services.
 
-use super::ask::{COUNTS_LABEL, REPLICAS};
+mod verify;
+
+use super::ask::{COUNTS_LABEL, REPLICAS, normalize_name};
 use super::brokers::{broker_label, gives_address};
+use super::context::Context;
+use super::roles::is_context;
 use super::scrapes::asks_for_scrapes;
-use super::{Broker, KnownBrokers, Leadership, MOST_PROCESSOR_IDLE, Missing, Partition, share_unit};
+use super::{Broker, KnownBrokers, Leadership, Missing, Partition};
 use crate::number::Number;
 use crate::promql;
-use crate::reading::Series;
+use crate::query::{Ask, Query};
+use crate::reading::{Data, Reading, Series};
 use crate::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +25,7 @@ const GROUP_LABELS: [&str; 7] =
 /// What some exporters give as the leader of a partition that has none.
 const NOBODY: &str = "-1";
 
-/// Who says who leads.
+/// The source of leadership metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
     /// The Kafka exporter, from the cluster's metadata; a partition without a leader is missing there.
@@ -32,10 +37,11 @@ pub enum Origin {
 /// Which of the known metrics of leadership a query names, and whether its answer can be read as counts.
 pub fn origin_of(query: &str) -> Option<(Origin, String)> {
     let origin = |name: String| {
-        let small = name.to_ascii_lowercase();
-        if small.ends_with("kafka_topic_partition_leader") {
+        let normalized = normalize_name(&name);
+        if normalized.ends_with("kafka_topic_partition_leader") {
             Some((Origin::Exporter, name))
-        } else if small.contains("replicamanager_leadercount") || (small.contains("replicamanager_value") && query.contains("LeaderCount"))
+        } else if normalized.contains("replicamanager_leadercount")
+            || (normalized.contains("replicamanager_value") && query.contains("LeaderCount"))
         {
             Some((Origin::ReplicaManager, name))
         } else {
@@ -43,6 +49,12 @@ pub fn origin_of(query: &str) -> Option<(Origin, String)> {
         }
     };
     promql::metric_names(query).into_iter().find_map(origin).filter(|_| counts_leaders(query))
+}
+
+/// Whether a metric holds the brokers' own leader counts, under any of the supported naming schemes.
+pub fn has_leader_counts(metric: &str) -> bool {
+    let name = normalize_name(metric);
+    name.contains("replicamanager_leadercount") || name.contains("replicamanager_value")
 }
 
 /// Whether a query that names leaders counts them, and not something about them.
@@ -53,7 +65,7 @@ fn counts_leaders(query: &str) -> bool {
 /// Leadership as an answer has it, at each of its times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Led {
-    /// Who says it.
+    /// The source of the metric.
     pub origin: Origin,
     /// The metric.
     pub metric: String,
@@ -69,6 +81,15 @@ pub struct Led {
     groups: BTreeMap<String, String>,
     /// The addresses that the same answer gives.
     known: KnownBrokers,
+    context: Context,
+    /// The times at which a broker has several series.
+    doubled_at: BTreeSet<Micros>,
+    /// Whether a broker would be noticed if it missed a scrape.
+    lists_all_brokers: bool,
+    omits_topics: bool,
+    is_partial: bool,
+    /// Samples from before this time are not used.
+    window_start: Option<Micros>,
 }
 
 /// What an answer counts by.
@@ -101,7 +122,7 @@ struct Leaders {
 
 impl Leaders {
     fn read(series: &Series) -> Option<Self> {
-        let leader = |value: &Number| if value.text() == NOBODY { Some(-1) } else { i32::try_from(whole(value)?).ok() };
+        let leader = |value: &Number| if value.text() == NOBODY { Some(-1) } else { i32::try_from(parse_count(value)?).ok() };
         let samples = series.points.iter().filter_map(|point| Some((point.at, leader(&point.value)?)));
         Some(Self {
             topic: series.label("topic")?.to_owned(),
@@ -125,10 +146,19 @@ struct Count {
 }
 
 impl Led {
+    /// Like [`Self::read`], but also respects the query's window and the source's warnings about missing data.
+    pub fn from_reading(query: &Query, reading: &Reading) -> Option<Self> {
+        let Data::Series { series } = &reading.data else { return None };
+        // Pieces of the window that were not answered leave the other pieces whole.
+        let is_partial = reading.truncated.is_some() || reading.missing.len() > usize::from(reading.unanswered.is_some());
+        let window_start = matches!(query.ask, Ask::PromqlRange { .. }).then_some(query.window.start);
+        Some(Self { is_partial, window_start, ..Self::read(query.ask.text(), series)? })
+    }
+
     /// Reads the series of an answer: leaders of partitions, or counts per broker. None if it is neither.
     pub fn read(query: &str, series: &[Series]) -> Option<Self> {
         let (origin, metric) = origin_of(query)?;
-        let counted: Vec<&Series> = series.iter().filter(|one| !gives_address(one)).collect();
+        let counted: Vec<&Series> = series.iter().filter(|one| !gives_address(one) && !is_context(one)).collect();
         let all_have = |label: &str| !counted.is_empty() && counted.iter().all(|one| one.label(label).is_some());
         let label = match origin {
             Origin::Exporter => match promql::counted_label(query) {
@@ -154,10 +184,28 @@ impl Led {
             Some((one.label(label.as_ref()?)?.to_owned(), group.to_owned()))
         };
         let groups = counted.iter().filter_map(|one| group(one)).collect();
-        let doubled = label.as_ref().filter(|_| origin == Origin::ReplicaManager).and_then(|label| doubled(&counted, label));
-        let names_leaderless = brokers.remove(NOBODY);
-        let known = KnownBrokers::read(series);
-        (!times.is_empty()).then_some(Self { origin, metric, doubled, times, counts, brokers, names_leaderless, groups, known })
+        let own_label = label.as_deref().filter(|_| origin == Origin::ReplicaManager);
+        let duplicates = own_label.map(|label| find_duplicates(&counted, label)).unwrap_or_default();
+        let context = Context::read(series, own_label);
+        brokers.extend(context.brokers().cloned());
+        let looks_back = query.contains("[1d]") || times.len() > 1 && brokers.len() > 1;
+        (!times.is_empty()).then(|| Self {
+            origin,
+            metric,
+            doubled: duplicates.values().next().map(|broker| (*broker).to_owned()),
+            doubled_at: duplicates.into_keys().collect(),
+            names_leaderless: brokers.remove(NOBODY),
+            known: KnownBrokers::read(series),
+            lists_all_brokers: looks_back && !own_label.is_some_and(|label| promql::chooses_by(query, label)),
+            omits_topics: false,
+            is_partial: false,
+            window_start: None,
+            times,
+            counts,
+            brokers,
+            groups,
+            context,
+        })
     }
 
     /// The times it has, in order.
@@ -170,7 +218,7 @@ impl Led {
         self.times.range(..=at).next_back().or_else(|| self.times.first()).copied()
     }
 
-    /// Who led how much at one of its times. Brokers that the answer has at other times only did not report.
+    /// The unchecked counts at one of its times; see [`Self::distribution`].
     pub fn at(&self, at: Micros, known: &KnownBrokers) -> Leadership {
         // Addresses of the same answer are of the same times.
         let known = if self.known.is_empty() { known } else { &self.known };
@@ -196,6 +244,7 @@ impl Led {
         if let Counts::Partitions(partitions) = &mut self.counts {
             for partition in partitions {
                 partition.is_chosen = keeps(&partition.topic);
+                self.omits_topics |= !partition.is_chosen;
             }
         }
     }
@@ -220,7 +269,7 @@ fn led_at(partitions: &[Leaders], at: Micros) -> BTreeMap<String, Count> {
     brokers.into_iter().map(|(id, led)| (id.to_string(), Count { led: Some(led), replicas: None })).collect()
 }
 
-/// The numbers of brokers by time; none if one of them is no count. NaN marks a broker that no longer reports.
+/// The numbers of brokers by time; `None` if a value is not a count. In older evidence, NaN marks a broker that no longer reports.
 fn counts_of(series: &[&Series], label: &str) -> Option<BTreeMap<Micros, BTreeMap<String, Count>>> {
     let mut times: BTreeMap<Micros, BTreeMap<String, Count>> = BTreeMap::new();
     for one in series {
@@ -228,114 +277,27 @@ fn counts_of(series: &[&Series], label: &str) -> Option<BTreeMap<Micros, BTreeMa
         for point in one.points.iter().filter(|point| !point.value.value().is_nan()) {
             let count = times.entry(point.at).or_default().entry(broker.to_owned()).or_default();
             let sum = if one.label(COUNTS_LABEL) == Some(REPLICAS) { &mut count.replicas } else { &mut count.led };
-            *sum = Some(sum.unwrap_or(0) + whole(&point.value)?);
+            *sum = Some(sum.unwrap_or(0) + parse_count(&point.value)?);
         }
     }
     Some(times)
 }
 
-/// A broker that has several series of one count at the same time.
-fn doubled(series: &[&Series], label: &str) -> Option<String> {
-    let mut seen = BTreeSet::new();
-    for one in series {
-        let broker = one.label(label)?;
+/// The times at which a broker has several series of the same count, each with one such broker.
+fn find_duplicates<'a>(series: &[&'a Series], label: &str) -> BTreeMap<Micros, &'a str> {
+    let (mut seen, mut duplicates) = (BTreeSet::new(), BTreeMap::new());
+    for (broker, one) in series.iter().filter_map(|one| Some((one.label(label)?, one))) {
         for point in one.points.iter().filter(|point| !point.value.value().is_nan()) {
             if !seen.insert((broker, one.label(COUNTS_LABEL), point.at)) {
-                return Some(broker.to_owned());
+                duplicates.entry(point.at).or_insert(broker);
             }
         }
     }
-    None
+    duplicates
 }
 
-fn whole(number: &Number) -> Option<u64> {
+fn parse_count(number: &Number) -> Option<u64> {
     let value = number.value();
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "checked to be whole and in range")]
     ((0.0..1e15).contains(&value) && value.fract() == 0.0).then_some(value as u64)
-}
-
-/// A number by which brokers can be ranked.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Signal {
-    /// Local time of followers' fetches, 75th or any other percentile, in ms: 1 to 2 on a healthy broker.
-    FollowerLocalTime,
-    /// Idle share of network processors, from 0 to 1; less is worse.
-    ProcessorIdle,
-    /// The same from 0 to 100.
-    ProcessorIdlePercent,
-    /// Length of the request queue.
-    RequestQueue,
-    /// Any other metric; more counts as worse, but of what is called idle.
-    Other(String),
-}
-
-impl Signal {
-    /// What an answer shows, in the unit that all of its numbers have.
-    pub fn of_answer(query: &str, series: &[Series]) -> Self {
-        let values = series.iter().flat_map(|one| &one.points).map(|point| point.value.value());
-        match Self::of(query) {
-            Self::ProcessorIdle if share_unit(values, MOST_PROCESSOR_IDLE) < 1.0 => Self::ProcessorIdlePercent,
-            signal => signal,
-        }
-    }
-
-    /// What a query asks about.
-    pub fn of(query: &str) -> Self {
-        let names = promql::metric_names(query);
-        let has = |parts: &[&str]| names.iter().any(|name| parts.iter().all(|part| name.to_ascii_lowercase().contains(part)));
-        let is_local_time = has(&["localtimems"]) || has(&["requestmetrics", "percentile"]) && query.contains("LocalTimeMs");
-        // Without rules the JMX exporter has one metric for several values, which this label tells apart.
-        let named = [names.clone(), promql::exactly(query, "name")].concat();
-        let all = named.join(" ").to_ascii_lowercase();
-        if is_local_time && query.contains("FetchFollower") {
-            Self::FollowerLocalTime
-        } else if all.contains("processor") && all.contains("idle") && !all.contains("handler") {
-            Self::ProcessorIdle
-        } else if all.contains("requestqueuesize") {
-            Self::RequestQueue
-        } else {
-            Self::Other(named.join(", "))
-        }
-    }
-
-    /// Its name, with its unit in parentheses.
-    pub fn words(&self) -> String {
-        match self {
-            Self::FollowerLocalTime => "FetchFollower local time (ms)".to_owned(),
-            Self::ProcessorIdle => "idle share of network processors".to_owned(),
-            Self::ProcessorIdlePercent => "idle network processors (%)".to_owned(),
-            Self::RequestQueue => "request queue (requests)".to_owned(),
-            Self::Other(names) => names.clone(),
-        }
-    }
-
-    /// Whether less is worse.
-    pub fn less_is_worse(&self) -> bool {
-        match self {
-            Self::ProcessorIdle | Self::ProcessorIdlePercent => true,
-            Self::FollowerLocalTime | Self::RequestQueue => false,
-            Self::Other(names) => names.to_ascii_lowercase().contains("idle"),
-        }
-    }
-}
-
-/// One number per broker at the newest time that is not after the one asked for (else the first): of several series of a broker the
-/// worst. None if the series name no brokers.
-pub fn worst_per_broker(signal: &Signal, series: &[Series], at: Micros) -> Option<(Micros, Vec<(String, Number)>)> {
-    let label = broker_label(series)?;
-    let times: BTreeSet<Micros> = series.iter().flat_map(|one| one.points.iter().map(|point| point.at)).collect();
-    let at = times.range(..=at).next_back().or_else(|| times.first()).copied()?;
-    let mut worst: BTreeMap<String, Number> = BTreeMap::new();
-    for one in series {
-        let Some(point) = one.points.iter().find(|point| point.at == at && !point.value.value().is_nan()) else { continue };
-        let is_worse = |other: &Number| {
-            let (one, other) = (point.value.value(), other.value());
-            if signal.less_is_worse() { one < other } else { one > other }
-        };
-        let broker = one.label(label)?.to_owned();
-        if worst.get(&broker).is_none_or(is_worse) {
-            worst.insert(broker, point.value.clone());
-        }
-    }
-    Some((at, worst.into_iter().collect()))
 }

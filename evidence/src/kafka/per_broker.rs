@@ -1,39 +1,58 @@
-//! A reading of leaders, as headlines and charts have it.
+//! Reduces the response to a Leadership query to what its headline and chart show.
 
 use super::ask::{COUNTS_LABEL, REPLICAS};
 use super::brokers::gives_address;
-use super::{KnownBrokers, Led};
+use super::roles::is_context;
+use super::{KnownBrokers, Led, origin_of};
 use crate::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use std::collections::BTreeMap;
 
-/// Makes a reading of leaders speak of partitions led per broker alone.
+/// Removes context series and turns leadership metrics into one series of counts per broker. Other readings stay unchanged.
 ///
-/// Its answer can hold what is no number to compare with them: addresses, replicas, brokers that are gone, or the leader of each partition in
-/// place of counts. Any other reading stays as it is.
+/// A response with nothing but context has the outcome "no data".
 pub fn led_alone(reading: &mut Reading, query: &str) {
-    let Data::Series { series } = &reading.data else { return };
-    if !series.iter().any(is_no_count) {
+    let Data::Series { series } = &mut reading.data else { return };
+    let is_leadership = series.iter().any(|one| is_auxiliary(one) || names_partition(one)) && origin_of(query).is_some();
+    if let Some(led) = is_leadership.then(|| Led::read(query, series)).flatten() {
+        *series = count_per_broker(&led);
+        reading.headline = Headline { unit: "partitions led".to_owned(), ..Headline::of_series(series) };
+        reading.missing.extend(describe_shortfall(&led));
+    } else if is_leadership && series.iter().all(is_auxiliary) {
+        series.clear();
+        reading.headline = Headline::new("no leader data", "");
+    } else if series.iter().any(is_context) {
+        series.retain(|one| !is_context(one));
+        reading.headline.text = Headline::of_series(series).text;
+    } else {
         return;
     }
-    let Some(led) = Led::read(query, series) else { return };
+    reading.outcome = Outcome::of_series(series);
+}
+
+fn count_per_broker(led: &Led) -> Vec<Series> {
     let mut brokers: BTreeMap<(usize, String), Vec<Point>> = BTreeMap::new();
     for at in led.times() {
-        for (place, broker) in led.at(at, &KnownBrokers::default()).brokers.iter().enumerate() {
-            let points = brokers.entry((place, broker.short_name())).or_default();
+        for (index, broker) in led.distribution(at, &KnownBrokers::default()).counts().brokers.iter().enumerate() {
+            let points = brokers.entry((index, broker.short_name())).or_default();
             points.extend(broker.led.map(|led| Point { at, value: Number::count(led) }));
         }
     }
-    let of_broker = |((_, name), points)| Series::new(vec![("broker".to_owned(), name)], points, 0);
-    let series: Vec<Series> = brokers.into_iter().map(of_broker).collect();
-    reading.outcome = Outcome::of_series(&series);
-    reading.headline = Headline { unit: "partitions led".to_owned(), ..Headline::of_series(&series) };
-    reading.data = Data::Series { series };
+    brokers.into_iter().map(|((_, name), points)| Series::new(vec![("broker".to_owned(), name)], points, 0)).collect()
 }
 
-fn is_no_count(series: &Series) -> bool {
-    let names_leader = series.label("topic").is_some() && series.label("partition").is_some();
-    // NaN marks a broker that no longer reports.
-    let is_gone = !series.points.is_empty() && series.points.iter().all(|point| point.value.value().is_nan());
-    names_leader || is_gone || gives_address(series) || series.label(COUNTS_LABEL) == Some(REPLICAS)
+/// Why the total is unknown, if it is unknown at every time.
+fn describe_shortfall(led: &Led) -> Option<String> {
+    let shortfalls = led.times().into_iter().map(|at| led.distribution(at, &KnownBrokers::default()).coverage().shortfall);
+    shortfalls.collect::<Option<Vec<_>>>()?.last().map(ToString::to_string)
+}
+
+fn names_partition(series: &Series) -> bool {
+    series.label("topic").is_some() && series.label("partition").is_some()
+}
+
+fn is_auxiliary(series: &Series) -> bool {
+    // Older evidence pads missing brokers with NaN.
+    let is_padding = !series.points.is_empty() && series.points.iter().all(|point| point.value.value().is_nan());
+    is_padding || is_context(series) || gives_address(series) || series.label(COUNTS_LABEL) == Some(REPLICAS)
 }

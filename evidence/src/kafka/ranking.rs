@@ -1,10 +1,11 @@
 //! The ranking of partitions led beside the ranking of a signal.
 
 use super::brokers::same;
+use super::conditions::BASELINE_FACTOR;
 use super::{KnownBrokers, Leadership, Signal};
 use crate::number::Number;
 
-/// FetchFollower local time beyond this is a stall, in ms; healthy brokers have 1 to 2.
+/// FetchFollower local time up to this is never a stall, in ms.
 const SLOW_FOLLOWER_MS: f64 = 10.0;
 /// Network processors that are idle less than this are blocked.
 const BUSY_IDLE: f64 = 0.2;
@@ -23,7 +24,7 @@ pub enum Judgement {
 }
 
 impl Judgement {
-    /// What a value of a signal means; none for signals without a known limit.
+    /// Compares a value with the signal's fixed limit, if it has one. [`Conditions`](super::Conditions) also considers the broker's history.
     pub fn of(signal: &Signal, value: f64) -> Option<Self> {
         let beyond = |is: bool, judgement| Some(if is { judgement } else { Self::Clean });
         match signal {
@@ -47,7 +48,9 @@ impl Judgement {
     /// The rule in words.
     pub fn rule(signal: &Signal) -> Option<String> {
         match signal {
-            Signal::FollowerLocalTime => Some(format!("elevated above {SLOW_FOLLOWER_MS} ms")),
+            Signal::FollowerLocalTime => {
+                Some(format!("elevated above {SLOW_FOLLOWER_MS} ms and {BASELINE_FACTOR} times the broker's baseline"))
+            }
             Signal::ProcessorIdle => Some(format!("blocked below {BUSY_IDLE} idle")),
             Signal::ProcessorIdlePercent => Some(format!("blocked below {} % idle", 100.0 * BUSY_IDLE)),
             Signal::RequestQueue => Some(format!("blocked from {FULL_QUEUE} requests, nine tenths of the default of 500")),

@@ -1,5 +1,6 @@
 //! Partitions without a leader, and leaders whose followers are missing, as metrics count them.
 
+use super::has_context;
 use crate::number::Number;
 use crate::promql;
 use crate::reading::Series;
@@ -20,6 +21,9 @@ pub enum Missing {
 impl Missing {
     /// What a query counts, if it counts any of them.
     pub fn of(query: &str) -> Option<Self> {
+        if has_context(query) {
+            return None;
+        }
         let text = query.to_ascii_lowercase();
         let counts = promql::keeps_counts(query);
         if counts && text.contains("offlinepartitionscount")

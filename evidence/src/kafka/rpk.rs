@@ -4,12 +4,12 @@ use super::brokers::by_name;
 use super::{Broker, Leadership};
 use std::collections::BTreeMap;
 
-/// Who leads how much by its section LEADER DISTRIBUTION, with replicas where it says so; none if the text has no such section.
+/// Reads the section LEADER DISTRIBUTION, or else counts the partition table. `None` if the text has neither.
 ///
 /// A dash is not known, which is no zero. A broker that holds replicas and is not in the list of leaders leads nothing. How many partitions
 /// have no leader stands in a remark, if there are any.
 pub fn rpk_leadership(text: &str) -> Option<Leadership> {
-    let leaders = section(text, "LEADER DISTRIBUTION")?;
+    let Some(leaders) = section(text, "LEADER DISTRIBUTION") else { return count_partition_table(text) };
     let replicas = section(text, "REPLICA DISTRIBUTION").unwrap_or_default();
     let mut brokers: BTreeMap<String, Broker> = BTreeMap::new();
     for (id, count) in &leaders {
@@ -22,6 +22,44 @@ pub fn rpk_leadership(text: &str) -> Option<Leadership> {
     let mut brokers: Vec<Broker> = brokers.into_values().collect();
     brokers.sort_by(|one, other| by_name(&one.id, &other.id));
     (!brokers.is_empty()).then(|| Leadership { brokers, no_leader: leaderless(text), only_leaders: false })
+}
+
+/// Counts the table with the column LEADER-ID, which is all that earlier versions print.
+fn count_partition_table(text: &str) -> Option<Leadership> {
+    let mut lines = text.lines();
+    let column = lines
+        .by_ref()
+        .filter(|line| line.contains("PARTITION"))
+        .find_map(|line| line.split_whitespace().position(|name| name == "LEADER-ID"))?;
+    let rows: BTreeMap<_, _> = lines.filter_map(|line| parse_row(line, column)).collect();
+    let mut counts: BTreeMap<u32, (u64, u64)> = BTreeMap::new();
+    for row in rows.values() {
+        if let Some(leader) = row.leader {
+            counts.entry(leader).or_default().0 += 1;
+        }
+        for replica in &row.replicas {
+            counts.entry(*replica).or_default().1 += 1;
+        }
+    }
+    let broker =
+        |(id, (led, held)): (u32, (u64, u64))| Broker { id: id.to_string(), led: Some(led), replicas: Some(held), ..Broker::default() };
+    let no_leader = u64::try_from(rows.values().filter(|row| row.leader.is_none()).count()).ok();
+    (!counts.is_empty()).then(|| Leadership { brokers: counts.into_iter().map(broker).collect(), no_leader, only_leaders: false })
+}
+
+struct PartitionRow {
+    leader: Option<u32>,
+    replicas: Vec<u32>,
+}
+
+/// Returns the row with the cells that identify its partition. Replicas are printed as `[broker-core ...]`.
+fn parse_row(line: &str, leader_column: usize) -> Option<(Vec<&str>, PartitionRow)> {
+    let (cells, rest) = line.split_once('[')?;
+    let mut cells = cells.split_whitespace();
+    let key: Vec<&str> = cells.by_ref().take(leader_column).collect();
+    key.last()?.parse::<u32>().ok()?;
+    let replicas = rest.split_once(']')?.0.split_whitespace().filter_map(|replica| replica.split('-').next()?.parse().ok());
+    Some((key, PartitionRow { leader: cells.next().and_then(|leader| leader.parse().ok()), replicas: replicas.collect() }))
 }
 
 /// The count in a remark such as `(ListOffsets failure: 1 partition has no leader from a metadata lookup)`.

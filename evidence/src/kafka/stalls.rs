@@ -1,7 +1,7 @@
 //! When which broker stalled, by a signal over time: a stall that moves on shows as one broker after the other.
 
-use super::brokers::{broker_label, called, same};
-use super::{Broker, Judgement, KnownBrokers, Signal};
+use super::brokers::{called, same};
+use super::{Broker, Condition, Conditions, Judgement, KnownBrokers, Signal};
 use crate::reading::Series;
 use crate::time::{Micros, Window};
 use std::cmp::Reverse;
@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 
 /// Stalls that a sentence names, the longest.
 const NAMED: usize = 4;
+/// A stalled broker misses scrapes, so a gap up to this long does not end its stall.
+const BRIDGED_GAP_SECS: i64 = 90;
 
 /// A time in which a broker was beyond a signal's limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,50 +34,41 @@ impl Stall {
     }
 }
 
-/// The stalls in an answer over time, the earliest first: of several series of a broker the worst counts. A sample that is missing ends a
-/// stall: a query may leave out what is healthy. None for signals without a known limit, and for series that name no brokers.
+/// The stalls in a range response, earliest first. Empty if the signal has no known limit or the series name no brokers.
 pub fn stalls(signal: &Signal, series: &[Series], step_secs: u32) -> Vec<Stall> {
-    let Some(label) = broker_label(series) else { return Vec::new() };
-    let mut brokers: BTreeMap<&str, BTreeMap<Micros, Judgement>> = BTreeMap::new();
-    for one in series {
-        let Some(broker) = one.label(label) else { continue };
-        let judged = brokers.entry(broker).or_default();
-        for point in one.points.iter().filter(|point| point.value.value().is_finite()) {
-            let Some(judgement) = Judgement::of(signal, point.value.value()) else { return Vec::new() };
-            let worst = judged.entry(point.at).or_insert(judgement);
-            *worst = judgement.max(*worst);
-        }
-    }
-    let apart = i64::from(step_secs) * 1_500_000;
-    let mut found: Vec<Stall> = Vec::new();
-    for (broker, judged) in brokers {
-        let mut current: Option<Stall> = None;
-        let mut clean_at: Option<Micros> = None;
-        for (at, judgement) in judged {
-            if judgement == Judgement::Clean {
+    let max_gap_secs = BRIDGED_GAP_SECS.max(i64::from(step_secs) * 3 / 2);
+    let Conditions(brokers) = Conditions::assess(signal, series);
+    let mut found: Vec<Stall> = brokers.iter().flat_map(|(broker, conditions)| find_stalls(broker, conditions, max_gap_secs)).collect();
+    found.sort_by_key(|stall| stall.window.start);
+    found
+}
+
+fn find_stalls(broker: &str, conditions: &BTreeMap<Micros, Condition>, max_gap_secs: i64) -> Vec<Stall> {
+    let mut found = Vec::new();
+    let mut current: Option<Stall> = None;
+    let mut clean_at: Option<Micros> = None;
+    for (&at, condition) in conditions {
+        let follows = |before: Micros| at <= before.plus_secs(max_gap_secs);
+        match (condition.stall(), &mut current) {
+            (None, _) => {
                 found.extend(current.take().map(|stall| Stall { over_at: Some(at), ..stall }));
                 clean_at = Some(at);
-                continue;
             }
-            let follows = |before: Micros| at.0.saturating_sub(before.0) <= apart;
-            match &mut current {
-                Some(stall) if stall.judgement == judgement && follows(stall.window.end) => stall.window.end = at,
-                _ => {
-                    let (window, begin_seen) = (Window { start: at, end: at }, clean_at.is_some_and(follows));
-                    found.extend(current.replace(Stall { broker: broker.to_owned(), judgement, window, begin_seen, over_at: None }));
-                }
+            (Some(_), Some(stall)) if follows(stall.window.end) => stall.window.end = at,
+            (Some(judgement), _) => {
+                let (window, begin_seen) = (Window { start: at, end: at }, clean_at.is_some_and(follows));
+                found.extend(current.replace(Stall { broker: broker.to_owned(), judgement, window, begin_seen, over_at: None }));
             }
         }
-        found.extend(current);
     }
-    found.sort_by(|one, other| (one.window.start, &one.broker).cmp(&(other.window.start, &other.broker)));
+    found.extend(current);
     found
 }
 
 /// One sentence: who stalled when, in the order of time, as far as the samples tell.
 pub fn stalls_sentence(stalls: &[Stall]) -> String {
     if stalls.is_empty() {
-        return "No broker was beyond the limit.".to_owned();
+        return "The samples show no stall.".to_owned();
     }
     let mut longest: Vec<&Stall> = stalls.iter().collect();
     longest.sort_by_key(|stall| (Reverse(stall.judgement), Reverse(stall.window.end.0 - stall.window.start.0)));
@@ -87,32 +80,32 @@ pub fn stalls_sentence(stalls: &[Stall]) -> String {
         let is_new = std::mem::replace(&mut day, at.day()) != at.day();
         if is_new { at.short() } else { at.clock().get(..5).unwrap_or_default().to_owned() }
     };
-    let mut said = String::new();
+    let mut text = String::new();
     let mut before: Option<&Stall> = None;
     for stall in longest.iter().copied() {
-        said.push_str(match before {
+        text.push_str(match before {
             None => "",
             Some(before) if before.window.end < stall.window.start => ", then ",
             Some(_) => ", ",
         });
-        said.push_str(&called(&stall.broker));
+        text.push_str(&called(&stall.broker));
         if before.is_none_or(|before| before.judgement != stall.judgement) {
-            said.push_str(&format!(" was {}", stall.judgement.word()));
+            text.push_str(&format!(" was {}", stall.judgement.word()));
         }
-        said.push_str(&course(stall, &mut time));
+        text.push_str(&course(stall, &mut time));
         before = Some(stall);
     }
     let more = match stalls.len() - longest.len() {
         0 => String::new(),
         more => format!("; {more} shorter ones"),
     };
-    format!("{said}{more}.")
+    format!("{text}{more}.")
 }
 
 /// From when to when, and by when it was over: samples are minutes apart, and what ended it may lie between two.
 fn course(stall: &Stall, mut time: impl FnMut(Micros) -> String) -> String {
     let Window { start, end } = stall.window;
-    let mut said = if start == end {
+    let mut text = if start == end {
         format!(" at {}", time(start))
     } else {
         let earlier = if stall.begin_seen { "" } else { " or earlier" };
@@ -120,8 +113,8 @@ fn course(stall: &Stall, mut time: impl FnMut(Micros) -> String) -> String {
         format!(" {}{earlier} to {}{later}", time(start), time(end))
     };
     if let Some(at) = stall.over_at {
-        let well = if stall.judgement == Judgement::Blocked { "free" } else { "normal" };
-        said.push_str(&format!(" ({well} at {})", time(at)));
+        let well = if stall.judgement == Judgement::Blocked { "free" } else { "easing" };
+        text.push_str(&format!(" ({well} at {})", time(at)));
     }
-    said
+    text
 }

@@ -1,6 +1,6 @@
 //! `kafka-topics --describe`, of any version, with or without a reassignment or eligible leader replicas.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A partition as the tool prints it. Brokers are ids as text: they are names, not numbers to count with.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,9 +26,34 @@ pub struct Partition {
 /// The partitions of a pasted output; none if the text has no such line, so that it is something else.
 ///
 /// A line of a partition is a list of `Name: value` parted by tabs (copies may have blanks instead). Lines of topics and whatever a
-/// shell prints around them are passed over.
+/// shell prints around them are skipped. Of a partition that is listed twice, the last line counts.
 pub fn partitions(text: &str) -> Vec<Partition> {
-    text.lines().filter_map(partition).collect()
+    let mut seen = BTreeSet::new();
+    let listed = text.lines().rev().filter_map(partition);
+    let mut unique: Vec<Partition> = listed.filter(|one| seen.insert((one.topic.clone(), one.partition))).collect();
+    unique.reverse();
+    unique
+}
+
+pub(super) fn has_partitions(text: &str) -> bool {
+    text.lines().any(|line| partition(line).is_some())
+}
+
+/// Topics with fewer partitions than their header declares, or without a header: filters such as `--under-replicated-partitions` print none.
+pub(super) fn find_incomplete_topics(text: &str, partitions: &[Partition]) -> BTreeSet<String> {
+    let declared: BTreeMap<String, usize> = text.lines().filter_map(parse_header).collect();
+    let mut listed: BTreeMap<&String, usize> = declared.keys().map(|topic| (topic, 0)).collect();
+    for partition in partitions {
+        *listed.entry(&partition.topic).or_default() += 1;
+    }
+    listed.into_iter().filter(|(topic, count)| declared.get(*topic).is_none_or(|all| count < all)).map(|(topic, _)| topic.clone()).collect()
+}
+
+/// A topic and its partition count. Older versions print no space after the colons.
+fn parse_header(line: &str) -> Option<(String, usize)> {
+    let value = |name: &str| line.split_once(name)?.1.split_whitespace().next();
+    let count = value("PartitionCount:")?.parse().ok()?;
+    Some((value("Topic:")?.to_owned(), count))
 }
 
 fn partition(line: &str) -> Option<Partition> {
@@ -45,7 +70,7 @@ fn partition(line: &str) -> Option<Partition> {
     Some(Partition {
         topic: value("Topic")?.to_owned(),
         partition: number,
-        leader: value("Leader").filter(|leader| is_broker(leader)).map(str::to_owned),
+        leader: Some(value("Leader")?).filter(|leader| is_broker(leader)).map(str::to_owned),
         replicas: list("Replicas"),
         in_sync: list("Isr"),
         adding: list("AddingReplicas"),
@@ -58,7 +83,7 @@ fn partition(line: &str) -> Option<Partition> {
 fn fields(line: &str) -> Vec<(String, String)> {
     let mut fields: Vec<(String, String)> = Vec::new();
     // The only names of two words, `Adding Replicas` and `Removing Replicas`, become one.
-    for word in line.replace("ing Replicas:", "ingReplicas:").split_whitespace() {
+    for word in line.trim_start_matches('\u{feff}').replace("ing Replicas:", "ingReplicas:").split_whitespace() {
         if let Some(name) = word.strip_suffix(':') {
             fields.push((name.to_owned(), String::new()));
         } else if let Some((_, value)) = fields.last_mut().filter(|(_, value)| value.is_empty() || value.ends_with(',')) {

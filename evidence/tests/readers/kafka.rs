@@ -27,10 +27,10 @@ fn partitions_led_are_those_that_awk_counts() {
 }
 
 #[test]
-fn a_broker_that_is_down_is_named_and_has_no_number() {
+fn a_broker_that_is_down_is_named_and_leads_zero() {
     let table = read("topics-describe-1-broker2-down").table();
     let row = table.rows.iter().find(|row| matches!(&row[0], Cell::Text(name) if name.starts_with('2'))).expect("broker 2");
-    assert_eq!(row[..3], [Cell::Text("2 (in sync nowhere)".into()), Cell::None, Cell::None]);
+    assert_eq!(row[..2], [Cell::Text("2 (not in any ISR)".into()), Cell::count(Some(0))]);
 }
 
 #[test]
@@ -122,8 +122,8 @@ fn another_text_has_no_partitions() {
 
 #[test]
 fn the_sentence_says_sum_balance_extremes_and_who_is_out() {
-    let expected = "295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers, the 1 without a number included; broker 1 leads 154, broker 3 leads 141; \
-        in sync nowhere: 2.";
+    let expected = "Not in any ISR: broker 2. 295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers. \
+        Most: broker 1 (154). Fewest: broker 2 (0).";
     assert_eq!(read("topics-describe-1-broker2-down").sentence(), expected);
 }
 

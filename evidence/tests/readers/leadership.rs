@@ -244,7 +244,7 @@ fn headline_and_chart_of_a_reading_have_partitions_led_and_neither_addresses_nor
     assert_eq!(led.headline.phrase(), "10 series, 0 to 864 partitions led");
     let Data::Series { series: brokers } = led.data else { panic!("no series") };
     let drawn: Vec<usize> = brokers.iter().map(|one| one.points.len()).collect();
-    assert_eq!(drawn, [1, 1, 1, 1, 1, 1, 1, 1, 0, 0], "the last two are gone");
+    assert_eq!(drawn, [1; 10], "the last two are gone, and so lead zero");
     let leader = |partition: &str, id: &str| series(&[("topic", "core.events"), ("partition", partition)], &[(AT, id)]);
     let leaders = reading("kafka_topic_partition_leader", vec![leader("0", "7"), leader("1", "7"), leader("2", "9")]);
     assert_eq!(leaders.headline.phrase(), "2 series, 1 to 2 partitions led");
@@ -324,28 +324,25 @@ fn a_partition_that_only_one_output_of_kafka_topics_has_did_not_move() {
 fn a_reading_is_asked_for_under_the_name_that_the_source_has() {
     let names = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
     let ask = |wanted, has: &[&str], topics, group| query_for(wanted, &names(has), Only { topics, group, series: "" });
+    let measurement = |query: Option<String>| Some(query?.split(" or ").next()?.to_owned());
     let exporter = ["kafka_topic_partition_leader", "kafka_consumergroup_lag", "kafka_server_replicamanager_leadercount"];
     assert_eq!(
-        ask(Wanted::Leaders, &exporter, "core.*", "replicator-1").as_deref(),
+        measurement(ask(Wanted::Leaders, &exporter, "core.*", "replicator-1")).as_deref(),
         Some(
             "count_values(\"broker\", max by (topic, partition) (kafka_topic_partition_leader{topic=~\"core.*\"} and on (topic, partition) \
              kafka_consumergroup_lag{consumergroup=\"replicator-1\"}))"
         )
     );
     assert_eq!(
-        ask(Wanted::Leaders, &["kafka_server_ReplicaManager_Value"], "", "").as_deref(),
-        Some(
-            "kafka_server_ReplicaManager_Value{name=\"LeaderCount\"} or \
-             NaN * last_over_time(kafka_server_ReplicaManager_Value{name=\"LeaderCount\"}[1d]) or \
-             label_replace(kafka_server_ReplicaManager_Value{name=\"PartitionCount\"}, \"counts\", \"replicas\", \"\", \"\")"
-        )
+        measurement(ask(Wanted::Leaders, &["kafka_server_ReplicaManager_Value"], "", "")).as_deref(),
+        Some("kafka_server_ReplicaManager_Value{name=\"LeaderCount\"}")
     );
     assert_eq!(ask(Wanted::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""), None);
     // When a source was reached is the same for all topics.
     assert!(ask(Wanted::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "").is_some());
     assert_eq!(ask(Wanted::Leaders, &["up"], "", ""), None);
     assert_eq!(
-        ask(Wanted::Partitions, &exporter, "core.*", "").as_deref(),
+        measurement(ask(Wanted::Partitions, &exporter, "core.*", "")).as_deref(),
         Some("max by (topic, partition) (kafka_topic_partition_leader{topic=~\"core.*\"})")
     );
     let queue = "kafka_network_requestchannel_requestqueuesize";
@@ -410,8 +407,8 @@ fn a_reading_of_one_cluster_narrows_every_selector() {
     let cases = wanted.iter().map(|wanted| (*wanted, &own[..])).chain(wanted.iter().map(|wanted| (*wanted, &shared[..])));
     for (wanted, names) in cases.filter(|(wanted, names)| *wanted != Wanted::Partitions || names.len() == own.len()) {
         let query = query_for(wanted, names, Only { series: "cluster=\"prod\"", ..Only::default() }).expect("a query");
-        // Every metric here begins so; the targets of scrapes are chosen by an expression.
-        let selectors = query.matches("kafka_").count() + query.matches("__name__").count();
+        // Every metric here begins so; the query for scrapes has two more.
+        let selectors = query.matches("kafka_").count() + 2 * query.matches("scrape_duration_seconds").count();
         assert_eq!((promql::check(&query), query.matches("cluster=\"prod\"").count()), (Ok(()), selectors), "{query}");
     }
 }

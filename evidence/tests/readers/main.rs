@@ -9,9 +9,11 @@
 )]
 
 mod cases;
+mod conditions;
 mod entries;
 mod kafka;
 mod leadership;
+mod listings;
 mod moments;
 mod paste;
 mod pieces;

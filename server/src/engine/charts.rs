@@ -9,9 +9,9 @@ use crate::bodies::Bodies;
 use crate::drawing::{Drawings, Size};
 use app::api::error::ApiError;
 use app::api::records::LeadershipAsk;
-use app::charts::{Asked, EffectChart, Noted, Side, chart_json, effect_json, leadership_json, on_clock, with_noted};
+use app::charts::{Asked, EffectChart, Noted, Side, chart_json, distribution_json, effect_json, on_clock, with_noted};
 use evidence::entries::{Entries, entries};
-use evidence::kafka::{self, Leadership, LoggedRequest, logged_requests, partitions, rpk_leadership};
+use evidence::kafka::{self, Distribution, KnownBrokers, Listing, LoggedRequest, logged_requests};
 use evidence::promql;
 use evidence::query::Ask;
 use evidence::reading::{Data, Series};
@@ -144,7 +144,7 @@ fn first_acts(actions: impl Iterator<Item = Noted>, changes: impl Iterator<Item 
 /// The chart of an answer, or of a pasted text that is understood.
 fn evidence_option(record: &Evidence, bytes: &[u8], near: Option<Window>) -> Option<String> {
     if let What::Material { .. } = record.what {
-        return leadership_json(&leadership_of(std::str::from_utf8(bytes).ok()?)?);
+        return distribution_json(&leadership_of(std::str::from_utf8(bytes).ok()?)?);
     }
     let (query, mut reading) = reading_of(record, bytes)?;
     kafka::led_alone(&mut reading, query.ask.text());
@@ -162,7 +162,7 @@ fn evidence_option(record: &Evidence, bytes: &[u8], near: Option<Window>) -> Opt
 /// What a pasted text says, where it is understood.
 pub(super) enum Understood {
     /// Who leads how much, by `kafka-topics --describe` or rpk.
-    Leadership(Leadership),
+    Leadership(Distribution),
     /// Requests as a broker logged them.
     Requests(Vec<LoggedRequest>),
     /// Things with a time: a log, a chat, a table.
@@ -179,9 +179,8 @@ pub(super) fn understood(bytes: &[u8], recorded: Micros) -> Option<Understood> {
     if requests.is_empty() { entries(text, recorded).ok().map(Understood::Entries) } else { Some(Understood::Requests(requests)) }
 }
 
-fn leadership_of(text: &str) -> Option<Leadership> {
-    let partitions = partitions(text);
-    if partitions.is_empty() { rpk_leadership(text) } else { Some(kafka::leadership(&partitions)) }
+fn leadership_of(text: &str) -> Option<Distribution> {
+    Some(Listing::parse(text)?.distribution(&KnownBrokers::default()))
 }
 
 /// The chart of what an action did to its metric, or to one series of it, by the name under which that was compared.

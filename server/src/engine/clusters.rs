@@ -1,9 +1,9 @@
-//! Kafka clusters: their brokers may have the same names, so what is said of one is not said of another.
+//! Keeps Kafka clusters apart: their brokers may have the same names.
 
 use super::Engine;
 use super::picks::query_of;
-use super::taking::refused;
-use crate::sources::HelpAsk;
+use super::taking::{refuse_failed_lookup, refused};
+use crate::sources::LookupScope;
 use app::api::error::ApiError;
 use evidence::promql;
 use ledger::id::EvidenceId;
@@ -11,7 +11,9 @@ use ledger::state::State;
 use std::collections::BTreeSet;
 
 /// Labels that tell clusters apart where one Prometheus has several.
-const CLUSTERS: [&str; 3] = ["strimzi_io_cluster", "kafka_cluster", "cluster"];
+const CLUSTERS: [&str; 6] = ["strimzi_io_cluster", "kafka_cluster", "cluster", "env", "namespace", "job"];
+/// How far Prometheus looks back for a sample.
+const LOOK_BACK_SECS: i64 = 300;
 
 /// The matchers of the field "Only series with", without braces around them.
 pub(super) fn only_series(text: &str) -> Result<&str, ApiError> {
@@ -20,7 +22,7 @@ pub(super) fn only_series(text: &str) -> Result<&str, ApiError> {
     if series.is_empty() || promql::are_matchers(series) {
         return Ok(series);
     }
-    let why = format!("\"{series}\" chooses no series");
+    let why = format!("\"{series}\" is not a list of label matchers");
     Err(refused(why, "Write labels with their values as in PromQL: cluster=\"prod\"."))
 }
 
@@ -39,19 +41,19 @@ pub(super) fn of_others(state: &State, id: EvidenceId) -> BTreeSet<EvidenceId> {
 }
 
 impl Engine {
-    /// Refuses a query that would take the brokers of several clusters for those of one, as far as the source says it. `series` are the
-    /// matchers that its series fit, of which `metric` is one.
-    pub(super) async fn check_one_cluster(&self, source: &str, metric: &str, series: &str) -> Result<(), ApiError> {
+    /// Refuses if the series of these metrics come from several clusters. Labels that the scope's matchers name are not checked.
+    pub(super) async fn check_one_cluster(&self, scope: LookupScope<'_>, metrics: &[String]) -> Result<(), ApiError> {
+        let (source, selector) = (scope.source, format!("up{{{}}}", scope.matchers));
         for label in CLUSTERS {
-            if promql::chooses_by(&format!("{metric}{{{series}}}"), label) {
-                return Ok(());
+            if metrics.is_empty() || promql::chooses_by(&selector, label) {
+                continue;
             }
-            let ask = HelpAsk::LabelValues { label: label.to_owned(), metric: metric.to_owned(), series: series.to_owned() };
-            let clusters: Vec<String> =
-                self.sources.help(source, ask).await.unwrap_or_default().into_iter().map(|value| value.name).collect();
+            let clusters = self.sources.list_label_values(scope.looking_back(LOOK_BACK_SECS), label, metrics).await;
+            let clusters = clusters.map_err(|reason| refuse_failed_lookup(source, reason))?;
             if let [first, _, ..] = clusters.as_slice() {
                 let why = format!("{source} has several clusters, which would be counted as one: {label} is {}", clusters.join(", "));
-                return Err(refused(why, &format!("Choose one under \"Only series with\", such as {label}=\"{first}\".")));
+                let hint = format!("Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster.");
+                return Err(refused(why, &hint));
             }
         }
         Ok(())

@@ -1,20 +1,21 @@
-//! The leadership page: who leads how much, beside who stalls. It is made of evidence on record, and asks nobody.
+//! The Leadership page. It selects and loads recorded evidence for the analyses in [`evidence::kafka`], and queries no source.
 
 mod chart;
 mod chosen;
-mod clash;
+mod disagreement;
 mod dumps;
-mod glance;
+mod fallback;
 mod groups;
+mod headline;
 mod history;
 mod kinds;
 mod marks;
 mod ranked;
+mod reading;
 mod sheets;
 mod take;
 #[cfg(test)]
 mod tests;
-mod told;
 mod views;
 
 pub(super) use self::chart::ranking_option;
@@ -22,7 +23,7 @@ pub(super) use self::dumps::dumps_near;
 use self::dumps::findings_on;
 use self::kinds::{counts_leaderless, is_names, is_scrapes, is_signal, is_text, lacks_followers, shows_stalls};
 use self::ranked::PerBroker;
-use self::told::Told;
+use self::reading::LeadershipReading;
 use self::views::View;
 pub(super) use self::views::Views;
 use super::charts::read;
@@ -32,7 +33,9 @@ use super::results::step_of;
 use crate::bodies::Bodies;
 use app::api::error::ApiError;
 use app::api::records::{Choice, LeadershipAsk, LeadershipPage, Sheet};
-use evidence::kafka::{KnownBrokers, Leadership, Missing, Row, Signal, Stall, join, largest, origin_of, stalls, worst_per_broker};
+use evidence::kafka::{
+    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest, origin_of, stalls, worst_per_broker,
+};
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
@@ -61,11 +64,11 @@ async fn page(
     ask: LeadershipAsk,
     now: Micros,
 ) -> Result<(LeadershipPage, Option<View>), ApiError> {
-    let shelf = Shelf::new(bodies, ledger, state);
-    let readings = shelf.readings().await;
+    let loader = Loader::new(bodies, ledger, state);
+    let readings = loader.readings().await;
     let typed = ask.clone();
-    let (view, unread) = match shelf.view(ask, &readings, now).await {
-        Err(refused @ ApiError::Refused { .. }) => (shelf.view(LeadershipAsk::default(), &readings, now).await?, Some(refused)),
+    let ((view, mut sentences), unread) = match loader.view(ask, &readings, now).await {
+        Err(refused @ ApiError::Refused { .. }) => (loader.view(LeadershipAsk::default(), &readings, now).await?, Some(refused)),
         view => (view?, None),
     };
     let dumps = match &view {
@@ -75,7 +78,7 @@ async fn page(
     let shown_by = findings_on(state, &dumps);
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: words_of(record) };
     let pick = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
-        state.evidence.values().rev().filter(|one| stands(state, one.id) && wanted(one)).map(choice).collect()
+        state.evidence.values().rev().filter(|one| is_active(state, one.id) && wanted(one)).map(choice).collect()
     };
     let (signals, names) = (pick(is_signal), pick(is_names));
     let readings: Vec<Choice> = readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
@@ -91,12 +94,13 @@ async fn page(
     let offered = readings.iter().map(|choice| &choice.id);
     let marked = sheets.iter().flat_map(|sheet| &sheet.marked).map(|(id, ..)| *id);
     let chosen = view.as_ref().map(|view| &view.chosen);
-    let ended_with = chosen.map(|chosen| glance::ended_with(state, chosen.stalls())).unwrap_or_default();
+    let ended_with = chosen.map(|chosen| headline::ended_with(state, chosen.stalls())).unwrap_or_default();
     let evidence = cited.chain(offered).chain(&dumps).map(|id| AnyId::from(*id));
     let ids: BTreeSet<AnyId> = evidence.chain(marked).chain(shown_by.iter().chain(&ended_with).copied()).collect();
     let chips = ids.into_iter().filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
     let stream = chosen.and_then(|chosen| state.evidence.get(&chosen.of.id)).map(|record| record.stream.clone());
-    let (said, advice) = chosen.map(|chosen| glance::glance(chosen, !shown_by.is_empty())).unwrap_or_default();
+    sentences.extend(chosen.into_iter().flat_map(headline::summarize));
+    let (said, advice) = (sentences.join(" "), chosen.map_or_else(|| headline::advise_without_data(&sentences), headline::advise));
     let (ask, missed) = chosen.map(|chosen| (chosen.ask.clone(), chosen.missed)).unwrap_or_default();
     let ask = if unread.is_some() { typed } else { ask };
     Ok((
@@ -135,7 +139,7 @@ pub(super) struct Stalled {
     pub stalls: Vec<Stall>,
 }
 
-/// Who stalled in a window, by the evidence that tells it of most brokers for longest, leaving out what stands `apart`.
+/// The stalls in a window, by the evidence that covers most brokers for longest and shows any. Evidence in `apart` is ignored.
 pub(super) async fn stalls_in(
     bodies: &dyn Bodies,
     ledger: &LedgerId,
@@ -143,21 +147,28 @@ pub(super) async fn stalls_in(
     apart: &BTreeSet<EvidenceId>,
     window: Window,
 ) -> Option<Stalled> {
-    let told = |record: &Arc<Evidence>| {
-        let counts = stands(state, record.id) && !apart.contains(&record.id) && shows_stalls(record);
+    let score = |record: &Arc<Evidence>| {
+        let counts = is_active(state, record.id) && !apart.contains(&record.id) && shows_stalls(record);
         let (query, series) = query_of(record).filter(|_| counts)?;
         let shared = query.window.end.min(window.end).0 - query.window.start.max(window.start).0;
-        Some((u64::try_from(shared).ok()?.saturating_mul(series), record.id)).filter(|(told, _)| *told > 0)
+        Some((u64::try_from(shared).ok()?.saturating_mul(series), record.id)).filter(|(score, _)| *score > 0)
     };
-    let (_, id) = state.evidence.values().filter_map(told).max()?;
-    let (query, series) = read(bodies, ledger, state, id, series_of).await.ok()?;
-    let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
-    let stalls = stalls(&signal, &series, step_secs);
-    Some(Stalled { id, signal, step_secs, stalls })
+    let candidates: BTreeSet<(u64, EvidenceId)> = state.evidence.values().filter_map(score).collect();
+    let mut without_stalls = None;
+    for (_, id) in candidates.into_iter().rev().take(TRIED) {
+        let Ok((query, series)) = read(bodies, ledger, state, id, series_of).await else { continue };
+        let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
+        let stalled = Stalled { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
+        if !stalled.stalls.is_empty() {
+            return Some(stalled);
+        }
+        without_stalls.get_or_insert(stalled);
+    }
+    without_stalls
 }
 
 /// The evidence of an incident.
-struct Shelf<'a> {
+struct Loader<'a> {
     bodies: &'a dyn Bodies,
     ledger: &'a LedgerId,
     state: &'a State,
@@ -165,7 +176,7 @@ struct Shelf<'a> {
     apart: BTreeSet<EvidenceId>,
 }
 
-impl<'a> Shelf<'a> {
+impl<'a> Loader<'a> {
     fn new(bodies: &'a dyn Bodies, ledger: &'a LedgerId, state: &'a State) -> Self {
         Self { bodies, ledger, state, apart: BTreeSet::new() }
     }
@@ -175,14 +186,17 @@ impl<'a> Shelf<'a> {
         Self { apart: of_others(self.state, id), ..*self }
     }
 
-    /// What the charts and tables of a page are taken from; none while nothing counts who leads.
-    async fn view(&self, ask: LeadershipAsk, readings: &[EvidenceId], now: Micros) -> Result<Option<View>, ApiError> {
-        let Some((chosen, shelf)) = self.choose(ask, readings, now).await? else { return Ok(None) };
-        Ok(Some(View { sheets: shelf.sheets(&chosen, readings).await, chosen }))
+    /// The page's content, or `None` without leader data, and notices about readings that could not be shown.
+    async fn view(&self, ask: LeadershipAsk, readings: &[EvidenceId], now: Micros) -> Result<(Option<View>, Vec<String>), ApiError> {
+        let selection = self.select_reading(chosen::parse_id(&ask.of)?, chosen::parse_time(&ask.at, now)?, readings).await?;
+        let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
+        let (mut chosen, loader) = self.choose(reading, ask, readings, now).await?;
+        chosen.disagreements = loader.find_disagreements(&chosen, readings).await;
+        Ok((Some(View { sheets: loader.sheets(&chosen).await, chosen }), selection.notices))
     }
 
-    async fn told(&self, id: EvidenceId) -> Option<Told> {
-        read(self.bodies, self.ledger, self.state, id, Told::read).await.ok()
+    async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
+        read(self.bodies, self.ledger, self.state, id, LeadershipReading::read).await.ok()
     }
 
     async fn series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
@@ -195,14 +209,21 @@ impl<'a> Shelf<'a> {
         let mut pastes = 0;
         for record in self.state.evidence.values().rev() {
             let is_one = match &record.what {
-                What::Run(_) => query_of(record).is_some_and(|(query, series)| series > 1 && origin_of(query.ask.text()).is_some()),
+                What::Run(run) => match query_of(record).filter(|(query, _)| origin_of(query.ask.text()).is_some()) {
+                    // A single series may be a total or one broker's count, and NaN padding may be all there is.
+                    Some((_, series)) if series == 1 || run.query.ask.text().contains("NaN") => {
+                        self.load_reading(record.id).await.is_some()
+                    }
+                    query => query.is_some(),
+                },
                 What::Material { .. } if pastes < PASTES && is_text(record) => {
                     pastes += 1;
-                    self.told(record.id).await.is_some()
+                    let is_listing = |_: &Evidence, bytes: &[u8]| Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(());
+                    read(self.bodies, self.ledger, self.state, record.id, is_listing).await.is_ok()
                 }
                 What::Material { .. } => false,
             };
-            if is_one && stands(self.state, record.id) {
+            if is_one && is_active(self.state, record.id) {
                 found.push(record.id);
             }
         }
@@ -210,30 +231,20 @@ impl<'a> Shelf<'a> {
         found
     }
 
-    async fn first(&self, ids: &[EvidenceId]) -> Option<Told> {
-        for id in ids {
-            if let Some(told) = self.told(*id).await {
-                return Some(told);
-            }
+    /// The reading to draw over time: the selected one if it has a history, else the first that has.
+    async fn first_history(&self, ids: &[EvidenceId], selected: LeadershipReading) -> Option<LeadershipReading> {
+        if selected.times().len() >= HISTORY {
+            return Some(selected);
         }
-        None
-    }
-
-    /// The first that tells of several times; `read` may be it.
-    async fn first_history(&self, ids: &[EvidenceId], read: Told) -> Option<Told> {
-        let mut read = Some(read);
         for id in ids.iter().filter(|id| !self.apart.contains(id)) {
             let ranges =
                 |record: &Arc<Evidence>| matches!(&record.what, What::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
             if !self.state.evidence.get(id).is_some_and(ranges) {
                 continue;
             }
-            let told = match read.take_if(|read| read.id == *id) {
-                None => self.told(*id).await,
-                read => read,
-            };
-            if let Some(told) = told.filter(|told| told.times().len() >= HISTORY) {
-                return Some(told);
+            let reading = self.load_reading(*id).await;
+            if let Some(reading) = reading.filter(|reading| reading.times().len() >= HISTORY) {
+                return Some(reading);
             }
         }
         None
@@ -269,7 +280,7 @@ impl<'a> Shelf<'a> {
             .state
             .evidence
             .values()
-            .filter(|record| stands(self.state, record.id) && !self.apart.contains(&record.id) && wanted(record));
+            .filter(|record| is_active(self.state, record.id) && !self.apart.contains(&record.id) && wanted(record));
         let mut found: Vec<_> = wanted.filter_map(|record| Some((distance(query_of(record)?.0.window), record.id))).collect();
         found.sort_unstable();
         found.into_iter().map(|(_, id)| id).collect()
@@ -289,12 +300,12 @@ impl<'a> Shelf<'a> {
         let (query, series) = self.series(id).await?;
         let signal = Signal::of_answer(query.ask.text(), &series);
         let (at, values) = worst_per_broker(&signal, &series, at)?;
-        Some(PerBroker { id, signal, at, values })
+        Some(PerBroker { id, conditions: Conditions::assess(&signal, &series), signal, at, values })
     }
 }
 
 /// Whether nobody retracted a piece of evidence.
-fn stands(state: &State, id: EvidenceId) -> bool {
+fn is_active(state: &State, id: EvidenceId) -> bool {
     !state.fallen.contains_key(&id.into())
 }
 

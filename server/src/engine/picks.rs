@@ -43,7 +43,7 @@ pub(super) fn named(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiErr
     match text.trim() {
         "" => Ok(None),
         text => {
-            let why = || format!("\"{text}\" is no id of evidence, such as E-17");
+            let why = || format!("\"{text}\" is not an evidence ID (example: E-17)");
             text.parse().map(Some).map_err(|_| unreadable("the evidence", page, &why()))
         }
     }
@@ -51,6 +51,6 @@ pub(super) fn named(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiErr
 
 /// What of a page's address can't be read, and why.
 pub(super) fn unreadable(what: &str, page: &str, why: &str) -> ApiError {
-    let todo = "Choose again; nothing was written or asked.".to_owned();
+    let todo = "Change the selection.".to_owned();
     Refusal { kind: RefusalKind::Invalid, what: format!("read {what} of the {page} page"), why: why.to_owned(), todo }.into()
 }

@@ -309,10 +309,14 @@ impl Engine {
     ) -> Result<MapTaken, ApiError> {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
-        let names = self.metric_names(&source).await?;
+        let series = only_series(&form.only)?;
+        let window = app::plan::plan("", &form.from, &form.to, "", self.clock.now(), 0)
+            .map_err(|error| refused(error.to_string(), "Correct the time."))?
+            .window;
+        let scope = crate::sources::LookupScope { ledger, stream: &form.stream, source: &source, matchers: series, window };
+        let names = self.metric_names(scope).await?;
         let chosen: Vec<&str> = form.requests.iter().map(String::as_str).collect();
         let requests = if chosen.is_empty() { REQUESTS.to_vec() } else { chosen };
-        let series = only_series(&form.only)?;
         let text = request_metrics_query(&names, &requests, series).ok_or_else(|| {
             refused(
                 format!("{source} has no request timers of brokers (kafka_network_requestmetrics_localtimems), nor idle times or queues"),
@@ -320,7 +324,7 @@ impl Engine {
             )
         })?;
         if let Some(metric) = promql::listed(&text, "__name__").first() {
-            self.check_one_cluster(&source, metric, series).await?;
+            self.check_one_cluster(scope, std::slice::from_ref(metric)).await?;
         }
         let run = |from: &str, to: &str| promql_run(form.stream.clone(), text.clone(), from.to_owned(), to.to_owned(), String::new());
         let mut windows = vec![("incident", run(&form.from, &form.to))];

@@ -66,7 +66,7 @@ impl Engine {
             let said = said.or_else(|| is_empty_request_log(&record, &bytes).then(|| Understood::Requests(Vec::new())));
             let holds = holds_of(&record, &bytes, picture, said.as_ref());
             let sentence = match said {
-                Some(Understood::Leadership(leadership)) => leadership.sentence(),
+                Some(Understood::Leadership(leadership)) => leadership.describe(),
                 Some(Understood::Requests(requests)) => requests_sentence(&requests),
                 Some(Understood::Entries(entries)) => entries.sentence(),
                 None => String::new(),

@@ -1,21 +1,27 @@
-//! Taking a reading: what the pages that are made of evidence share when they ask a source for more.
+//! Shared steps of the pages that query a source for Kafka metrics.
 
 use super::Engine;
-use crate::sources::HelpAsk;
+use crate::sources::LookupScope;
 use app::api::error::ApiError;
 use app::api::records::RunForm;
+use evidence::reading::Reason;
 use ledger::id::StreamKey;
 use ledger::refusal::{Refusal, RefusalKind};
 
+/// Metric names are looked up this far before the window, so that an exporter that has stopped is still found.
+const NAME_LOOK_BACK_SECS: i64 = 86_400;
+
 impl Engine {
-    /// The names of the metrics of Kafka that a source has now. The caller has checked that the actor may ask it.
-    pub(super) async fn metric_names(&self, source: &str) -> Result<Vec<String>, ApiError> {
-        let names = self.sources.help(source, HelpAsk::KafkaNames).await.map_err(|reason| {
-            let why = [reason.what, reason.detail].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(": ");
-            refused(format!("{source} did not say which metrics it has: {why}"), &reason.todo)
-        })?;
-        Ok(names.into_iter().map(|item| item.name).collect())
+    /// The names of the Kafka metrics in a scope. The caller has checked that the actor may query the source.
+    pub(super) async fn metric_names(&self, scope: LookupScope<'_>) -> Result<Vec<String>, ApiError> {
+        let names = self.sources.list_kafka_metrics(scope.looking_back(NAME_LOOK_BACK_SECS)).await;
+        names.map_err(|reason| refuse_failed_lookup(scope.source, reason))
     }
+}
+
+pub(super) fn refuse_failed_lookup(source: &str, reason: Reason) -> ApiError {
+    let why = [reason.what, reason.detail].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(": ");
+    refused(format!("{source} did not say which metrics it has: {why}"), &reason.todo)
 }
 
 /// A run in PromQL from `from` to `to`, as a person would fill it in; an empty `step` is chosen by the window.

@@ -10,6 +10,8 @@ use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use evidence::capture_time;
+use evidence::time::{TimeError, parse_moment};
 use futures::StreamExt;
 use ledger::actor::Actor;
 use ledger::command::Command;
@@ -36,6 +38,9 @@ pub struct About {
     /// How far the clock of a text without zones is ahead of UTC.
     #[serde(default)]
     zone: String,
+    /// When the file was captured; may be empty.
+    #[serde(default)]
+    taken_at: String,
     command_id: Option<CommandId>,
 }
 
@@ -73,6 +78,7 @@ pub async fn upload(
             (StatusCode::PAYLOAD_TOO_LARGE, words).into_response()
         }
         Err(Refused::Broken) => (StatusCode::BAD_REQUEST, "The upload broke off; nothing was kept. Send it again.\n").into_response(),
+        Err(Refused::Time(error)) => (StatusCode::BAD_REQUEST, format!("Taken at: {error}.\n")).into_response(),
         Err(Refused::Api(error)) => answer(&error),
     }
 }
@@ -80,6 +86,7 @@ pub async fn upload(
 enum Refused {
     TooLarge,
     Broken,
+    Time(TimeError),
     Api(ApiError),
 }
 
@@ -107,6 +114,8 @@ async fn take(
         Material::File { name: about.name.clone() }
     };
     let title = [about.title, about.name, "a file".to_owned()].into_iter().find(|title| !title.trim().is_empty()).unwrap_or_default();
+    let taken_at = (!about.taken_at.trim().is_empty()).then(|| parse_moment(&about.taken_at, state.engine.clock.now()));
+    let title = capture_time::append(title, taken_at.transpose().map_err(Refused::Time)?);
     let command =
         |raw| Command::AddEvidence { stream: stream.clone(), title: title.clone(), material: material.clone(), raw, question: None };
     let room = state.engine.state(&ledger).await?;

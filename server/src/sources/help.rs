@@ -198,7 +198,7 @@ fn items_of(ask: &HelpAsk, data: Data) -> Vec<HelpItem> {
 }
 
 /// A recording knows the names that its queries use, and no others.
-fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
+pub(super) fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
     let Reach::Recorded(recording) = &target.config.reach else { return Vec::new() };
     if !matches!(ask, HelpAsk::MetricNames | HelpAsk::KafkaNames) {
         return Vec::new();
@@ -211,10 +211,10 @@ fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
     names.into_iter().map(|name| HelpItem { name, detail: "in a recorded query".to_owned() }).collect()
 }
 
-fn reason(code: &str, what: String, todo: &str) -> Reason {
+pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {
     Reason { code: code.to_owned(), what, detail: String::new(), todo: todo.to_owned() }
 }
 
-fn reason_of(reading: Reading) -> Reason {
+pub(super) fn reason_of(reading: Reading) -> Reason {
     reading.reason.unwrap_or_else(|| reason("unreachable", reading.headline.text, "Write the query by hand."))
 }

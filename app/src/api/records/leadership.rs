@@ -45,9 +45,9 @@ pub struct LeadershipPage {
     pub unread: Option<ApiError>,
     /// The minute that was asked for, if the chosen evidence has none near it.
     pub missed: Option<Missed>,
-    /// Who stalled when, and whether it leads more than its share; empty while nothing counts who leads.
+    /// The headline: missing data, disagreement and coverage, then the measurement. Empty before the first reading.
     pub said: String,
-    /// What that may mean, or what to do next; may be empty.
+    /// The state of the replicas and the next step; may be empty.
     pub advice: String,
     /// The thread dumps that were recorded around that time.
     pub dumps: Vec<EvidenceId>,

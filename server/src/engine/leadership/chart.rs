@@ -1,14 +1,14 @@
 //! The charts of the leadership page, each with an address of its own.
 
 use super::super::results::step_of;
-use super::chosen::Chosen;
+use super::chosen::{Chosen, parse_id};
 use super::ranked::RankedRow;
-use super::{Shelf, is_close};
+use super::{Loader, is_close};
 use crate::bodies::Bodies;
 use app::api::error::ApiError;
 use app::api::records::LeadershipAsk;
-use app::charts::{Asked, Mark, RankingRow, chart_json, leadership_json, ranking_json};
-use evidence::kafka::{scrapes, scrapes_sentence};
+use app::charts::{Asked, Mark, RankingRow, chart_json, distribution_json, ranking_json};
+use evidence::kafka::{Totals, scrapes, scrapes_sentence};
 use evidence::reading::Data;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
@@ -21,8 +21,11 @@ pub(in crate::engine) async fn ranking_option(
     state: &State,
     ask: LeadershipAsk,
 ) -> Result<String, ApiError> {
-    let chosen = Shelf::new(bodies, ledger, state).choose(ask, &[], Micros(0)).await?;
-    chosen.and_then(|(chosen, _)| chosen.ranking_chart()).ok_or(ApiError::Missing)
+    let loader = Loader::new(bodies, ledger, state);
+    let id = parse_id(&ask.of)?.ok_or(ApiError::Missing)?;
+    let reading = loader.load_reading(id).await.ok_or(ApiError::Missing)?;
+    let (chosen, _) = loader.choose(reading, ask, &[], Micros(0)).await?;
+    chosen.ranking_chart().ok_or(ApiError::Missing)
 }
 
 impl Chosen {
@@ -48,14 +51,14 @@ impl Chosen {
     }
 
     fn ranking_chart(&self) -> Option<String> {
-        let leadership = &self.of.leadership;
-        let Some(ranked) = &self.ranking else { return leadership_json(leadership) };
-        let row = |row: &RankedRow| RankingRow { name: row.name(), led: row.led, value: row.number(), paint: row.paint() };
+        let distribution = &self.of.distribution;
+        let Some(ranked) = &self.ranking else { return distribution_json(distribution) };
+        let row = |row: &RankedRow| RankingRow { name: row.label(), led: row.broker.led, value: row.value, paint: row.colour() };
         let rows: Vec<RankingRow> = ranked.rows.iter().map(row).collect();
         let mut words = format!("{}, {}", ranked.signal.words(), ranked.id);
         if !is_close(ranked.at, self.of.at) {
             words.push_str(&format!(", of {}", ranked.at.short()));
         }
-        ranking_json(&rows, leadership.balanced(), &words, &ranked.sentence)
+        ranking_json(&rows, distribution.totals().map(Totals::even_share), &words, &ranked.sentence)
     }
 }

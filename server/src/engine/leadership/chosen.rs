@@ -1,18 +1,19 @@
-//! What the page is made of: chosen by its address, else here.
+//! Loads the evidence that the URL selects, and picks defaults for the rest.
 
 use super::super::failed;
 use super::super::picks::{self, query_of};
+use super::disagreement::Disagreement;
 use super::dumps::findings_on;
 use super::history::History;
 use super::kinds::{is_names, judges, ranks};
 use super::marks::Marked;
-use super::ranked::{PerBroker, Ranked, ranked};
-use super::told::{Snapshot, Told, Topics};
+use super::ranked::{PerBroker, Ranked};
+use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::query_text;
-use super::{HISTORY, Shelf, Stalled, is_close, stalls_in, stands};
+use super::{HISTORY, Loader, Stalled, is_active, is_close, stalls_in};
 use app::api::error::ApiError;
 use app::api::records::{LeadershipAsk, Missed, NOTHING};
-use evidence::kafka::{KnownBrokers, Stall};
+use evidence::kafka::{KnownBrokers, Stall, Totals};
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window, parse_moment};
@@ -55,6 +56,11 @@ pub(super) struct Chosen {
     pub missed: Option<Missed>,
     /// What can't be compared, and why.
     pub remarks: Vec<String>,
+    /// The closest time at which the total is known.
+    pub nearest_complete: Option<Micros>,
+    /// Whether the window continues past the time shown, without another complete time.
+    pub ends_incomplete: bool,
+    pub disagreements: Vec<Disagreement>,
 }
 
 impl Chosen {
@@ -68,31 +74,25 @@ impl Chosen {
     }
 }
 
-impl Shelf<'_> {
-    /// Reads what was asked for. What was not is chosen here and written into the ask, which is absolute then. Answers with the evidence that
-    /// goes with it.
+impl Loader<'_> {
+    /// Loads what belongs with a reading and writes the defaults into `ask`. Also returns a loader limited to the reading's cluster.
     pub(super) async fn choose(
         &self,
+        reading: LeadershipReading,
         mut ask: LeadershipAsk,
         readings: &[EvidenceId],
         now: Micros,
-    ) -> Result<Option<(Chosen, Self)>, ApiError> {
+    ) -> Result<(Chosen, Self), ApiError> {
         let (topics, group) = self.topics(&ask.topics).await?;
-        let Some(told) = self.first(&named(&ask.of)?.map_or_else(|| readings.to_vec(), |id| vec![id])).await else {
-            return match ask.of.as_str() {
-                "" => Ok(None),
-                id => Err(unreadable("who leads", &format!("{id} does not count partitions per broker"))),
-            };
-        };
-        let told = told.among(&topics);
-        let asked = moment(&ask.at, now)?;
-        // Before a minute was chosen, a history is shown at its end.
-        let at = told.nearest(asked.unwrap_or(Micros(i64::MAX))).ok_or(ApiError::Missing)?;
-        let missed = asked.filter(|asked| !is_close(*asked, at)).map(|asked| self.missed(told.id, (asked, at), readings));
-        let mut remarks = self.limits(&told, ask.topics.trim(), group);
-        let shelf = self.beside(told.id);
+        let reading = reading.filter_topics(&topics);
+        let asked = parse_time(&ask.at, now)?;
+        let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
+        let ends_incomplete = asked.is_none() && reading.range.is_some_and(|(window, step)| at.plus_secs(step.into()) <= window.end);
+        let missed = asked.filter(|asked| !is_close(*asked, at)).map(|asked| self.missed(reading.id, (asked, at), readings));
+        let mut remarks = self.limits(&reading, ask.topics.trim(), group);
+        let loader = self.beside(reading.id);
         let names = match self.pick(&ask.names)? {
-            Pick::Any => shelf.closest(at, is_names).first().copied(),
+            Pick::Any => loader.closest(at, is_names).first().copied(),
             Pick::Nothing => None,
             Pick::One(id) => Some(id),
         };
@@ -100,32 +100,33 @@ impl Shelf<'_> {
             Some(id) => self.series(id).await.map(|(_, series)| KnownBrokers::read(&series)).unwrap_or_default(),
             None => KnownBrokers::default(),
         };
-        let mut of = told.snapshot(at, &known);
-        remarks.extend(shelf.counted_apart(readings, &of, &topics).await);
-        let (leadership, strange) = of.leadership.grouped(&ask.groups);
-        of.leadership = leadership;
-        if !strange.is_empty() {
-            remarks.push(format!("No broker is called {}: its rack or node is left out.", strange.join(", ")));
+        let mut of = reading.snapshot(at, &known);
+        remarks.extend(loader.counted_apart(readings, &of, &topics).await);
+        let nearest_complete = reading.nearest_complete(at, &known);
+        let unmatched = of.distribution.assign_groups(&ask.groups);
+        if !unmatched.is_empty() {
+            remarks.push(format!("No broker is called {}: its rack or node is left out.", unmatched.join(", ")));
         }
-        let Signals { usual, by, signal, second, beside } = self.signals(&shelf, &ask, at).await?;
+        let Signals { usual, by, signal, second, beside } = self.signals(&loader, &ask, at).await?;
         if let Some(id) = signal.filter(|_| by.is_none()) {
             remarks.push(format!("{id} names no brokers, so nothing is ranked by it."));
         }
-        let ranking = by.map(|by| ranked(&of.leadership, &known, at, by, second));
-        let with = self.compared(&told, &topics, &ask, &known, now).await?;
+        let ranking = by.map(|by| Ranked::new(&of.distribution, &known, at, by, second));
+        let with = self.compared(&reading, &topics, &ask, &known, now).await?;
+        of.partitions = with.as_ref().and_then(|_| reading.partitions(at));
         // An answer can have a million samples: the one that counts at the minute, which often is the history too, is not read again.
         let over = match self.pick(&ask.over)? {
-            Pick::Any => shelf.first_history(readings, told).await,
+            Pick::Any => loader.first_history(readings, reading).await,
             Pick::Nothing => None,
-            Pick::One(id) if id == told.id => Some(told),
-            Pick::One(id) => self.told(id).await,
+            Pick::One(id) if id == reading.id => Some(reading),
+            Pick::One(id) => self.load_reading(id).await,
         };
-        let over = over.filter(|over| over.times().len() >= HISTORY).map(|over| over.among(&topics));
+        let over = over.filter(|over| over.times().len() >= HISTORY).map(|over| over.filter_topics(&topics));
         let around = Window { start: at.plus_secs(-AROUND_SECS), end: at.plus_secs(AROUND_SECS) };
-        let window = over.as_ref().and_then(Told::window);
-        let stalled = stalls_in(self.bodies, self.ledger, self.state, &shelf.apart, window.unwrap_or(around)).await;
+        let window = over.as_ref().and_then(LeadershipReading::window);
+        let stalled = stalls_in(self.bodies, self.ledger, self.state, &loader.apart, window.unwrap_or(around)).await;
         let scrapes = match window {
-            Some(window) => shelf.scrapes(window).await,
+            Some(window) => loader.scrapes(window).await,
             None => None,
         };
         let history = match over {
@@ -137,7 +138,7 @@ impl Shelf<'_> {
             None => None,
         };
         let (marks, unmarked) = match window {
-            Some(window) => shelf.marks(window).await,
+            Some(window) => loader.marks(window).await,
             None => Default::default(),
         };
         ask.of = of.id.to_string();
@@ -150,9 +151,27 @@ impl Shelf<'_> {
         }
         (ask.with, ask.then) = with.as_ref().map_or_else(Default::default, |with| (with.id.to_string(), with.at.rfc3339()));
         let seq = self.state.seq;
-        let chosen =
-            Chosen { ask, seq, of, known, ranking, usual, with, history, marks, unmarked, scrapes, stalled, group, missed, remarks };
-        Ok(Some((chosen, shelf)))
+        let chosen = Chosen {
+            ask,
+            seq,
+            of,
+            known,
+            ranking,
+            usual,
+            with,
+            history,
+            marks,
+            unmarked,
+            scrapes,
+            stalled,
+            group,
+            missed,
+            remarks,
+            nearest_complete,
+            ends_incomplete,
+            disagreements: Vec::new(),
+        };
+        Ok((chosen, loader))
     }
 
     /// What is said of a minute that was asked for and is not the one shown.
@@ -165,20 +184,16 @@ impl Shelf<'_> {
     }
 
     /// Why a count of partitions may not be what it seems.
-    fn limits(&self, told: &Told, topics: &str, group: Option<EvidenceId>) -> Vec<String> {
-        let id = told.id;
+    fn limits(&self, reading: &LeadershipReading, topics: &str, group: Option<EvidenceId>) -> Vec<String> {
+        let id = reading.id;
         let mut limits = Vec::new();
-        if !stands(self.state, id) {
+        if !is_active(self.state, id) {
             limits.push(format!("{id} was retracted."));
         }
-        if let Some(broker) = told.doubled() {
-            let todo = "If these are several clusters, take a reading with \"Only series with\".";
-            limits.push(format!("{id} has several series for {broker}, which are added up. {todo}"));
+        if !reading.left_out.is_empty() {
+            limits.push(format!("{id} is incomplete: {}. Brokers may lead more partitions than it counts.", reading.left_out));
         }
-        if !told.left_out.is_empty() {
-            limits.push(format!("{id} is incomplete: {}. Brokers may lead more partitions than it counts.", told.left_out));
-        }
-        if !topics.is_empty() && !told.has_topics() {
+        if !topics.is_empty() && !reading.has_topics() {
             limits.push(format!("{id} counts all topics together. To see only some, take a reading of those topics."));
         } else if let Some(group) = group {
             limits.push(format!("Only the topics that consumer {} reads, by {group}.", topics.replacen(':', " ", 1)));
@@ -186,9 +201,13 @@ impl Shelf<'_> {
         limits
     }
 
-    /// Reads what the brokers are ranked by at a time; `shelf` is the evidence that goes with the reading.
-    async fn signals(&self, shelf: &Self, ask: &LeadershipAsk, at: Micros) -> Result<Signals, ApiError> {
-        let by_default = shelf.closest_signal(at, ranks, 3).await;
+    /// Reads what the brokers are ranked by at a time; `loader` is the evidence that goes with the reading.
+    async fn signals(&self, loader: &Self, ask: &LeadershipAsk, at: Micros) -> Result<Signals, ApiError> {
+        let by_default = match loader.closest_signal(at, ranks, 3).await {
+            Some(signal) if is_close(signal.at, at) => Some(signal),
+            // Few brokers answer during an incident, and those that do still count.
+            distant => loader.closest_signal(at, ranks, 1).await.filter(|signal| is_close(signal.at, at)).or(distant),
+        };
         let usual = by_default.as_ref().map(|by| by.id);
         let signal = self.pick(&ask.signal)?;
         let by = match signal {
@@ -204,7 +223,7 @@ impl Shelf<'_> {
         let signal = by.as_ref().map(|by| by.id).or(signal.id());
         let beside = self.pick(&ask.beside)?;
         let second = match beside {
-            Pick::Any => shelf.closest_signal(at, judges, 1).await,
+            Pick::Any => loader.closest_signal(at, judges, 1).await,
             Pick::Nothing => None,
             Pick::One(id) => self.per_broker(id, at).await,
         }
@@ -217,46 +236,50 @@ impl Shelf<'_> {
     /// Who led at the time or by the evidence that was chosen to compare with; none if neither was.
     async fn compared(
         &self,
-        told: &Told,
+        reading: &LeadershipReading,
         topics: &Topics,
         ask: &LeadershipAsk,
         known: &KnownBrokers,
         now: Micros,
     ) -> Result<Option<Snapshot>, ApiError> {
-        let (with, then) = (named(&ask.with)?, moment(&ask.then, now)?);
+        let (with, then) = (parse_id(&ask.with)?, parse_time(&ask.then, now)?);
         if with.is_none() && then.is_none() {
             return Ok(None);
         }
-        let snapshot = |told: &Told| Some(told.snapshot(told.nearest(then.unwrap_or(Micros(i64::MAX)))?, known));
-        Ok(match with.filter(|id| *id != told.id) {
-            Some(id) => self.told(id).await.and_then(|other| snapshot(&other.among(topics))),
-            None => snapshot(told),
+        let snapshot = |reading: &LeadershipReading| {
+            let at = reading.resolve_time(then, known)?;
+            Some(Snapshot { partitions: reading.partitions(at), ..reading.snapshot(at, known) })
+        };
+        Ok(match with.filter(|id| *id != reading.id) {
+            Some(id) => self.load_reading(id).await.and_then(|other| snapshot(&other.filter_topics(topics))),
+            None => snapshot(reading),
         })
     }
 
     /// The findings that rest on a count of other partitions: brokers may stand in another order there, and both are right.
     async fn counted_apart(&self, readings: &[EvidenceId], of: &Snapshot, topics: &Topics) -> Vec<String> {
-        let mut said = Vec::new();
-        let here = of.leadership.led();
+        let mut remarks = Vec::new();
+        let Some(here) = of.distribution.totals().map(Totals::led) else { return remarks };
         let others = readings.iter().filter(|id| **id != of.id && !self.apart.contains(id));
         let found = others.filter_map(|id| Some((id, *findings_on(self.state, &[*id]).first()?)));
         for (id, finding) in found.take(SETS) {
-            let Some(told) = self.told(*id).await.map(|told| told.among(topics)) else { continue };
-            let Some(at) = told.nearest(of.at) else { continue };
-            let there = told.leadership(at, &KnownBrokers::default()).led();
-            if is_other_set(here, there) {
-                said.push(format!("{finding} rests on {id}, which counts {there} partitions and not these {here}: the order may differ."));
+            let Some(reading) = self.load_reading(*id).await.map(|reading| reading.filter_topics(topics)) else { continue };
+            let Some(at) = reading.nearest(of.at) else { continue };
+            let there = reading.distribution(at, &KnownBrokers::default()).totals().map(Totals::led);
+            if let Some(there) = there.filter(|there| is_other_set(here, *there)) {
+                remarks
+                    .push(format!("{finding} rests on {id}, which counts {there} partitions and not these {here}: the order may differ."));
             }
         }
-        said
+        remarks
     }
 
-    /// What a field of the address chooses. What was retracted since is chosen anew.
+    /// What a field of the address chooses. What was retracted since is chosen again.
     fn pick(&self, field: &str) -> Result<Pick, ApiError> {
         if field == NOTHING {
             return Ok(Pick::Nothing);
         }
-        Ok(named(field)?.filter(|id| stands(self.state, *id)).map_or(Pick::Any, Pick::One))
+        Ok(parse_id(field)?.filter(|id| is_active(self.state, *id)).map_or(Pick::Any, Pick::One))
     }
 }
 
@@ -287,11 +310,11 @@ impl Pick {
     }
 }
 
-fn named(text: &str) -> Result<Option<EvidenceId>, ApiError> {
+pub(super) fn parse_id(text: &str) -> Result<Option<EvidenceId>, ApiError> {
     picks::named(text, "leadership")
 }
 
-fn moment(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
+pub(super) fn parse_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
     match text.trim() {
         "" => Ok(None),
         text => parse_moment(text, now).map(Some).map_err(|error| unreadable("the time", &error.to_string())),

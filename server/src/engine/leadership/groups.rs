@@ -4,8 +4,8 @@ use super::super::charts::read;
 use super::super::picks::series_of;
 use super::chosen::unreadable;
 use super::kinds::names_groups;
-use super::told::Topics;
-use super::{PASTES, Shelf};
+use super::reading::Topics;
+use super::{Loader, PASTES};
 use app::api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// What stands before the name of a group where topics are chosen: no topic has a colon in its name.
 const PREFIX: &str = "group:";
 
-impl Shelf<'_> {
+impl Loader<'_> {
     /// The set of topics that was asked for; if it is that of a consumer group, with the newest evidence that describes the group.
     pub(super) async fn topics(&self, text: &str) -> Result<(Topics, Option<EvidenceId>), ApiError> {
         let Some(group) = text.trim().strip_prefix(PREFIX).map(str::trim) else {

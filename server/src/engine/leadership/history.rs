@@ -1,8 +1,8 @@
 //! Leaders per broker over time.
 
-use super::told::Told;
+use super::reading::LeadershipReading;
 use app::charts::{BrokerChart, Mark, broker_json};
-use evidence::kafka::{Broker, KnownBrokers, Leadership, Stall, stalls_sentence};
+use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Totals, stalls_sentence};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -35,17 +35,19 @@ pub(super) struct History {
     /// When there is nothing of anybody, although it was asked for.
     pub silent: Vec<Window>,
     times: Vec<Micros>,
+    /// The even share; NaN where the total is unknown.
     balanced: Vec<f64>,
     most: u64,
 }
 
 impl History {
-    pub fn of(told: &Told, known: &KnownBrokers, stalls: &[Stall]) -> Self {
-        let times = told.times();
-        let states: Vec<Leadership> = times.iter().map(|at| told.leadership(*at, known)).collect();
+    pub fn of(reading: &LeadershipReading, known: &KnownBrokers, stalls: &[Stall]) -> Self {
+        let times = reading.times();
+        let states: Vec<Distribution> = times.iter().map(|at| reading.distribution(*at, known)).collect();
         // Every state names every broker.
-        let all = states.first().map_or(&[][..], |first| &first.brokers);
-        let led_of = |state: &Leadership, id: &str| state.brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led);
+        let all = states.first().map_or(&[][..], |first| &first.counts().brokers);
+        let led_of =
+            |state: &Distribution, id: &str| state.counts().brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led);
         let over_time = |broker: &Broker| {
             let led: Vec<Option<u64>> = states.iter().map(|state| led_of(state, &broker.id)).collect();
             let stalls: Vec<Stall> = stalls.iter().filter(|stall| stall.is_of(broker, known)).cloned().collect();
@@ -55,10 +57,10 @@ impl History {
         };
         let brokers: Vec<OverTime> = all.iter().map(over_time).collect();
         let most = brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
-        let balanced = states.iter().map(|state| state.balanced().unwrap_or(0.0)).collect();
-        let window = told.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
-        let silent = told.asked.map_or_else(Vec::new, |(_, step_secs)| silent(&times, window, step_secs));
-        let (id, words, names_topics) = (told.id, told.words.clone(), told.has_topics());
+        let balanced = states.iter().map(|state| state.totals().map_or(f64::NAN, Totals::even_share)).collect();
+        let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
+        let silent = reading.range.map_or_else(Vec::new, |(_, step_secs)| silent(&times, window, step_secs));
+        let (id, words, names_topics) = (reading.id, reading.description.clone(), reading.has_topics());
         Self { id, words, names_topics, window, shifts: shifts(&times, &brokers), silent, brokers, times, balanced, most }
     }
 

@@ -1,18 +1,15 @@
 //! Which evidence can say what on the leadership page.
 
 use super::super::picks::query_of;
-use evidence::kafka::{Missing, Origin, Signal, asks_for_moves, asks_for_scrapes, origin_of};
+use evidence::kafka::{Missing, Origin, Signal, asks_for_moves, asks_for_scrapes, has_context, origin_of};
 use evidence::promql;
 use evidence::query::Ask;
 use ledger::event::Material;
 use ledger::state::{Evidence, What};
 
-/// Pasted texts larger than this are not looked at, in bytes.
-const PASTE_BYTES: u64 = 8 << 20;
-
 /// Whether evidence is a text that can be looked at for the output of a tool.
 pub(super) fn is_text(record: &Evidence) -> bool {
-    matches!(&record.what, What::Material { material: Material::Paste | Material::File { .. }, raw: Some(raw), .. } if raw.size_bytes <= PASTE_BYTES)
+    matches!(&record.what, What::Material { material: Material::Paste | Material::File { .. }, raw: Some(_), .. })
 }
 
 /// Whether evidence may say which topics a consumer group reads.
@@ -20,22 +17,23 @@ pub(super) fn names_groups(record: &Evidence) -> bool {
     is_text(record) || query_of(record).is_some_and(|(query, _)| names_lag(query.ask.text()))
 }
 
-/// Who says who leads.
+/// The source of leader counts.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Teller {
+pub(super) enum Provenance {
     Metric(Origin),
     /// Pasted output.
     Tool,
 }
 
-/// Who says it, if evidence may count the leaders of all topics: a query can be about some of them, or about those of a consumer group.
-pub(super) fn counts_all(record: &Evidence) -> Option<Teller> {
+/// The source of evidence that may count all topics; `None` for a query that selects topics or a consumer group.
+pub(super) fn counts_all(record: &Evidence) -> Option<Provenance> {
     if is_text(record) {
-        return Some(Teller::Tool);
+        return Some(Provenance::Tool);
     }
-    let text = query_of(record)?.0.ask.text();
+    let What::Run(run) = &record.what else { return None };
+    let text = run.query.ask.text();
     let narrows = names_lag(text) || ["topic", "partition"].iter().any(|label| promql::chooses_by(text, label));
-    origin_of(text).filter(|_| !narrows).map(|(origin, _)| Teller::Metric(origin))
+    origin_of(text).filter(|_| !narrows).map(|(origin, _)| Provenance::Metric(origin))
 }
 
 fn names_lag(query: &str) -> bool {
@@ -76,9 +74,13 @@ pub(super) fn judges(record: &Evidence) -> bool {
 
 /// Whether evidence shows over time which of several brokers stall. One metric alone: of a mixed answer nobody knows which sample is which.
 pub(super) fn shows_stalls(record: &Evidence) -> bool {
-    let over_time = query_of(record)
-        .is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlRange { .. }) && promql::metric_names(query.ask.text()).len() == 1);
+    let over_time =
+        query_of(record).is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlRange { .. }) && measures_one_metric(query.ask.text()));
     over_time && is_signal(record) && is_stall(record, |signal| matches!(signal, Signal::FollowerLocalTime | Signal::ProcessorIdle))
+}
+
+fn measures_one_metric(query: &str) -> bool {
+    has_context(query) || promql::metric_names(query).len() == 1
 }
 
 fn is_stall(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {

@@ -1,7 +1,7 @@
 //! What charts over time are marked with: what was done or happened meanwhile.
 
 use super::super::results::step_of;
-use super::Shelf;
+use super::Loader;
 use super::kinds::is_moves;
 use evidence::entries::of_series;
 use evidence::time::{Micros, Window};
@@ -17,7 +17,7 @@ const MARKS: usize = 20;
 /// What is marked and when, with words where the thing itself says less.
 pub(super) type Marked = (AnyId, Micros, String);
 
-impl Shelf<'_> {
+impl Loader<'_> {
     /// What was done or happened in a window, in the order of time, and how much more there was: actions are marked first, then turns,
     /// changes and pinned moments, then moves of leadership.
     pub(super) async fn marks(&self, window: Window) -> (Vec<Marked>, usize) {
@@ -48,9 +48,10 @@ impl Shelf<'_> {
         let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());
         let said: BTreeSet<Micros> = self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
         let (query, series) = self.series(id).await?;
-        let told = of_series(&series, step_of(&query)?, None).entries.into_iter();
+        let entries = of_series(&series, step_of(&query)?, None).entries.into_iter();
         Some(
-            told.filter(|entry| window.start <= entry.at && entry.at <= window.end && !said.contains(&entry.at))
+            entries
+                .filter(|entry| window.start <= entry.at && entry.at <= window.end && !said.contains(&entry.at))
                 .map(|entry| (AnyId::from(id), entry.at, entry.text))
                 .collect(),
         )

@@ -1,7 +1,7 @@
-//! Brokers in the order of what they lead, beside who stalls.
+//! Joins leader counts with the signals that show stalls.
 
 use super::is_close;
-use evidence::kafka::{Broker, Judgement, KnownBrokers, Leadership, Out, Ranking, Signal, join, rank};
+use evidence::kafka::{Broker, Condition, Conditions, Distribution, KnownBrokers, Out, Ranking, Signal};
 use evidence::number::Number;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -9,116 +9,114 @@ use ledger::id::EvidenceId;
 /// A rank correlation below this is weak.
 const WEAK: f64 = 0.5;
 
-/// A signal with one number per broker, and the time they are of.
+/// A signal at one time.
 pub(super) struct PerBroker {
     pub id: EvidenceId,
     pub signal: Signal,
     pub at: Micros,
     pub values: Vec<(String, Number)>,
+    pub conditions: Conditions,
 }
 
-/// Brokers in the order of what they lead, with what a signal says of them.
+impl PerBroker {
+    fn value_of(&self, broker: &Broker, known: &KnownBrokers) -> Option<&Number> {
+        self.values.iter().find(|(name, _)| broker.has_name(name, known)).map(|(_, value)| value)
+    }
+}
+
+/// The brokers with their signals. They are sorted by partitions led only if the total is known.
 pub(super) struct Ranked {
     pub signal: Signal,
     pub id: EvidenceId,
     pub at: Micros,
     pub rows: Vec<RankedRow>,
-    pub ranking: Ranking,
+    /// `None` if the total is unknown or the signal is from another time.
+    pub ranking: Option<Ranking>,
     pub sentence: String,
     /// The evidence of the second signal.
     pub beside: Option<(EvidenceId, Signal)>,
 }
 
 impl Ranked {
-    /// What the order of the brokers says of a minute: another minute can have another.
+    /// `second` contributes only to the brokers' conditions.
+    pub fn new(distribution: &Distribution, known: &KnownBrokers, at: Micros, by: PerBroker, second: Option<PerBroker>) -> Self {
+        let ranking = distribution.totals().filter(|_| is_close(by.at, at)).map(|totals| totals.rank(&by.signal, &by.values, known));
+        let sentence = match &ranking {
+            Some(ranking) => ranking.sentence(&by.signal),
+            None if is_close(by.at, at) => "The brokers are not ranked.".to_owned(),
+            None => format!("{} is from another time, {} UTC, so the brokers are not ranked by it.", by.id, by.at.short()),
+        };
+        let signals = || std::iter::once(&by).chain(&second);
+        let row = |broker: &Broker| {
+            let current = signals().filter(|one| is_close(one.at, at));
+            let worst = current.filter_map(|one| Some((one.conditions.get(broker, one.at, known)?, one.at))).max();
+            let values = signals().filter_map(|one| Some(format!("{} {}", round(one.value_of(broker, known)?), one.signal.words())));
+            RankedRow {
+                broker: broker.clone(),
+                value: by.value_of(broker, known).map(Number::value).filter(|value| value.is_finite()),
+                condition: worst.map(|(condition, _)| condition),
+                condition_at: worst.map_or(at, |(_, at)| at),
+                measured: values.chain(broker.out.map(|out| out.words().to_owned())).collect::<Vec<_>>().join("; "),
+            }
+        };
+        let rows = match distribution.totals() {
+            Some(totals) => totals.by_load().into_iter().map(|(broker, _)| row(broker)).collect(),
+            None => distribution.counts().brokers.iter().map(row).collect(),
+        };
+        Self { id: by.id, at: by.at, rows, ranking, sentence, beside: second.map(|second| (second.id, second.signal)), signal: by.signal }
+    }
+
+    /// The first row with the most serious stall.
+    pub fn worst_stall(&self) -> Option<&RankedRow> {
+        self.rows.iter().rev().filter(|row| row.condition.and_then(Condition::stall).is_some()).max_by_key(|row| row.condition)
+    }
+
     pub fn title(&self, at: Micros) -> String {
-        let worst = self.rows.iter().filter_map(|row| row.judgement).max();
-        let most_led = self.rows.first().and_then(|row| row.judgement);
-        let is_weak = self.ranking.spearman.is_some_and(|rho| rho < WEAK);
-        let minute = at.clock().get(..5).unwrap_or_default().to_owned();
-        if self.ranking.same_order && worst > Some(Judgement::Clean) {
-            format!("The more a broker leads, the more it stalls at {minute}")
-        } else if is_weak && most_led.is_some() && worst > most_led {
-            format!("Who leads most does not stall most at {minute}")
-        } else {
-            format!("Leaders and stalls per broker at {minute}")
-        }
+        let most_led = self.rows.first().and_then(|row| row.condition);
+        let finding = match self.ranking.as_ref().zip(self.worst_stall()) {
+            Some((ranking, _)) if ranking.same_order => "The more a broker leads, the more it stalls",
+            Some((ranking, worst))
+                if ranking.spearman.is_some_and(|rho| rho < WEAK) && most_led.is_some() && worst.condition > most_led =>
+            {
+                "Who leads most does not stall most"
+            }
+            _ => "Leaders and stalls per broker",
+        };
+        format!("{finding} at {}", at.clock().get(..5).unwrap_or_default())
     }
 }
 
 pub(super) struct RankedRow {
-    pub broker: String,
-    pub led: Option<u64>,
-    pub ratio: Option<String>,
-    pub value: Option<Number>,
-    pub judgement: Option<Judgement>,
-    /// Why it has no number of partitions.
-    pub out: Option<Out>,
-    /// What shows it.
-    pub shown: String,
+    pub broker: Broker,
+    pub value: Option<f64>,
+    pub condition: Option<Condition>,
+    /// The time of the sample behind the condition.
+    pub condition_at: Micros,
+    /// The values of all signals, as text.
+    pub measured: String,
 }
 
 impl RankedRow {
-    /// Name and state: the state is never told by colour alone, and a bar is not missing without a reason.
-    pub fn name(&self) -> String {
-        let state = self.judgement.filter(|judgement| *judgement != Judgement::Clean).map(Judgement::word);
-        [Some(self.broker.as_str()), state, self.out.map(Out::words)].into_iter().flatten().collect::<Vec<_>>().join(", ")
+    /// The chart label. It includes the state, which must not be shown by colour alone.
+    pub fn label(&self) -> String {
+        let state = self.condition.filter(|condition| *condition >= Condition::Starting).map(Condition::label);
+        [Some(self.broker.short_name().as_str()), state, self.broker.out.map(Out::words)]
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
-    pub fn paint(&self) -> Option<&'static str> {
-        match self.judgement? {
-            Judgement::Blocked => Some("var(--stop)"),
-            Judgement::Elevated => Some("var(--warn)"),
-            Judgement::Clean => None,
+    pub fn colour(&self) -> Option<&'static str> {
+        match self.condition? {
+            Condition::Blocked => Some("var(--stop)"),
+            Condition::Elevated => Some("var(--warn)"),
+            _ => None,
         }
-    }
-
-    pub fn number(&self) -> Option<f64> {
-        self.value.as_ref().map(Number::value).filter(|value| value.is_finite())
     }
 }
 
-/// Puts brokers in the order of what they lead; `second` is another signal, for their state.
-pub(super) fn ranked(leadership: &Leadership, known: &KnownBrokers, at: Micros, by: PerBroker, second: Option<PerBroker>) -> Ranked {
-    let PerBroker { id, signal, at: read_at, values } = by;
-    let mut ranking = rank(leadership, &signal, &values, known);
-    let sentence = if is_close(read_at, at) {
-        ranking.sentence(&signal)
-    } else {
-        (ranking.spearman, ranking.same_order) = (None, false);
-        format!("{id} is of {} UTC, not of that minute: nothing is ranked by it.", read_at.short())
-    };
-    let beyond = second.as_ref().map(|second| join(leadership, &second.values, known).0);
-    let row = |broker: &Broker| {
-        let name = broker.short_name();
-        let value = ranking.rows.iter().find(|row| row.broker == name).map(|row| row.value.clone());
-        let judged = value.as_ref().filter(|_| is_close(read_at, at)).and_then(|value| Judgement::of(&signal, value.value()));
-        let other = beyond.iter().flatten().find(|row| row.broker == name).map(|row| &row.value);
-        let other_signal = second.as_ref().map(|second| &second.signal);
-        let other_judged = other.zip(other_signal).and_then(|(value, signal)| Judgement::of(signal, value.value()));
-        let mut shown: Vec<String> = value.iter().map(|value| format!("{} {}", rounded(value), signal.words())).collect();
-        if let (Some(value), Some(signal)) = (other, other_signal) {
-            shown.push(format!("{} {}", rounded(value), signal.words()));
-        }
-        if let Some(out) = broker.out {
-            shown.push(out.words().to_owned());
-        }
-        RankedRow {
-            broker: name,
-            led: broker.led,
-            ratio: broker.led.and_then(|led| leadership.ratio(led)),
-            value,
-            judgement: judged.max(other_judged),
-            out: broker.out,
-            shown: shown.join("; "),
-        }
-    };
-    let mut rows: Vec<RankedRow> = leadership.brokers.iter().map(row).collect();
-    rows.sort_by_key(|row| std::cmp::Reverse(row.led));
-    Ranked { id, at: read_at, rows, ranking, sentence, beside: second.map(|second| (second.id, second.signal)), signal }
-}
-
-fn rounded(value: &Number) -> String {
+fn round(value: &Number) -> String {
     let number = value.value();
     if number.fract() == 0.0 { value.text().to_owned() } else { format!("{number:.2}") }
 }

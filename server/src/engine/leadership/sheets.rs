@@ -2,29 +2,30 @@
 
 use super::super::picks::query_of;
 use super::chosen::Chosen;
-use super::clash::DISAGREE;
+use super::disagreement::{self, DISAGREE};
 use super::history::History;
-use super::told::Snapshot;
-use super::{Replicas, Shelf, Stalled};
+use super::ranked::{Ranked, RankedRow};
+use super::reading::Snapshot;
+use super::{Loader, Replicas, Stalled};
 use app::api::records::{Sheet, SheetChart};
-use evidence::kafka::{Broker, Judgement, Out, moved, scrapes, scrapes_sentence, stalls_sentence, steps};
+use evidence::kafka::{Broker, Condition, Distribution, Judgement, Totals, moved, scrapes, scrapes_sentence, stalls_sentence, steps};
 use evidence::number::Number;
 use evidence::query::Ask;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::duration_text;
 use ledger::id::EvidenceId;
 
-impl Shelf<'_> {
+impl Loader<'_> {
     /// The sheets in order, with whole tables.
-    pub(super) async fn sheets(&self, chosen: &Chosen, readings: &[EvidenceId]) -> Vec<Sheet> {
+    pub(super) async fn sheets(&self, chosen: &Chosen) -> Vec<Sheet> {
         let replicas = Replicas {
             leaderless: self.leaderless(chosen.of.at).await,
-            lacking: self.lacking(&chosen.of.leadership, &chosen.known, chosen.of.at).await,
+            lacking: self.lacking(chosen.of.distribution.counts(), &chosen.known, chosen.of.at).await,
         };
         let mut sheets = vec![ranking_sheet(chosen, &replicas)];
         sheets.extend(chosen.with.as_ref().map(|with| change_sheet(&chosen.of, with)));
         sheets.extend(chosen.history.as_ref().map(|history| history_sheet(chosen, history)));
-        let clash = self.clash_sheet(chosen, readings).await;
+        let clash = disagreement::build_sheet(&chosen.of, &chosen.disagreements);
         for other in clash.iter().flat_map(|clash| clash.cites.iter().skip(1)) {
             // Their numbers differ although they are called the same.
             for sheet in sheets.iter_mut().filter(|sheet| [Some(&chosen.of.id), Some(other)].contains(&sheet.cites.first())) {
@@ -72,7 +73,9 @@ fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
     if is_wider {
         remarks.push(format!("{} counts all topics together, not only those chosen above.", history.id));
     }
-    remarks.push("All charts have the same scale. Dashed: an even share. A gap: the broker did not report.".to_owned());
+    remarks.push(
+        "All charts have the same scale. Dashed: an even share, where the total is known. A gap: the broker did not report.".to_owned(),
+    );
     let mut cites = vec![history.id];
     let mut said = String::new();
     if let Some(Stalled { id, signal, step_secs, stalls }) = &chosen.stalled {
@@ -118,8 +121,9 @@ fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
 
 /// How much each rack or node leads.
 fn group_sheet(chosen: &Chosen) -> Option<Sheet> {
-    let (table, heaviest) = (chosen.of.leadership.groups()?, chosen.of.leadership.heaviest_group());
-    let about = format!("Partitions led, {} UTC, {}.", chosen.of.at.day_time(), chosen.of.words);
+    let totals = chosen.of.distribution.totals()?;
+    let (table, heaviest) = (totals.group_table()?, totals.heaviest_group());
+    let about = format!("Partitions led, {} UTC, {}.", chosen.of.at.day_time(), chosen.of.description);
     let said = heaviest.map_or_else(
         || "No rack or node has a count.".to_owned(),
         |(name, led, ratio)| format!("{name} leads {led} partitions, {ratio} of an even share. All of them need a new leader if it fails."),
@@ -136,94 +140,82 @@ fn scrapes_sheet(chosen: &Chosen) -> Option<Sheet> {
     Some(Sheet { title: "Was the source of these numbers reached?".to_owned(), about, charts, said, cites: vec![*id], ..Sheet::default() })
 }
 
-/// Who leads how much at the minute, beside who stalls.
-fn ranking_sheet(chosen: &Chosen, counted: &Replicas) -> Sheet {
-    let leadership = &chosen.of.leadership;
-    let mut cites = vec![chosen.of.id];
-    cites.extend(chosen.group);
-    let mut remarks = chosen.remarks.clone();
-    let mut notes = Vec::new();
-    if leadership.brokers.iter().any(|broker| broker.out == Some(Out::DidNotReport)) {
-        remarks.push("A broker that did not report may still lead partitions.".to_owned());
-    }
-    match (leadership.no_leader, &counted.leaderless) {
-        (Some(0), _) => {}
-        (Some(count), _) => remarks.push(format!("{count} more partitions have no leader.")),
-        (None, Some((id, count))) => {
-            remarks.push(match count.is_zero() {
-                true => format!("Every partition has a leader, by {id}."),
-                false => format!("{} more partitions have no leader, by {id}.", count.text()),
-            });
-            cites.push(*id);
-        }
-        (None, None) => notes.push("This reading leaves out partitions without a leader.".to_owned()),
-    }
-    let about = format!("Partitions led per broker, {} UTC, {}.", chosen.of.at.day_time(), chosen.of.words);
-    // A document has the ranking of a reading of one minute, and the lines of one over time.
-    let pin = (chosen.history.as_ref().map(|history| history.id) != Some(chosen.of.id)).then_some(chosen.of.id);
-    let chart =
-        |said: &str| vec![SheetChart { title: String::new(), query: chosen.address(&[("part", "ranking")]), said: said.to_owned() }];
-    let Some(ranked) = &chosen.ranking else {
-        let (said, mut table) = (leadership.sentence(), leadership.table());
-        let charts = chart(&said);
-        let names = leadership.brokers.iter().map(Broker::short_name).collect::<Vec<_>>();
-        cites.extend(add_lacking(&mut table, &names, counted));
-        let table = Some(table);
-        return Sheet {
-            title: "Leaders per broker".to_owned(),
-            about,
-            charts,
-            said,
-            remarks,
-            notes,
-            table,
-            cites,
-            pin,
-            ..Sheet::default()
-        };
+/// The leader counts at the selected time, beside the signals if there are any.
+fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> Sheet {
+    let Snapshot { id, at, description, distribution, .. } = &chosen.of;
+    let mut sheet = Sheet {
+        title: "Leaders per broker".to_owned(),
+        about: format!("Partitions led per broker, {} UTC, {description}.", at.day_time()),
+        said: distribution.describe(),
+        remarks: chosen.remarks.clone(),
+        cites: std::iter::once(*id).chain(chosen.group).collect(),
+        // A range reading is pinned from its history, which is what a document shows of it.
+        pin: (chosen.history.as_ref().map(|history| history.id) != Some(*id)).then_some(*id),
+        ..Sheet::default()
     };
-    cites.push(ranked.id);
-    cites.extend(ranked.beside.as_ref().map(|(id, _)| *id));
-    cites.extend(chosen.ask.names.parse::<EvidenceId>().ok().filter(|names| *names != chosen.of.id));
-    if !ranked.ranking.apart.is_empty() {
-        notes.push(format!("Not ranked, since only one of the two readings has them: {}.", ranked.ranking.apart.join(", ")));
+    add_total_notes(&mut sheet, distribution, replicas);
+    let (mut table, names): (Table, Vec<String>) = match &chosen.ranking {
+        Some(ranked) => {
+            add_ranking(&mut sheet, chosen, ranked);
+            (build_ranking_table(distribution, ranked), ranked.rows.iter().map(|row| row.broker.short_name()).collect())
+        }
+        None => (distribution.table(), distribution.counts().brokers.iter().map(Broker::short_name).collect()),
+    };
+    sheet.cites.extend(add_lacking(&mut table, &names, replicas));
+    let chart = SheetChart { title: String::new(), query: chosen.address(&[("part", "ranking")]), said: sheet.said.clone() };
+    Sheet { table: Some(table), charts: vec![chart], ..sheet }
+}
+
+/// Says how the total was checked, and whether it includes partitions without a leader.
+fn add_total_notes(sheet: &mut Sheet, distribution: &Distribution, replicas: &Replicas) {
+    if distribution.totals().is_some() {
+        let check = if distribution.coverage().matches_controller { "matches" } else { "was not checked against" };
+        sheet.notes.push(format!("The total {check} the controller's partition count."));
     }
-    let signals = std::iter::once((&ranked.signal, ranked.id)).chain(ranked.beside.iter().map(|(id, signal)| (signal, *id)));
-    let rules: Vec<String> = signals.filter_map(|(signal, id)| Some(format!("{} by {id}", Judgement::rule(signal)?))).collect();
-    if !rules.is_empty() {
-        notes.push(format!("States: {}.", rules.join("; ")));
+    match (distribution.counts().no_leader, &replicas.leaderless) {
+        (Some(_), _) => {}
+        (None, Some((id, count))) => {
+            sheet.remarks.push(format!("{id} reports {} partitions without a leader.", count.text()));
+            sheet.cites.push(*id);
+        }
+        (None, None) => sheet.notes.push("This reading leaves out partitions without a leader.".to_owned()),
     }
-    let said = format!("{} {}", leadership.sentence(), ranked.sentence);
-    let mut columns = vec![
-        Column::new("broker", ColumnRole::Key),
-        Column::new("led", ColumnRole::Count),
-        Column::new(
-            leadership.balanced().map_or_else(|| "ratio".to_owned(), |balanced| format!("ratio to {balanced:.0}")),
-            ColumnRole::Value,
-        ),
-    ];
-    let replicas = leadership.brokers.iter().any(|broker| broker.replicas.is_some());
-    let in_sync = leadership.brokers.iter().any(|broker| broker.in_sync.is_some());
-    columns.extend(replicas.then(|| Column::new("following", ColumnRole::Count)));
-    columns.extend(in_sync.then(|| Column::new("in sync", ColumnRole::Count)));
+}
+
+fn add_ranking(sheet: &mut Sheet, chosen: &Chosen, ranked: &Ranked) {
+    let signals = || std::iter::once((ranked.id, &ranked.signal)).chain(ranked.beside.iter().map(|(id, signal)| (*id, signal)));
+    sheet.title = ranked.title(chosen.of.at);
+    sheet.said = format!("{} {}", sheet.said, ranked.sentence);
+    sheet.cites.extend(signals().map(|(id, _)| id));
+    sheet.cites.extend(chosen.ask.names.parse::<EvidenceId>().ok().filter(|names| *names != chosen.of.id));
+    sheet.notes.extend(signals().filter_map(|(id, signal)| Some(format!("State by {id}: {}.", Judgement::rule(signal)?))));
+    let Some(ranking) = &ranked.ranking else { return };
+    if !ranking.apart.is_empty() {
+        sheet.notes.push(format!("Not ranked, since only one of the two readings has them: {}.", ranking.apart.join(", ")));
+    }
+    sheet.claim = ranking.spearman.map(|_| format!("At {} UTC: {}", chosen.of.at.short(), ranked.sentence));
+}
+
+fn build_ranking_table(distribution: &Distribution, ranked: &Ranked) -> Table {
+    let brokers: Vec<&Broker> = ranked.rows.iter().map(|row| &row.broker).collect();
+    let has_replicas = brokers.iter().any(|broker| broker.replicas.is_some());
+    let has_in_sync = brokers.iter().any(|broker| broker.in_sync.is_some());
+    let ratio = distribution.totals().map_or_else(|| "ratio".to_owned(), |totals| format!("ratio to {:.0}", totals.even_share()));
+    let mut columns =
+        vec![Column::new("broker", ColumnRole::Key), Column::new("led", ColumnRole::Count), Column::new(ratio, ColumnRole::Value)];
+    columns.extend(has_replicas.then(|| Column::new("following", ColumnRole::Count)));
+    columns.extend(has_in_sync.then(|| Column::new("in sync", ColumnRole::Count)));
     columns.extend([Column::new("state", ColumnRole::Key), Column::new("measured", ColumnRole::Key)]);
-    let rows = ranked.rows.iter().map(|row| {
-        let ratio = row.ratio.as_deref().and_then(Number::parse).map_or(Cell::None, Cell::Number);
-        let mut cells = vec![Cell::Text(row.broker.clone()), Cell::count(row.led), ratio];
-        let broker = leadership.brokers.iter().find(|broker| broker.short_name() == row.broker);
-        cells.extend(replicas.then(|| Cell::count(broker.and_then(Broker::following))));
-        cells.extend(in_sync.then(|| Cell::count(broker.and_then(|broker| broker.in_sync))));
-        cells.push(Cell::Text(row.judgement.map_or("unknown", Judgement::word).to_owned()));
-        cells.push(Cell::Text(row.shown.clone()));
+    let row = |RankedRow { broker, condition, measured, .. }: &RankedRow| {
+        let mut cells = vec![Cell::Text(broker.short_name()), Cell::count(broker.led), distribution.ratio_cell(broker)];
+        cells.extend(has_replicas.then(|| Cell::count(broker.following())));
+        cells.extend(has_in_sync.then(|| Cell::count(broker.in_sync)));
+        cells.extend([Cell::Text(condition.map_or("unknown", Condition::label).to_owned()), Cell::Text(measured.clone())]);
         cells
-    });
-    let mut table = Table { columns, rows: rows.collect(), total: None };
-    let names = ranked.rows.iter().map(|row| row.broker.clone()).collect::<Vec<_>>();
-    cites.extend(add_lacking(&mut table, &names, counted));
-    let table = Some(table);
-    let charts = chart(&said);
-    let claim = ranked.ranking.spearman.map(|_| format!("At {} UTC: {}", chosen.of.at.short(), ranked.sentence));
-    Sheet { title: ranked.title(chosen.of.at), about, charts, said, remarks, notes, table, cites, claim, pin, ..Sheet::default() }
+    };
+    let mut table = Table { columns, rows: ranked.rows.iter().map(row).collect(), total: None };
+    distribution.append_sample_columns(&mut table, &brokers);
+    table
 }
 
 /// Adds to a table of these brokers what they miss of their followers, where that is known; answers by which evidence.
@@ -240,17 +232,20 @@ fn add_lacking(table: &mut Table, brokers: &[String], replicas: &Replicas) -> Op
 /// What changed between two minutes.
 fn change_sheet(one: &Snapshot, other: &Snapshot) -> Sheet {
     let (from, to) = if one.at <= other.at { (one, other) } else { (other, one) };
-    let (before, after) = (&from.leadership, &to.leadership);
+    let (before, after) = (from.distribution.counts(), to.distribution.counts());
     let mut cites = vec![from.id];
     if to.id != from.id {
         cites.push(to.id);
     }
     let about = format!("From {} UTC ({}) to {} UTC ({}).", from.at.day_time(), from.id, to.at.day_time(), to.id);
-    let sums = format!("{} partitions had a leader before, {} after.", before.led(), after.led());
+    let sums = match [from, to].map(|side| side.distribution.totals().map(Totals::led)) {
+        [Some(before), Some(after)] => format!("{before} partitions had a leader before, {after} after."),
+        _ => "Not enough data to compare the totals.".to_owned(),
+    };
     let (said, table) = match (&from.partitions, &to.partitions) {
         (Some(before), Some(after)) => {
             let moved = moved(before, after);
-            let brokers = || from.leadership.brokers.iter().chain(&to.leadership.brokers);
+            let brokers = || from.distribution.counts().brokers.iter().chain(&to.distribution.counts().brokers);
             let name = |id: &str| brokers().find(|broker| broker.id == id).map_or_else(|| id.to_owned(), Broker::short_name);
             let who = |leader: Option<&str>| Cell::Text(leader.map_or_else(|| "no leader".to_owned(), name));
             let rows = moved.iter().map(|one| {

@@ -1,21 +1,24 @@
-//! Taking a reading: the source is asked which of the known names it has, then for what they say.
+//! Takes a reading: looks up the source's metric names, then queues the queries.
 
 use super::super::Engine;
 use super::super::clusters::only_series;
 use super::super::runs::source_of;
 use super::super::taking::{promql_run, refused};
+use crate::ids;
+use crate::sources::LookupScope;
 use app::api::error::ApiError;
 use app::api::records::{RunStarted, TakeForm};
-use app::plan::INSTANT;
-use evidence::kafka::{Only, Wanted, query_for};
+use app::plan::{INSTANT, Step, plan};
+use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
+use evidence::time::Window;
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::state::State;
 
 impl Engine {
-    /// Puts the query for a reading in the line of a stream's source. Only the stream's owner may.
+    /// Queues the queries for a reading and returns the preferred one. Only the stream's owner may.
     pub async fn take_leadership(
         &self,
         actor: &Actor,
@@ -25,41 +28,70 @@ impl Engine {
     ) -> Result<RunStarted, ApiError> {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
-        let wanted = match form.what.as_str() {
-            "leaders" => Wanted::Leaders,
-            "counts" => Wanted::BrokerCounts,
-            "partitions" => Wanted::Partitions,
-            "queue" => Wanted::RequestQueue,
-            "names" => Wanted::Names,
-            "follower" => Wanted::FollowerLocalTime,
-            "idle" => Wanted::ProcessorIdle,
-            "scrapes" => Wanted::Scrapes,
-            "noleader" => Wanted::NoLeader,
-            "followers" => Wanted::Followers,
-            "moves" => Wanted::Moves,
-            other => return Err(refused(format!("\"{other}\" is no reading"), "Choose one of the list.")),
-        };
-        let names = self.metric_names(&source).await?;
-        let series = only_series(&form.only)?;
-        let only = Only { topics: form.topics.trim(), group: form.group.trim(), series };
-        let text = query_for(wanted, &names, only).ok_or_else(|| {
-            let narrowed = !only.topics.is_empty() || !only.group.is_empty();
-            let set = if narrowed { ", or none that tells topics and groups apart" } else { "" };
-            refused(
-                format!("{source} has no {}{set}", wanted.words()),
-                "Write the query by hand in the stream, or paste the output of kafka-topics --describe.",
-            )
-        })?;
-        if let Some(metric) = promql::metric_names(&text).first() {
-            self.check_one_cluster(&source, metric, series).await?;
+        let wanted = parse_wanted(&form.what)?;
+        let only = Only { topics: form.topics.trim(), group: form.group.trim(), series: only_series(&form.only)? };
+        let (window, step_secs) = self.resolve_window(&form, wanted, &source)?;
+        let scope = LookupScope { ledger, stream: &form.stream, source: &source, matchers: only.series, window };
+        let names = self.metric_names(scope).await?;
+        let queries = build_queries(wanted, &names, only, step_secs);
+        let (preferred, others) = queries.split_last().ok_or_else(|| refuse_missing_metric(scope, wanted, only))?;
+        for query in &queries {
+            self.check_one_cluster(scope, &list_measured_metrics(query, &names)).await?;
         }
-        let step = match wanted {
-            _ if form.from.trim().is_empty() => INSTANT.to_owned(),
-            // A scrape less than its query looks back, so that no change is between two steps.
-            Wanted::Moves => "5m".to_owned(),
-            _ => String::new(),
-        };
-        let run = promql_run(form.stream, text, form.from, form.to, step);
-        self.run(actor, (ledger, state), command_id, run).await
+        let step = step_secs.map_or_else(|| INSTANT.to_owned(), |secs| secs.to_string());
+        let run = |text: &String| promql_run(form.stream.clone(), text.clone(), window.start.rfc3339(), window.end.rfc3339(), step.clone());
+        for (index, query) in others.iter().enumerate() {
+            self.run(actor, (ledger, state), &ids::following(command_id, &index.to_string()), run(query)).await?;
+        }
+        self.run(actor, (ledger, state), command_id, run(preferred)).await
     }
+
+    /// Makes the form's times absolute once, so that all queries of a reading share them. The step is `None` for an instant.
+    fn resolve_window(&self, form: &TakeForm, wanted: Wanted, source: &str) -> Result<(Window, Option<u32>), ApiError> {
+        let step = match wanted {
+            _ if form.from.trim().is_empty() => INSTANT,
+            // Shorter than the query looks back, so that no change falls between two steps.
+            Wanted::Moves => "5m",
+            _ => "",
+        };
+        let plan = plan("promql", &form.from, &form.to, step, self.clock.now(), self.card(source)?.max_points)
+            .map_err(|error| refused(error.to_string(), "Correct the time."))?;
+        Ok(match plan.step {
+            Step::Every { secs, .. } => (plan.window, Some(secs)),
+            Step::Instant | Step::None => (Window { start: plan.window.end, end: plan.window.end }, None),
+        })
+    }
+}
+
+fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
+    Ok(match name {
+        "leaders" => Wanted::Leaders,
+        "counts" => Wanted::BrokerCounts,
+        "partitions" => Wanted::Partitions,
+        "queue" => Wanted::RequestQueue,
+        "names" => Wanted::Names,
+        "follower" => Wanted::FollowerLocalTime,
+        "idle" => Wanted::ProcessorIdle,
+        "scrapes" => Wanted::Scrapes,
+        "noleader" => Wanted::NoLeader,
+        "followers" => Wanted::Followers,
+        "moves" => Wanted::Moves,
+        other => return Err(refused(format!("\"{other}\" is not a known reading"), "Choose one from the list.")),
+    })
+}
+
+/// The query's main Kafka metric. Leader counts are listed under every naming scheme, since a second scheme may be a second cluster.
+fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
+    match promql::metric_names(query).into_iter().find(|metric| names.contains(metric)) {
+        Some(metric) if has_leader_counts(&metric) => names.iter().filter(|name| has_leader_counts(name)).cloned().collect(),
+        metric => metric.into_iter().collect(),
+    }
+}
+
+fn refuse_missing_metric(scope: LookupScope<'_>, wanted: Wanted, only: Only<'_>) -> ApiError {
+    let selection = if only == Only::default() { "" } else { " for this selection" };
+    refused(
+        format!("{} has no {}{selection} around {} UTC", scope.source, wanted.words(), scope.window.end.day_time()),
+        "Choose another time, or paste the output of kafka-topics --describe into a stream.",
+    )
 }

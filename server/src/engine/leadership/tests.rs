@@ -186,7 +186,7 @@ async fn a_contradiction_names_the_reading_that_differs_on_most_brokers() {
     room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["5"; 3])]).await;
     room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let page = room.page(of, "").await;
-    assert!(clash(&page).unwrap().contains("up to 2 brokers"), "{:?}", clash(&page));
+    assert!(clash(&page).unwrap().contains("E-2 disagree about broker 1 and broker 2"), "{:?}", clash(&page));
 }
 
 #[tokio::test]
@@ -225,7 +225,7 @@ async fn a_shift_of_leadership_is_named_and_marked() {
 
 /// Broker A of the account blocks at 13:18, between two samples.
 #[tokio::test]
-async fn the_page_begins_with_who_stalled_when_and_how_much_it_leads() {
+async fn the_headline_names_the_stalled_broker_and_its_share() {
     let mut room = Room::new();
     let led = ["864", "771", "756", "739", "674", "603", "258", "77"];
     let ids: Vec<String> = (1..=8).map(|id| id.to_string()).collect();
@@ -237,9 +237,11 @@ async fn the_page_begins_with_who_stalled_when_and_how_much_it_leads() {
     let idle: Vec<(Value, &[&str])> = idle.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
     room.over_time("kafka_network_processor_idle_percent", &idle).await;
     // 4,742 over eight brokers are 592.75 each.
-    let expected = "broker 1 was blocked 10 Sep 13:20 to 13:30 or later. \
-                    10 Sep 13:30 UTC: broker 1 leads 864 of 4742 partitions, 1.46 times an even share, and is blocked.";
-    assert_eq!(room.page(of, "").await.said, expected);
+    let expected = "10 Sep 2026 13:30:00 UTC: 8 of 8 brokers reported. \
+                    broker 1 leads 864 of 4742 partitions, 1.46 times an even share, and is blocked.";
+    let page = room.page(of, "").await;
+    assert_eq!(page.said, expected);
+    assert!(history(&page).said.starts_with("broker 1 was blocked 10 Sep 13:20 to 13:30 or later."));
 }
 
 /// Leadership is even after 15:50 in the account, and another broker is blocked: counts and idle shares of that time.
@@ -494,8 +496,31 @@ async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
         room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["4"; 3]), (broker("3"), &["3", "3", ""])]).await.to_string();
     let idle = ["1", "2", "3"].map(|id| (broker(id), IDLE));
     room.over_time("kafka_network_processor_idle_percent", &idle).await;
-    let (_, view) = room.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
+    let (_, view) = room.view(LeadershipAsk { of, at: START.plus_secs(2 * STEP).rfc3339(), ..LeadershipAsk::default() }).await;
     let chart: Value = serde_json::from_str(&view.chart("ranking", "").unwrap()).unwrap();
     assert_eq!(chart["yAxis"][0]["data"], json!(["1", "2", "3, did not report"]));
     assert_eq!(chart["xAxis"][1]["name"], "idle share of network processors, E-2");
+}
+
+#[tokio::test]
+async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
+    let mut room = Room::new();
+    let text = format!("{COUNTS} or NaN * last_over_time({COUNTS}[1d])");
+    let of = room.over_time(&text, &[(broker("1"), &["6", "6", "NaN", "NaN"]), (broker("2"), &["2", "2", "2", "NaN"])]).await;
+    let (page, view) = room.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    assert_eq!(page.said, "10 Sep 2026 13:05:00 UTC: 2 of 2 brokers reported. broker 1 leads 6 of 8 partitions, 1.50 times an even share.");
+    let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
+    let even_share: Vec<_> = chart["series"][1]["data"].as_array().unwrap().iter().map(|point| point[1].as_f64()).collect();
+    assert_eq!(even_share, [Some(4.0), Some(4.0), None]);
+
+    room.over_time(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])]).await;
+    let (page, view) = super::page(&room.bodies, &room.ledger, &room.state, LeadershipAsk::default(), START).await.unwrap();
+    assert!(page.said.starts_with("E-2 has no leader data") && view.is_none(), "{}", page.said);
+}
+
+#[tokio::test]
+async fn a_broker_that_leads_every_partition_is_shown() {
+    let mut room = Room::new();
+    room.over_time(&format!("count_values(\"broker\", {LEADERS})"), &[(broker("7"), &["12"; 3])]).await;
+    assert_eq!(room.view(LeadershipAsk::default()).await.0.said, "10 Sep 2026 13:10:00 UTC: broker 7 leads 12 of 12 partitions.");
 }

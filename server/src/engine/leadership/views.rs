@@ -6,7 +6,7 @@
 use super::super::Engine;
 use super::super::csv::{file_of, of_table};
 use super::chosen::Chosen;
-use super::{Shelf, page};
+use super::{Loader, page};
 use app::api::error::ApiError;
 use app::api::records::{LeadershipAsk, LeadershipPage, Sheet};
 use evidence::time::Micros;
@@ -138,8 +138,8 @@ impl Engine {
         let place = self.0.leadership.place((ledger.clone(), seq, ask.clone()));
         let made = place.get_or_try_init(|| async {
             let state = if seq == now.seq { now.clone() } else { Arc::new(self.state_after(ledger, seq).await?) };
-            let shelf = Shelf::new(self.bodies.as_ref(), ledger, &state);
-            let view = shelf.view(ask, &shelf.readings().await, Micros(0)).await?;
+            let loader = Loader::new(self.bodies.as_ref(), ledger, &state);
+            let (view, _) = loader.view(ask, &loader.readings().await, Micros(0)).await?;
             view.map(Arc::new).ok_or(ApiError::Missing)
         });
         made.await.cloned()

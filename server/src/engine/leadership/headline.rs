@@ -1,0 +1,72 @@
+//! The top of the page: what the evidence shows at the selected time, and what to read next.
+
+use super::chosen::Chosen;
+use super::ranked::{Ranked, RankedRow};
+use app::api::records::NOTHING;
+use evidence::kafka::{Condition, Shortfall, Stall};
+use evidence::time::Micros;
+use ledger::event::MomentKind;
+use ledger::id::AnyId;
+use ledger::state::State;
+
+const WIDEN_WINDOW: &str = "Take a reading over a longer window to find the nearest complete time.";
+
+/// Disagreement first, then coverage, then the measurement.
+pub(super) fn summarize(chosen: &Chosen) -> Vec<String> {
+    let disagreement = chosen.disagreements.iter().find(|one| one.is_direct());
+    let mut sentences: Vec<String> = disagreement.map(|one| one.describe(&chosen.of)).into_iter().collect();
+    sentences.push(format!("{} UTC:", chosen.of.at.day_time()));
+    sentences.extend(chosen.of.distribution.describe_coverage());
+    sentences.extend(describe_broker(chosen));
+    sentences.extend(chosen.ranking.as_ref().filter(|ranked| is_healthy(ranked)).map(|_| "No stall shows at this minute.".to_owned()));
+    sentences
+}
+
+/// The broker with the worst stall, or else the one that leads most.
+fn describe_broker(chosen: &Chosen) -> Option<String> {
+    let totals = chosen.of.distribution.totals();
+    let Some(row) = chosen.ranking.as_ref().and_then(Ranked::worst_stall) else {
+        return Some(format!("{}.", totals?.describe_share(totals?.by_load().first()?.0)));
+    };
+    let subject = totals.map_or_else(|| row.broker.called(), |totals| format!("{}, and", totals.describe_share(&row.broker)));
+    let state = if row.condition == Some(Condition::Blocked) { "blocked" } else { "slower than its baseline" };
+    let time = if row.condition_at == chosen.of.at { String::new() } else { format!(" at {}", row.condition_at.clock()) };
+    Some(format!("{subject} is {state}{time}."))
+}
+
+/// A broker without a sample may be the one that stalls, unless it leads nothing.
+fn is_healthy(ranked: &Ranked) -> bool {
+    let is_normal = |row: &RankedRow| row.condition.map_or(row.broker.led == Some(0), |condition| condition <= Condition::AtBaseline);
+    ranked.ranking.is_some() && ranked.rows.iter().all(is_normal)
+}
+
+/// The state of the replicas, and the next step if data is missing.
+pub(super) fn advise(chosen: &Chosen) -> String {
+    let distribution = &chosen.of.distribution;
+    let next_step = match (distribution.coverage().shortfall, chosen.nearest_complete) {
+        (Some(_), Some(at)) => format!("The nearest complete time is {} UTC.", at.day_time()),
+        (Some(Shortfall::PartialListing), _) => "Add the unfiltered output of kafka-topics --describe, with its topic headers.".to_owned(),
+        (Some(_), None) => WIDEN_WINDOW.to_owned(),
+        (None, _) if chosen.ends_incomplete => "This is the last complete time in the window.".to_owned(),
+        (None, _) if chosen.ranking.is_none() && chosen.ask.signal != NOTHING => {
+            "To see who stalls, take a reading of FetchFollower local time.".to_owned()
+        }
+        (None, _) => String::new(),
+    };
+    format!("{} {next_step}", distribution.describe_replicas().join(" ")).trim().to_owned()
+}
+
+/// The next step when no reading can be shown. `notices` name the readings that found nothing.
+pub(super) fn advise_without_data(notices: &[String]) -> String {
+    if notices.is_empty() { String::new() } else { WIDEN_WINDOW.to_owned() }
+}
+
+/// Actions and changes between a stall's last sample and the first sample without it. They need not have caused its end.
+pub(super) fn ended_with(state: &State, stalls: &[Stall]) -> Vec<AnyId> {
+    let as_one_ended = |at: Micros| stalls.iter().any(|stall| stall.over_at.is_some_and(|over_at| stall.window.end <= at && at <= over_at));
+    let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change);
+    let changes = changes.map(|moment| (moment.id.into(), moment.occurred.until.unwrap_or(moment.occurred.at)));
+    let actions = state.actions.values().filter_map(|action| Some((action.id.into(), action.done.as_ref()?.at)));
+    let is_active = |id: &AnyId| !state.fallen.contains_key(id);
+    changes.chain(actions).filter(|(id, at)| is_active(id) && as_one_ended(*at)).map(|(id, _)| id).collect()
+}

@@ -1,0 +1,41 @@
+// Drives the Leadership page over HTTP.
+
+import { until } from "./desk.mjs";
+import { startRoom } from "./stub.mjs";
+
+/** Starts Inquest in front of `source` (`{ url, stop }`). Both stop with the test. */
+export async function startInquest(context, source, settings = "") {
+  context.after(() => source.stop());
+  const room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${source.url}"\n${settings}\n`, "prometheus");
+  context.after(() => room.stop());
+  return room;
+}
+
+/** Opens an incident. `take` records a reading and returns the page; `show` returns the page for a selection. */
+export async function openIncident({ ada }) {
+  const slug = await ada.send("open-incident", {
+    title: `Leaders ${crypto.randomUUID()}`, severity: "2", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on",
+  });
+  async function show(ask = {}) {
+    const query = new URLSearchParams([["slug", slug], ...Object.entries(ask).map(([name, value]) => [`ask[${name}]`, value])]);
+    const { view } = await (await ada.get(`/rpc/leadership?${query}`)).json();
+    const table = view.sheets[0]?.table;
+    const rows = (table?.rows ?? []).map((row) => row.map((cell) => cell.of)).filter(([name]) => name !== "no leader");
+    const numbers = (index) => rows.map((row) => (row[index] === undefined ? null : Number(row[index])));
+    const state = table?.columns.findIndex(({ name }) => name === "state");
+    const stateOf = (broker) => rows.find(([name]) => name.includes(broker))[state];
+    return { ...view, leaders: numbers(1), ratios: numbers(2), hasTotal: numbers(2).some((ratio) => ratio !== null), stateOf };
+  }
+  async function take(fields) {
+    await ada.send("take-leadership", { slug, stream: "prometheus", what: "leaders", ...fields });
+    await until("all answers", async () => {
+      const { state } = await (await ada.get(`/i/${slug}/state`)).json();
+      return Object.values(state.evidence).every(({ what }) => !what.run || what.run.progress.answered);
+    });
+    return show();
+  }
+  return { slug, show, take };
+}
+
+/** Formats Unix seconds for a form. */
+export const iso = (secs) => new Date(secs * 1000).toISOString();
