@@ -104,7 +104,7 @@ pub fn bucket_secs(text: &str) -> Option<u32> {
     parse_duration(interval(&serde_json::from_str(text).ok()?)?).ok()
 }
 
-fn parse(text: &str) -> Result<Map<String, Value>, DslError> {
+pub(crate) fn parse(text: &str) -> Result<Map<String, Value>, DslError> {
     match serde_json::from_str(text) {
         Ok(Value::Object(body)) => Ok(body),
         Ok(_) => Err(DslError::NotAnObject),

@@ -1,157 +1,199 @@
-//! What people paste into the query field: addresses of dashboards, a curl line, an alert.
+//! Turns pasted text into a query: a Prometheus, Grafana or Kibana URL, a curl command or an alert.
 //!
-//! Pure reading of text: nothing is fetched, and an address never becomes a source. A source is found by the addresses it is
-//! configured with; relative times become absolute; what cannot be read stays a link.
+//! Nothing is fetched, and a pasted URL can only select a configured source. Each part of the input is translated or named in a note.
+//! A query that cannot be translated stays a link, with the reason.
 
-mod address;
 mod alert;
 mod curl;
+mod documents;
 mod grafana;
 mod kibana;
 mod kql;
+mod params;
+mod prometheus;
 mod rison;
+mod search;
+mod shell;
+mod sources;
+mod times;
 
-use crate::query::{Ask, Query, SourceKind};
-use crate::time::{Micros, Window, default_step};
+use crate::query::{Query, SourceKind};
+use crate::time::{Micros, TimeError, Zone};
+use params::Params;
+use std::collections::BTreeMap;
 use url::Url;
 
-/// Longer text is text.
+/// Longer input is treated as plain text.
 const MAX_TEXT_BYTES: usize = 262_144;
 
-/// How many points a range query aims at if the pasted text names no step.
-const USUAL_POINTS: u32 = 250;
+/// The number of points a range query aims for when the input has no step.
+const DEFAULT_POINTS: u32 = 250;
 
-/// A configured source, as far as pasted text can point at it.
+/// A configured source that pasted text can refer to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KnownSource {
     /// Its name in the configuration.
     pub name: String,
-    /// Its kind.
+    /// Determines which query languages it accepts.
     pub kind: SourceKind,
-    /// Its configured address, and the addresses at which people see it in a browser.
+    /// The URLs of its API and of its web interfaces.
     pub base_urls: Vec<String>,
 }
 
-/// What was pasted.
+/// The settings of a search source that dashboard URLs omit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SearchDefaults {
+    /// The index or pattern to search when a query names none; may be empty.
+    pub index: String,
+    /// The date field that the window applies to.
+    pub time_field: String,
+}
+
+/// Everything besides the text that determines how it is read.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Context<'a> {
+    /// The sources to choose from.
+    pub sources: &'a [KnownSource],
+    /// The reference for relative times.
+    pub now: Micros,
+    /// Keyed by source name.
+    pub search_defaults: BTreeMap<String, SearchDefaults>,
+    /// The user's time zone, in which dashboards round `now/d`. `None` means UTC.
+    pub zone: Option<Zone>,
+    /// Looks up an IANA time zone, with its offsets around the given time.
+    pub find_zone: fn(&str, Micros) -> Option<Zone>,
+}
+
+impl<'a> Context<'a> {
+    /// Creates a context in UTC, without search defaults or named time zones.
+    pub fn new(sources: &'a [KnownSource], now: Micros) -> Self {
+        Self { sources, now, search_defaults: BTreeMap::new(), zone: None, find_zone: |_, _| None }
+    }
+}
+
+/// The result of reading pasted text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Pasted {
-    /// A query.
+    /// A query that is ready to run.
     Query {
-        /// The configured source it is for; `None` if the text does not point at one.
+        /// The configured source, if the text identifies one.
         source: Option<String>,
-        /// The query, absolute. Its index is empty where the text does not name one.
+        /// The query with an absolute window. Its index is empty if the text names none.
         query: Query,
-        /// What was made absolute, chosen or dropped, one sentence each.
+        /// One sentence for each part that was resolved, assumed or omitted.
         note: Vec<String>,
     },
-    /// An alert.
+    /// One Alertmanager alert, or a group of them.
     Alert {
-        /// Its summary or name.
+        /// The summary or alert name.
         title: String,
-        /// When the first of its alerts started.
+        /// The earliest start time.
         onset: Option<Micros>,
-        /// The labels its alerts have in common.
+        /// The labels that all alerts share.
         labels: Vec<(String, String)>,
-        /// The query behind it, if its address carries one: from an hour before the onset to now.
+        /// The query in the generator URL, from an hour before the onset until now.
         query: Option<Query>,
         /// The configured source of that query.
         source: Option<String>,
     },
-    /// An address that carries no query that can be asked here.
+    /// A URL without a query that can be translated.
     Link {
-        /// The address, without user and password.
+        /// The URL, without user name and password.
         url: String,
-        /// Why it is not asked here.
+        /// Why it cannot be run.
         why: String,
     },
     /// Anything else.
     Text,
 }
 
-/// Reads pasted text. Never fails and never asks anybody.
+/// Reads pasted text with the defaults of [`Context::new`].
 pub fn read(text: &str, sources: &[KnownSource], now: Micros) -> Pasted {
-    // Chat programs put addresses in angle brackets, terminals a prompt before a command.
+    read_with(text, &Context::new(sources, now))
+}
+
+/// Reads pasted text. Unrecognised input is [`Pasted::Text`].
+pub fn read_with(text: &str, context: &Context<'_>) -> Pasted {
+    // Chat clients wrap URLs in angle brackets, and commands are often copied with their prompt.
     let text = text.trim();
     let text = text.strip_prefix('<').and_then(|text| text.strip_suffix('>')).or_else(|| text.strip_prefix("$ ")).unwrap_or(text).trim();
     if text.len() > MAX_TEXT_BYTES {
         return Pasted::Text;
     }
-    let desk = Desk { sources, now };
     if text.starts_with(['{', '[']) {
-        return alert::read(text, &desk).unwrap_or(Pasted::Text);
+        return alert::read(text, context).unwrap_or(Pasted::Text);
     }
-    if text.starts_with("curl ") {
-        return curl::read(text, &desk).unwrap_or(Pasted::Text);
+    if let Some(arguments) = text.strip_prefix("curl ") {
+        return curl::read(arguments, context).unwrap_or(Pasted::Text);
     }
-    let one_word = !text.contains(char::is_whitespace);
     match Url::parse(text) {
-        Ok(url) if one_word && matches!(url.scheme(), "http" | "https") => address::read(&url, &desk),
+        Ok(url) if !text.contains(char::is_whitespace) && matches!(url.scheme(), "http" | "https") => {
+            translate_or_link(&url, |notes| translate_url(&url, context, notes))
+        }
         _ => Pasted::Text,
     }
 }
 
-/// What every reader here needs to know.
-struct Desk<'a> {
-    sources: &'a [KnownSource],
-    now: Micros,
+/// A query and the configured source it belongs to.
+struct Translation {
+    source: Option<String>,
+    query: Query,
 }
 
-impl Desk<'_> {
-    /// The source of this kind that has this address, else one named like the hint, else the only one of its kind.
-    fn find_source(&self, kind: SourceKind, url: Option<&Url>, hint: &str, note: &mut Vec<String>) -> Option<String> {
-        let mut of_kind = self.sources.iter().filter(|source| source.kind == kind);
-        let by_address = |source: &&KnownSource| url.is_some_and(|url| source.base_urls.iter().any(|base| is_below(base, url)));
-        if let Some(source) = of_kind.clone().find(by_address) {
-            return Some(source.name.clone());
-        }
-        if let Some(source) = of_kind.clone().find(|source| !hint.is_empty() && source.name.eq_ignore_ascii_case(hint)) {
-            return Some(source.name.clone());
-        }
-        match (of_kind.next(), of_kind.next()) {
-            (Some(only), None) => {
-                note.push(format!("The address belongs to no configured source; {} is the only one of its kind.", only.name));
-                Some(only.name.clone())
-            }
-            _ => {
-                note.push("The address belongs to no configured source; choose one.".to_owned());
-                None
-            }
-        }
-    }
+/// The reason why input cannot be translated without changing its meaning.
+#[derive(Debug)]
+struct Untranslatable(String);
 
-    /// A range query, with the step that was given or a round one.
-    fn range_query(text: String, window: Window, step_secs: Option<u32>, note: &mut Vec<String>) -> Query {
-        let step_secs = step_secs.unwrap_or_else(|| {
-            let step_secs = default_step(window, USUAL_POINTS);
-            note.push(format!("No step was given; {step_secs} s was chosen."));
-            step_secs
-        });
-        Query { ask: Ask::PromqlRange { text, step_secs, piece_secs: None }, window }
+type Result<T> = std::result::Result<T, Untranslatable>;
+
+impl From<&str> for Untranslatable {
+    fn from(reason: &str) -> Self {
+        Self(reason.to_owned())
     }
 }
 
-/// Whether an address lies below a base address: same host and port, and its path begins with the base's whole path.
-fn is_below(base: &str, url: &Url) -> bool {
-    let Ok(base) = Url::parse(base) else { return false };
-    let path = base.path().trim_end_matches('/');
-    base.host_str() == url.host_str()
-        && base.port_or_known_default() == url.port_or_known_default()
-        && url.path().strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-}
-
-/// Says that a relative window was made absolute.
-fn note_window(from: &str, to: &str, window: Window, note: &mut Vec<String>) {
-    if from.contains("now") || to.contains("now") || to.is_empty() {
-        let to = if to.is_empty() { "now" } else { to };
-        note.push(format!("{from} to {to} was made absolute: {} to {}.", window.start.rfc3339(), window.end.rfc3339()));
+impl From<String> for Untranslatable {
+    fn from(reason: String) -> Self {
+        Self(reason)
     }
 }
 
-/// A link that is kept and not asked.
-fn link(url: &Url, why: impl Into<String>) -> Pasted {
-    let mut url = url.clone();
-    // Both fail only for addresses that cannot have a user, which then have none.
-    let _ = url.set_username("");
-    let _ = url.set_password(None);
-    Pasted::Link { url: url.into(), why: why.into() }
+impl From<TimeError> for Untranslatable {
+    fn from(error: TimeError) -> Self {
+        Self(error.to_string())
+    }
+}
+
+fn translate_or_link(url: &Url, translate: impl FnOnce(&mut Vec<String>) -> Result<Translation>) -> Pasted {
+    let mut notes = Vec::new();
+    match translate(&mut notes) {
+        Ok(Translation { source, query }) => Pasted::Query { source, query, note: notes },
+        Err(Untranslatable(why)) => {
+            let mut url = url.clone();
+            // These fail only for URLs that cannot hold credentials.
+            let _ = url.set_username("");
+            let _ = url.set_password(None);
+            Pasted::Link { url: url.into(), why }
+        }
+    }
+}
+
+fn translate_url(url: &Url, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Translation> {
+    let path = url.path().trim_end_matches('/');
+    if let Some(params) = prometheus::find_graph_params(url) {
+        prometheus::translate_graph(url, params, context, notes)
+    } else if prometheus::is_api(url) {
+        prometheus::translate_api(url, Params::from_query(url), context, notes)
+    } else if search::is_api(url) {
+        search::translate(url, Params::from_query(url), "", context, notes)
+    } else if kibana::is_discover(url) {
+        kibana::translate(url, context, notes)
+    } else if path.ends_with("/explore") {
+        grafana::translate_explore(url, context, notes)
+    } else if path.contains("/d/") || path.contains("/d-solo/") {
+        Err(grafana::refuse_panel(url, context))
+    } else {
+        Err("the URL does not contain a supported query".into())
+    }
 }

@@ -70,6 +70,9 @@ pub enum Ask {
     },
 }
 
+/// The longest query text that can be recorded, in characters.
+pub const MAX_QUERY_CHARS: usize = 16_000;
+
 /// The most pieces one query is asked in.
 pub const MAX_PIECES: usize = 12;
 

@@ -1,4 +1,4 @@
-//! The line that takes what people paste: an address of a dashboard, a curl line. Enter reads it and fills the form; nothing is asked.
+//! The field for a pasted URL or curl command. Enter translates it into the query form without running it.
 
 use super::desk::Desk;
 use super::fields::{Draft, Fields};
@@ -11,6 +11,11 @@ use crate::ui::sending::Sending;
 use evidence::query::Query;
 use ledger::id::Slug;
 use leptos::prelude::*;
+
+const HINT: &str = "Paste a Grafana, Kibana or Prometheus URL, or a curl command";
+
+/// A kept link is titled with the reason why it was not run, cut to this length.
+const MAX_TITLE_CHARS: usize = 160;
 
 /// What the page's address brought along to be read: read by the server, so that the form works before the browser's code is there.
 #[derive(Clone)]
@@ -45,25 +50,25 @@ pub fn PasteLine(
             on_read.run(());
         }
     });
-    let send = move |event: leptos::ev::SubmitEvent| {
+    let send = move |event: &leptos::ev::Event| {
         event.prevent_default();
         let text = line.get_untracked();
         if !text.trim().is_empty() {
             read.send(&[("slug", &slug.0), ("text", &text)]);
         }
     };
+    let send = StoredValue::new(send);
+    let edit = move |event: leptos::ev::Event| line.set(event_target_value(&event));
+    let send_on_enter = move |event: leptos::ev::KeyboardEvent| {
+        if event.key() == "Enter" && !event.shift_key() && !event.is_composing() {
+            send.with_value(|send| send(&event));
+        }
+    };
     view! {
-        <form method="get" class="fact" on:submit=send>
-            <label class="vh" for="paste">"Paste an address"</label>
-            <input
-                type="text"
-                id="paste"
-                name="paste"
-                autocomplete="off"
-                placeholder="Paste a Grafana, Kibana or Prometheus address, a curl line"
-                prop:value=line
-                on:input:target=move |event| line.set(event.target().value())
-            />
+        <form method="get" class="fact" on:submit=move |event| send.with_value(|send| send(&event))>
+            <label class="vh" for="paste">"Paste a URL or curl command"</label>
+            // A text input would drop the line breaks that end comments and continue shell lines.
+            <textarea id="paste" name="paste" rows="1" placeholder=HINT prop:value=line on:input=edit on:keydown=send_on_enter></textarea>
             <button type="submit" class="bare">"Read it"</button>
         </form>
         <FormError error=form_error(read)/>
@@ -88,15 +93,17 @@ pub fn is_for((query, source): (&Query, Option<&str>), card: &SourceCard) -> boo
 fn answer_view(answer: PasteRead, card: &SourceCard, desk: Desk) -> AnyView {
     if let Some((query, source)) = query_in(&answer).filter(|found| !is_for(*found, card)) {
         let slug = use_context::<Slug>().map_or_else(String::new, |slug| slug.0);
-        let stream = match &answer {
-            PasteRead::Query { stream, .. } | PasteRead::Alert { stream, .. } => stream.clone(),
-            _ => None,
+        let (stream, notes) = match &answer {
+            PasteRead::Query { stream, notes, .. } => (stream.clone(), notes.clone()),
+            PasteRead::Alert { stream, .. } => (stream.clone(), Vec::new()),
+            _ => (None, Vec::new()),
         };
         return match (stream.filter(|stream| desk.stream.with_value(|own| own != stream)), source) {
             (Some(stream), _) => {
                 let address = format!("/i/{slug}/s/{stream}{}", Fields::of(query).address(None));
                 view! {
                     <p class="meta">"This query belongs to another stream of this incident: " <a href=address>"open it there"</a> "."</p>
+                    {render_notes(notes)}
                 }
                 .into_any()
             }
@@ -113,7 +120,7 @@ fn answer_view(answer: PasteRead, card: &SourceCard, desk: Desk) -> AnyView {
     match answer {
         PasteRead::Query { notes, .. } => {
             let notes = if notes.is_empty() { vec!["Read, and put into the form. Enter runs it.".to_owned()] } else { notes };
-            view! { <ul class="meta">{notes.into_iter().map(|note| view! { <li>{note}</li> }).collect_view()}</ul> }.into_any()
+            render_notes(notes)
         }
         PasteRead::Link { url, why } => view! { <KeepLink url why/> }.into_any(),
         PasteRead::Alert { title, query: Some(_), .. } => view! {
@@ -125,27 +132,33 @@ fn answer_view(answer: PasteRead, card: &SourceCard, desk: Desk) -> AnyView {
         }
         .into_any(),
         PasteRead::Text => view! {
-            <p class="meta">"This is no address and no curl line that can be read here. Type the query below, or keep the text as evidence."</p>
+            <p class="meta">"This is not a supported URL or curl command. Type the query below, or keep the text as evidence."</p>
         }
         .into_any(),
     }
 }
 
-/// An address that can't be asked here can be kept as what it is.
+fn render_notes(notes: Vec<String>) -> AnyView {
+    view! { <ul class="meta">{notes.into_iter().map(|note| view! { <li>{note}</li> }).collect_view()}</ul> }.into_any()
+}
+
+/// Offers to record an untranslatable URL as evidence.
 #[component]
 fn KeepLink(url: String, why: String) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let keep = Sending::to::<AddMaterial>();
+    let message = format!("Not run: {why}");
+    let title: String = message.replace(char::is_control, " ").chars().take(MAX_TITLE_CHARS).collect();
     let kept = move || matches!(keep.value.get(), Some(Ok(_)));
     view! {
         <div class="hold warn">
-            <p>{format!("Not asked here: {why}")}</p>
+            <p>{message}</p>
             <CommandForm action=keep name="keep-link">
                 <input type="hidden" name="stream" value=desk.stream.with_value(|stream| stream.0.clone())/>
                 <input type="hidden" name="is" value="link"/>
                 <input type="hidden" name="url" value=url.clone()/>
-                <input type="hidden" name="title" value=url.clone()/>
-                <button type="submit">"Keep it as a link, not asked here"</button>
+                <input type="hidden" name="title" value=title.clone()/>
+                <button type="submit">"Keep as a link"</button>
                 <span class="meta" role="status">{move || if kept() { " kept" } else { "" }}</span>
             </CommandForm>
         </div>

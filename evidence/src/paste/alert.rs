@@ -1,6 +1,6 @@
-//! Alertmanager's JSON: the webhook's (version 4), the list of `/api/v2/alerts`, or one alert of either.
+//! Alertmanager JSON: a webhook payload, the response of `/api/v2/alerts`, or a single alert.
 
-use super::{Desk, Pasted, address};
+use super::{Context, DEFAULT_POINTS, Pasted, Translation, translate_url};
 use crate::query::{Ask, Query};
 use crate::time::{Micros, Window, default_step, parse_moment};
 use serde_json::Value;
@@ -10,7 +10,7 @@ use url::Url;
 const LEAD_SECS: i64 = 3_600;
 
 /// Reads alerts; `None` if the text is other JSON.
-pub(super) fn read(text: &str, desk: &Desk<'_>) -> Option<Pasted> {
+pub(super) fn read(text: &str, context: &Context<'_>) -> Option<Pasted> {
     let json: Value = serde_json::from_str(text).ok()?;
     let alerts = match &json {
         Value::Array(alerts) => alerts.as_slice(),
@@ -21,17 +21,17 @@ pub(super) fn read(text: &str, desk: &Desk<'_>) -> Option<Pasted> {
         _ => return None,
     };
     let first = alerts.first()?;
-    let labels = common_labels(alerts)?;
-    let onset = onset(alerts);
-    let (source, query) = match read_query(first, onset, desk) {
+    let labels = find_common_labels(alerts)?;
+    let onset = find_onset(alerts);
+    let (source, query) = match read_query(first, onset, context) {
         Some((source, query)) => (source, Some(query)),
         None => (None, None),
     };
-    Some(Pasted::Alert { title: title(&json, first, &labels, alerts.len()), onset, labels, query, source })
+    Some(Pasted::Alert { title: build_title(&json, first, &labels, alerts.len()), onset, labels, query, source })
 }
 
-/// Labels that all alerts have with the same value; `None` if one has no labels, which no alert does.
-fn common_labels(alerts: &[Value]) -> Option<Vec<(String, String)>> {
+/// Returns `None` if an item has no labels, and so is not an alert.
+fn find_common_labels(alerts: &[Value]) -> Option<Vec<(String, String)>> {
     let mut sets = Vec::new();
     for alert in alerts {
         sets.push(alert.get("labels")?.as_object()?);
@@ -40,9 +40,9 @@ fn common_labels(alerts: &[Value]) -> Option<Vec<(String, String)>> {
     Some(common.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect())
 }
 
-/// The first start among those that still fire, else among all.
-fn onset(alerts: &[Value]) -> Option<Micros> {
-    // Year 1 is how an alert writes "not yet"; no alert here is older than its product.
+/// Returns the earliest start of the firing alerts, or of all alerts if none is firing.
+fn find_onset(alerts: &[Value]) -> Option<Micros> {
+    // Alertmanager writes an unset time as the year 1.
     let start = |alert: &Value| parse_moment(alert.get("startsAt")?.as_str()?, Micros(0)).ok().filter(|at| at.0 > 0);
     let fires = |alert: &&Value| {
         let status = alert.pointer("/status/state").or_else(|| alert.get("status")).and_then(Value::as_str);
@@ -51,8 +51,8 @@ fn onset(alerts: &[Value]) -> Option<Micros> {
     alerts.iter().filter(fires).filter_map(start).min().or_else(|| alerts.iter().filter_map(start).min())
 }
 
-/// The summary, else the name with its severity; more than one alert is counted.
-fn title(json: &Value, first: &Value, labels: &[(String, String)], count: usize) -> String {
+/// Uses the summary or else the alert name, and adds the size of a group.
+fn build_title(json: &Value, first: &Value, labels: &[(String, String)], count: usize) -> String {
     let text = |value: &Value, pointer: &str| {
         value.pointer(pointer).and_then(Value::as_str).filter(|text| !text.trim().is_empty()).map(|text| text.trim().to_owned())
     };
@@ -65,14 +65,13 @@ fn title(json: &Value, first: &Value, labels: &[(String, String)], count: usize)
     if count > 1 { format!("{title} ({count} alerts)") } else { title }
 }
 
-/// The query behind the alert's address, over the time from an hour before the onset to now.
-fn read_query(alert: &Value, onset: Option<Micros>, desk: &Desk<'_>) -> Option<(Option<String>, Query)> {
+/// Reads the query in the generator URL, from an hour before the onset until now.
+fn read_query(alert: &Value, onset: Option<Micros>, context: &Context<'_>) -> Option<(Option<String>, Query)> {
     let url = Url::parse(alert.get("generatorURL")?.as_str()?).ok()?;
-    let Pasted::Query { source, mut query, .. } = address::read(&url, desk) else { return None };
+    let Translation { source, mut query } = translate_url(&url, context, &mut Vec::new()).ok()?;
     if let (Some(onset), Ask::PromqlInstant { text } | Ask::PromqlRange { text, .. }) = (onset, &query.ask) {
-        let start = onset.plus_secs(-LEAD_SECS);
-        let window = Window { start, end: desk.now.max(onset.plus_secs(LEAD_SECS)) };
-        let step_secs = default_step(window, super::USUAL_POINTS);
+        let window = Window { start: onset.min(context.now).plus_secs(-LEAD_SECS), end: context.now };
+        let step_secs = default_step(window, DEFAULT_POINTS);
         query = Query { ask: Ask::PromqlRange { text: text.clone(), step_secs, piece_secs: None }, window };
     }
     Some((source, query))

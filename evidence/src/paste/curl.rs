@@ -1,271 +1,186 @@
-//! A curl line, as people copy it from a terminal, a browser or a wiki.
+//! curl commands, as copied from a terminal, a browser or a runbook.
 
-use super::{Desk, Pasted, address, link};
-use crate::query::{Ask, Query, SourceKind};
-use crate::time::{Window, parse_window};
-use percent_encoding::percent_decode_str;
-use serde_json::{Value, json};
-use url::{Url, form_urlencoded};
+use super::shell::{self, Word};
+use super::{Context, Params, Pasted, Result, Translation, Untranslatable, prometheus, search, translate_or_link};
+use url::{Position, Url, form_urlencoded};
 
-/// Options that take a value and change nothing about what is asked.
-const IGNORED_WITH_VALUE: [&str; 12] = [
-    "-o",
-    "--output",
-    "-m",
-    "--max-time",
-    "--connect-timeout",
-    "-A",
-    "--user-agent",
-    "-e",
-    "--referer",
-    "--cacert",
-    "--resolve",
-    "--retry",
-];
+/// Options without a value that do not affect the query.
+const IGNORED_FLAGS: &str = "-s -S -k -v -i -L -f -g -N -n -O -q -0 -4 -6 -# -- --silent --show-error --insecure --verbose --include \
+    --show-headers --location --location-trusted --fail --fail-with-body --globoff --compressed --no-buffer --no-progress-meter \
+    --progress-bar --http1.0 --http1.1 --http2 --http3 --ipv4 --ipv6 --tlsv1.2 --tlsv1.3 --path-as-is --netrc --basic --digest --ntlm \
+    --negotiate --anyauth --retry-connrefused --retry-all-errors --ssl-no-revoke";
 
-/// Options that carry credentials.
-const SECRET: [&str; 9] = ["-u", "--user", "-b", "--cookie", "-E", "--cert", "--key", "--oauth2-bearer", "--proxy-user"];
+/// Options with a value that do not affect the query.
+const IGNORED_SETTINGS: &str = "-o -m -A -e -w -x -D -c --output --max-time --connect-timeout --user-agent --referer --write-out --proxy \
+    --noproxy --socks5 --socks5-hostname --dump-header --cookie-jar --cacert --capath --cert-type --key-type --resolve --connect-to \
+    --retry --retry-delay --retry-max-time --max-redirs --limit-rate";
 
-/// Reads a curl line; `None` if it has no address.
-pub(super) fn read(text: &str, desk: &Desk<'_>) -> Option<Pasted> {
-    let line = Line::of(&split_words(text))?;
-    let mut note = Vec::new();
-    if !line.dropped.is_empty() {
-        note.push(format!("Credentials were dropped ({}); the source's own are used.", line.dropped.join(", ")));
-    }
-    let url = &line.url;
-    let path = url.path().trim_end_matches('/');
-    if path.ends_with("/api/v1/query") || path.ends_with("/api/v1/query_range") {
-        let mut params: Vec<(String, String)> = url.query_pairs().into_owned().collect();
-        params.extend(line.params());
-        return Some(address::read_api(url, &params, note, desk));
-    }
-    let body = line.data.iter().map(|data| data.text.as_str()).collect::<Vec<_>>().join("&");
-    if path.ends_with("/_search") || path.ends_with("/_count") || path.ends_with("/_query") {
-        return Some(read_search(url, path, &body, note, desk));
-    }
-    Some(link(url, "not asked here: the call is none of query, query_range, _search, _count or _query"))
+const CREDENTIAL_OPTIONS: &str = "-u -U -b -E --user --proxy-user --cookie --cert --key --pass --oauth2-bearer --aws-sigv4 --netrc-file";
+
+/// Parts of header names that indicate credentials.
+const CREDENTIAL_HEADERS: &[&str] = &["authorization", "cookie", "api-key", "apikey", "token", "secret"];
+
+/// Prefixes of headers that do not affect the result.
+const IGNORED_HEADERS: &[&str] =
+    &["accept", "content-", "user-agent", "sec-", "origin", "referer", "connection", "cache-control", "pragma", "priority", "kbn-"];
+
+/// Reads the arguments of a curl command. Returns `None` if they include no URL.
+pub(super) fn read(arguments: &str, context: &Context<'_>) -> Option<Pasted> {
+    let command = shell::split(arguments);
+    let mut request = Request::parse(command.words);
+    let url = request.take_url()?;
+    Some(translate_or_link(&url, |notes| {
+        if command.has_unclosed_quote {
+            return Err("the command has an unclosed quote; it may have been cut off".into());
+        }
+        if command.skipped_input {
+            notes.push("Only the curl command was read; pipes, redirections and further commands were ignored.".to_owned());
+        }
+        request.translate(&url, context, notes)
+    }))
 }
 
-fn read_search(url: &Url, path: &str, body: &str, mut note: Vec<String>, desk: &Desk<'_>) -> Pasted {
-    if url.query_pairs().any(|(key, _)| key == "q") {
-        return link(url, "not asked here: q= in the address; write it as a query string");
+#[derive(Default)]
+struct Request {
+    /// Arguments that are not options.
+    operands: Vec<Word>,
+    /// The parts of the body, as curl would send them.
+    data: Vec<String>,
+    /// `--get`: the data is appended to the URL.
+    data_in_url: bool,
+    /// Where credentials were found, never their values.
+    credentials: Vec<String>,
+    unsent_headers: Vec<String>,
+    /// Parsing continues after an error in order to find the URL, which is kept as a link.
+    errors: Vec<Untranslatable>,
+}
+
+impl Request {
+    fn parse(words: Vec<Word>) -> Self {
+        let mut request = Self::default();
+        let mut words = words.into_iter();
+        while let Some(word) = words.next() {
+            let applied = if word.text.starts_with("--") {
+                request.apply_long_option(&word, &mut words)
+            } else if word.text.starts_with('-') {
+                request.apply_short_options(&word, &mut words)
+            } else {
+                request.operands.push(word);
+                Ok(())
+            };
+            request.errors.extend(applied.err());
+        }
+        request
     }
-    let body = if body.trim().is_empty() { "{}" } else { body };
-    let mut object = match serde_json::from_str(body) {
-        Ok(Value::Object(object)) => object,
-        _ => return link(url, "not asked here: the body is not a JSON object"),
-    };
-    let ask = if path.ends_with("/_query") {
-        let Some(text) = object.get("query").and_then(Value::as_str) else { return link(url, "not asked here: the body has no query") };
-        Ask::Esql { text: text.to_owned(), time_field: String::new() }
-    } else {
-        let above = path.rsplit_once('/').map_or("", |(above, _)| above);
-        let index = above.rsplit_once('/').map_or(above, |(_, index)| index);
-        let index = percent_decode_str(index).decode_utf8_lossy().into_owned();
-        if index.is_empty() {
-            note.push("The call names no index, which asks all; name the index.".to_owned());
-        }
-        let mut text = body.to_owned();
-        if path.ends_with("/_count") {
-            object.insert("size".to_owned(), json!(0));
-            object.insert("track_total_hits".to_owned(), json!(true));
-            text = Value::Object(object.clone()).to_string();
-            note.push("_count is asked as _search with size 0 and an exact total.".to_owned());
-        }
-        Ask::QueryDsl { index, text, time_field: String::new() }
-    };
-    let window = match time_range(&Value::Object(object), 0).and_then(|(from, to)| parse_window(&from, &to, desk.now).ok()) {
-        Some(window) => {
-            if body.contains("\"now") {
-                note.push("The body says now: the source resolves it anew on every run.".to_owned());
-            }
-            window
-        }
-        None => {
-            note.push("The body names no window that can be read; none is added.".to_owned());
-            Window { start: desk.now, end: desk.now }
-        }
-    };
-    let source = desk.find_source(SourceKind::Search, Some(url), "", &mut note);
-    Pasted::Query { source, query: Query { ask, window }, note }
-}
 
-/// The first `range` in the body that reads as two times.
-fn time_range(body: &Value, depth: usize) -> Option<(String, String)> {
-    if depth > 32 {
-        return None;
+    fn apply_long_option(&mut self, word: &Word, rest: &mut impl Iterator<Item = Word>) -> Result<()> {
+        match word.text.split_once('=') {
+            Some((option, value)) => self.apply_option(option, || Some(Word { text: value.to_owned(), expands: word.expands })),
+            None => self.apply_option(&word.text, || rest.next()),
+        }
     }
-    let end = |ends: &Value, keys: [&str; 3]| {
-        keys.into_iter().find_map(|key| match ends.get(key)? {
-            Value::String(text) => Some(text.clone()),
-            Value::Number(number) => Some(number.to_string()).filter(|digits| digits.len() >= 9),
-            _ => None,
-        })
-    };
-    match body {
-        Value::Object(object) => {
-            let ranges = object.get("range").and_then(Value::as_object);
-            let here = ranges
-                .into_iter()
-                .flat_map(|ranges| ranges.values())
-                .find_map(|ends| Some((end(ends, ["gte", "gt", "from"])?, end(ends, ["lte", "lt", "to"])?)));
-            here.or_else(|| object.values().find_map(|value| time_range(value, depth + 1)))
+
+    /// In `-sXPOST` or `-sX POST`, the first option that needs a value takes the rest of the word, or else the next word.
+    fn apply_short_options(&mut self, word: &Word, rest: &mut impl Iterator<Item = Word>) -> Result<()> {
+        let mut letters = word.text.chars().skip(1);
+        while let Some(letter) = letters.next() {
+            self.apply_option(&format!("-{letter}"), || {
+                let text: String = letters.by_ref().collect();
+                if text.is_empty() { rest.next() } else { Some(Word { text, expands: word.expands }) }
+            })?;
         }
-        Value::Array(list) => list.iter().find_map(|value| time_range(value, depth + 1)),
-        _ => None,
+        Ok(())
     }
-}
 
-/// What a curl line says.
-struct Line {
-    url: Url,
-    data: Vec<Data>,
-    /// The names of what held credentials, never their values.
-    dropped: Vec<String>,
-}
-
-struct Data {
-    text: String,
-    /// From `--data-urlencode`: the value is not encoded yet.
-    plain: bool,
-}
-
-impl Line {
-    fn of(words: &[String]) -> Option<Self> {
-        let mut url = None;
-        let (mut data, mut dropped) = (Vec::new(), Vec::new());
-        let mut rest = words.iter().skip(1);
-        while let Some(word) = rest.next() {
-            let (option, attached) = split_option(word);
-            let mut value = || attached.clone().or_else(|| rest.next().cloned()).unwrap_or_default();
-            match option {
-                "-d" | "--data" | "--data-raw" | "--data-binary" | "--data-ascii" | "--json" => {
-                    data.push(Data { text: value(), plain: false })
-                }
-                "--data-urlencode" => data.push(Data { text: value(), plain: true }),
-                "-H" | "--header" => {
-                    let header = value();
-                    let name = header.split(':').next().unwrap_or_default().trim();
-                    if is_secret(name) {
-                        dropped.push(format!("header {name}"));
-                    }
-                }
-                "--url" => url = Url::parse(&value()).ok(),
-                "-X" | "--request" => drop(value()),
-                option if SECRET.contains(&option) => {
-                    drop(value());
-                    dropped.push(option.to_owned());
-                }
-                option if IGNORED_WITH_VALUE.contains(&option) => drop(value()),
-                option if option.starts_with('-') => {}
-                address if url.is_none() => url = Url::parse(address).or_else(|_| Url::parse(&format!("http://{address}"))).ok(),
-                _ => {}
-            }
+    fn apply_option(&mut self, option: &str, take_value: impl FnOnce() -> Option<Word>) -> Result<()> {
+        let value = || take_value().ok_or_else(|| format!("the curl option {option} has no value"));
+        let is_in = |options: &str| options.split(' ').any(|known| known == option);
+        match option {
+            "-d" | "--data" | "--data-raw" | "--data-binary" | "--data-ascii" | "--json" => self.data.push(require_literal(value()?)?),
+            "--data-urlencode" => self.data.push(encode_field(&require_literal(value()?)?)?),
+            "-G" | "--get" => self.data_in_url = true,
+            "-H" | "--header" => self.add_header(&value()?.text),
+            "-X" | "--request" => check_method(&value()?.text)?,
+            "--url" => self.operands.push(value()?),
+            _ if is_in(CREDENTIAL_OPTIONS) => self.credentials.push(value().map(|_| option.to_owned())?),
+            _ if is_in(IGNORED_SETTINGS) => drop(value()?),
+            _ if is_in(IGNORED_FLAGS) => {}
+            _ => return Err(format!("the curl option {option} is not supported").into()),
         }
-        let mut url = url.filter(|url| matches!(url.scheme(), "http" | "https") && url.has_host())?;
+        Ok(())
+    }
+
+    fn add_header(&mut self, header: &str) {
+        let name = header.trim().split([':', ' ']).next().unwrap_or_default();
+        let lowercase = name.to_ascii_lowercase();
+        if CREDENTIAL_HEADERS.iter().any(|part| lowercase.contains(part)) {
+            self.credentials.push(format!("header {name}"));
+        } else if !IGNORED_HEADERS.iter().any(|prefix| lowercase.starts_with(prefix)) {
+            self.unsent_headers.push(name.to_owned());
+        }
+    }
+
+    /// Removes the operand that looks most like a URL. As in curl, the scheme defaults to HTTP.
+    fn take_url(&mut self) -> Option<Url> {
+        let position = ["://", "/", ":", "."].iter().find_map(|sign| self.operands.iter().position(|word| word.text.contains(sign)))?;
+        let Word { text, expands } = self.operands.remove(position);
+        // Browsers escape the brackets that curl would treat as a pattern.
+        let text = ["[", "]", "{", "}"].iter().fold(text, |text, bracket| text.replace(&format!("\\{bracket}"), bracket));
+        let has_scheme = text.split_once("://").is_some_and(|(scheme, _)| scheme.chars().all(char::is_alphanumeric));
+        let url = Url::parse(&if has_scheme { text } else { format!("http://{text}") }).ok()?;
+        if expands && ["$", "`", "%60"].iter().any(|sign| url[Position::BeforePath..].contains(sign)) {
+            self.errors.push("the URL contains a shell variable or command; replace it with its value".into());
+        }
         if !url.username().is_empty() || url.password().is_some() {
-            dropped.push("user and password in the address".to_owned());
-            url.set_username("").ok()?;
-            url.set_password(None).ok()?;
+            self.credentials.push("user and password in the URL".to_owned());
         }
-        Some(Self { url, data, dropped })
+        matches!(url.scheme(), "http" | "https").then_some(url)
     }
 
-    /// The data as a form.
-    fn params(&self) -> Vec<(String, String)> {
-        let mut params = Vec::new();
-        for data in &self.data {
-            match data.text.split_once('=') {
-                Some((key, value)) if data.plain => params.push((key.to_owned(), value.to_owned())),
-                _ => params.extend(form_urlencoded::parse(data.text.as_bytes()).into_owned()),
-            }
+    fn translate(self, url: &Url, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Translation> {
+        if let Some(error) = self.errors.into_iter().next() {
+            return Err(error);
         }
-        params
+        if !self.operands.is_empty() {
+            return Err("the command has an extra argument besides the URL; check its quotes".into());
+        }
+        if !self.credentials.is_empty() {
+            notes.push(format!("Credentials were dropped ({}); the source's own are used.", self.credentials.join(", ")));
+        }
+        if !self.unsent_headers.is_empty() {
+            notes.push(format!("These headers are not sent, so the result may differ: {}.", self.unsent_headers.join(", ")));
+        }
+        let (query, body) = (url.query().unwrap_or_default(), self.data.join("&"));
+        let (query, body) = if self.data_in_url { (format!("{query}&{body}"), String::new()) } else { (query.to_owned(), body) };
+        if prometheus::is_api(url) {
+            // Prometheus prefers a form field to a URL parameter of the same name.
+            prometheus::translate_api(url, Params::parse(&format!("{body}&{query}")), context, notes)
+        } else if search::is_api(url) {
+            search::translate(url, Params::parse(&query), &body, context, notes)
+        } else {
+            Err("only the query, query_range, _search, _count and _query endpoints are supported".into())
+        }
     }
 }
 
-/// Splits `--option=value` and `-XPOST`; letters without a value may stand together, as in `-sG`.
-fn split_option(word: &str) -> (&str, Option<String>) {
-    if word.starts_with("--") {
-        return word.split_once('=').map_or((word, None), |(option, value)| (option, Some(value.to_owned())));
+fn check_method(method: &str) -> Result<()> {
+    match method.to_ascii_uppercase().as_str() {
+        "GET" | "POST" => Ok(()),
+        _ => Err("only GET and POST requests are supported".into()),
     }
-    if !word.starts_with('-') || word.len() < 3 {
-        return (word, None);
-    }
-    let (option, value) = word.split_at_checked(2).unwrap_or((word, ""));
-    if matches!(option, "-X" | "-H" | "-d" | "-u" | "-b" | "-o" | "-m" | "-A" | "-e" | "-E") {
-        (option, Some(value.to_owned()))
+}
+
+fn require_literal(data: Word) -> Result<String> {
+    if data.expands {
+        Err("the data contains a shell variable or command; replace it with its value".into())
+    } else if data.text.starts_with('@') {
+        Err("the data is read from a file; put it into the command".into())
     } else {
-        ("-", None)
+        Ok(data.text)
     }
 }
 
-fn is_secret(header: &str) -> bool {
-    let header = header.to_ascii_lowercase();
-    ["authorization", "cookie", "api-key", "apikey", "token", "secret", "x-scope-orgid"].iter().any(|word| header.contains(word))
-}
-
-/// Splits a command line as a shell does: quotes, escapes, continued lines, and `$'…'` as browsers copy it.
-fn split_words(text: &str) -> Vec<String> {
-    let mut words = Vec::new();
-    let mut word: Option<String> = None;
-    let mut chars = text.chars().peekable();
-    while let Some(char) = chars.next() {
-        match char {
-            '\\' => match chars.next() {
-                Some('\n') | None => {}
-                Some('\r') => drop(chars.next_if_eq(&'\n')),
-                Some(escaped) => word.get_or_insert_default().push(escaped),
-            },
-            '\'' => {
-                let word = word.get_or_insert_default();
-                word.extend(chars.by_ref().take_while(|char| *char != '\''));
-            }
-            '$' if chars.next_if_eq(&'\'').is_some() => {
-                let word = word.get_or_insert_default();
-                while let Some(char) = chars.next().filter(|char| *char != '\'') {
-                    word.push(match char {
-                        '\\' => match chars.next() {
-                            Some('n') => '\n',
-                            Some('t') => '\t',
-                            Some('r') => '\r',
-                            Some('u') => unicode_escape(&mut chars),
-                            Some(escaped) => escaped,
-                            None => break,
-                        },
-                        char => char,
-                    });
-                }
-            }
-            '"' => {
-                let word = word.get_or_insert_default();
-                while let Some(char) = chars.next().filter(|char| *char != '"') {
-                    match char {
-                        '\\' => match chars.next() {
-                            Some(escaped @ ('"' | '\\' | '$' | '`')) => word.push(escaped),
-                            Some('\n') | None => {}
-                            Some(other) => word.extend(['\\', other]),
-                        },
-                        char => word.push(char),
-                    }
-                }
-            }
-            char if char.is_whitespace() => words.extend(word.take()),
-            char => word.get_or_insert_default().push(char),
-        }
-    }
-    words.extend(word);
-    words
-}
-
-fn unicode_escape(chars: &mut std::iter::Peekable<std::str::Chars<'_>>) -> char {
-    let mut code = 0;
-    for _ in 0..4 {
-        match chars.next_if(char::is_ascii_hexdigit).and_then(|char| char.to_digit(16)) {
-            Some(digit) => code = code * 16 + digit,
-            None => break,
-        }
-    }
-    char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER)
+fn encode_field(field: &str) -> Result<String> {
+    let (name, value) = field.split_once('=').ok_or("--data-urlencode needs name=value; a file cannot be read")?;
+    Ok(format!("{name}={}", form_urlencoded::byte_serialize(value.as_bytes()).collect::<String>()))
 }

@@ -1,154 +1,137 @@
-//! Grafana: Explore carries its queries in the address, a panel does not.
+//! Grafana URLs. An Explore URL contains its queries; a dashboard URL does not.
 
-use super::address::param;
-use super::{Desk, Pasted, link, note_window};
-use crate::query::{Query, SourceKind};
-use crate::time::{Window, default_step, duration_text, parse_duration, parse_window};
-use serde_json::Value;
+mod variables;
+
+use super::documents::DocumentSearch;
+use super::{Context, DEFAULT_POINTS, Params, Result, Translation, Untranslatable, times};
+use crate::query::{Ask, Query, SourceKind};
+use crate::time::{Window, default_step};
+use serde_json::{Value, json};
 use url::Url;
 
-/// Explore: `left=` in JSON (an object, or the older list), or `panes=` with one pane or more.
-pub(super) fn read_explore(url: &Url, desk: &Desk<'_>) -> Pasted {
-    let mut note = Vec::new();
-    let Some(pane) = read_pane(url, &mut note) else { return link(url, "not asked here: the address carries no query that can be read") };
-    if pane.exprs.len() > 1 {
-        note.push("The address holds several queries; this is the first.".to_owned());
-    }
-    let Some(expr) = pane.exprs.into_iter().next() else {
-        return link(
-            url,
-            pane.other.map_or_else(
-                || "not asked here: the pane holds no PromQL".to_owned(),
-                |words| format!("not asked here: the address does not name the index of \"{words}\""),
-            ),
-        );
+/// The scrape interval that Grafana assumes, unless the query sets "Min step".
+const DEFAULT_SCRAPE_SECS: u32 = 15;
+
+pub(super) fn translate_explore(url: &Url, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Translation> {
+    let pane = parse_first_pane(url, notes).ok_or("the Explore state in the URL is missing, cut off or malformed")?;
+    let query = find_visible_query(&pane, notes)?;
+    let datasource = query.get("datasource").or(pane.get("datasource")).unwrap_or(&Value::Null);
+    let name = datasource.as_str().or(get_text(datasource, "uid")).or(get_text(&pane, "datasource")).unwrap_or_default();
+    let kind = find_kind(get_text(datasource, "type"), name, query)?;
+    let (from, to) = (times::to_text(pane.pointer("/range/from")), times::to_text(pane.pointer("/range/to")));
+    let window = times::resolve_window(&from, &to, context, notes)?;
+    let names = [name, get_text(&pane, "datasource").unwrap_or_default()];
+    let is_named = |source: &&super::KnownSource| source.kind == kind && names.iter().any(|name| source.name.eq_ignore_ascii_case(name));
+    let named = context.sources.iter().find(is_named).map(|source| source.name.clone());
+    let source = named.or_else(|| context.find_source(kind, url, "", notes));
+    let ask = match kind {
+        SourceKind::Prometheus => translate_promql(query, window, notes)?,
+        SourceKind::Search => translate_lucene(query, source.as_deref(), context, notes)?,
     };
-    let window = match parse_window(&pane.from, &pane.to, desk.now) {
-        Ok(window) => window,
-        Err(error) => return link(url, format!("not asked here: {error}")),
-    };
-    note_window(&pane.from, &pane.to, window, &mut note);
-    let step_secs = expr.step.as_deref().and_then(|step| parse_duration(step).ok());
-    let step_secs = step_secs.unwrap_or_else(|| default_step(window, super::USUAL_POINTS));
-    let text = match fill_variables(&expr.text, window, step_secs, &mut note) {
-        Ok(text) => text,
-        Err(variable) => {
-            return link(
-                url,
-                format!("not asked here: the query has the variable {variable}, whose value the address does not carry: {}", expr.text),
-            );
-        }
-    };
-    if expr.step.is_none() {
-        note.push(format!("No step was given; {step_secs} s was chosen."));
-    }
-    let source = desk.find_source(SourceKind::Prometheus, Some(url), &pane.source, &mut note);
-    Pasted::Query { source, query: Query { ask: crate::query::Ask::PromqlRange { text, step_secs, piece_secs: None }, window }, note }
+    Ok(Translation { source, query: Query { ask, window } })
 }
 
-/// A panel: its expression is in the dashboard, not in the address. Its window is worth keeping.
-pub(super) fn read_panel(url: &Url, desk: &Desk<'_>) -> Pasted {
-    let mut why =
-        "not asked here: the address of a panel does not carry its query; open the panel in Explore and copy that address".to_owned();
-    if let (Some(from), Some(to)) = (param(url, "from"), param(url, "to"))
-        && let Ok(window) = parse_window(&from, &to, desk.now)
+/// Explains why a panel cannot be run, and preserves its time range.
+pub(super) fn refuse_panel(url: &Url, context: &Context<'_>) -> Untranslatable {
+    let mut reason = "a dashboard URL does not contain its query; open the panel in Explore and copy that URL".to_owned();
+    let mut params = Params::from_query(url);
+    if let (Some(from), Some(to)) = (params.take("from"), params.take("to"))
+        && let Ok(window) = times::resolve_window(&from, &to, context, &mut Vec::new())
     {
-        why.push_str(&format!("; its window is {} to {}", window.start.rfc3339(), window.end.rfc3339()));
+        reason.push_str(&format!("; its window is {} to {}", window.start.rfc3339(), window.end.rfc3339()));
     }
-    link(url, why)
+    reason.into()
 }
 
-/// One side of Explore.
-#[derive(Default)]
-struct Pane {
-    from: String,
-    to: String,
-    source: String,
-    exprs: Vec<Expr>,
-    /// The words of the first query that is not PromQL.
-    other: Option<String>,
-}
-
-struct Expr {
-    text: String,
-    step: Option<String>,
-}
-
-fn read_pane(url: &Url, note: &mut Vec<String>) -> Option<Pane> {
-    if let Some(panes) = param(url, "panes") {
-        let Value::Object(panes) = serde_json::from_str(&panes).ok()? else { return None };
-        if panes.len() > 1 {
-            note.push("The address holds several panes; this is the first.".to_owned());
+fn parse_first_pane(url: &Url, notes: &mut Vec<String>) -> Option<Value> {
+    let mut params = Params::from_query(url);
+    let (pane, has_more) = match params.take("panes") {
+        Some(panes) => {
+            let mut panes = serde_json::from_str::<serde_json::Map<String, Value>>(&panes).ok()?.into_values();
+            (panes.next()?, panes.next().is_some())
         }
-        return Some(of_object(panes.values().next()?));
+        None => (serde_json::from_str(&params.take("left")?).ok()?, params.contains("right")),
+    };
+    if has_more {
+        notes.push("The URL contains several panes; this is the first.".to_owned());
     }
-    match serde_json::from_str(&param(url, "left")?).ok()? {
-        Value::Array(items) => Some(of_list(&items)),
-        left => Some(of_object(&left)),
+    // Older versions write a list: `["now-1h","now","Prometheus",{"expr":"up"}]`.
+    if let Some([from, to, datasource, queries @ ..]) = pane.as_array().map(Vec::as_slice) {
+        return Some(json!({ "range": { "from": from, "to": to }, "datasource": datasource, "queries": queries }));
+    }
+    Some(pane)
+}
+
+fn find_visible_query<'a>(pane: &'a Value, notes: &mut Vec<String>) -> Result<&'a Value> {
+    let queries = pane.get("queries").and_then(Value::as_array).into_iter().flatten();
+    let has_text = |query: &&Value| get_text(query, "expr").is_some() || query.get("query").is_some_and(Value::is_string);
+    let mut visible = queries.filter(|query| !is_set(query, "hide")).filter(has_text);
+    let first = visible.next().ok_or("the pane has no visible PromQL or Lucene query")?;
+    if visible.next().is_some() {
+        notes.push("The URL contains several queries; this is the first visible one.".to_owned());
+    }
+    if ["adhocFilters", "scopes"].iter().any(|key| first.get(key).is_some_and(|filters| filters.get(0).is_some())) {
+        return Err("ad hoc filters and scopes are not supported; write them into the query".into());
+    }
+    Ok(first)
+}
+
+/// Older URLs omit the plugin type, which is then inferred from the data source's name and the query's fields.
+fn find_kind(plugin: Option<&str>, name: &str, query: &Value) -> Result<SourceKind> {
+    let has_any = |keys: &[&str]| keys.iter().any(|key| query.get(key).is_some());
+    let plugin = match plugin {
+        Some(plugin) => plugin,
+        None if name.to_lowercase().contains("loki") => "loki",
+        None if has_any(&["expr"]) => "prometheus",
+        None if has_any(&["timeField", "metrics", "bucketAggs"]) => "elasticsearch",
+        None => name,
+    };
+    let is = |product: &str| plugin.to_lowercase().contains(product);
+    if is("prometheus") || (is("victoriametrics") && !is("logs")) {
+        Ok(SourceKind::Prometheus)
+    } else if is("elasticsearch") || is("opensearch") {
+        Ok(SourceKind::Search)
+    } else {
+        Err(format!("the data source \"{plugin}\" is not supported").into())
     }
 }
 
-fn of_object(pane: &Value) -> Pane {
-    let text = |pointer: &str| as_text(pane.pointer(pointer));
-    let mut read = Pane { from: text("/range/from"), to: text("/range/to"), source: text("/datasource"), ..Pane::default() };
-    for query in pane.get("queries").and_then(Value::as_array).into_iter().flatten() {
-        read_query(query, &mut read);
-    }
-    read
-}
-
-/// The older form: `["now-1h","now","Prometheus",{"expr":"up"}]`.
-fn of_list(items: &[Value]) -> Pane {
-    let text = |index: usize| as_text(items.get(index));
-    let mut read = Pane { from: text(0), to: text(1), source: text(2), ..Pane::default() };
-    for query in items.iter().skip(3) {
-        read_query(query, &mut read);
-    }
-    read
-}
-
-fn read_query(query: &Value, pane: &mut Pane) {
-    if let Some(text) = query.get("expr").and_then(Value::as_str).filter(|text| !text.trim().is_empty()) {
-        let step = query.get("interval").and_then(Value::as_str).filter(|step| !step.is_empty());
-        pane.exprs.push(Expr { text: text.to_owned(), step: step.map(str::to_owned) });
-    } else if let Some(words) = query.get("query").and_then(Value::as_str) {
-        pane.other.get_or_insert_with(|| words.chars().take(200).collect());
-    }
-}
-
-/// Times come as text or as milliseconds.
-fn as_text(value: Option<&Value>) -> String {
-    match value {
-        Some(Value::String(text)) => text.clone(),
-        Some(Value::Number(number)) => number.to_string(),
-        _ => String::new(),
-    }
-}
-
-/// Puts in what Grafana would compute from the window and the step; any other variable is named as the error.
-fn fill_variables(text: &str, window: Window, step_secs: u32, note: &mut Vec<String>) -> Result<String, String> {
-    // Grafana takes four scrape intervals at least, and 15 s as the interval if it is not told better.
-    let rate_secs = step_secs.saturating_add(15).max(60);
+fn translate_promql(query: &Value, window: Window, notes: &mut Vec<String>) -> Result<Ask> {
+    let expr = get_text(query, "expr").ok_or("the query has no PromQL expression")?;
+    let min_step = get_text(query, "interval").unwrap_or_default().trim_start_matches('>');
+    let is_automatic = min_step.is_empty() || min_step.starts_with("$__") || min_step.starts_with("${__");
+    let scrape_secs = if is_automatic { DEFAULT_SCRAPE_SECS } else { times::parse_step(min_step, notes)? };
+    let interval_secs = default_step(window, DEFAULT_POINTS).max(scrape_secs);
+    let rate_secs = interval_secs.saturating_add(scrape_secs).max(scrape_secs.saturating_mul(4));
+    let step_secs = if min_step.contains("__rate_interval") { rate_secs } else { interval_secs };
     let range_secs = u32::try_from(window.secs()).unwrap_or(u32::MAX).max(1);
-    let mut filled = text.to_owned();
-    for (name, secs) in [("__rate_interval", rate_secs), ("__interval", step_secs), ("__range", range_secs)] {
-        let value = duration_text(secs);
-        for form in [format!("${{{name}}}"), format!("${name}")] {
-            // `$__range_s` and `$__interval_ms` are other variables.
-            let longer = [format!("{form}_s"), format!("{form}_ms")];
-            if filled.contains(&form) && !longer.iter().any(|longer| filled.contains(longer)) {
-                filled = filled.replace(&form, &value);
-                note.push(format!("{form} became {value}."));
-            }
-        }
+    let text = variables::substitute(expr, &[("__interval", step_secs), ("__rate_interval", rate_secs), ("__range", range_secs)], notes)?;
+    if is_set(query, "instant") && !is_set(query, "range") {
+        return Ok(Ask::PromqlInstant { text });
     }
-    // In PromQL a dollar sign stands only in quoted text, as the end of a pattern: there no name follows it.
-    let rest = filled.split('$').skip(1).find(|rest| rest.starts_with(|char: char| char.is_alphabetic() || char == '_' || char == '{'));
-    match rest {
-        Some(rest) => Err(format!(
-            "${}",
-            rest.chars().take_while(|char| char.is_alphanumeric() || matches!(char, '_' | '{' | '}' | ':')).collect::<String>()
-        )),
-        None => Ok(filled),
+    notes.push(format!("Grafana's step depends on the panel width; {step_secs} s was chosen."));
+    Ok(Ask::PromqlRange { text, step_secs, piece_secs: None })
+}
+
+fn translate_lucene(query: &Value, source: Option<&str>, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Ask> {
+    if let Some(language) = get_text(query, "queryType").filter(|language| *language != "lucene") {
+        return Err(format!("the query type {language} is not supported").into());
     }
+    let text = query.get("query").and_then(Value::as_str).ok_or("the query has no Lucene text")?;
+    let lucene = variables::substitute(text, &[], notes)?;
+    let metric = query.pointer("/metrics/0/type").and_then(Value::as_str);
+    if metric.is_some_and(|metric| !matches!(metric, "logs" | "raw_data" | "raw_document")) {
+        notes.push("The pane's metrics and groupings are not applied.".to_owned());
+    }
+    notes.push("The URL does not contain an index. The source's default is used unless you name the index.".to_owned());
+    let time_field = get_text(query, "timeField").map_or_else(|| context.find_time_field(source, notes), str::to_owned);
+    DocumentSearch { index: String::new(), time_field, lucene, clauses: Vec::new(), sort: Vec::new() }.build(notes)
+}
+
+fn get_text<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
+    object.get(key)?.as_str().filter(|text| !text.trim().is_empty())
+}
+
+fn is_set(object: &Value, flag: &str) -> bool {
+    object.get(flag) == Some(&Value::Bool(true))
 }

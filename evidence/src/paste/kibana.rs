@@ -1,122 +1,90 @@
-//! Kibana and OpenSearch Dashboards: Discover keeps its state as rison behind the `#`.
+//! Discover URLs of Kibana and OpenSearch Dashboards.
 
-use super::{Desk, Pasted, kql, link, note_window, rison};
+mod filters;
+mod state;
+
+pub(super) use state::is_discover;
+
+use super::documents::{DocumentSearch, sort_by};
+use super::{Context, Result, Translation, kql, times};
 use crate::query::{Ask, Query, SourceKind};
-use crate::time::parse_window;
-use percent_encoding::percent_decode_str;
 use serde_json::Value;
+use state::State;
 use url::Url;
 
-/// The date field of nearly every data view; the address does not name it.
-const USUAL_TIME_FIELD: &str = "@timestamp";
+/// ID prefixes of the data views that Kibana's own applications create.
+const MANAGED_DATA_VIEWS: &[&str] = &["security-solution", "apm_static_", "discover-observability-", "log-view-", "dataset-"];
 
-/// How many lines Discover shows at first.
-const USUAL_LINES: u32 = 500;
-
-/// Reads an address of Discover.
-pub(super) fn read(url: &Url, desk: &Desk<'_>) -> Pasted {
-    let state = |key: &str| -> Value { fragment_param(url, key).and_then(|text| rison::parse(&text)).unwrap_or(Value::Null) };
-    let (global, mut app, opensearch) = (state("_g"), state("_a"), state("_q"));
-    let mut note = Vec::new();
-    // OpenSearch Dashboards keeps query and filters apart from the rest.
-    let asked = if opensearch.is_null() { app.clone() } else { opensearch };
-    if app.pointer("/metadata").is_some() {
-        app = app.pointer("/metadata").cloned().unwrap_or(Value::Null);
-    }
-    let text = |value: &Value, pointer: &str| value.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let (from, to) = (text(&global, "/time/from"), text(&global, "/time/to"));
-    if from.is_empty() || to.is_empty() {
-        return link(url, "not asked here: the address names no window");
-    }
-    let window = match parse_window(&from, &to, desk.now) {
-        Ok(window) => window,
-        Err(error) => return link(url, format!("not asked here: {error}")),
-    };
-    note_window(&from, &to, window, &mut note);
-
-    let (language, words) = (text(&asked, "/query/language"), text(&asked, "/query/query"));
-    let query = match language.as_str() {
-        "lucene" if words.trim().is_empty() => Some("*".to_owned()),
-        "lucene" => Some(words.clone()),
-        "kuery" | "" => kql::to_query_string(&words),
-        _ => None,
-    };
-    let Some(query) = query else {
-        let language = if language == "kuery" || language.is_empty() { "KQL" } else { &language };
-        return link(url, format!("not asked here: this {language} has no equal query string: {words}"));
-    };
-    if language != "lucene" && !words.trim().is_empty() {
-        note.push(format!("The KQL \"{words}\" is asked as the query string \"{query}\"."));
-    }
-    let filters: Vec<&Value> = [&asked, &global].into_iter().filter_map(|state| state.get("filters")?.as_array()).flatten().collect();
-    let query = add_filters(query, &filters, &mut note);
-    let index = index_name(&app, &mut note);
-    note.push(format!("The time field is taken to be {USUAL_TIME_FIELD}; the address does not name it."));
-    let source = desk.find_source(SourceKind::Search, Some(url), "", &mut note);
-    let ask = Ask::QueryString { index, text: query, time_field: USUAL_TIME_FIELD.to_owned(), size: USUAL_LINES };
-    Pasted::Query { source, query: Query { ask, window }, note }
+/// The content of the query bar.
+enum QueryText<'a> {
+    Kql(&'a str),
+    Lucene(&'a str),
+    Esql(&'a str),
 }
 
-/// A parameter within the fragment, decoded.
-fn fragment_param(url: &Url, key: &str) -> Option<String> {
-    let (_, params) = url.fragment()?.split_once('?')?;
-    let value = params.split('&').find_map(|pair| pair.strip_prefix(key)?.strip_prefix('='))?;
-    Some(percent_decode_str(value).decode_utf8_lossy().into_owned())
+pub(super) fn translate(url: &Url, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Translation> {
+    let state = State::parse(url)?;
+    let mut clauses = filters::translate_all(&state.filters)?;
+    let query_text = parse_query_text(&state)?;
+    let window = times::resolve_window(&times::to_text(state.time.get("from")), &times::to_text(state.time.get("to")), context, notes)?;
+    let index = if matches!(query_text, QueryText::Esql(_)) { String::new() } else { find_index(&state.data_view, notes) };
+    let source = context.find_source(SourceKind::Search, url, &index, notes);
+    let named_field = state.data_view.get("timeFieldName").and_then(Value::as_str);
+    let time_field = named_field.map_or_else(|| context.find_time_field(source.as_deref(), notes), str::to_owned);
+    let lucene = match query_text {
+        QueryText::Esql(_) if !clauses.is_empty() => return Err("filters cannot be combined with an ES|QL query".into()),
+        QueryText::Esql(text) => {
+            return Ok(Translation { source, query: Query { ask: Ask::Esql { text: text.to_owned(), time_field }, window } });
+        }
+        QueryText::Kql(text) => {
+            let zone = context.zone.as_ref().map(|zone| zone.name.as_str());
+            clauses.insert(0, kql::translate(text, kql::Scope { zone, time_field: &time_field, parent: None })?);
+            notes.insert(0, format!("The KQL was translated to Query DSL: {text}"));
+            String::new()
+        }
+        QueryText::Lucene(text) => text.to_owned(),
+    };
+    let ask = DocumentSearch { index, time_field, lucene, clauses, sort: translate_sort(&state.sort)? }.build(notes)?;
+    Ok(Translation { source, query: Query { ask, window } })
 }
 
-/// The index pattern, or nothing where the address only has the id of a saved data view.
-fn index_name(app: &Value, note: &mut Vec<String>) -> String {
-    let id = ["/index", "/dataSource/dataViewId", "/indexPattern"]
-        .into_iter()
-        .find_map(|pointer| app.pointer(pointer)?.as_str())
-        .unwrap_or_default();
-    let is_uuid = id.len() == 36 && id.chars().all(|char| char.is_ascii_hexdigit() || char == '-');
-    if id.is_empty() || is_uuid {
-        note.push("The address names a saved data view, not an index; name the index.".to_owned());
+fn parse_query_text(state: &State) -> Result<QueryText<'_>> {
+    let get = |key: &str| state.query.get(key).and_then(Value::as_str);
+    match (get("esql"), get("language").unwrap_or("kuery"), get("query")) {
+        (Some(text), ..) => Ok(QueryText::Esql(text)),
+        (_, "kuery", Some(text)) if !text.trim().is_empty() => Ok(QueryText::Kql(text)),
+        (_, "kuery" | "lucene", Some(text)) => Ok(QueryText::Lucene(text)),
+        (_, language, Some(text)) => Err(format!("the query language {language} is not supported: {text:.500}").into()),
+        _ if !state.query.is_null() => Err("the query in the URL has an unsupported format".into()),
+        _ if state.filters.is_empty() => Err("the URL does not contain a query".into()),
+        _ => Ok(QueryText::Lucene("")),
+    }
+}
+
+/// Returns the index pattern, or an empty string if only Kibana can resolve the data view.
+fn find_index(data_view: &Value, notes: &mut Vec<String>) -> String {
+    if let Some(title) = data_view.get("title").and_then(Value::as_str) {
+        return title.to_owned();
+    }
+    let id = data_view.as_str().unwrap_or_default();
+    let is_generated = id.split(|char: char| !char.is_ascii_hexdigit() && char != '-').any(|run| run.len() >= 32);
+    if id.is_empty() || is_generated || MANAGED_DATA_VIEWS.iter().any(|prefix| id.starts_with(prefix)) {
+        notes.push("The URL refers to a saved data view. The source's default is used unless you name the index.".to_owned());
         return String::new();
+    }
+    if !id.contains('*') {
+        notes.push(format!("The data view ID {id} is used as the index name."));
     }
     id.to_owned()
 }
 
-/// Adds the filter pills that a query string can say; names those that it cannot.
-fn add_filters(query: String, filters: &[&Value], note: &mut Vec<String>) -> String {
-    let mut parts = Vec::new();
-    for filter in filters {
-        let flag = |pointer: &str| filter.pointer(pointer).and_then(Value::as_bool).unwrap_or(false);
-        if flag("/meta/disabled") {
-            continue;
-        }
-        let key = filter.pointer("/meta/key").and_then(Value::as_str).unwrap_or_default();
-        let value = phrase(filter, key);
-        // Spaces in a field name would need escapes that not every version reads alike.
-        match value.filter(|_| !key.is_empty() && !key.contains(char::is_whitespace)) {
-            Some(value) => parts.push(format!("{}{key}:{value}", if flag("/meta/negate") { "NOT " } else { "" })),
-            None => note.push(format!(
-                "The filter on {} was dropped: it cannot be said in a query string.",
-                if key.is_empty() { "several fields" } else { key }
-            )),
-        }
-    }
-    if parts.is_empty() {
-        return query;
-    }
-    if query != "*" {
-        parts.insert(0, format!("({query})"));
-    }
-    parts.join(" AND ")
-}
-
-/// The value of a phrase or exists filter, as a query string writes it.
-fn phrase(filter: &Value, key: &str) -> Option<String> {
-    if filter.pointer("/query/exists").is_some() || filter.get("exists").is_some() {
-        return Some("*".to_owned());
-    }
-    let value = filter.pointer("/query/match_phrase")?.get(key)?;
-    let text = match value.get("query").unwrap_or(value) {
-        Value::String(text) => text.clone(),
-        Value::Number(number) => number.to_string(),
-        Value::Bool(flag) => flag.to_string(),
-        _ => return None,
+/// Accepts a list of `[field, order]` pairs, or the single pair of older versions.
+fn translate_sort(sort: &Value) -> Result<Vec<Value>> {
+    let translate_pair = |pair: &Value| Some(sort_by(pair.get(0)?.as_str()?, pair.get(1)?.as_str()?));
+    let keys = match sort {
+        Value::Null => Some(Vec::new()),
+        Value::Array(pairs) => translate_pair(sort).map(|key| vec![key]).or_else(|| pairs.iter().map(translate_pair).collect()),
+        _ => None,
     };
-    Some(format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"")))
+    keys.ok_or_else(|| "the sort order in the URL has an unsupported format".into())
 }

@@ -1,159 +1,99 @@
-//! KQL, as far as it can be said as a query string with the same meaning.
+//! Translates the Kibana Query Language into Query DSL.
 
-/// The query string for a KQL text; `None` if the two languages would not mean the same.
-///
-/// Taken are `field: word`, `field: "phrase"`, `field: *`, `field: (a or b)`, comparisons, `not`, and `and` or `or`, but not both within
-/// the same brackets: a query string has no precedence between them.
-pub(super) fn to_query_string(text: &str) -> Option<String> {
-    let tokens = tokens(text)?;
-    if tokens.is_empty() {
-        return Some("*".to_owned());
-    }
-    let mut written = Writer::default();
-    // The operator seen within each open bracket.
-    let mut operators: Vec<Option<&str>> = vec![None];
-    let mut after_operand = false;
-    let mut rest = tokens.iter().peekable();
-    while let Some(token) = rest.next() {
-        match token {
-            Token::Word(word) if is_operator(word, "and") || is_operator(word, "or") => {
-                let operator = if is_operator(word, "and") { "AND" } else { "OR" };
-                let seen = operators.last_mut()?;
-                if !after_operand || seen.is_some_and(|seen| seen != operator) {
-                    return None;
+mod parser;
+
+use super::documents::{all_of, any_of, negate};
+use super::{Result, Untranslatable, times};
+use parser::{Expr, Literal};
+use serde_json::{Map, Value, json};
+
+/// The settings that an expression is translated with.
+#[derive(Clone, Copy)]
+pub(super) struct Scope<'a> {
+    /// The time zone of dates without an offset. `None` means UTC.
+    pub zone: Option<&'a str>,
+    /// The only field known to hold dates.
+    pub time_field: &'a str,
+    /// The path of the enclosing nested query.
+    pub parent: Option<&'a str>,
+}
+
+pub(super) fn translate(text: &str, scope: Scope<'_>) -> Result<Value> {
+    let query = parser::parse(text).and_then(|expr| scope.emit(&expr));
+    query.map_err(|Untranslatable(reason)| format!("the KQL cannot be translated ({reason}): {text:.500}").into())
+}
+
+impl Scope<'_> {
+    fn emit(self, expr: &Expr) -> Result<Value> {
+        let emit_all = |operands: &[Expr]| operands.iter().map(|operand| self.emit(operand)).collect::<Result<Vec<_>>>();
+        match expr {
+            Expr::Or(operands) => emit_all(operands).map(any_of),
+            Expr::And(operands) => emit_all(operands).map(all_of),
+            Expr::Not(operand) => self.emit(operand).map(negate),
+            Expr::Match { field: None, value } => Ok(emit_free_text(value)),
+            Expr::Match { field: Some(field), value } => self.emit_match(field, value),
+            Expr::Range { field, operator, value } => {
+                if field.has_wildcard() || value.has_wildcard() {
+                    return Err("a comparison cannot contain a wildcard".into());
                 }
-                *seen = Some(operator);
-                written.word(operator);
-                after_operand = false;
+                Ok(self.emit_range(&self.qualify(field), &[operator], &value.text()))
             }
-            Token::Word(word) if is_operator(word, "not") && !after_operand => written.word("NOT"),
-            Token::Open if !after_operand => {
-                operators.push(None);
-                written.open("(");
+            Expr::Nested { path, query } => {
+                let path = self.qualify(path);
+                let query = Scope { parent: Some(&path), ..self }.emit(query)?;
+                Ok(json!({ "nested": { "path": path, "query": query, "score_mode": "none" } }))
             }
-            Token::Close if after_operand && operators.len() > 1 => {
-                operators.pop();
-                written.close();
-            }
-            // Two operands side by side: KQL and a query string disagree about them.
-            Token::Word(_) | Token::Phrase(_) if after_operand => return None,
-            Token::Word(word) => match rest.peek() {
-                Some(Token::Is(comparison)) => {
-                    rest.next();
-                    let value = match rest.next()? {
-                        Token::Word(value) => plain_word(value)?,
-                        Token::Phrase(phrase) => format!("\"{phrase}\""),
-                        Token::Open if *comparison == ":" => {
-                            operators.push(None);
-                            written.open(&format!("{}:(", plain_word(word)?));
-                            continue;
-                        }
-                        _ => return None,
-                    };
-                    let comparison = if *comparison == ":" { ":".to_owned() } else { format!(":{comparison}") };
-                    written.word(&format!("{}{comparison}{value}", plain_word(word)?));
-                    after_operand = true;
-                }
-                _ => {
-                    written.word(&plain_word(word)?);
-                    after_operand = true;
-                }
-            },
-            Token::Phrase(phrase) => {
-                written.word(&format!("\"{phrase}\""));
-                after_operand = true;
-            }
-            _ => return None,
         }
     }
-    (after_operand && operators.len() == 1).then_some(written.text)
-}
 
-/// Puts blanks between words, and none beside the inner side of a bracket.
-#[derive(Default)]
-struct Writer {
-    text: String,
-    /// Nothing stands since the last open bracket.
-    opened: bool,
-}
+    fn emit_match(self, field: &Literal, value: &Literal) -> Result<Value> {
+        let (name, text) = (self.qualify(field), value.text());
+        Ok(if value.is_only_wildcard() {
+            if field.is_only_wildcard() { json!({ "match_all": {} }) } else { json!({ "exists": { "field": name } }) }
+        } else if value.has_wildcard() {
+            // Kibana matches one pattern against a keyword field, but separate words against a text field.
+            if text.contains(char::is_whitespace) && !name.ends_with(".keyword") {
+                return Err(format!("the meaning of a wildcard with spaces depends on the type of the field {name}").into());
+            }
+            json!({ "query_string": { "fields": [name], "query": to_query_string(value).replace(' ', "\\ ") } })
+        } else if field.has_wildcard() {
+            json!({ "multi_match": { "query": text, "fields": [name], "type": match_type(value), "lenient": true } })
+        } else if name == self.time_field {
+            self.emit_range(&name, &["gte", "lte"], &text)
+        } else if value.is_quoted {
+            json!({ "match_phrase": { name: text } })
+        } else {
+            json!({ "match": { name: text } })
+        })
+    }
 
-impl Writer {
-    fn word(&mut self, word: &str) {
-        if !self.text.is_empty() && !self.opened {
-            self.text.push(' ');
+    fn emit_range(self, field: &str, operators: &[&str], value: &str) -> Value {
+        let mut range: Map<_, _> = operators.iter().map(|operator| ((*operator).to_owned(), json!(value))).collect();
+        if times::depends_on_zone(value) {
+            range.insert("time_zone".to_owned(), json!(self.zone.unwrap_or("UTC")));
         }
-        self.text.push_str(word);
-        self.opened = false;
+        json!({ "range": { field: range } })
     }
 
-    fn open(&mut self, bracket: &str) {
-        self.word(bracket);
-        self.opened = true;
-    }
-
-    fn close(&mut self) {
-        self.text.push(')');
-        self.opened = false;
+    fn qualify(self, field: &Literal) -> String {
+        self.parent.map_or_else(|| field.text(), |parent| format!("{parent}.{}", field.text()))
     }
 }
 
-enum Token<'a> {
-    Word(&'a str),
-    Phrase(&'a str),
-    Open,
-    Close,
-    /// `:` or a comparison.
-    Is(&'static str),
-}
-
-fn tokens(text: &str) -> Option<Vec<Token<'_>>> {
-    let mut tokens = Vec::new();
-    let mut rest = text.trim_start();
-    while let Some(first) = rest.chars().next() {
-        let symbol =
-            [(">=", ">="), ("<=", "<="), (">", ">"), ("<", "<"), (":", ":")].into_iter().find(|(symbol, _)| rest.starts_with(symbol));
-        let used = match (first, symbol) {
-            (_, Some((symbol, comparison))) => {
-                tokens.push(Token::Is(comparison));
-                symbol.len()
-            }
-            ('(', _) => {
-                tokens.push(Token::Open);
-                1
-            }
-            (')', _) => {
-                tokens.push(Token::Close);
-                1
-            }
-            ('"', _) => {
-                let phrase = rest.get(1..)?;
-                let end = phrase.find('"')?;
-                let phrase = phrase.get(..end)?;
-                // Within quotes a star is a star in both, but an escape is not the same in both.
-                if phrase.contains('\\') {
-                    return None;
-                }
-                tokens.push(Token::Phrase(phrase));
-                end + 2
-            }
-            _ => {
-                let end = rest.find(|char: char| char.is_whitespace() || "():\"<>".contains(char)).unwrap_or(rest.len());
-                tokens.push(Token::Word(rest.get(..end)?));
-                end
-            }
-        };
-        rest = rest.get(used..)?.trim_start();
+fn emit_free_text(value: &Literal) -> Value {
+    if value.has_wildcard() {
+        json!({ "query_string": { "query": to_query_string(value) } })
+    } else {
+        json!({ "multi_match": { "query": value.text(), "type": match_type(value), "lenient": true } })
     }
-    Some(tokens)
 }
 
-fn is_operator(word: &str, operator: &str) -> bool {
-    word.eq_ignore_ascii_case(operator)
+fn match_type(value: &Literal) -> &'static str {
+    if value.is_quoted { "phrase" } else { "best_fields" }
 }
 
-/// A word that means itself in both languages.
-fn plain_word(word: &str) -> Option<String> {
-    let special = word.starts_with(['-', '+', '!']) || word.contains(['\\', '/', '[', ']', '{', '}', '^', '~', '?', '=', '&', '|', '\'']);
-    let reserved = ["AND", "OR", "NOT", "TO"].contains(&word);
-    (!word.is_empty() && !special && !reserved).then(|| word.to_owned())
+/// Writes a wildcard pattern in query string syntax, escaping every other operator.
+fn to_query_string(pattern: &Literal) -> String {
+    let escape_char = |char| r#"+-=&|<>!(){}[]^"~*?:\/"#.contains(char).then_some('\\').into_iter().chain([char]);
+    pattern.segments.iter().map(|segment| segment.chars().flat_map(escape_char).collect::<String>()).collect::<Vec<_>>().join("*")
 }

@@ -1,41 +1,41 @@
-//! Rison, the compact JSON in addresses of Kibana: `(a:!(1,'two'),b:!t)`.
+//! Rison, the compact JSON in Kibana URLs: `(a:!(1,'two'),b:!t)`.
 
 use serde_json::{Map, Number, Value};
 
-/// Deeper nesting is refused: the reader recurses.
+/// Deeper nesting is refused: the parser recurses.
 const MAX_DEPTH: usize = 32;
 
-/// Reads a whole text; `None` if it is not rison.
+/// Returns `None` if the text is not Rison or is nested too deeply.
 pub(super) fn parse(text: &str) -> Option<Value> {
-    let mut reader = Reader { rest: text };
-    let value = reader.value(0)?;
-    reader.rest.is_empty().then_some(value)
+    let mut parser = Parser { rest: text };
+    let value = parser.parse_value(0)?;
+    parser.rest.is_empty().then_some(value)
 }
 
-struct Reader<'a> {
+struct Parser<'a> {
     rest: &'a str,
 }
 
-impl<'a> Reader<'a> {
-    fn value(&mut self, depth: usize) -> Option<Value> {
+impl<'a> Parser<'a> {
+    fn parse_value(&mut self, depth: usize) -> Option<Value> {
         if depth > MAX_DEPTH {
             return None;
         }
         if self.take("(") {
-            return self.object(depth);
+            return self.parse_object(depth);
         }
         if self.take("!(") {
-            return self.list(depth);
+            return self.parse_list(depth);
         }
         if self.take("'") {
-            return self.quoted().map(Value::String);
+            return self.parse_quoted().map(Value::String);
         }
         for (word, value) in [("!t", Value::Bool(true)), ("!f", Value::Bool(false)), ("!n", Value::Null)] {
             if self.take(word) {
                 return Some(value);
             }
         }
-        let word = self.word()?;
+        let word = self.parse_word()?;
         let number = word.parse::<i64>().ok().map(Number::from).or_else(|| {
             let first = word.trim_start_matches('-').chars().next()?;
             first.is_ascii_digit().then(|| Number::from_f64(word.parse().ok()?))?
@@ -43,34 +43,34 @@ impl<'a> Reader<'a> {
         Some(number.map_or_else(|| Value::String(word.to_owned()), Value::Number))
     }
 
-    fn object(&mut self, depth: usize) -> Option<Value> {
+    fn parse_object(&mut self, depth: usize) -> Option<Value> {
         let mut object = Map::new();
         while !self.take(")") {
             if !object.is_empty() && !self.take(",") {
                 return None;
             }
-            let key = if self.take("'") { self.quoted()? } else { self.word()?.to_owned() };
+            let key = if self.take("'") { self.parse_quoted()? } else { self.parse_word()?.to_owned() };
             if !self.take(":") {
                 return None;
             }
-            object.insert(key, self.value(depth + 1)?);
+            object.insert(key, self.parse_value(depth + 1)?);
         }
         Some(Value::Object(object))
     }
 
-    fn list(&mut self, depth: usize) -> Option<Value> {
+    fn parse_list(&mut self, depth: usize) -> Option<Value> {
         let mut list = Vec::new();
         while !self.take(")") {
             if !list.is_empty() && !self.take(",") {
                 return None;
             }
-            list.push(self.value(depth + 1)?);
+            list.push(self.parse_value(depth + 1)?);
         }
         Some(Value::Array(list))
     }
 
     /// The text after an opening quote; `!'` is a quote and `!!` an exclamation mark.
-    fn quoted(&mut self) -> Option<String> {
+    fn parse_quoted(&mut self) -> Option<String> {
         let mut text = String::new();
         let mut chars = self.rest.char_indices();
         loop {
@@ -86,7 +86,7 @@ impl<'a> Reader<'a> {
     }
 
     /// A word without quotes.
-    fn word(&mut self) -> Option<&'a str> {
+    fn parse_word(&mut self) -> Option<&'a str> {
         let end = self.rest.find(['\'', '!', ':', '(', ')', ',']).unwrap_or(self.rest.len());
         let (word, rest) = self.rest.split_at_checked(end)?;
         self.rest = rest;

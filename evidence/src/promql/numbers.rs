@@ -1,54 +1,46 @@
-//! What the numbers of a query are measured in, and what it means where it has none.
+//! Infers the unit of a query's values, and whether an empty result is expected.
 
 use super::{name_of, parse, selectors};
 use crate::reading::unit_of_name;
 use promql_parser::parser::{Call, Expr, VectorSelector};
 
-/// Longer texts are not looked at: a chain of operators nests as deep as it is long.
-const MAX_TEXT_BYTES: usize = 4_096;
-
-fn short(text: &str) -> Option<Expr> {
-    if text.len() > MAX_TEXT_BYTES { None } else { parse(text).ok() }
-}
-
-/// The unit of a query's numbers by its metrics and functions: `s`, `bytes per second`, `per second`. Empty where these do not settle it.
+/// Infers a unit such as `s` or `bytes per second` from metric names and functions; empty if it is uncertain.
 pub fn unit_of(text: &str) -> String {
-    let Some(Unit { of, per_second }) = short(text).map(|expr| measured(&expr)) else { return String::new() };
-    match (of.unwrap_or_default(), per_second) {
+    let Ok(Unit { base, per_second }) = parse(text).map(|expr| infer_unit(&expr)) else { return String::new() };
+    match (base.unwrap_or_default(), per_second) {
         ("", true) => "per second".to_owned(),
-        (of, true) => format!("{of} per second"),
-        (of, false) => of.to_owned(),
+        (base, true) => format!("{base} per second"),
+        (base, false) => base.to_owned(),
     }
 }
 
-/// What a number is measured in.
 #[derive(Clone, Copy, Default, PartialEq)]
 struct Unit {
-    /// Empty: it counts things. None: not known.
-    of: Option<&'static str>,
+    /// Empty for a plain count, `None` if unknown.
+    base: Option<&'static str>,
     per_second: bool,
 }
 
-fn measured(expr: &Expr) -> Unit {
+fn infer_unit(expr: &Expr) -> Unit {
     match expr {
-        Expr::Paren(paren) => measured(&paren.expr),
-        Expr::Unary(unary) => measured(&unary.expr),
-        Expr::Subquery(subquery) => measured(&subquery.expr),
-        Expr::VectorSelector(selector) => Unit { of: unit_of_selector(selector), per_second: false },
-        Expr::MatrixSelector(selector) => Unit { of: unit_of_selector(&selector.vs), per_second: false },
+        Expr::Paren(paren) => infer_unit(&paren.expr),
+        Expr::Unary(unary) => infer_unit(&unary.expr),
+        Expr::Subquery(subquery) => infer_unit(&subquery.expr),
+        Expr::VectorSelector(selector) => Unit { base: infer_selector_unit(selector), per_second: false },
+        Expr::MatrixSelector(selector) => Unit { base: infer_selector_unit(&selector.vs), per_second: false },
         Expr::Aggregate(aggregate) => match aggregate.op.to_string().as_str() {
-            "sum" | "min" | "max" | "avg" | "topk" | "bottomk" | "quantile" | "stddev" => measured(&aggregate.expr),
+            "sum" | "min" | "max" | "avg" | "topk" | "bottomk" | "quantile" | "stddev" => infer_unit(&aggregate.expr),
             _ => Unit::default(),
         },
-        Expr::Call(call) => of_call(call),
+        Expr::Call(call) => infer_call_unit(call),
         Expr::Binary(binary) => {
-            let (left, right) = (measured(&binary.lhs), measured(&binary.rhs));
+            let (left, right) = (infer_unit(&binary.lhs), infer_unit(&binary.rhs));
             match binary.op.to_string().as_str() {
                 "and" | "unless" => left,
                 _ if binary.op.is_comparison_operator() && !binary.return_bool() => left,
                 "or" | "+" | "-" if left == right || is_number(&binary.rhs) => left,
-                // A mean: what was measured over how often.
-                "/" if right.of == Some("") && left.per_second == right.per_second => Unit { of: left.of, per_second: false },
+                // A sum divided by a count is a mean.
+                "/" if right.base == Some("") && left.per_second == right.per_second => Unit { base: left.base, per_second: false },
                 _ => Unit::default(),
             }
         }
@@ -56,31 +48,31 @@ fn measured(expr: &Expr) -> Unit {
     }
 }
 
-fn of_call(call: &Call) -> Unit {
-    let argument = |place: usize| call.args.args.get(place).map(|argument| measured(argument)).unwrap_or_default();
+fn infer_call_unit(call: &Call) -> Unit {
+    let argument = |index: usize| call.args.args.get(index).map(|argument| infer_unit(argument)).unwrap_or_default();
     match call.func.name {
         "rate" | "irate" | "deriv" => match argument(0) {
-            Unit { of, per_second: false } => Unit { of, per_second: true },
+            Unit { base, per_second: false } => Unit { base, per_second: true },
             Unit { per_second: true, .. } => Unit::default(),
         },
-        // Buckets count; their limits are in the unit of the metric.
+        // Bucket values are counts, but their bounds have the unit of the metric.
         "histogram_quantile" => {
             let found = call.args.args.get(1).map_or_else(Vec::new, |buckets| selectors(buckets));
             let mut units = found.iter().map(|selector| unit_of_name(name_of(selector).unwrap_or_default().trim_end_matches("_bucket")));
             let first = units.next().filter(|first| !first.is_empty());
-            Unit { of: first.filter(|first| units.all(|unit| unit == *first)), per_second: false }
+            Unit { base: first.filter(|first| units.all(|unit| unit == *first)), per_second: false }
         }
         "quantile_over_time" => argument(1),
         "abs" | "avg_over_time" | "ceil" | "clamp" | "clamp_max" | "clamp_min" | "delta" | "floor" | "idelta" | "increase"
         | "label_join" | "label_replace" | "last_over_time" | "max_over_time" | "min_over_time" | "round" | "sort" | "sort_desc"
         | "stddev_over_time" | "sum_over_time" => argument(0),
-        "time" | "timestamp" => Unit { of: Some("s"), per_second: false },
+        "time" | "timestamp" => Unit { base: Some("s"), per_second: false },
         _ => Unit::default(),
     }
 }
 
-/// The unit that a metric's name ends in, or empty where the name says that it counts.
-fn unit_of_selector(selector: &VectorSelector) -> Option<&'static str> {
+/// Returns the unit suffix of the metric name; empty for a plain count.
+fn infer_selector_unit(selector: &VectorSelector) -> Option<&'static str> {
     let name = name_of(selector)?;
     match unit_of_name(name) {
         "" => ["_total", "_count", "_bucket"].iter().any(|end| name.ends_with(end)).then_some(""),
@@ -88,7 +80,7 @@ fn unit_of_selector(selector: &VectorSelector) -> Option<&'static str> {
     }
 }
 
-/// A number that stands in for what is missing, or moves the rest: `vector(0)`, `5`.
+/// Whether the expression is a constant, such as `5` or `vector(0)`.
 fn is_number(expr: &Expr) -> bool {
     match expr {
         Expr::NumberLiteral(_) => true,
@@ -98,28 +90,27 @@ fn is_number(expr: &Expr) -> bool {
     }
 }
 
-/// Whether a query leaves out what does not match, so that silence means that nothing did: it compares, asks for what is absent, or for
-/// alerts, which are there while they fire.
+/// Whether the query filters its result (a comparison, `unless`, `absent` or `ALERTS`), so that a gap can mean that nothing matched.
 pub fn leaves_out(text: &str) -> bool {
-    fn leaves(expr: &Expr) -> bool {
+    fn has_filter(expr: &Expr) -> bool {
         match expr {
             Expr::Binary(binary) => {
                 let filters = binary.op.is_comparison_operator() && !binary.return_bool() || binary.op.to_string() == "unless";
-                filters || leaves(&binary.lhs) || leaves(&binary.rhs)
+                filters || has_filter(&binary.lhs) || has_filter(&binary.rhs)
             }
             Expr::Call(call) => {
-                matches!(call.func.name, "absent" | "absent_over_time") || call.args.args.iter().any(|argument| leaves(argument))
+                matches!(call.func.name, "absent" | "absent_over_time") || call.args.args.iter().any(|argument| has_filter(argument))
             }
-            Expr::Aggregate(aggregate) => leaves(&aggregate.expr),
-            Expr::Unary(unary) => leaves(&unary.expr),
-            Expr::Paren(paren) => leaves(&paren.expr),
-            Expr::Subquery(subquery) => leaves(&subquery.expr),
+            Expr::Aggregate(aggregate) => has_filter(&aggregate.expr),
+            Expr::Unary(unary) => has_filter(&unary.expr),
+            Expr::Paren(paren) => has_filter(&paren.expr),
+            Expr::Subquery(subquery) => has_filter(&subquery.expr),
             Expr::VectorSelector(selector) => is_alerts(selector),
             Expr::MatrixSelector(selector) => is_alerts(&selector.vs),
             Expr::NumberLiteral(_) | Expr::StringLiteral(_) | Expr::Extension(_) => false,
         }
     }
-    short(text).is_some_and(|expr| leaves(&expr))
+    parse(text).is_ok_and(|expr| has_filter(&expr))
 }
 
 fn is_alerts(selector: &VectorSelector) -> bool {
@@ -165,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn silence_means_that_nothing_matched_only_where_a_query_leaves_out() {
+    fn filtering_queries_are_recognised() {
         for query in [
             "up == 0",
             "sum(x > 10)",

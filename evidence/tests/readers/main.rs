@@ -18,6 +18,7 @@ mod moments;
 mod paste;
 mod pieces;
 mod prometheus_samples;
+mod promql_limits;
 mod properties;
 mod readings;
 mod reduce;

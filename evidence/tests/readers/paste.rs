@@ -1,8 +1,13 @@
 //! What people paste. Now is 2026-09-10T13:30:00Z.
 
-use evidence::paste::{KnownSource, Pasted, read};
+mod curl;
+mod discover;
+mod grafana;
+
+use evidence::paste::{Context, KnownSource, Pasted, SearchDefaults, read, read_with};
 use evidence::query::{Ask, Query, SourceKind};
-use evidence::time::Micros;
+use evidence::time::{Micros, Zone};
+use serde_json::{Value, json};
 use url::form_urlencoded::byte_serialize;
 
 const NOW: Micros = Micros(1_789_047_000_000_000);
@@ -37,6 +42,21 @@ fn why(text: &str) -> String {
         Pasted::Link { why, .. } => why,
         other => panic!("a link expected, not {other:?}"),
     }
+}
+
+fn parse_body(text: &str) -> Value {
+    serde_json::from_str(query(text).1.ask.text()).expect("a JSON body")
+}
+
+#[track_caller]
+fn assert_refused(text: &str, reason: &str) {
+    assert!(why(text).contains(reason), "{text}: {}", why(text));
+}
+
+#[track_caller]
+fn assert_noted(text: &str, note: &str) {
+    let notes = query(text).2.join("\n");
+    assert!(notes.contains(note), "{text}: {notes}");
 }
 
 fn window(query: &Query) -> (String, String) {
@@ -91,7 +111,7 @@ fn a_source_below_a_path_is_found() {
 fn a_foreign_host_is_no_configured_source() {
     let (source, _, note) = query("http://prom-a.example.evil.example:9090/graph?g0.expr=up&g0.range_input=1h");
     assert_eq!(source, None);
-    assert!(note.contains(&"The address belongs to no configured source; choose one.".to_owned()), "{note:?}");
+    assert!(note.contains(&"The URL does not belong to a configured source; check that this is the right one.".to_owned()), "{note:?}");
 }
 
 #[test]
@@ -143,7 +163,7 @@ fn an_anchored_pattern_is_no_variable() {
 #[test]
 fn a_panel_is_a_link_with_its_window() {
     let why = why("https://grafana.example/d/abc/kafka?orgId=1&viewPanel=4&from=1789045200000&to=1789047000000");
-    assert!(why.starts_with("not asked here: the address of a panel does not carry its query"), "{why}");
+    assert!(why.starts_with("a dashboard URL does not contain its query"), "{why}");
     assert!(why.ends_with("its window is 2026-09-10T13:00:00Z to 2026-09-10T13:30:00Z"), "{why}");
 }
 
@@ -161,50 +181,6 @@ fn kibana_discover_in_lucene() {
     let Ask::QueryString { index, text, time_field, .. } = &query.ask else { panic!("a query string expected") };
     assert_eq!((index.as_str(), text.as_str(), time_field.as_str()), ("kafka-*", "level:ERROR AND NOT \"a b\"", "@timestamp"));
     assert_eq!(window(&query), times("13:00:00", "13:30:00"));
-}
-
-#[test]
-fn kibana_discover_in_kql_that_a_query_string_can_say() {
-    let (_, query, note) = query(&discover(
-        "(index:'k-*',query:(language:kuery,query:'level: \"ERROR\" and not (pod: kafka-1 or pod: kafka-2) and ms >= 500'))",
-    ));
-    assert_eq!(query.ask.text(), "level:\"ERROR\" AND NOT (pod:kafka-1 OR pod:kafka-2) AND ms:>=500");
-    assert!(note[0].starts_with("The KQL "), "{note:?}");
-}
-
-#[test]
-fn kql_that_a_query_string_cannot_say_is_kept_with_its_words() {
-    for words in ["message: broker down", "a: 1 and b: 2 or c: 3", "nested: { a: 1 }", "path: /var/log", "a: 1 and", "x: a\\:b"] {
-        let why = why(&discover(&format!("(index:'k-*',query:(language:kuery,query:'{words}'))")));
-        assert!(why.ends_with(&format!("this KQL has no equal query string: {words}")), "{why}");
-    }
-}
-
-#[test]
-fn filters_of_discover_are_added_and_the_rest_is_named() {
-    let app = "(filters:!((meta:(disabled:!f,key:level,negate:!t,type:phrase),query:(match_phrase:(level:INFO))),(meta:(disabled:!t,key:pod,negate:!f),query:(match_phrase:(pod:a))),(meta:(disabled:!f,key:ms,negate:!f,type:range),query:(range:(ms:(gte:5))))),index:'k-*',query:(language:lucene,query:''))";
-    let (_, query, note) = query(&discover(app));
-    assert_eq!(query.ask.text(), "NOT level:\"INFO\"");
-    assert!(note.contains(&"The filter on ms was dropped: it cannot be said in a query string.".to_owned()), "{note:?}");
-}
-
-#[test]
-fn brackets_of_the_query_survive_a_filter() {
-    let app = "(filters:!((meta:(disabled:!f,key:pod,negate:!f),query:(match_phrase:(pod:a)))),index:'k-*',query:(language:lucene,query:'(a OR b) AND c'))";
-    let (_, query, _) = query(&discover(app));
-    assert_eq!(query.ask.text(), "((a OR b) AND c) AND pod:\"a\"");
-}
-
-#[test]
-fn brackets_without_a_filter_stay() {
-    let (_, query, _) = query(&discover("(index:'k-*',query:(language:kuery,query:'(a or b) and m: \"x ( y\"'))"));
-    assert_eq!(query.ask.text(), "(a OR b) AND m:\"x ( y\"");
-}
-
-#[test]
-fn a_field_with_several_values() {
-    let (_, query, _) = query(&discover("(index:'k-*',query:(language:kuery,query:'not pod: (a or b)'))"));
-    assert_eq!(query.ask.text(), "NOT pod:(a OR b)");
 }
 
 #[test]
@@ -256,7 +232,7 @@ fn curl_of_a_search() {
 fn curl_of_a_count_asks_for_an_exact_total() {
     let (_, query, note) = query(r#"curl http://search.example:9200/k/_count -d '{"query":{"match_all":{}}}'"#);
     assert_eq!(query.ask.text(), r#"{"query":{"match_all":{}},"size":0,"track_total_hits":true}"#);
-    assert!(note.contains(&"_count is asked as _search with size 0 and an exact total.".to_owned()), "{note:?}");
+    assert!(note.contains(&"_count runs as _search with size 0 and an exact total.".to_owned()), "{note:?}");
 }
 
 #[test]
@@ -294,9 +270,27 @@ fn everything_else_is_text_or_a_link() {
     assert_eq!(paste(""), Pasted::Text);
     assert_eq!(
         paste("https://user:pw@wiki.example/page"),
-        Pasted::Link {
-            url: "https://wiki.example/page".into(),
-            why: "not asked here: the address carries no query that can be read".into()
-        }
+        Pasted::Link { url: "https://wiki.example/page".into(), why: "the URL does not contain a supported query".into() }
     );
+}
+
+#[test]
+fn graph_urls_keep_their_step_and_window() {
+    for page in ["query?g0.res_type=fixed&g0.res_step=300", "vmui/#/?g0.step_input=5m", "graph?g0.step_input=299.5"] {
+        let (_, query, _) = query(&format!("http://prom-a.example:9090/{page}&g0.expr=up&g0.range_input=14m23s512ms"));
+        assert_eq!(query.ask, Ask::PromqlRange { text: "up".into(), step_secs: 300, piece_secs: None }, "{page}");
+        assert_eq!(window(&query), times("13:15:36.488", "13:30:00"));
+    }
+    assert_refused("http://prom-a.example:9090/graph?g0.expr=up&g0.step_input=soon", "\"soon\"");
+    assert_noted("http://prom-a.example:9090/graph?g0.expr=up&g0.deduplicate=0", "g0.deduplicate");
+}
+
+#[test]
+fn the_window_of_a_recent_alert_ends_now() {
+    for (starts, from) in [("13:25:00", "12:25:00"), ("16:00:00", "12:30:00")] {
+        let url = "http://prom-a.example:9090/graph?g0.expr=up";
+        let alert = json!({ "labels": {}, "startsAt": format!("2026-09-10T{starts}Z"), "generatorURL": url });
+        let Pasted::Alert { query: Some(query), .. } = paste(&alert.to_string()) else { panic!("expected an alert with a query") };
+        assert_eq!(window(&query), times(from, "13:30:00"));
+    }
 }

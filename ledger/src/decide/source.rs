@@ -12,7 +12,7 @@ use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
 
 /// The most characters of a query: with its window and its policy it must fit one event.
-const QUERY: usize = 16_000;
+const QUERY: usize = evidence::query::MAX_QUERY_CHARS;
 
 pub(super) struct Asking<'a> {
     pub stream: &'a StreamKey,
@@ -202,7 +202,7 @@ fn check_material(case: &Case<'_>, material: &Material, raw: Option<&BodyRef>) -
         }
         Material::Link { url, why } => {
             case.optional_text("the reason", why, SENTENCE)?;
-            let url = case.text("the address", url, SENTENCE)?;
+            let url = case.text("the address", url, QUERY)?;
             if url.starts_with("http://") || url.starts_with("https://") {
                 return Ok(());
             }

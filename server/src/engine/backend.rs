@@ -11,7 +11,7 @@ use app::api::records::{
     Timed, UploadToken, Waiting,
 };
 use async_trait::async_trait;
-use evidence::paste::{Pasted, read};
+use evidence::paste::Pasted;
 use evidence::time::{Micros, Window, Zone};
 use ledger::actor::Names;
 use ledger::command::{ActionCommand, Command, Made, WatchCommand};
@@ -161,7 +161,7 @@ impl Backend for Engine {
             let source = source.as_ref()?;
             state.streams.iter().find(|stream| stream.source.as_ref() == Some(source)).map(|stream| stream.key.clone())
         };
-        Ok(match read(text, &self.sources.known(), self.clock.now()) {
+        Ok(match self.translate_paste(text.to_owned(), session.zone.clone()).await? {
             Pasted::Query { source, query, note } => {
                 PasteRead::Query { stream: stream_of(&source), source, query: Box::new(query), notes: note }
             }

@@ -65,7 +65,7 @@ impl Engine {
             *piece_secs = None;
         }
         // After a long time it may take several requests, which are one record.
-        if let Err(not_sent) = self.sources.check(&run.source, &query) {
+        if let Some(not_sent) = self.find_refusal(&run.source, &query).await? {
             let in_pieces = |offer: &Query| matches!(offer.ask, Ask::PromqlRange { piece_secs: Some(_), .. });
             query = not_sent.offers.into_iter().map(|offer| offer.query).find(in_pieces).unwrap_or(query);
         }

@@ -13,6 +13,7 @@ mod execute;
 mod feeds;
 mod house;
 mod leadership;
+mod paste;
 mod people;
 mod picks;
 mod queue_map;

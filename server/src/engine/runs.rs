@@ -3,7 +3,7 @@
 use super::execute::Executed;
 use super::feeds::TakeOver;
 use super::{Engine, failed};
-use crate::sources::{AskRequest, Asked, SourceCard};
+use crate::sources::{AskRequest, Asked, NotSent, SourceCard};
 use app::api::error::ApiError;
 use app::api::records::{Offer, RunForm, RunStarted, Waiting};
 use app::plan::{Step, plan};
@@ -119,7 +119,7 @@ impl Engine {
         };
         // Rights come before advice: who may not ask learns nothing of the source's limits.
         may(state, actor, Act::Write(&ask))?;
-        if let Err(not_sent) = self.sources.check(&source, &query) {
+        if let Some(not_sent) = self.find_refusal(&source, &query).await? {
             let reason = not_sent.reason.clone();
             self.execute(actor, ledger, command_id, &Command::KeepTry { stream, source, query, reason, question }).await?;
             let offers = not_sent.offers.into_iter().map(|offer| Offer { words: offer.words, query: offer.query }).collect();
@@ -140,6 +140,12 @@ impl Engine {
             self.start(evidence, request, then);
         }
         Ok(RunStarted::InLine { evidence, query })
+    }
+
+    /// Checks a query against its source's policy. This parses the query, so it runs on a blocking thread.
+    pub(super) async fn find_refusal(&self, source: &str, query: &Query) -> Result<Option<NotSent>, ApiError> {
+        let (sources, source, query) = (self.sources.clone(), source.to_owned(), query.clone());
+        tokio::task::spawn_blocking(move || sources.check(&source, &query).err()).await.map_err(failed)
     }
 
     /// Stops a run. One that this process does not know has ended already, or is ended here.

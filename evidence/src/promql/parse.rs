@@ -1,0 +1,178 @@
+//! The only entry point to the PromQL parser, with limits on its time, memory and stack use.
+//!
+//! The parser compiles every regular expression, and one as short as `\w{100}` takes megabytes. Only the source ever runs them, so the
+//! parser is given numbered placeholders, and the patterns are restored in the tree as text.
+
+use super::SyntaxError;
+use crate::query::MAX_QUERY_CHARS;
+use promql_parser::label::MatchOp;
+use promql_parser::parser::{self, Expr, MatrixSelector};
+use promql_parser::util::{escape_string, unquote_string};
+use regex_syntax::ast::ErrorKind;
+use std::str::CharIndices;
+
+/// Together with [`MAX_OPERATORS`], this bounds the depth of the tree, which is walked recursively.
+const MAX_NESTING: usize = 64;
+const MAX_OPERATORS: usize = 500;
+const MAX_REGEXES: usize = 256;
+
+/// Parses a query. For a regex matcher, use `Matcher::value`; the compiled `Regex` is a placeholder.
+pub(super) fn parse(text: &str) -> Result<Expr, SyntaxError> {
+    if text.trim().is_empty() {
+        return Err(error("the query is empty", None));
+    }
+    if text.chars().count() > MAX_QUERY_CHARS {
+        return Err(error(format!("the query is longer than {MAX_QUERY_CHARS} characters"), None));
+    }
+    let scan = Scan::run(text)?;
+    if count_operators(&scan.code) > MAX_OPERATORS {
+        return Err(error(format!("the query has more than {MAX_OPERATORS} operators"), None));
+    }
+    let mut expr = parser::parse(&scan.parser_input)
+        .map_err(|message| SyntaxError { position: find_position(&message).filter(|_| scan.parser_input == text), message })?;
+    restore_patterns(&mut expr, &scan.patterns);
+    Ok(expr)
+}
+
+fn error(message: impl Into<String>, position: Option<usize>) -> SyntaxError {
+    SyntaxError { message: message.into(), position }
+}
+
+/// One pass over the text. It also locates unbalanced brackets, for which the parser gives no position.
+#[derive(Default)]
+struct Scan {
+    /// The query without comments, and with placeholders for its patterns.
+    parser_input: String,
+    /// The text outside strings, comments and label matchers.
+    code: String,
+    patterns: Vec<String>,
+    open_brackets: Vec<(usize, char)>,
+}
+
+impl Scan {
+    fn run(text: &str) -> Result<Self, SyntaxError> {
+        let mut scan = Self::default();
+        let mut chars = text.char_indices();
+        while let Some((at, char)) = chars.next() {
+            let added = match char {
+                '#' => {
+                    chars.find(|(_, char)| matches!(char, '\n' | '\r'));
+                    scan.add_char(at, '\n')
+                }
+                '"' | '\'' | '`' => match find_closing_quote(&mut chars, char).and_then(|end| text.get(at..=end)) {
+                    Some(literal) => scan.add_string(literal),
+                    None => Err(format!("the string that begins with {char} is never closed")),
+                },
+                _ => scan.add_char(at, char),
+            };
+            added.map_err(|message| error(message, Some(at)))?;
+        }
+        match scan.open_brackets.pop() {
+            Some((at, bracket)) => Err(error(format!("{bracket} is never closed"), Some(at))),
+            None => Ok(scan),
+        }
+    }
+
+    fn add_char(&mut self, at: usize, char: char) -> Result<(), String> {
+        self.parser_input.push(char);
+        let innermost = self.open_brackets.last().map(|(_, bracket)| *bracket);
+        if innermost != Some('{') {
+            self.code.push(char);
+        }
+        match (innermost, char) {
+            (_, '(' | '[' | '{') => self.open_brackets.push((at, char)),
+            (Some('('), ')') | (Some('['), ']') | (Some('{'), '}') => drop(self.open_brackets.pop()),
+            (_, ')' | ']' | '}') => return Err(format!("{char} has no matching opening bracket")),
+            _ => {}
+        }
+        if self.open_brackets.len() > MAX_NESTING { Err(format!("nested deeper than {MAX_NESTING} levels")) } else { Ok(()) }
+    }
+
+    fn add_string(&mut self, literal: &str) -> Result<(), String> {
+        let replacement = if self.parser_input.trim_end().ends_with('~') {
+            self.add_pattern(unquote_string(literal).map_err(|_| "the string has an invalid escape sequence or a line break")?)?
+        } else if literal.starts_with('`') {
+            // The parser treats a backslash in a raw string as an escape, and would disagree about where the string ends.
+            format!("\"{}\"", escape_string(literal.trim_matches('`')))
+        } else {
+            literal.to_owned()
+        };
+        self.parser_input.push_str(&replacement);
+        self.code.push(' ');
+        Ok(())
+    }
+
+    /// Returns the placeholder. It matches the empty string if the pattern does, because the parser checks selectors for that.
+    fn add_pattern(&mut self, pattern: String) -> Result<String, String> {
+        let number = self.patterns.len();
+        if number == MAX_REGEXES {
+            return Err(format!("the query has more than {MAX_REGEXES} regular expressions"));
+        }
+        let matches_empty = match regex_syntax::ParserBuilder::new().unicode(false).utf8(false).build().parse(&pattern) {
+            Ok(regex) => regex.properties().minimum_len() == Some(0),
+            Err(regex_syntax::Error::Parse(error)) if is_invalid_in_go(&error) => {
+                return Err(format!("invalid regular expression {pattern:.100}: {}", error.kind()));
+            }
+            Err(_) => false,
+        };
+        self.patterns.push(pattern);
+        Ok(if matches_empty { format!("\"{number}|\"") } else { format!("\"{number}\"") })
+    }
+}
+
+/// Prometheus uses Go's regex syntax, which accepts more than Rust's. Doubtful patterns are left for the source to judge.
+fn is_invalid_in_go(error: &regex_syntax::ast::Error) -> bool {
+    match error.kind() {
+        ErrorKind::GroupUnclosed | ErrorKind::GroupUnopened | ErrorKind::UnsupportedLookAround => true,
+        ErrorKind::ClassUnclosed => !error.pattern().contains(']'),
+        ErrorKind::RepetitionMissing => !error.pattern().contains('{'),
+        _ => false,
+    }
+}
+
+fn find_closing_quote(chars: &mut CharIndices<'_>, quote: char) -> Option<usize> {
+    loop {
+        match chars.next()? {
+            (at, char) if char == quote => return Some(at),
+            (_, '\\') if quote != '`' => drop(chars.next()),
+            _ => {}
+        }
+    }
+}
+
+fn count_operators(code: &str) -> usize {
+    let symbols = ["+", "-", "*", "/", "%", "^", "<", ">", "==", "!="].iter().flat_map(|symbol| code.matches(symbol));
+    // Digits separate words here, so `atan2` appears as `atan`.
+    let words = code.split(|char: char| !char.is_ascii_alphabetic() && char != '_');
+    symbols.chain(words.filter(|word| ["and", "or", "unless", "atan"].iter().any(|name| word.eq_ignore_ascii_case(name)))).count()
+}
+
+fn restore_patterns(expr: &mut Expr, patterns: &[String]) {
+    let children = match expr {
+        Expr::VectorSelector(selector) | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => {
+            let matchers = selector.matchers.matchers.iter_mut().chain(selector.matchers.or_matchers.iter_mut().flatten());
+            for matcher in matchers.filter(|matcher| matches!(matcher.op, MatchOp::Re(_) | MatchOp::NotRe(_))) {
+                if let Some(pattern) = matcher.value.trim_end_matches('|').parse::<usize>().ok().and_then(|number| patterns.get(number)) {
+                    matcher.value.clone_from(pattern);
+                }
+            }
+            return;
+        }
+        Expr::Aggregate(aggregate) => aggregate.param.iter_mut().chain([&mut aggregate.expr]).collect(),
+        Expr::Binary(binary) => vec![&mut binary.lhs, &mut binary.rhs],
+        Expr::Unary(unary) => vec![&mut unary.expr],
+        Expr::Paren(paren) => vec![&mut paren.expr],
+        Expr::Subquery(subquery) => vec![&mut subquery.expr],
+        Expr::Call(call) => call.args.args.iter_mut().collect(),
+        Expr::NumberLiteral(_) | Expr::StringLiteral(_) | Expr::Extension(_) => return,
+    };
+    for child in children {
+        restore_patterns(child, patterns);
+    }
+}
+
+/// Extracts the position from a parser message, if it has one.
+fn find_position(message: &str) -> Option<usize> {
+    let after = ["position ", "column "].into_iter().find_map(|word| Some(message.split_once(word)?.1))?;
+    after.get(..after.bytes().take_while(u8::is_ascii_digit).count())?.parse().ok()
+}
