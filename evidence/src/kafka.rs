@@ -52,12 +52,12 @@ mod stalls;
 mod topics;
 
 #[cfg(feature = "readers")]
-pub use ask::{Only, Wanted, asks_for_moves, build_queries, query_for, request_metrics_query};
+pub use ask::{Only, Wanted, asks_for_moves, build_queries, query_for};
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
 #[cfg(feature = "readers")]
 #[doc(hidden)]
-pub use compat::rank;
+pub use compat::{rank, request_metrics_query};
 #[cfg(feature = "readers")]
 pub use conditions::{Condition, Conditions};
 #[cfg(feature = "readers")]
@@ -75,9 +75,12 @@ pub use metrics::{Led, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
 pub use per_broker::led_alone;
 pub use queue_map::{
-    Agreement, Check, ClientLatency, EXPORTER_RULES, MORE_REQUESTS, Neighbour, Peer, QueueMap, REQUESTS, RequestMetrics, RequestRow,
-    Separating, Spread, Stage, StageCell, State, Tag, Verdict, queue_map,
+    Agreement, BrokerSamples, Check, ClientLatency, Conclusion, EXPORTER_RULES, MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap,
+    REQUESTS, RequestMetrics, RequestRow, SampleShortfall, ScrapeTimes, Separating, SlowStage, Spread, Stage, StageCell, State, Tag,
+    Verdict, queue_map,
 };
+#[cfg(feature = "readers")]
+pub use queue_map::{RequestQueryKind, RequestSelection};
 #[cfg(feature = "readers")]
 pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]

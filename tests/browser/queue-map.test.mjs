@@ -28,7 +28,7 @@ test("the demo names the boundary of the account, beside what its neighbours say
   assert.match(said, /At other times: .*broker-d/);
   // The incident's onset is on record, so that nobody has to say which window was healthy.
   assert.doesNotMatch(said, /Nothing on record says/);
-  assert.deepEqual(produce.slice(0, 2), ["moved first", "moved, agrees"]);
+  assert.deepEqual(produce.slice(0, 2), ["first slow stage", "slower too"]);
   assert.match(map, /Kafka has no clock here/);
   // What was brought already is not asked for again.
   assert.match(next, /Three thread dumps of broker-a.*on record: E-61 E-62 E-63/s);
@@ -41,7 +41,7 @@ test("without a healthy window nothing is said to have moved", async () => {
   const cookie = await demo.be("demo-coordinator");
   const text = await (await fetch(`${demo.address}${path}?of=E-111`, { headers: { cookie } })).text();
   assert.ok(text.includes("There is no healthy window to compare with."));
-  assert.ok(!text.includes("moved first"));
+  assert.ok(!text.includes("first slow stage"));
 });
 
 test("a question that separates what is left is filed with one key, once", async () => {
@@ -68,17 +68,13 @@ test("the owner takes both windows in one act, under the names that the source h
   await page.getByLabel("to", { exact: true }).first().fill("2026-09-10 14:00");
   await page.getByLabel("to", { exact: true }).last().fill("2026-09-02 14:00");
   await page.getByRole("button", { name: "Read both windows" }).click();
-  const said = page.getByText(/The incident window is in line as E-\d+/);
-  await said.waitFor();
-  const [, incident, healthy] = /as (E-\d+).*as (E-\d+)/.exec(await said.innerText());
-  // The page takes what came without being loaded again: it is the newest.
-  await page.locator(`select[name=of] option[value="${incident}"]`).waitFor({ state: "attached" });
-  await page.getByRole("link", { name: "Show the map" }).click();
-  await page.waitForURL(`**${path}?of=${incident}&healthy=${healthy}`);
+  await page.waitForURL(/\?of=E-\d+&healthy=E-\d+$/);
+  const healthy = new URL(page.url()).searchParams.get("healthy");
+  await page.locator(".pagehead .meta", { hasText: healthy }).first().waitFor();
   await page.locator(`select[name=healthy] option[value="${healthy}"]:checked`).waitFor({ state: "attached" });
   const produce = await stages(page, "Produce");
   await context.close();
-  assert.deepEqual(produce.slice(0, 2), ["moved first", "moved, agrees"]);
+  assert.deepEqual(produce.slice(0, 2), ["first slow stage", "slower too"]);
 });
 
 test("a window that can't be read is refused before anything is asked", async () => {
@@ -90,7 +86,7 @@ test("a window that can't be read is refused before anything is asked", async ()
   await page.getByRole("button", { name: "Read both windows" }).click();
   await page.getByText(/Read the window and the step/).waitFor();
   const kept = await page.getByLabel("Incident from").inputValue();
-  const started = await page.getByText(/in line as/).count();
+  const started = await page.getByText(/queued as/).count();
   await context.close();
   assert.deepEqual({ kept, started }, { kept: "2026-09-10 13:30", started: 0 });
 });

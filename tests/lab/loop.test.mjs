@@ -235,7 +235,7 @@ test("the queue map finds the boundary of the convoy, of three other faults, and
   const blocked = await look({ of: convoy, healthy: before, broker: "broker-a" });
   assert.deepEqual(blocked.marked, ["Handler, local"]);
   assert.equal(blocked.said, "broker-a: Requests get stuck before the handlers, and the handlers are slow too.");
-  assert.deepEqual([blocked.rows.Produce[queue], blocked.rows.Produce[local]], ["moved first", "moved, agrees"]);
+  assert.deepEqual([blocked.rows.Produce[queue], blocked.rows.Produce[local]], ["first slow stage", "slower too"]);
 
   for (const [what, of, broker, request, stage, marked] of [
     ["a slow disk", disk, "broker-b", "Produce", local, "Handler, local"],
@@ -244,13 +244,13 @@ test("the queue map finds the boundary of the convoy, of three other faults, and
     ["starved processors", starved, "broker-d", "Produce", responses, "Network thread, send"],
   ]) {
     const map = await look({ of, healthy, broker });
-    assert.equal(map.rows[request][stage], "moved first", `${what}: ${JSON.stringify(map)}`);
+    assert.equal(map.rows[request][stage], "first slow stage", `${what}: ${JSON.stringify(map)}`);
     assert.deepEqual(map.marked, [marked], what);
   }
   for (const broker of ["broker-a", "broker-b", "broker-c", "broker-d", "broker-h"]) {
     const map = await look({ of: alsoHealthy, healthy, broker });
     assert.deepEqual(map.marked, [], `${broker}: ${JSON.stringify(map)}`);
-    assert.equal(map.said, `${broker}: No stage moved out of the healthy window's own spread on any broker that reported.`);
+    assert.equal(map.said, `${broker}: No stage is clearly slower than in the healthy window.`);
   }
   // Which broker to look at is chosen by what moved, not by its name.
   for (const [of, broker] of [[convoy, "broker-a"], [disk, "broker-b"], [follower, "broker-c"], [starved, "broker-d"]]) {

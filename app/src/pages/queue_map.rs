@@ -2,7 +2,7 @@
 
 use crate::api::error::ApiError;
 use crate::api::queue_map::{TakeQueueMap, queue_map};
-use crate::api::records::{NOTHING, Page, QueueMapAsk, QueueMapPage};
+use crate::api::records::{MapTaken, NOTHING, Page, QueueMapAsk, QueueMapPage};
 use crate::panels::desk::Desk;
 use crate::panels::queue_map::map_view;
 use crate::panels::readings::{TakeReading, choice_field, follow_evidence, options_of, part, select_field};
@@ -14,7 +14,8 @@ use crate::ui::sending::Sending;
 use evidence::kafka::{EXPORTER_RULES, MORE_REQUESTS, REQUESTS};
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::prelude::*;
-use leptos_router::hooks::use_query_map;
+use leptos_router::NavigateOptions;
+use leptos_router::hooks::{use_navigate, use_query_map};
 
 /// The page.
 #[component]
@@ -70,7 +71,7 @@ fn head(page: &QueueMapPage, desk: Desk) -> AnyView {
     let said = match &page.map {
         Some(map) => view! {
             <p class="lede">
-                <b>{format!("{}: {}", map.broker, map.said)}</b>
+                <b>{map.headline()}</b>
                 " "
                 {map.advice.clone()}
             </p>
@@ -149,14 +150,13 @@ fn broker_options(page: &QueueMapPage) -> Vec<(String, String)> {
 /// The form that asks the source of an own stream.
 fn take_form(streams: ViewFn) -> AnyView {
     let take = Sending::to::<TakeQueueMap>();
-    let said = move || {
-        let Some(Ok(taken)) = take.value.get() else { return None };
-        let map = taken.of.map(|of| {
-            let healthy = taken.healthy.map_or_else(String::new, |healthy| format!("&healthy={healthy}"));
-            view! { " " <a href=format!("?of={of}{healthy}")>"Show the map"</a> }
-        });
-        Some(view! { {taken.said.join(" ")} {map} })
-    };
+    let (navigate, slug) = (use_navigate(), use_slug());
+    Effect::new(move |_| {
+        if let Some(query) = take.value.get().and_then(|taken| build_map_query(&taken.ok()?)) {
+            navigate(&format!("/i/{}/queue-map?{query}", slug.get_untracked()), NavigateOptions::default());
+        }
+    });
+    let said = move || take.value.get().and_then(Result::ok).map(|taken| taken.said.join(" "));
     let request = |(place, name): (usize, &'static str)| {
         view! { <label class="plain"><input type="checkbox" name="requests[]" value=name checked={place < REQUESTS.len()}/> " " {name}</label> }
     };
@@ -185,6 +185,14 @@ fn take_form(streams: ViewFn) -> AnyView {
     .into_any()
 }
 
+/// The query string that shows a new reading. `None` if a window was refused, so that the reason stays on screen.
+fn build_map_query(taken: &MapTaken) -> Option<String> {
+    match (taken.of?, taken.healthy) {
+        (incident, Some(healthy)) => Some(format!("of={incident}&healthy={healthy}")),
+        (incident, None) => (taken.said.len() == 1).then(|| format!("of={incident}")),
+    }
+}
+
 /// The exporter's rules for what the map lacks; without a map, for all that one is made of.
 fn rules_to_add(page: &QueueMapPage) -> AnyView {
     let rules = page.map.as_ref().map_or_else(|| EXPORTER_RULES.join("\n"), |map| map.export.join("\n"));
@@ -193,9 +201,9 @@ fn rules_to_add(page: &QueueMapPage) -> AnyView {
     }
     view! {
         <details class="sect">
-            <summary>"What is not exported: the rules to add"</summary>
+            <summary>"Exporter rules for the missing metrics"</summary>
             <p class="meta">
-                "For the JMX exporter, above any broader rule. What is not exported was not measured, which does not mean \u{201c}did not move\u{201d}."
+                "For the JMX exporter, above any broader rule."
             </p>
             <pre class="scroll" tabindex="0">
                 <code>{rules}</code>

@@ -1,12 +1,13 @@
 //! The queue map as a table whose columns are the stages of a request. Every number is text; the ladders are ornament for the eye.
 
 mod checks;
+mod finding;
 
 use crate::api::records::QueueMapPage;
 use crate::panels::desk::Desk;
 use crate::ui::ladder;
 use checks::checks_view;
-use evidence::kafka::{Agreement, Neighbour, Peer, QueueMap, RequestRow, Stage, StageCell, State, Tag, Verdict};
+use evidence::kafka::{Agreement, BrokerSamples, Neighbour, Peer, Qualifier, QueueMap, RequestRow, Stage, StageCell, State, Tag, Verdict};
 use leptos::prelude::*;
 
 /// The stages behind the client's socket: the two without a timer of their own are `None`.
@@ -30,6 +31,7 @@ pub fn map_view(page: &QueueMapPage, map: &QueueMap, desk: Desk) -> AnyView {
     let remarks = map.remarks.iter().cloned().map(|remark| view! { <li>{remark}</li> }).collect_view();
     let separating = map.separating.as_ref().map(|separating| checks_view(page, separating, desk));
     view! {
+        {finding::finding_form(page, map, desk)}
         {table(map)}
         <p class="meta qnote">
             "Outline: healthy. Filled: incident. Wide box: p50 to p75; narrow box: up to p95; line: up to p99. The scale is logarithmic."
@@ -37,13 +39,14 @@ pub fn map_view(page: &QueueMapPage, map: &QueueMap, desk: Desk) -> AnyView {
         <details>
             <summary>"How this is judged"</summary>
             <p class="meta qnote">
-                "Each mark is the median of a percentile's samples over its window. A stage moved if its median p75 is more than 1.5 times, and more than 1 ms above, what four in five healthy samples stay below. If only the tail rose, it counts from twice as much. Percentiles of stages don't add up to the percentile of the total, so nothing is subtracted, summed or averaged."
+                "Each mark is the median of a percentile over its window. A stage is slower if its p75 is more than 1.5 times, and more than 1 ms above, the same broker's healthy range. If only the tail rose, p99 must have doubled. Percentiles of stages are never added or subtracted."
             </p>
         </details>
         <ul class="meta remarks">{remarks}</ul>
         <div class="beside-table even">
             {(!map.neighbours.is_empty()).then(|| neighbours(&map.neighbours))}
             {peers(&map.peers_by, &map.peers)}
+            {coverage_table(&map.coverage)}
         </div>
         {separating}
     }
@@ -54,11 +57,11 @@ fn table(map: &QueueMap) -> AnyView {
     let mark = map.first.map(Stage::mark);
     let disagrees = map.neighbours.iter().any(|neighbour| neighbour.verdict == Agreement::DoesNotAgree);
     let flag = if map.named {
-        "stuck before this"
+        "bottleneck"
     } else if disagrees {
-        "moved here, metrics disagree"
+        "metrics disagree"
     } else {
-        "one signal moved here"
+        "unconfirmed"
     };
     let is_marked = move |stage: Option<Stage>| stage.is_some() && stage == mark;
     let heads = COLUMNS
@@ -130,11 +133,12 @@ fn table(map: &QueueMap) -> AnyView {
 fn state_cell(state: &State, first: bool) -> AnyView {
     let figures = state.figures.iter().map(|(figure, what)| view! { <p><b>{figure.clone()}</b> " " {what.clone()}</p> }).collect_view();
     let tag = match state.tag {
-        Some(Tag::Moved) => view! { <p><span class="st st-stop">"moved"</span></p> }.into_any(),
-        Some(Tag::Still) => view! { <p><span class="st st-flat">"did not move"</span></p> }.into_any(),
+        _ if state.qualifier.is_some() => view! { <p>{state.qualifier.map(qualifier_badge)}</p> }.into_any(),
+        Some(Tag::Moved) => view! { <p><span class="st st-stop">"worse"</span></p> }.into_any(),
+        Some(Tag::Still) => view! { <p><span class="st st-flat">"no change"</span></p> }.into_any(),
         Some(Tag::Unproven) => view! { <p><span class="oc oc-unproven"><span class="z">"?"</span> "unproven"</span></p> }.into_any(),
         Some(Tag::OneWindow) => view! { <p><span class="st st-unk">"in one window only"</span></p> }.into_any(),
-        None => view! { <p><span class="oc oc-none">"not in the reading"</span></p> }.into_any(),
+        None => view! { <p><span class="oc oc-none">"no data"</span></p> }.into_any(),
     };
     let why = (!state.why.is_empty()).then(|| view! { <p>{state.why.clone()}</p> });
     view! { <td class:moved=state.moved() class:first=first>{figures} {tag} {why}</td> }.into_any()
@@ -173,7 +177,7 @@ fn stage_cell(cell: &StageCell, drawn: Option<AnyView>, first: bool) -> AnyView 
     let verdict = if cell.stage.is_none() && cell.verdict.moved() {
         view! { <span class="st st-warn">"longer"</span> }.into_any()
     } else {
-        verdict(cell.verdict)
+        verdict(cell)
     };
     view! {
         <td class="dist" class:moved=cell.verdict.moved() class:first=first>
@@ -191,13 +195,28 @@ fn drawing(cell: &StageCell, with_scale: bool) -> AnyView {
     view! { <svg class="ladder" viewBox="0 0 150 130" width="150" height="130" aria-hidden="true" inner_html=shapes></svg> }.into_any()
 }
 
-fn verdict(verdict: Verdict) -> AnyView {
-    let (class, words) = match verdict {
-        Verdict::First => ("st st-stop", "moved first"),
-        Verdict::Agrees => ("st st-stop", "moved, agrees"),
+fn qualifier_badge(qualifier: Qualifier) -> AnyView {
+    let (class, label) = match qualifier {
+        Qualifier::Fell => ("st st-flat", "fell"),
+        Qualifier::MoreIdle => ("st st-flat", "more idle"),
+        Qualifier::NotRead => ("oc oc-none", "not read"),
+        Qualifier::NotEnoughData => ("st st-unk", "not enough data"),
+        Qualifier::Restarted => ("st st-unk", "restarted"),
+        Qualifier::LeftOver => ("st st-unk", "from earlier load"),
+    };
+    view! { <span class=class>{label}</span> }.into_any()
+}
+
+fn verdict(cell: &StageCell) -> AnyView {
+    if let Some(qualifier) = cell.qualifier {
+        return qualifier_badge(qualifier);
+    }
+    let (class, words) = match cell.verdict {
+        Verdict::First => ("st st-stop", "first slow stage"),
+        Verdict::Agrees => ("st st-stop", "slower too"),
         Verdict::Further => ("st st-warn", "slower too, later stage"),
-        Verdict::Small => ("st st-warn", "moved a little"),
-        Verdict::Still => ("st st-flat", "did not move"),
+        Verdict::Small => ("st st-warn", "slightly slower"),
+        Verdict::Still => ("st st-flat", "no change"),
         Verdict::ByDesign => ("st st-flat", "waits by design"),
         Verdict::NotExported => ("oc oc-none", "not exported"),
         Verdict::NoReport => ("st st-stop", "did not report"),
@@ -249,12 +268,33 @@ fn peers(by: &str, peers: &[Peer]) -> AnyView {
                 <tr>
                     <th scope="row">{peer.broker.clone()}</th>
                     <td>{peer.cell.figures.join("; ")}</td>
-                    <td>{verdict(peer.cell.verdict)}</td>
+                    <td>{verdict(&peer.cell)}</td>
                 </tr>
             }
         })
         .collect_view();
-    plate("The same request on its peers", &format!("{by}, worst first.{silent}"), &["Broker", "Healthy \u{2192} incident", "State"], rows)
+    plate(
+        "The same request on its peers",
+        &format!("{by}, largest increase first.{silent}"),
+        &["Broker", "Healthy \u{2192} incident", "State"],
+        rows,
+    )
+}
+
+fn coverage_table(coverage: &[BrokerSamples]) -> AnyView {
+    let row = |samples: &BrokerSamples| {
+        view! {
+            <tr>
+                <th scope="row">{samples.broker.clone()}</th>
+                <td>{samples.format_count()}</td>
+                <td>{samples.healthy.to_string()}</td>
+                <td>{samples.age_secs.map_or_else(|| "none".to_owned(), |secs| format!("{secs} s before the end"))}</td>
+            </tr>
+        }
+    };
+    let reporting = coverage.iter().filter(|samples| samples.incident > 0).count();
+    let summary = format!("{reporting} of {} brokers reported in the incident window.", coverage.len());
+    plate("Samples per broker", &summary, &["Broker", "Incident", "Healthy", "Last sample"], coverage.iter().map(row).collect_view())
 }
 
 /// A table with its heading, its sentence, and its own region to scroll.

@@ -1,9 +1,10 @@
-//! Released items that Inquest itself no longer uses. They ignore coverage; use [`Distribution::totals`] instead.
+//! Released items that Inquest itself no longer uses.
 
 pub use super::ranking::rank;
 use super::{Coverage, Distribution, Leadership, ReplicaHealth, Totals};
 use crate::reading::Table;
 
+/// These ignore coverage; use [`Distribution::totals`] instead.
 #[doc(hidden)]
 impl Leadership {
     pub fn led(&self) -> u64 {
@@ -37,4 +38,10 @@ impl Leadership {
     fn assume_complete(&self) -> Distribution {
         Distribution::new(self.clone(), Coverage::default(), ReplicaHealth::default())
     }
+}
+
+/// Selects the request metrics without a time range. Superseded by [`super::RequestSelection`].
+pub fn request_metrics_query(names: &[String], requests: &[&str], series: &str) -> Option<String> {
+    let selection = super::RequestSelection::new(names, requests, series)?;
+    Some(format!("{{__name__=~\"{}\",{}}}", selection.names.join("|"), selection.matchers))
 }

@@ -1,30 +1,44 @@
-//! Where a request spends its time in a broker, in an incident window against a healthy one of the same work.
+//! Where requests spend their time in a broker, comparing an incident window with a healthy one. See `docs/request-path.md`.
 //!
-//! A request goes from the client's socket to a network processor, the request queue, a handler, perhaps the purgatory, the response queue and
-//! the same processor again. Kafka has a timer for each part from the last byte read to the last byte sent, and none before. Percentiles of
-//! parts are never subtracted, added or averaged: no request need be at the same percentile in two parts.
+//! A request passes from the client's socket to a network thread, the request queue, a handler, possibly the purgatory, the response queue and
+//! the same network thread again. Kafka times each stage from the last byte read to the last byte sent. Percentiles of stages are never added
+//! or subtracted, because they need not describe the same request.
 
+mod assessment;
 mod client;
+mod coverage;
 mod export;
+mod load;
+mod metric;
 mod neighbours;
+#[cfg(feature = "readers")]
+mod query;
 mod questions;
 mod readings;
+mod samples;
 mod spread;
 mod stages;
 mod states;
-mod words;
+mod text;
 
+pub use assessment::Conclusion;
 pub use client::ClientLatency;
+pub use coverage::{BrokerSamples, SampleShortfall, ScrapeTimes};
 pub use export::EXPORTER_RULES;
 pub use neighbours::{Agreement, Neighbour};
+#[cfg(feature = "readers")]
+pub use query::{RequestQueryKind, RequestSelection};
 pub use questions::{Check, Separating};
 pub use readings::RequestMetrics;
 pub use spread::Spread;
+pub use stages::SlowStage;
 pub use states::{State, Tag};
 
+use crate::time::Window;
+use assessment::{Assessment, find_worst};
 use questions::Left;
+use readings::BrokerMetrics;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 
 /// The requests whose timers are read unless others are chosen.
 pub const REQUESTS: [&str; 2] = ["Produce", "FetchFollower"];
@@ -64,7 +78,7 @@ impl Stage {
     /// All, in the order of the path.
     pub const ALL: [Self; 5] = [Self::RequestQueue, Self::Local, Self::Remote, Self::ResponseQueue, Self::Send];
 
-    /// The stage behind the boundary that is marked when this one moved first: what waits in a queue waits for what is behind it.
+    /// The bottleneck when this is the first slow stage: a queue is slow because of the threads that drain it.
     pub fn mark(self) -> Self {
         match self {
             Self::RequestQueue | Self::Local => Self::Local,
@@ -78,14 +92,14 @@ impl Stage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Timer {
     On(Stage),
-    /// The delay of a quota; no part of the total.
+    /// The delay of a quota; not part of the total.
     Throttle,
     Total,
 }
 
 impl Timer {
-    /// By its name in lower case, with or without its unit.
-    fn of(name: &str) -> Option<Self> {
+    /// Takes a lower-case name, with or without its unit.
+    fn parse(name: &str) -> Option<Self> {
         Some(match name.trim_end_matches("ms") {
             "requestqueuetime" => Self::On(Stage::RequestQueue),
             "localtime" => Self::On(Stage::Local),
@@ -99,66 +113,93 @@ impl Timer {
     }
 }
 
-/// What became of a stage between the two windows.
+/// How a stage compares with the healthy window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// Moved, and is the first on the path that did.
+    /// The first slower stage on the path.
     First,
-    /// Moved, next to the first.
+    /// Slower, and directly after the first.
     Agrees,
-    /// Moved, further along the path.
+    /// Slower, and further along the path.
     Further,
-    /// Moved, but takes less than a tenth of what the longest moved stage takes, so the time is not in it.
+    /// Slower, but too short to explain a delay.
     Small,
-    /// Within the healthy window's own spread.
+    /// Not slower.
     Still,
-    /// Waits as configured: a fetch that finds nothing new.
+    /// Waits as configured, like a fetch that finds no new data.
     ByDesign,
-    /// The incident window has no such timer: not read, so not "did not move".
+    /// The incident window lacks this timer.
     NotExported,
-    /// The broker has no reading at all in the incident window.
+    /// The broker has no samples in the incident window.
     NoReport,
-    /// Only one of the windows has it, or no percentile is in both.
+    /// At most one window has usable values.
     OneWindow,
-    /// No request was answered in a window: Kafka repeats its last percentiles, and a histogram has none.
+    /// The percentiles describe earlier requests, for example because none completed in the window.
     Stale,
 }
 
 impl Verdict {
-    /// Whether it rose out of the healthy window's spread.
+    /// Whether the stage is slower than its healthy range.
     pub fn moved(self) -> bool {
         matches!(self, Self::First | Self::Agrees | Self::Further | Self::Small)
     }
 }
 
-/// A timer of one kind of request.
+/// A more specific result than a [`Verdict`] or [`Tag`]. It is shown in their place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Qualifier {
+    /// A time or length is clearly lower.
+    Fell,
+    /// Threads have clearly more idle time.
+    MoreIdle,
+    /// The query did not select the metric, so it may still be exported.
+    NotRead,
+    /// See [`Conclusion::NotEnoughData`].
+    NotEnoughData,
+    /// See [`Conclusion::Restarted`].
+    Restarted,
+    /// See [`Conclusion::LeftOver`].
+    LeftOver,
+}
+
+/// One timer of one request type.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct StageCell {
-    /// Which stage; none: the whole request, or what a quota held it back.
+    /// `None` for the total and the throttle time.
     pub stage: Option<Stage>,
-    /// What became of it.
+    /// The result of the comparison.
     pub verdict: Verdict,
-    /// Percentiles of the healthy window in milliseconds, the lowest first; 750 is the 75th.
+    /// Refines the verdict.
+    #[serde(default)]
+    pub qualifier: Option<Qualifier>,
+    /// Percentiles of the healthy window in milliseconds, lowest first; 750 is p75.
     pub healthy: Vec<(u16, Spread)>,
-    /// Percentiles of the incident window in milliseconds, the lowest first.
+    /// Percentiles of the incident window in milliseconds, lowest first.
     pub incident: Vec<(u16, Spread)>,
-    /// The figures in words, the telling one first.
+    /// Formatted medians, the tail first.
     pub figures: Vec<String>,
 }
 
-/// One kind of request on its way.
+impl StageCell {
+    fn is_compared(&self) -> bool {
+        self.verdict.moved() || self.verdict == Verdict::Still
+    }
+}
+
+/// The timers of one request type.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RequestRow {
-    /// `Produce`.
+    /// The request type, such as `Produce`.
     pub request: String,
-    /// How many of them per second, in both windows.
+    /// The formatted request rate in both windows.
     pub work: String,
-    /// Its stages, in the order of the path.
+    /// The stages in path order.
     pub cells: Vec<StageCell>,
-    /// From the last byte read to the last byte sent, as Kafka timed it: never a sum of percentiles.
+    /// The total as Kafka timed it, not a sum of percentiles.
     pub total: StageCell,
-    /// The delay of a quota, which is no part of the total.
+    /// The quota delay, which is not part of the total.
     pub throttle: StageCell,
 }
 
@@ -166,142 +207,144 @@ impl RequestRow {
     fn cell(&self, stage: Stage) -> Option<&StageCell> {
         self.cells.iter().find(|cell| cell.stage == Some(stage))
     }
-}
 
-/// The same stage of the same request on another broker.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Peer {
-    /// The broker.
-    pub broker: String,
-    /// The stage there.
-    pub cell: StageCell,
-}
-
-/// The map of one broker.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct QueueMap {
-    /// Whose.
-    pub broker: String,
-    /// What it says, in one sentence.
-    pub said: String,
-    /// The first boundary that moved, and where to look.
-    pub advice: String,
-    /// The first stage that moved; the mark stands on the boundary in front of [`Stage::mark`].
-    pub first: Option<Stage>,
-    /// Whether the next signal agrees and none disagrees: one alone names no boundary.
-    pub named: bool,
-    /// Network processor, request queue, handlers, purgatory, response queues, processor again.
-    pub states: Vec<State>,
-    /// A row for each kind of request.
-    pub rows: Vec<RequestRow>,
-    /// Whether the adjacent signals agree, and what else was measured.
-    pub neighbours: Vec<Neighbour>,
-    /// Which request and stage the peers are compared by.
-    pub peers_by: String,
-    /// The brokers, the worst first.
-    pub peers: Vec<Peer>,
-    /// Those that reported in the healthy window and not in the incident's.
-    pub silent: Vec<String>,
-    /// What would separate the explanations that are left.
-    pub separating: Option<Separating>,
-    /// What else there is to know.
-    pub remarks: Vec<String>,
-    /// The rules that would export what the reading lacks.
-    pub export: Vec<String>,
-}
-
-/// Both windows, and whose map is made of them.
-struct Windows<'a> {
-    broker: &'a str,
-    healthy: &'a RequestMetrics,
-    incident: &'a RequestMetrics,
-    /// A controller too, in either window.
-    is_controller: bool,
-    /// Reported in the healthy window only.
-    is_silent: bool,
-}
-
-impl<'a> Windows<'a> {
-    fn new(broker: &'a str, healthy: &'a RequestMetrics, incident: &'a RequestMetrics) -> Self {
-        let is_controller = healthy.controllers.contains(broker) || incident.controllers.contains(broker);
-        let is_silent = healthy.brokers().contains(broker) && !incident.brokers().contains(broker);
-        Self { broker, healthy, incident, is_controller, is_silent }
+    fn first_stage(&self) -> Option<Stage> {
+        self.cells.iter().find(|cell| cell.verdict == Verdict::First)?.stage
     }
 }
 
-/// The broker of the incident's window that is worst off, and how long requests are held up there, in milliseconds; 0 if nowhere.
-fn worst<'a>(healthy: &'a RequestMetrics, incident: &'a RequestMetrics) -> Option<(&'a str, f64)> {
-    let judged = incident.brokers().into_iter().rev().map(|broker| {
-        let windows = Windows::new(broker, healthy, incident);
-        // Where no timer tells brokers apart, idle threads and queues may.
-        (broker, windows.severity(), windows.states().iter().filter(|state| state.moved()).count())
-    });
-    let worst = judged.max_by(|one, other| one.1.total_cmp(&other.1).then(one.2.cmp(&other.2)));
-    worst.map(|(broker, ms, _)| (broker, ms))
+/// One row of the comparison between brokers.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Peer {
+    /// The broker's name in the source.
+    pub broker: String,
+    /// The compared timer on that broker.
+    pub cell: StageCell,
 }
 
-/// Draws the map of a broker; without one, of the broker whose first moved stage takes longest. None if neither window knows the broker.
+/// The request path of one broker.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct QueueMap {
+    /// The broker shown.
+    pub broker: String,
+    /// The result, from which `said`, `advice`, `first` and `named` are derived.
+    #[serde(default)]
+    pub conclusion: Conclusion,
+    /// The samples of every broker seen in either window.
+    #[serde(default)]
+    pub coverage: Vec<BrokerSamples>,
+    /// The conclusion in one sentence.
+    pub said: String,
+    /// The measurements behind the conclusion, or how to get a conclusion.
+    pub advice: String,
+    /// The first slow stage; [`Stage::mark`] gives the bottleneck.
+    pub first: Option<Stage>,
+    /// Whether related signals confirm `first`.
+    pub named: bool,
+    /// Network threads, request queue, handlers, purgatory, response queues, and network threads again.
+    pub states: Vec<State>,
+    /// One row per request type.
+    pub rows: Vec<RequestRow>,
+    /// The signals related to the slow stage.
+    pub neighbours: Vec<Neighbour>,
+    /// The request type and stage that `peers` compares.
+    pub peers_by: String,
+    /// All brokers, the largest increase first.
+    pub peers: Vec<Peer>,
+    /// The brokers with samples in the healthy window only.
+    pub silent: Vec<String>,
+    /// Questions to ask next.
+    pub separating: Option<Separating>,
+    /// Caveats.
+    pub remarks: Vec<String>,
+    /// JMX exporter rules for the missing metrics.
+    pub export: Vec<String>,
+}
+
+impl QueueMap {
+    /// The conclusion, prefixed with the broker unless the verdict is withheld.
+    pub fn headline(&self) -> String {
+        match self.conclusion {
+            Conclusion::NotEnoughData { .. } => self.said.clone(),
+            _ => format!("{}: {}", self.broker, self.said),
+        }
+    }
+}
+
+/// The inputs shared by all brokers.
+struct Cluster<'a> {
+    healthy: &'a RequestMetrics,
+    incident: &'a RequestMetrics,
+    client: Option<&'a ClientLatency>,
+    /// The incident window.
+    window: Window,
+    interval_secs: Option<f64>,
+    requests: Vec<&'a str>,
+}
+
+/// One broker in both windows. Its metrics are empty for a window in which it has no samples.
+#[derive(Clone, Copy)]
+struct Comparison<'a> {
+    broker: &'a str,
+    healthy: &'a BrokerMetrics,
+    incident: &'a BrokerMetrics,
+    cluster: &'a Cluster<'a>,
+}
+
+/// Analyses the request path of `broker`, or of the worst broker. `None` if neither window has samples of it.
 pub fn queue_map(
     broker: Option<&str>,
     incident: &RequestMetrics,
     healthy: Option<&RequestMetrics>,
     client: Option<&ClientLatency>,
 ) -> Option<QueueMap> {
-    let none = RequestMetrics::default();
-    let healthy = healthy.unwrap_or(&none);
-    let (reported, before) = (incident.brokers(), healthy.brokers());
-    let brokers: BTreeSet<&str> = reported.union(&before).copied().collect();
-    // One that did not report in the incident has nothing to show.
-    let worst = worst(healthy, incident);
-    let broker = match broker {
-        Some(broker) => *brokers.get(broker)?,
-        None => worst?.0,
-    };
-    let windows = Windows::new(broker, healthy, incident);
-    let rows = windows.rows();
-    let first = windows.first(&rows);
-    let states = windows.states();
-    let neighbours = first.map(|first| windows.neighbours(first, &rows, &states, client)).unwrap_or_default();
-    let total_moved = stages::total_moved(&rows);
-    let compares = !before.is_empty();
-    let elsewhere = worst.filter(|(other, ms)| *other != broker && *ms > 0.0);
-    let told = match first {
-        _ if !compares => Some(words::no_baseline()),
-        _ if windows.is_silent => Some(words::no_report()),
-        _ if !incident.has_timers() => Some(words::no_timers(&states)),
-        Some(first) => Some(words::moved(first, &neighbours, &rows)),
-        None => words::nothing_compared(&rows).or_else(|| elsewhere.map(|(other, ms)| words::elsewhere(other, ms))),
-    };
-    // Where no broker is the reason, clients may know of one.
-    let left = match (first, client) {
-        (Some(first), _) => Some(Left::Stage(first)),
-        _ if told.is_some() => None,
-        (None, None) => Some(Left::Clients),
-        (None, Some(client)) => (client.moved() == Some(true) && total_moved == Some(false)).then_some(Left::Outside),
-    };
-    let (said, advice) = told.unwrap_or_else(|| words::nothing_moved(client, total_moved, &stages::totals_text(&rows)));
-    let (peers_by, peers) = stages::peers(&brokers, first, &rows, &windows);
-    let silent: Vec<String> = before.difference(&reported).map(|broker| (*broker).to_owned()).collect();
-    Some(QueueMap {
-        broker: broker.to_owned(),
-        said,
-        advice,
-        first,
-        named: neighbours::confirm(&neighbours),
-        remarks: if compares { windows.remarks(&rows, &silent) } else { Vec::new() },
-        export: windows.missing(&rows, &states),
-        states,
-        rows,
-        neighbours,
-        peers_by,
-        peers,
-        silent,
-        separating: left.map(|left| questions::separating(left, broker)),
-    })
+    let (no_window, no_samples) = (RequestMetrics::default(), BrokerMetrics::default());
+    let healthy = healthy.unwrap_or(&no_window);
+    let (interval_secs, requests) = (coverage::estimate_interval(healthy, incident), stages::list_requests(healthy, incident));
+    let cluster = Cluster { healthy, incident, client, window: incident.window.or(healthy.window)?, interval_secs, requests };
+    let brokers = (&incident.brokers() | &healthy.brokers()).into_iter().map(|broker| {
+        let [healthy, incident] = [healthy, incident].map(|metrics| metrics.by_broker.get(broker).unwrap_or(&no_samples));
+        Assessment::new(Comparison { broker, healthy, incident, cluster: &cluster })
+    });
+    let brokers: Vec<Assessment<'_>> = brokers.collect();
+    let shown = find_worst(brokers.iter().filter(|candidate| broker.is_none_or(|broker| candidate.comparison.broker == broker)))?;
+    Some(build_map(shown, &brokers))
 }
 
-fn first_of(row: &RequestRow) -> Option<Stage> {
-    row.cells.iter().find(|cell| cell.verdict == Verdict::First)?.stage
+fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
+    let Comparison { broker, cluster, .. } = shown.comparison;
+    let conclusion = shown.conclude_with_suggestion();
+    let other = find_worst(brokers.iter().filter(|other| other.comparison.broker != broker && other.is_affected()));
+    let summary = text::summarize(shown, &conclusion, other);
+    let open_question = match (shown.first_stage(), cluster.client) {
+        (Some(first), _) => Some(Left::Stage(first)),
+        _ if summary.is_some() => None,
+        (None, None) => Some(Left::Clients),
+        (None, Some(client)) => {
+            (client.moved() == Some(true) && stages::has_slower_total(&shown.rows) == Some(false)).then_some(Left::Outside)
+        }
+    };
+    let summary = summary.unwrap_or_else(|| text::summarize_unchanged(shown, cluster.client));
+    let (peers_by, peers) = stages::compare_peers(shown, brokers);
+    let coverage: Vec<BrokerSamples> = brokers.iter().map(Assessment::count_samples).collect();
+    QueueMap {
+        broker: broker.to_owned(),
+        said: summary.headline,
+        advice: summary.details,
+        first: shown.first_stage(),
+        named: matches!(conclusion, Conclusion::Confirmed(_)),
+        conclusion,
+        silent: coverage.iter().filter(|samples| samples.incident == 0).map(|samples| samples.broker.clone()).collect(),
+        coverage,
+        states: shown.states.to_columns(),
+        rows: shown.rows.clone(),
+        neighbours: shown.neighbours.clone(),
+        peers_by,
+        peers,
+        separating: open_question.map(|question| questions::separating(question, broker)),
+        remarks: text::list_remarks(shown, brokers),
+        export: shown.comparison.list_missing_rules(&shown.rows, &shown.states),
+    }
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ mod cli;
 mod demo;
 mod engine;
 mod kill;
+mod request_path;
 mod sources;
 mod store;
 mod support;

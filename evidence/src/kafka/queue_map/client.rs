@@ -1,6 +1,7 @@
 //! What clients measured, which no timer of a broker has: each series is compared with itself.
 
-use super::spread::{Spread, duration_text};
+use super::spread::Spread;
+use super::text::format_duration;
 use crate::reading::Series;
 use std::collections::BTreeMap;
 
@@ -43,8 +44,8 @@ impl ClientLatency {
     /// The middle of both windows, of the slowest series where there are several, and how many moved.
     pub(super) fn figures(&self) -> String {
         let text = |spread: &Spread| match self.unit.as_str() {
-            "s" => duration_text(spread.middle * 1000.0),
-            "ms" => duration_text(spread.middle),
+            "s" => format_duration(spread.middle * 1000.0),
+            "ms" => format_duration(spread.middle),
             _ => spread.middle.to_string(),
         };
         let Some((healthy, incident)) = self.series.iter().max_by(|one, other| one.1.middle.total_cmp(&other.1.middle)) else {

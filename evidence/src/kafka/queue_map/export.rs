@@ -1,7 +1,8 @@
 //! Rules of the JMX exporter for all that the map reads, and which of them are missing.
 
-use super::states::{State, Tag};
-use super::{RequestRow, Verdict, Windows};
+use super::coverage::MIN_SAMPLES;
+use super::states::{State, States, Tag};
+use super::{Comparison, RequestRow, Verdict};
 
 const TIMERS: &str = "# Every timer of every request, with its percentiles
 - pattern: kafka.network<type=RequestMetrics, name=(.+)TimeMs, request=(.+)><>(\\d+)thPercentile
@@ -47,20 +48,22 @@ const PURGATORY: &str = "# Requests that wait in the purgatory
 /// All rules, each with a comment that says what it exports. They are for the JMX exporter.
 pub const EXPORTER_RULES: [&str; 6] = [TIMERS, REQUESTS, PROCESSORS, QUEUES, HANDLERS, PURGATORY];
 
-impl Windows<'_> {
+impl Comparison<'_> {
     /// The rules for what the reading of this broker lacks, and for idle times that prove nothing.
-    pub(super) fn missing(&self, rows: &[RequestRow], states: &[State]) -> Vec<String> {
-        let [processors, queue, handlers, purgatory, responses, ..] = states else { return Vec::new() };
-        let lacks = |state: &State| matches!(state.tag, None | Some(Tag::Unproven));
+    pub(super) fn list_missing_rules(&self, rows: &[RequestRow], states: &States) -> Vec<String> {
+        if self.incident.scrapes.len() < MIN_SAMPLES || self.cluster.incident.is_subset {
+            return Vec::new();
+        }
+        let lacks = |state: &State| matches!(state.tag, None | Some(Tag::Unproven)) && state.qualifier.is_none();
         let mut timers = rows.iter().flat_map(|row| row.cells.iter().chain([&row.total, &row.throttle]));
         let rules = [
-            (TIMERS, rows.is_empty() || timers.any(|cell| cell.verdict == Verdict::NotExported)),
-            (REQUESTS, !self.incident.rates.keys().any(|(broker, _)| broker == self.broker)),
-            (PROCESSORS, lacks(processors)),
-            (QUEUES, queue.tag.is_none() || responses.tag.is_none()),
-            (HANDLERS, lacks(handlers)),
-            (PURGATORY, purgatory.tag.is_none()),
+            (TIMERS, rows.is_empty() || timers.any(|cell| cell.verdict == Verdict::NotExported && cell.qualifier.is_none())),
+            (REQUESTS, self.incident.requests.is_empty()),
+            (PROCESSORS, lacks(&states.network)),
+            (QUEUES, states.request_queue.tag.is_none() || states.response_queue.tag.is_none()),
+            (HANDLERS, lacks(&states.handlers)),
+            (PURGATORY, states.purgatory.tag.is_none()),
         ];
-        rules.into_iter().filter(|(_, is_missing)| *is_missing && !self.is_silent).map(|(rule, _)| rule.to_owned()).collect()
+        rules.into_iter().filter(|(_, is_missing)| *is_missing).map(|(rule, _)| rule.to_owned()).collect()
     }
 }

@@ -1,433 +1,377 @@
-//! The request metrics of an answer: timers by broker, request and percentile, and what stands beside the path of a request.
-//!
-//! Names differ by exporter: `kafka_network_requestmetrics_localtimems{quantile="0.75"}` by the usual rules,
-//! `kafka_network_RequestMetrics_75thPercentile{name="LocalTimeMs"}` by the default format, which managed clusters such as MSK have too.
+//! The request metrics of one window, grouped by broker.
 
 use super::super::BROKER_LABELS;
 use super::Timer;
-use super::spread::Spread;
-use super::states::NUMBERED;
+use super::coverage::ScrapeTimes;
+use super::metric::{IdleKind, Metric};
+use super::samples::{Counter, Points, Trace, estimate_quantile, find_changes, find_reset, merge};
 use crate::reading::Series;
-use std::cmp::Reverse;
+use crate::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Percentiles of one timer, each with its readings: 750 is the 75th.
-pub(super) type Ladder = BTreeMap<u16, Spread>;
+/// The percentiles estimated from histogram buckets.
+const BUCKET_PERMILLES: [u16; 4] = [500, 750, 950, 990];
 
-/// What the answer of one window holds.
+/// The percentiles of one timer in milliseconds, keyed in thousandths: 750 is p75.
+pub(super) type Percentiles = BTreeMap<u16, Trace>;
+
+/// The request metrics of one window.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RequestMetrics {
-    /// By broker, request and timer, in milliseconds.
-    pub(super) timers: BTreeMap<(String, String, Timer), Ladder>,
-    /// Requests answered per second, by broker and request.
-    pub(super) rates: BTreeMap<(String, String), f64>,
-    /// Idle time of network processors by broker and listener, in the source's unit; the listener is empty where one number stands for all.
-    pub(super) network_idle: BTreeMap<(String, String), Spread>,
-    /// Idle time of request handlers, by broker.
-    pub(super) handler_idle: BTreeMap<String, Handlers>,
-    /// Length of the request queue, by broker.
-    pub(super) request_queue: BTreeMap<String, Spread>,
-    /// Length of the response queues, by broker.
-    pub(super) response_queue: BTreeMap<String, Spread>,
-    /// Entries of the purgatory for `Produce`, by broker.
-    pub(super) produce_purgatory: BTreeMap<String, Spread>,
-    /// Brokers that are controllers too: some of their numbers are those of the controller.
-    pub(super) controllers: BTreeSet<String>,
-    /// The requests whose timers were asked for.
-    asked: BTreeSet<String>,
+    pub(super) by_broker: BTreeMap<String, BrokerMetrics>,
+    pub(super) window: Option<Window>,
+    /// The precision of the sample times; 0 if they are exact.
+    pub(super) step_secs: u32,
+    /// The query selected only some metrics, so a missing one may still be exported.
+    pub(super) is_subset: bool,
+    pub(super) nearby_scrapes: Option<ScrapeTimes>,
+    queried_requests: BTreeSet<String>,
 }
 
-/// The idle time of a broker's request handlers.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct BrokerMetrics {
+    /// Times of successful scrapes, oldest first.
+    pub(super) scrapes: Vec<Micros>,
+    /// By request type and timer. Empty percentiles: the timer is exported but has no values.
+    pub(super) timers: BTreeMap<(String, Timer), Percentiles>,
+    /// Completed requests by type.
+    pub(super) requests: BTreeMap<String, Counter>,
+    /// The busiest thread of each listener, in the source's unit.
+    pub(super) network_idle: BTreeMap<String, Trace>,
+    pub(super) handler_idle: Option<HandlerIdle>,
+    pub(super) request_queue: Option<Trace>,
+    pub(super) response_queue: Option<Trace>,
+    pub(super) produce_purgatory: Option<Trace>,
+    /// Also a KRaft controller, whose metrics share names with the broker's.
+    pub(super) is_controller: bool,
+    pub(super) counter_reset: Option<Micros>,
+}
+
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Handlers {
-    /// Of the broker's pool alone; the older number mixes it with the controller's where one process is both.
-    pub(super) own: bool,
-    /// Over how many minutes the source averages it; 0 where it does not.
-    over_mins: u8,
-    /// What is said of it.
-    pub(super) idle: HandlerIdle,
+pub(super) struct HandlerIdle {
+    pub(super) kind: IdleKind,
+    pub(super) broker_pool_only: bool,
+    /// A ratio if derived from nanoseconds, otherwise in the source's unit.
+    pub(super) trace: Trace,
 }
 
-impl Handlers {
-    /// What tells most comes first: a number of this window, then one of the broker's pool alone, then one of a moment, and of the shortest:
-    /// a stall of some minutes hardly shows in a mean of fifteen.
-    fn rank(&self) -> (bool, bool, bool, Reverse<u8>) {
-        let of_moment = matches!(self.idle, HandlerIdle::Moment(_));
-        (of_moment || matches!(self.idle, HandlerIdle::Share(_)), self.own, of_moment, Reverse(self.over_mins))
+/// A recognised series of one broker.
+struct Input<'a> {
+    series: &'a Series,
+    metric: Metric,
+    points: Points,
+}
+
+impl Input<'_> {
+    fn request(&self) -> String {
+        self.series.label("request").unwrap_or_default().to_owned()
     }
-}
 
-/// What is said of the idle time of handlers.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) enum HandlerIdle {
-    /// Of the moment, in the source's unit.
-    Moment(Spread),
-    /// A share of the window, counted in nanoseconds.
-    Share(Spread),
-    /// A mean since the process started: no evidence of a moment.
-    LifetimeMean,
-    /// The name does not say which it is.
-    Unknown,
+    /// The labels shared by series that differ only in `ignored`.
+    fn labels_without(&self, ignored: &str) -> Vec<&(String, String)> {
+        self.series.labels.iter().filter(|(label, _)| label != ignored).collect()
+    }
 }
 
 impl RequestMetrics {
-    /// Reads the series of an answer over a window. None if it has neither a timer of a request nor the state of a stage.
+    /// Reads raw samples; the window is the time they span. `None` if they hold no timer, idle time or queue length.
     pub fn read(series: &[Series]) -> Option<Self> {
-        let mut found = Self::default();
-        let mut timers: BTreeMap<(String, String, Timer), BTreeMap<u16, Readings>> = BTreeMap::new();
-        let mut network: BTreeMap<(String, String), Readings> = BTreeMap::new();
-        let mut timed: BTreeMap<(String, String), f64> = BTreeMap::new();
-        let mut zookeeper: BTreeSet<String> = BTreeSet::new();
-        for one in series {
-            let Some(broker) = BROKER_LABELS.into_iter().find_map(|label| one.label(label)).map(str::to_owned) else { continue };
-            let name = name_of(one);
-            let request = one.label("request").unwrap_or_default().to_owned();
-            let values = || one.points.iter().map(|point| (point.at, point.value.value())).filter(|(_, value)| value.is_finite());
-            if let Some((timer, permille, unit)) = timer_of(&name, one.label("quantile")) {
-                if !request.is_empty() {
-                    let readings = timers.entry((broker, request, timer)).or_default().entry(permille).or_default();
-                    // Two series of one percentile, as two exporters make them.
-                    readings.extend(values().map(|(at, value)| (at, value * unit)), f64::max);
-                }
-            } else if is_count(&name) && !request.is_empty() {
-                if let Some(rate) = rate_of(values().map(|(at, value)| (at.0, value))) {
-                    let rates = if name.contains("totaltimems") { &mut timed } else { &mut found.rates };
-                    // One counter per version of a request.
-                    *rates.entry((broker, request)).or_default() += rate;
-                }
-            } else if name.contains("requesthandler") && name.contains("idle") && !name.contains("controllerrequesthandler") {
-                let kind = handler_kind(&name);
-                let over_mins = if let HandlerKind::Moment { over_mins } = kind { over_mins } else { 0 };
-                let idle = match kind {
-                    HandlerKind::Moment { .. } => Spread::of(values().map(|(_, value)| value)).map(HandlerIdle::Moment),
-                    HandlerKind::Nanoseconds => {
-                        let share = rate_of(values().map(|(at, value)| (at.0, value / 1e9)));
-                        Spread::of(share.into_iter()).map(HandlerIdle::Share)
-                    }
-                    HandlerKind::LifetimeMean => Some(HandlerIdle::LifetimeMean),
-                    HandlerKind::Unknown => Some(HandlerIdle::Unknown),
-                };
-                let new = idle.map(|idle| Handlers { own: name.contains("brokerrequesthandler"), over_mins, idle });
-                let kept = found.handler_idle.get(&broker).map(Handlers::rank);
-                if let Some(new) = new.filter(|new| kept.is_none_or(|kept| kept < new.rank())) {
-                    found.handler_idle.insert(broker, new);
-                }
-            } else if name.contains("processor") && name.contains("idle") {
-                // Kafka names the processor; some rules add its listener. Pooled, one that starves would hide among the others.
-                let processor = || ["networkProcessor", "networkprocessor"].into_iter().find_map(|label| one.label(label));
-                let of_processor = || processor().map(|number| format!("{NUMBERED}{number}"));
-                let listener = one.label("listener").map(str::to_owned).or_else(of_processor).unwrap_or_default();
-                network.entry((broker, listener)).or_default().extend(values(), f64::min);
-            } else if name.contains("requestqueuesize") {
-                insert(&mut found.request_queue, broker, values().map(|(_, value)| value));
-            } else if name.contains("responsequeuesize") {
-                insert(&mut found.response_queue, broker, values().map(|(_, value)| value));
-            } else if name.contains("purgatorysize") && is_produce(one) {
-                insert(&mut found.produce_purgatory, broker, values().map(|(_, value)| value));
-            } else if name.contains("kafkacontroller_topicstodeletecount") {
-                // Only under ZooKeeper: there every broker has the controller's beans, and they take no name of a broker's.
-                zookeeper.insert(broker);
-            } else if name.contains("kafka_controller_kafkacontroller") {
-                found.controllers.insert(broker);
-            }
-        }
-        found.controllers.retain(|broker| !zookeeper.contains(broker));
-        // Each request is timed once: that count serves where no other is exported.
-        for (of, rate) in timed {
-            found.rates.entry(of).or_insert(rate);
-        }
-        found.timers = timers
-            .into_iter()
-            .map(|(key, ladder)| (key, ladder.into_iter().filter_map(|(permille, all)| Some((permille, all.spread()?))).collect()))
-            .collect();
-        found.network_idle = network.into_iter().filter_map(|(key, all)| Some((key, all.spread()?))).collect();
-        (!found.brokers().is_empty()).then_some(found)
+        let times = || series.iter().flat_map(|one| &one.points).map(|point| point.at);
+        let metrics = Self::read_window(series, Window { start: times().min()?, end: times().max()? }, 0);
+        (!metrics.by_broker.is_empty()).then_some(metrics)
     }
 
-    /// Says which requests were asked for: one without a timer is shown as not exported, not left out.
+    /// Reads the samples scraped inside `window`. Each point may be up to `step_secs` later than its scrape.
+    pub fn read_window(series: &[Series], window: Window, step_secs: u32) -> Self {
+        let mut inputs: BTreeMap<&str, Vec<Input<'_>>> = BTreeMap::new();
+        for series in series {
+            let Some((broker, metric)) = find_broker(series).zip(Metric::classify(series)) else { continue };
+            let points = series.points.iter().map(|point| (point.at, point.value.value())).collect();
+            inputs.entry(broker).or_default().push(Input { series, metric, points });
+        }
+        let has_timers = inputs.values().flatten().any(|input| input.metric.is_timer());
+        // A dedicated controller has queues and threads too, so timers identify brokers wherever they are exported.
+        let marks_scrape = |metric: &Metric| match metric {
+            Metric::RequestCount | Metric::Controller | Metric::ZooKeeperController => false,
+            metric => metric.is_timer() || !has_timers,
+        };
+        let by_broker = inputs.into_iter().filter_map(|(broker, mut inputs)| {
+            keep_real_samples(&mut inputs, window, step_secs);
+            let marking = inputs.iter().filter(|input| marks_scrape(&input.metric));
+            let scrapes: BTreeSet<Micros> = marking.flat_map(|input| input.points.keys().copied()).collect();
+            (!scrapes.is_empty()).then(|| (broker.to_owned(), BrokerMetrics::new(inputs, scrapes.into_iter().collect(), step_secs)))
+        });
+        Self { by_broker: by_broker.collect(), window: Some(window), step_secs, ..Self::default() }
+    }
+
+    /// Records which request types were queried, so that one without timers is shown as not exported instead of being left out.
     pub fn asked_for(mut self, requests: impl IntoIterator<Item = String>) -> Self {
-        self.asked.extend(requests);
+        self.queried_requests.extend(requests);
         self
     }
 
-    /// The brokers that have a timer; where none is exported at all, those that say how idle their threads or how long their queues are.
+    /// Adds the scrapes around the window, so that a window with enough samples can be suggested outside it.
+    pub fn set_nearby_scrapes(&mut self, scrapes: ScrapeTimes) {
+        self.nearby_scrapes = Some(scrapes);
+    }
+
+    /// The brokers with at least one sample.
     pub fn brokers(&self) -> BTreeSet<&str> {
-        if self.has_timers() {
-            return self.timers.keys().map(|(broker, _, _)| broker.as_str()).collect();
-        }
-        let queues = [&self.request_queue, &self.response_queue, &self.produce_purgatory].into_iter().flat_map(BTreeMap::keys);
-        let idle = self.network_idle.keys().map(|(broker, _)| broker).chain(self.handler_idle.keys());
-        idle.chain(queues).map(String::as_str).collect()
+        self.by_broker.keys().map(String::as_str).collect()
     }
 
-    /// Whether any request has a timer.
     pub(super) fn has_timers(&self) -> bool {
-        !self.timers.is_empty()
+        self.by_broker.values().any(|broker| !broker.timers.is_empty())
     }
 
-    /// The requests that have a timer on any broker, and those that were asked for.
+    /// The request types that were queried or have a timer on any broker.
     pub(super) fn requests(&self) -> BTreeSet<&str> {
-        self.timers.keys().map(|(_, request, _)| request).chain(&self.asked).map(String::as_str).collect()
+        let timed = self.by_broker.values().flat_map(|broker| broker.timers.keys()).map(|(request, _)| request);
+        timed.chain(&self.queried_requests).map(String::as_str).collect()
     }
 
-    /// Whether a broker has a timer, be it without any number.
-    pub(super) fn is_exported(&self, broker: &str, request: &str, timer: Timer) -> bool {
-        self.timers.contains_key(&(broker.to_owned(), request.to_owned(), timer))
-    }
-
-    pub(super) fn ladder(&self, broker: &str, request: &str, timer: Timer) -> Option<&Ladder> {
-        self.timers.get(&(broker.to_owned(), request.to_owned(), timer)).filter(|ladder| !ladder.is_empty())
+    /// Whether the query would have returned every timer of this request type.
+    pub(super) fn covers(&self, request: &str) -> bool {
+        !self.is_subset && (self.queried_requests.is_empty() || self.queried_requests.contains(request))
     }
 }
 
-/// The readings of one thing over a window, by time.
-#[derive(Default)]
-struct Readings(BTreeMap<i64, f64>);
-
-impl Readings {
-    /// Of several series the worse reading of each time counts.
-    fn extend(&mut self, values: impl Iterator<Item = (crate::time::Micros, f64)>, worse: fn(f64, f64) -> f64) {
-        for (at, value) in values {
-            let kept = self.0.entry(at.0).or_insert(value);
-            *kept = worse(*kept, value);
+impl BrokerMetrics {
+    fn new(mut inputs: Vec<Input<'_>>, scrapes: Vec<Micros>, step_secs: u32) -> Self {
+        for input in &mut inputs {
+            input.points.retain(|_, value| value.is_finite());
         }
-    }
-
-    fn spread(&self) -> Option<Spread> {
-        Spread::of(self.0.values().copied())
-    }
-}
-
-/// The name of a metric in lower case, the same for every exporter. The default format has the name of a bean in a label, as in
-/// `kafka_network_RequestChannel_Value{name="RequestQueueSize"}`; the quantile of a histogram has no other name.
-fn name_of(series: &Series) -> String {
-    let name = series.label("__name__").unwrap_or_default().to_ascii_lowercase();
-    let Some(bean) = series.label("name").map(str::to_ascii_lowercase) else { return name };
-    match name.rsplit_once('_') {
-        None if name.is_empty() => format!("requestmetrics_{bean}"),
-        Some((of, "value")) => format!("{of}_{bean}"),
-        Some((of, attribute)) if attribute == "count" || attribute.ends_with("rate") || attribute.ends_with("thpercentile") => {
-            format!("{of}_{bean}_{attribute}")
-        }
-        _ => name,
-    }
-}
-
-fn insert(into: &mut BTreeMap<String, Spread>, broker: String, values: impl Iterator<Item = f64>) {
-    if let Some(spread) = Spread::of(values) {
-        // Several queues of a broker: the longest is shown.
-        let kept = into.entry(broker).or_insert(spread);
-        if spread.middle > kept.middle {
-            *kept = spread;
-        }
-    }
-}
-
-fn is_produce(series: &Series) -> bool {
-    series.labels.iter().any(|(label, value)| label.eq_ignore_ascii_case("delayedoperation") && value == "Produce")
-}
-
-/// Timer, percentile in thousandths, and what makes milliseconds of its values.
-fn timer_of(name: &str, quantile: Option<&str>) -> Option<(Timer, u16, f64)> {
-    let (_, rest) = name.split_once("requestmetrics_")?;
-    if let Some((timer, percent)) = rest.strip_suffix("thpercentile").and_then(|rest| rest.rsplit_once('_')) {
-        return Some((Timer::of(timer)?, permille(percent.parse::<f64>().ok()? / digits(percent))?, 1.0));
-    }
-    let unit = if rest.ends_with("_seconds") { 1000.0 } else { 1.0 };
-    Some((Timer::of(rest.trim_end_matches("_seconds"))?, permille(quantile?.parse().ok()?)?, unit))
-}
-
-/// `99` is 99 of a hundred, `999` of a thousand.
-fn digits(percent: &str) -> f64 {
-    if percent.len() > 2 { 1000.0 } else { 100.0 }
-}
-
-fn permille(quantile: f64) -> Option<u16> {
-    let thousandths = (quantile * 1000.0).round();
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "between 1 and 999")]
-    (1.0..1000.0).contains(&thousandths).then_some(thousandths as u16)
-}
-
-fn is_count(name: &str) -> bool {
-    // A rate of some minutes is exported beside the count, and is none.
-    let counts = ["requests_total", "requestspersec", "requestspersec_total", "requestspersec_count", "totaltimems_count"];
-    name.split_once("requestmetrics_").is_some_and(|(_, rest)| counts.contains(&rest))
-}
-
-/// What a counter gains per second; it begins anew where it falls. None below two readings.
-fn rate_of(values: impl Iterator<Item = (i64, f64)>) -> Option<f64> {
-    let values: Vec<(i64, f64)> = values.collect();
-    let (first, last) = (values.first()?.0, values.last()?.0);
-    let gained: f64 = values
-        .windows(2)
-        .filter_map(|two| match two {
-            [(_, before), (_, after)] => Some(if after >= before { after - before } else { *after }),
+        let has = |metric: Metric| inputs.iter().any(|input| input.metric == metric);
+        let network_idle = inputs.iter().filter_map(|input| match &input.metric {
+            Metric::NetworkIdle(listener) => Some(listener),
             _ => None,
-        })
-        .sum();
-    #[expect(clippy::cast_precision_loss, reason = "windows are far below 2^53 microseconds")]
-    (last > first).then(|| gained / ((last - first) as f64 / 1e6))
-}
-
-enum HandlerKind {
-    Moment { over_mins: u8 },
-    Nanoseconds,
-    LifetimeMean,
-    Unknown,
-}
-
-/// `RequestHandlerAvgIdlePercent` is a meter: its count is nanoseconds, its mean rate a mean since the start, which the usual rules export
-/// as `..._percent`; only the rates of some minutes say something of a moment.
-fn handler_kind(name: &str) -> HandlerKind {
-    let rates = [("oneminuterate", 1), ("fiveminuterate", 5), ("fifteenminuterate", 15)];
-    if let Some((_, over_mins)) = rates.into_iter().find(|(rate, _)| name.contains(rate)) {
-        HandlerKind::Moment { over_mins }
-    } else if name.contains("meanrate") || name.ends_with("idle_percent") {
-        HandlerKind::LifetimeMean
-    } else if name.ends_with("_count") || name.ends_with("_total") {
-        HandlerKind::Nanoseconds
-    } else {
-        HandlerKind::Unknown
+        });
+        let network_idle = network_idle
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .filter_map(|listener| Some((listener.clone(), read_gauge(&inputs, &Metric::NetworkIdle(listener.clone()), f64::min)?)));
+        Self {
+            scrapes,
+            timers: read_timers(&inputs),
+            requests: read_request_counts(&inputs),
+            network_idle: network_idle.collect(),
+            handler_idle: read_handler_idle(&inputs, step_secs),
+            request_queue: read_gauge(&inputs, &Metric::RequestQueue, f64::max),
+            response_queue: read_gauge(&inputs, &Metric::ResponseQueue, f64::max),
+            produce_purgatory: read_gauge(&inputs, &Metric::ProducePurgatory, f64::max),
+            is_controller: has(Metric::Controller) && !has(Metric::ZooKeeperController),
+            counter_reset: inputs.iter().filter(|input| input.metric.is_counter()).filter_map(|input| find_reset(&input.points)).max(),
+        }
     }
+
+    pub(super) fn percentiles(&self, request: &str, timer: Timer) -> Option<&Percentiles> {
+        self.timers.get(&(request.to_owned(), timer)).filter(|percentiles| !percentiles.is_empty())
+    }
+
+    pub(super) fn rate(&self, request: &str) -> Option<f64> {
+        self.requests.get(request).map(|counter| counter.per_sec)
+    }
+}
+
+pub(super) fn find_broker(series: &Series) -> Option<&str> {
+    BROKER_LABELS.into_iter().find_map(|label| series.label(label))
+}
+
+/// Drops points that may stem from before the window, and points that repeat a scrape.
+fn keep_real_samples(inputs: &mut [Input<'_>], window: Window, step_secs: u32) {
+    // Gauges alone can be equal in two real scrapes; the counters of a running broker cannot.
+    let can_detect_repeats = step_secs > 0 && inputs.iter().any(|input| input.metric.is_counter());
+    let changes = can_detect_repeats.then(|| find_changes(inputs.iter().map(|input| &input.points)));
+    let inside = window.start.plus_secs(step_secs.into())..=window.end;
+    for input in inputs {
+        input.points.retain(|at, _| inside.contains(at) && changes.as_ref().is_none_or(|changes| changes.contains(at)));
+    }
+}
+
+fn read_gauge(inputs: &[Input<'_>], metric: &Metric, worse: fn(f64, f64) -> f64) -> Option<Trace> {
+    let mut points = Points::new();
+    for input in inputs.iter().filter(|input| input.metric == *metric) {
+        merge(&mut points, &input.points, worse);
+    }
+    Trace::from_gauge(&points)
+}
+
+fn scale(points: &Points, factor: f64) -> Points {
+    points.iter().map(|(at, value)| (*at, value * factor)).collect()
+}
+
+fn read_timers(inputs: &[Input<'_>]) -> BTreeMap<(String, Timer), Percentiles> {
+    let mut timers: BTreeMap<(String, Timer), BTreeMap<u16, Points>> = BTreeMap::new();
+    let mut add = |key, permille, points| merge(timers.entry(key).or_default().entry(permille).or_default(), &points, f64::max);
+    let mut histograms: BTreeMap<_, Vec<(f64, Points)>> = BTreeMap::new();
+    for input in inputs {
+        match input.metric {
+            Metric::Percentile { timer, permille, unit_ms } => add((input.request(), timer), permille, scale(&input.points, unit_ms)),
+            Metric::Bucket { timer, upper_ms } => {
+                histograms.entry((input.request(), timer, input.labels_without("le"))).or_default().push((upper_ms, input.points.clone()));
+            }
+            _ => {}
+        }
+    }
+    for ((request, timer, _), mut buckets) in histograms {
+        buckets.sort_by(|one, other| one.0.total_cmp(&other.0));
+        for permille in BUCKET_PERMILLES {
+            add((request.clone(), timer), permille, estimate_quantile(&buckets, f64::from(permille) / 1000.0));
+        }
+    }
+    let trace = |(permille, points): (u16, Points)| Some((permille, Trace::from_gauge(&points)?));
+    timers.into_iter().map(|(key, percentiles)| (key, percentiles.into_iter().filter_map(trace).collect())).collect()
+}
+
+/// Kafka creates a counter per API version on first use. Summing the versions first counts a series that appears mid-window from zero.
+fn read_request_counts(inputs: &[Input<'_>]) -> BTreeMap<String, Counter> {
+    let mut sums: BTreeMap<_, Points> = BTreeMap::new();
+    for input in inputs.iter().filter(|input| input.metric == Metric::RequestCount) {
+        merge(sums.entry((input.request(), input.labels_without("version"))).or_default(), &input.points, |sum, count| sum + count);
+    }
+    // Two metrics or two scrape jobs count the same requests: the one with the most samples is inserted last and wins.
+    let mut sums: Vec<_> = sums.into_iter().collect();
+    sums.sort_by_key(|(_, points)| points.len());
+    sums.into_iter().filter_map(|((request, _), points)| Some((request, Counter::new(&points)?))).collect()
+}
+
+fn read_handler_idle(inputs: &[Input<'_>], step_secs: u32) -> Option<HandlerIdle> {
+    let candidates = inputs.iter().filter_map(|input| {
+        let Metric::HandlerIdle { kind, broker_pool_only } = input.metric else { return None };
+        let trace = match kind {
+            IdleKind::Nanoseconds => Trace::from_counter(&input.points.iter().map(|(at, nanos)| (*at, nanos / 1e9)).collect(), step_secs),
+            IdleKind::MovingAverage { .. } | IdleKind::UnknownAverage => Trace::from_gauge(&input.points),
+        };
+        Some(HandlerIdle { kind, broker_pool_only, trace: trace? })
+    });
+    candidates.min_by_key(|idle| (idle.kind == IdleKind::UnknownAverage, !idle.broker_pool_only, idle.kind))
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::Stage;
+    use super::super::tests::series;
     use super::*;
-    use crate::number::Number;
-    use crate::reading::{Outcome, Point};
-    use crate::time::Micros;
 
-    fn series(labels: &[(&str, &str)], values: &[&str]) -> Series {
-        let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        let point = |(place, value): (i64, &&str)| Point { at: Micros::from_secs(60 * place), value: Number::parse(value).unwrap() };
-        Series { labels, outcome: Outcome::Value, points: (0..).zip(values).map(point).collect(), histograms: 0 }
+    const LOCAL: &str = "kafka_network_requestmetrics_localtimems";
+
+    fn metric(name: &str, labels: &[(&str, &str)], values: &[f64]) -> Series {
+        series(&[&[("__name__", name), ("pod", "a"), ("request", "Produce")], labels].concat(), values)
     }
 
-    fn local(quantile: &str, values: &[&str]) -> Series {
-        let name = "kafka_network_requestmetrics_localtimems";
-        series(&[("__name__", name), ("pod", "a"), ("request", "Produce"), ("quantile", quantile)], values)
+    fn read(series: &[Series]) -> BrokerMetrics {
+        RequestMetrics::read(series).unwrap().by_broker.remove("a").unwrap()
     }
 
-    fn middle(metrics: &RequestMetrics, permille: u16) -> f64 {
-        metrics.ladder("a", "Produce", Timer::On(Stage::Local)).unwrap()[&permille].middle
+    fn local_ms(broker: &BrokerMetrics, permille: u16) -> Vec<f64> {
+        broker.percentiles("Produce", Timer::On(Stage::Local)).unwrap()[&permille].values().collect()
     }
 
     #[test]
-    fn percentiles_are_read_under_every_spelling_of_the_quantile() {
-        let metrics = RequestMetrics::read(&[local("0.50", &["1", "2", "3"]), local("0.5", &["9"]), local("0.999", &["7"])]).unwrap();
-        // 0.5 and 0.50 are one percentile: at its first minute the worse counts.
-        assert_eq!((middle(&metrics, 500), middle(&metrics, 999)), (3.0, 7.0));
+    fn timers_are_read_in_every_format() {
+        for (series, permille) in [
+            (metric(LOCAL, &[("quantile", "0.999")], &[4.0]), 999),
+            (metric("kafka_network_RequestMetrics_75thPercentile", &[("name", "LocalTimeMs")], &[4.0]), 750),
+            (metric("kafka_network_RequestMetrics_999thPercentile", &[("name", "LocalTimeMs")], &[4.0]), 999),
+            (metric("kafka_network_requestmetrics_localtime_seconds", &[("quantile", "0.75")], &[0.004, f64::NAN]), 750),
+            (metric("", &[("name", "localtimems"), ("quantile", "0.75")], &[4.0]), 750),
+            (metric("", &[("name", "localtime_seconds"), ("quantile", "0.75")], &[0.004]), 750),
+        ] {
+            assert_eq!(local_ms(&read(&[series]), permille), [4.0]);
+        }
+        let buckets = ["+Inf", "8"].map(|upper| metric(&format!("{LOCAL}_bucket"), &[("le", upper)], &[100.0, 200.0]));
+        assert_eq!(local_ms(&read(&buckets), 500), [4.0]);
     }
 
     #[test]
-    fn the_default_format_names_the_timer_in_a_label() {
-        let of = |name: &str| {
-            let labels = [("__name__", name), ("instance", "a"), ("request", "Produce"), ("name", "LocalTimeMs")];
-            RequestMetrics::read(&[series(&labels, &["4"])]).unwrap()
-        };
-        assert_eq!(middle(&of("kafka_network_RequestMetrics_75thPercentile"), 750), 4.0);
-        assert_eq!(middle(&of("kafka_network_RequestMetrics_999thPercentile"), 999), 4.0);
+    fn of_two_spellings_of_a_quantile_the_higher_value_counts() {
+        let broker = read(&[metric(LOCAL, &[("quantile", "0.50")], &[1.0, 2.0]), metric(LOCAL, &[("quantile", "0.5")], &[9.0])]);
+        assert_eq!(local_ms(&broker, 500), [9.0, 2.0]);
     }
 
     #[test]
-    fn a_count_under_the_name_of_a_timer_is_no_time() {
-        let labels = [("__name__", "kafka_network_requestmetrics_localtimems"), ("pod", "a"), ("request", "Produce")];
-        assert_eq!(RequestMetrics::read(&[series(&labels, &["48000000"])]), None);
+    fn a_count_under_the_name_of_a_timer_is_not_a_duration() {
+        assert_eq!(RequestMetrics::read(&[metric(LOCAL, &[], &[48e6])]), None);
     }
 
     #[test]
-    fn seconds_become_milliseconds_and_nan_is_no_reading() {
-        let labels =
-            [("__name__", "kafka_network_requestmetrics_localtime_seconds"), ("pod", "a"), ("request", "Produce"), ("quantile", "0.75")];
-        let metrics = RequestMetrics::read(&[series(&labels, &["0.002", "NaN"])]).unwrap();
-        let spread = metrics.ladder("a", "Produce", Timer::On(Stage::Local)).unwrap()[&750];
-        assert_eq!((spread.middle, spread.readings), (2.0, 1));
-    }
-
-    fn handlers(name: &str, values: &[&str]) -> HandlerIdle {
-        let name = format!("kafka_server_kafkarequesthandlerpool_{name}");
-        let metrics = RequestMetrics::read(&[series(&[("__name__", &name), ("pod", "a")], values)]).unwrap();
-        metrics.handler_idle["a"].idle.clone()
+    fn a_step_grid_yields_each_scrape_once_and_none_from_before_the_window() {
+        let timer = metric(LOCAL, &[("quantile", "0.75")], &[1.0, 1.0, 90.0, 90.0, 90.0]);
+        let count = metric("kafka_network_requestmetrics_requests_total", &[], &[5.0, 5.0, 100.0, 100.0, 700.0]);
+        let metrics = RequestMetrics::read_window(&[timer, count], Window { start: Micros(0), end: Micros::from_secs(240) }, 60);
+        assert_eq!(metrics.by_broker["a"].scrapes, [120, 240].map(Micros::from_secs));
+        assert_eq!(metrics.by_broker["a"].rate("Produce"), Some(5.0));
     }
 
     #[test]
-    fn the_rate_of_one_minute_speaks_before_that_of_fifteen() {
-        let rate = |over: &str, idle: &str| {
-            let name = format!("kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_{over}minuterate");
-            series(&[("__name__", &name), ("pod", "a")], &[idle])
-        };
-        let metrics = RequestMetrics::read(&[rate("fifteen", "0.8"), rate("five", "0.5"), rate("one", "0.1")]).unwrap();
-        let HandlerIdle::Moment(idle) = metrics.handler_idle["a"].idle else { panic!() };
-        assert_eq!(idle.middle, 0.1);
+    fn load_in_a_series_that_appears_mid_window_is_counted() {
+        let count = |version, values: &[f64]| metric("kafka_network_requestmetrics_requests_total", &[("version", version)], values);
+        let mut new = count("7", &[0.0, 0.0, 120_000.0]);
+        new.points.drain(..2);
+        let broker = read(&[metric(LOCAL, &[("quantile", "0.75")], &[1.0]), count("11", &[0.0, 300.0, 600.0]), new]);
+        assert_eq!(broker.rate("Produce"), Some(1005.0));
     }
 
-    /// The counters of a broker of Kafka 4.3 that is a controller too, here with 6 of 60 seconds for the broker's pool.
+    fn handler_idle(exported: &[(&str, &[f64])]) -> (IdleKind, f64) {
+        let series = exported.iter().map(|(name, values)| metric(&format!("kafka_server_kafkarequesthandlerpool_{name}"), &[], values));
+        let idle = read(&series.collect::<Vec<_>>()).handler_idle.unwrap();
+        (idle.kind, idle.trace.spread.middle)
+    }
+
     #[test]
-    fn the_brokers_own_pool_speaks_for_its_handlers_whatever_stands_beside_it() {
-        let counter = |pool: &str, last: &str| {
-            let name = format!("kafka_server_kafkarequesthandlerpool_{pool}requesthandleravgidlepercent_count_total");
-            series(&[("__name__", &name), ("pod", "a")], &["0", last])
-        };
-        let mut all = [counter("broker", "6e9"), counter("controller", "60e9"), counter("", "33e9")];
-        for _ in 0..all.len() {
-            all.rotate_left(1);
-            let handlers = &RequestMetrics::read(&all).unwrap().handler_idle["a"];
-            let HandlerIdle::Share(share) = handlers.idle else { panic!() };
-            assert_eq!((handlers.own, share.middle), (true, 0.1));
+    fn magnitude_tells_an_idle_counter_from_a_gauge_of_the_same_name() {
+        let name = "requesthandleravgidlepercent_total";
+        assert_eq!(handler_idle(&[(name, &[5e9, 35e9])]), (IdleKind::Nanoseconds, 0.5));
+        assert_eq!(handler_idle(&[(name, &[0.9, 0.9])]), (IdleKind::MovingAverage { minutes: 1 }, 0.9));
+        for name in ["requesthandleravgidle_percent", "requesthandleravgidlepercent_meanrate", "requesthandleravgidlepercent"] {
+            assert_eq!(handler_idle(&[(name, &[0.93])]).0, IdleKind::UnknownAverage);
         }
     }
 
     #[test]
-    fn the_default_format_has_queues_idle_times_and_requests_too() {
-        let of = |kind: &str, bean: &str, more: (&str, &str), values: &[&str]| {
-            series(&[("__name__", &format!("kafka_{kind}")), ("instance", "a"), ("name", bean), more], values)
-        };
-        let metrics = RequestMetrics::read(&[
-            of("network_RequestChannel_Value", "RequestQueueSize", ("", ""), &["500"]),
-            of("network_Processor_Value", "IdlePercent", ("networkProcessor", "3"), &["0.02"]),
-            of("network_SocketServer_Value", "NetworkProcessorAvgIdlePercent", ("", ""), &["0.7"]),
-            of("server_KafkaRequestHandlerPool_OneMinuteRate", "RequestHandlerAvgIdlePercent", ("", ""), &["0.1"]),
-            of("server_KafkaRequestHandlerPool_MeanRate", "RequestHandlerAvgIdlePercent", ("", ""), &["0.9"]),
-            of("server_DelayedOperationPurgatory_Value", "PurgatorySize", ("delayedOperation", "Produce"), &["40"]),
-            // 10 a second, however many timers count them too.
-            of("network_RequestMetrics_Count", "RequestsPerSec", ("request", "Produce"), &["0", "600"]),
-            of("network_RequestMetrics_Count", "TotalTimeMs", ("request", "Produce"), &["0", "600"]),
-            of("controller_KafkaController_Value", "ActiveControllerCount", ("", ""), &["0"]),
+    fn the_shortest_average_and_the_brokers_own_pool_are_preferred() {
+        let averages = handler_idle(&[
+            ("requesthandleravgidlepercent_fifteenminuterate", &[0.8]),
+            ("requesthandleravgidlepercent_oneminuterate", &[0.1]),
+            ("requesthandleravgidlepercent_fiveminuterate", &[0.5]),
         ]);
-        let metrics = metrics.unwrap();
-        assert_eq!((metrics.request_queue["a"].middle, metrics.produce_purgatory["a"].middle), (500.0, 40.0));
-        let idle: Vec<(&str, f64)> = metrics.network_idle.iter().map(|((_, listener), idle)| (listener.as_str(), idle.middle)).collect();
-        assert_eq!(idle, [("", 0.7), ("processor 3", 0.02)]);
-        let HandlerIdle::Moment(handlers) = metrics.handler_idle["a"].idle else { panic!() };
-        assert_eq!(handlers.middle, 0.1);
-        assert_eq!(metrics.rates.values().copied().collect::<Vec<_>>(), [10.0]);
-        assert!(metrics.controllers.contains("a"));
+        let pools = handler_idle(&[
+            ("controllerrequesthandleravgidlepercent_count_total", &[0.0, 60e9]),
+            ("brokerrequesthandleravgidlepercent_count_total", &[0.0, 6e9]),
+            ("requesthandleravgidlepercent_count_total", &[0.0, 33e9]),
+        ]);
+        assert_eq!((averages.1, pools.1), (0.1, 0.1));
     }
 
     #[test]
-    fn quantiles_of_histograms_are_told_by_the_timer_in_a_label() {
-        let of = |timer| series(&[("pod", "a"), ("request", "Produce"), ("name", timer), ("quantile", "0.75")], &["4"]);
-        assert_eq!(middle(&RequestMetrics::read(&[of("localtimems")]).unwrap(), 750), 4.0);
-        assert_eq!(middle(&RequestMetrics::read(&[of("localtime_seconds")]).unwrap(), 750), 4_000.0);
+    fn the_default_format_has_queues_idle_times_and_requests_too() {
+        let bean = |kind: &str, name, label, values: &[f64]| metric(&format!("kafka_{kind}"), &[("name", name), label], values);
+        let broker = read(&[
+            bean("network_RequestChannel_Value", "RequestQueueSize", ("", ""), &[500.0]),
+            bean("network_Processor_Value", "IdlePercent", ("networkProcessor", "3"), &[0.02]),
+            bean("network_SocketServer_Value", "NetworkProcessorAvgIdlePercent", ("", ""), &[0.7]),
+            bean("server_KafkaRequestHandlerPool_OneMinuteRate", "RequestHandlerAvgIdlePercent", ("", ""), &[0.1]),
+            bean("server_KafkaRequestHandlerPool_MeanRate", "RequestHandlerAvgIdlePercent", ("", ""), &[0.9]),
+            bean("server_DelayedOperationPurgatory_Value", "PurgatorySize", ("delayedOperation", "Produce"), &[40.0]),
+            bean("network_RequestMetrics_Count", "RequestsPerSec", ("", ""), &[0.0, 600.0]),
+            bean("network_RequestMetrics_Count", "TotalTimeMs", ("", ""), &[0.0, 600.0]),
+            bean("controller_KafkaController_Value", "ActiveControllerCount", ("", ""), &[0.0]),
+        ]);
+        assert_eq!((broker.rate("Produce"), broker.is_controller), (Some(10.0), true));
+        assert_eq!((broker.network_idle[""].peak(), broker.network_idle["processor 3"].peak()), (0.7, 0.02));
+        assert_eq!((broker.request_queue.unwrap().peak(), broker.produce_purgatory.unwrap().peak()), (500.0, 40.0));
+        assert_eq!(broker.handler_idle.unwrap().trace.peak(), 0.1);
     }
 
     #[test]
-    fn idle_handlers_since_the_start_are_told_apart_from_those_of_a_moment() {
-        assert_eq!(handlers("requesthandleravgidle_percent", &["0.93"]), HandlerIdle::LifetimeMean);
-        assert_eq!(handlers("requesthandleravgidlepercent_meanrate", &["0.93"]), HandlerIdle::LifetimeMean);
-        assert_eq!(handlers("requesthandleravgidlepercent", &["0.93"]), HandlerIdle::Unknown);
-        let HandlerIdle::Moment(idle) = handlers("requesthandleravgidlepercent_oneminuterate", &["0.2"]) else { panic!() };
-        assert_eq!(idle.middle, 0.2);
-        // Nanoseconds: 30 of 60 seconds idle.
-        let HandlerIdle::Share(share) = handlers("requesthandleravgidlepercent_count_total", &["5e9", "35e9"]) else { panic!() };
-        assert_eq!(share.middle, 0.5);
-    }
-
-    #[test]
-    fn a_rate_goes_on_after_a_restart() {
-        assert_eq!(rate_of([(0, 100.0), (60_000_000, 160.0), (120_000_000, 20.0)].into_iter()), Some(80.0 / 120.0));
-        assert_eq!(rate_of([(0, 100.0)].into_iter()), None);
+    fn bitnami_names_are_recognised() {
+        let broker = read(&[
+            metric("kafka_server_delayedoperationpurgatory_purgatorysize_produce_value", &[], &[40.0]),
+            metric("kafka_server_delayedoperationpurgatory_purgatorysize_fetch_value", &[], &[900.0]),
+            metric("kafka_network_processor_idlepercent_value", &[("network_processor", "0")], &[0.9]),
+            metric("kafka_network_processor_idlepercent_value", &[("network_processor", "1")], &[0.0]),
+        ]);
+        assert_eq!(broker.produce_purgatory.unwrap().peak(), 40.0);
+        assert_eq!(broker.network_idle.keys().collect::<Vec<_>>(), ["processor 0", "processor 1"]);
     }
 }

@@ -1,105 +1,106 @@
-//! The readings of one percentile over a window, and whether another window lies outside them.
+//! Summarizes the samples of a window, and decides whether another window differs from them.
 
+use super::readings::Percentiles;
 use serde::{Deserialize, Serialize};
 
-/// Kafka keeps whole milliseconds: a step of one is its rounding.
-const ROUNDING_MS: f64 = 1.0;
-/// One in so many readings is left out at either end. Kafka's percentiles repeat a hiccup for minutes, so it stands in several readings, and
-/// no healthy window is free of them.
+/// Kafka records whole milliseconds, so a change of one may be rounding.
+pub(super) const ROUNDING_MS: f64 = 1.0;
+pub(super) const P75: u16 = 750;
+pub(super) const P99: u16 = 990;
+/// One sample in this many is ignored at each end of the range, because Kafka's percentiles repeat a brief spike for minutes.
 const OUTLIERS: usize = 5;
-/// Two healthy windows differ too: a reading counts as higher from this many times as much.
-const MORE: f64 = 1.5;
-/// A tail is noisier than the middle, and counts from this many times as much.
-const TAIL: f64 = 2.0;
+/// Healthy windows differ too, so a value counts as higher only from this factor.
+const RISE_FACTOR: f64 = 1.5;
+/// The factor for a tail up to p99, which is noisier.
+const TAIL_FACTOR: f64 = 2.0;
+/// The factor above p99. Kafka's reservoir holds about 1,000 values, so p99.9 is a single request.
+const EXTREME_TAIL_FACTOR: f64 = 10.0;
 
-/// The readings of one percentile, or of a share or a length, over a window.
+/// The typical range of a percentile, ratio or length over a window.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
-    /// The middle one of the readings; of an even number the lower of the two, so that it is one that was read.
+    /// The median over time. It is always a value that was sampled.
     pub middle: f64,
-    /// The lowest, with a fifth of the readings left out below it.
+    /// The minimum, ignoring the lowest fifth of the samples.
     pub low: f64,
-    /// The highest, with a fifth of the readings left out above it.
+    /// The maximum, ignoring the highest fifth of the samples.
     pub high: f64,
-    /// How many there are.
+    /// The number of samples.
     pub readings: usize,
 }
 
 impl Spread {
-    /// None without readings.
+    /// Summarizes evenly spaced values. `None` if there are none.
     pub(super) fn of(values: impl Iterator<Item = f64>) -> Option<Self> {
-        let mut values: Vec<f64> = values.collect();
-        values.sort_by(f64::total_cmp);
-        let (last, left_out) = (values.len().checked_sub(1)?, values.len() / OUTLIERS);
-        Some(Self {
-            middle: *values.get(last / 2)?,
-            low: *values.get(left_out)?,
-            high: *values.get(last - left_out)?,
-            readings: values.len(),
-        })
+        Self::weighted(values.map(|value| (value, 1)))
     }
 
-    /// The same in another unit.
-    pub(super) fn times(self, unit: f64) -> Self {
-        Self { middle: self.middle * unit, low: self.low * unit, high: self.high * unit, readings: self.readings }
+    /// Weights each value by its duration. Scrapes fail under load, so an unweighted median would favour the healthy part of a window.
+    pub(super) fn weighted(values: impl Iterator<Item = (f64, i64)>) -> Option<Self> {
+        let mut values: Vec<(f64, i128)> = values.map(|(value, weight)| (value, weight.into())).collect();
+        values.sort_by(|one, other| one.0.total_cmp(&other.0));
+        let total: i128 = values.iter().map(|(_, weight)| weight).sum();
+        let mut seen = 0;
+        let (middle, _) = *values.iter().find(|(_, weight)| {
+            seen += weight;
+            2 * seen >= total
+        })?;
+        let ignored = values.len() / OUTLIERS;
+        let (low, high) = (values.get(ignored)?.0, values.iter().nth_back(ignored)?.0);
+        Some(Self { middle, low: low.min(middle), high: high.max(middle), readings: values.len() })
     }
 
-    /// Whether the middle of another window lies above four in five of these readings, by half as much again and by more than `step`. Its own
-    /// first readings may be as good as these: windows are typed by people, and begin before the trouble does.
+    pub(super) fn scale(self, factor: f64) -> Self {
+        Self { middle: self.middle * factor, low: self.low * factor, high: self.high * factor, readings: self.readings }
+    }
+
+    /// Whether the other median exceeds this range by both [`RISE_FACTOR`] and `step`.
     pub(super) fn is_below(&self, other: &Self, step: f64) -> bool {
-        other.middle > (MORE * self.high).max(self.high + step)
+        other.middle > (RISE_FACTOR * self.high).max(self.high + step)
     }
 
-    /// Whether it lies below four in five of these readings by more than `step`.
+    /// Whether the other median is more than `step` below this range.
     pub(super) fn is_above(&self, other: &Self, step: f64) -> bool {
         other.middle < self.low - step
     }
 }
 
-/// Whether a time rose out of the healthy window's own spread, in milliseconds: its middle, or its tail only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Rise {
-    No,
-    Yes,
-    TailOnly,
+pub(super) enum Change {
+    Unchanged,
+    Fell,
+    Rose,
+    TailRose,
 }
 
-/// Judges by the 75th percentile where both windows have it, else by the next higher that both have; beside it by the highest. Answers with
-/// the one that rose.
-pub(super) fn rise(healthy: &super::readings::Ladder, incident: &super::readings::Ladder) -> Option<(u16, Rise)> {
-    let both: Vec<u16> = healthy.keys().filter(|permille| incident.contains_key(permille)).copied().collect();
-    let judged = *both.iter().find(|permille| **permille >= 750).or(both.last())?;
-    let (before, after) = (healthy.get(&judged)?, incident.get(&judged)?);
-    if before.is_below(after, ROUNDING_MS) {
-        return Some((judged, Rise::Yes));
+/// Compares p75 (or the nearest percentile that both windows have), then the tail. Returns the deciding percentile and its change.
+pub(super) fn find_change(healthy: &Percentiles, incident: &Percentiles) -> Option<(u16, Change)> {
+    let shared = healthy.iter().filter_map(|(permille, before)| Some((*permille, before.spread, incident.get(permille)?.spread)));
+    let shared: Vec<(u16, Spread, Spread)> = shared.collect();
+    let (body, before, after) = *shared.iter().find(|(permille, ..)| *permille >= P75).or(shared.last())?;
+    if before.is_below(&after, ROUNDING_MS) {
+        return Some((body, Change::Rose));
     }
-    let tail = *both.last()?;
-    let (before, after) = (healthy.get(&tail)?, incident.get(&tail)?);
-    let is_tail = tail > judged && before.is_below(after, ROUNDING_MS) && after.middle > TAIL * before.high;
-    Some(if is_tail { (tail, Rise::TailOnly) } else { (judged, Rise::No) })
-}
-
-/// Milliseconds as people say them: `0.4 ms`, `640 ms`, `5.2 s`.
-pub(super) fn duration_text(ms: f64) -> String {
-    match ms {
-        _ if ms >= 10_000.0 => format!("{:.0} s", ms / 1000.0),
-        _ if ms >= 1000.0 => format!("{:.1} s", ms / 1000.0),
-        _ if ms >= 10.0 => format!("{ms:.0} ms"),
-        _ => format!("{} ms", (ms * 10.0).round() / 10.0),
-    }
+    let tails = [(shared.iter().rfind(|(permille, ..)| *permille <= P99), TAIL_FACTOR), (shared.last(), EXTREME_TAIL_FACTOR)];
+    let risen_tail = tails.into_iter().find_map(|(tail, factor)| {
+        let (permille, before, after) = *tail?;
+        (permille > body && after.middle > factor * before.high.max(ROUNDING_MS)).then_some((permille, Change::TailRose))
+    });
+    risen_tail.or(Some((body, if after.is_below(&before, ROUNDING_MS) { Change::Fell } else { Change::Unchanged })))
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::samples::Trace;
+    use super::super::text::format_duration;
     use super::*;
-    use std::collections::BTreeMap;
 
     fn spread(values: &[f64]) -> Spread {
         Spread::of(values.iter().copied()).unwrap()
     }
 
     #[test]
-    fn the_middle_is_a_reading_that_was_read() {
+    fn the_median_is_a_sampled_value() {
         assert_eq!(spread(&[4.0, 1.0, 9.0, 2.0]), Spread { middle: 2.0, low: 1.0, high: 9.0, readings: 4 });
         assert_eq!(Spread::of(std::iter::empty()), None);
     }
@@ -120,7 +121,7 @@ mod tests {
         let healthy = |outliers: usize| spread(&[vec![1.0; 16 - outliers], vec![900.0; outliers]].concat());
         let stalled = spread(&[800.0; 16]);
         assert!(healthy(1).is_below(&stalled, ROUNDING_MS) && healthy(3).is_below(&stalled, ROUNDING_MS));
-        // What a quarter of the window was like is how it was.
+        // A quarter of the window is no longer an outlier.
         assert!(!healthy(4).is_below(&stalled, ROUNDING_MS));
         assert!(spread(&[vec![0.9; 15], vec![0.0]].concat()).is_above(&spread(&[0.02; 16]), 0.1));
     }
@@ -131,30 +132,30 @@ mod tests {
         assert!(spread(&[20.0, 22.0, 24.0]).is_below(&spread(&[37.0; 3]), ROUNDING_MS));
     }
 
-    fn ladder(steps: &[(u16, f64)]) -> BTreeMap<u16, Spread> {
-        steps.iter().map(|(permille, value)| (*permille, spread(&[*value]))).collect()
+    fn percentiles(steps: &[(u16, f64)]) -> Percentiles {
+        steps.iter().map(|(permille, value)| (*permille, Trace { samples: Vec::new(), spread: spread(&[*value]) })).collect()
     }
 
     #[test]
     fn the_75th_percentile_judges_else_the_next_that_both_windows_have() {
-        let healthy = ladder(&[(500, 1.0), (750, 2.0), (990, 8.0)]);
-        assert_eq!(rise(&healthy, &ladder(&[(500, 1.0), (750, 60.0), (990, 9.0)])), Some((750, Rise::Yes)));
-        assert_eq!(rise(&healthy, &ladder(&[(500, 90.0), (990, 90.0)])), Some((990, Rise::Yes)));
-        assert_eq!(rise(&healthy, &ladder(&[(500, 90.0)])), Some((500, Rise::Yes)));
-        assert_eq!(rise(&healthy, &ladder(&[(950, 90.0)])), None);
+        let healthy = percentiles(&[(500, 1.0), (750, 2.0), (990, 8.0)]);
+        assert_eq!(find_change(&healthy, &percentiles(&[(500, 1.0), (750, 60.0), (990, 9.0)])), Some((750, Change::Rose)));
+        assert_eq!(find_change(&healthy, &percentiles(&[(500, 90.0), (990, 90.0)])), Some((990, Change::Rose)));
+        assert_eq!(find_change(&healthy, &percentiles(&[(500, 90.0)])), Some((500, Change::Rose)));
+        assert_eq!(find_change(&healthy, &percentiles(&[(950, 90.0)])), None);
     }
 
     #[test]
     fn a_tail_alone_counts_from_twice_as_much() {
-        let healthy = ladder(&[(750, 2.0), (990, 8.0)]);
-        assert_eq!(rise(&healthy, &ladder(&[(750, 2.0), (990, 15.0)])), Some((750, Rise::No)));
-        assert_eq!(rise(&healthy, &ladder(&[(750, 2.0), (990, 17.0)])), Some((990, Rise::TailOnly)));
+        let healthy = percentiles(&[(750, 2.0), (990, 8.0)]);
+        assert_eq!(find_change(&healthy, &percentiles(&[(750, 2.0), (990, 15.0)])), Some((750, Change::Unchanged)));
+        assert_eq!(find_change(&healthy, &percentiles(&[(750, 2.0), (990, 17.0)])), Some((990, Change::TailRose)));
     }
 
     #[test]
     fn durations_are_short() {
         assert_eq!(
-            [0.04, 0.44, 1.0, 61.4, 640.0, 5_230.0, 42_000.0].map(duration_text),
+            [0.04, 0.44, 1.0, 61.4, 640.0, 5_230.0, 42_000.0].map(format_duration),
             ["0 ms", "0.4 ms", "1 ms", "61 ms", "640 ms", "5.2 s", "42 s"]
         );
     }

@@ -1,192 +1,200 @@
-//! What each stage says of itself beside its timer: idle threads, lengths of queues.
+//! Compares thread idle times and queue lengths between the two windows.
 
 use super::super::{MOST_HANDLER_IDLE, MOST_PROCESSOR_IDLE, share_unit};
-use super::Windows;
-use super::readings::{HandlerIdle, Handlers, RequestMetrics};
+use super::metric::{IdleKind, NUMBERED};
+use super::readings::{BrokerMetrics, HandlerIdle};
+use super::samples::Trace;
 use super::spread::Spread;
+use super::{Comparison, Qualifier};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
-/// Processors that are idle less than this have no time left.
-const BUSY: f64 = 0.2;
-/// A change of an idle share below this is no move.
+/// A smaller change of an idle ratio is noise.
 const IDLE_STEP: f64 = 0.1;
-/// How a network thread is named that has a number and no listener.
-pub(super) const NUMBERED: &str = "processor ";
-/// Two pools that mark one meter make a share above this.
-const TWO_POOLS: f64 = 1.02;
+/// An idle ratio above this is the sum of the broker's and the controller's pool.
+const TWO_POOLS: f64 = 1.2;
+/// The most listeners or network threads shown.
+const MAX_LISTENERS: usize = 6;
 
-/// The state of a stage.
+/// The idle time or queue length of a stage.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct State {
-    /// The figures: what stands out, and what it is.
+    /// Formatted values, each with its label.
     pub figures: Vec<(String, String)>,
-    /// What to make of it; none: not exported.
+    /// The result of the comparison; `None` if the reading lacks the metric.
     pub tag: Option<Tag>,
-    /// Why, or what to mind.
+    /// Refines the tag.
+    #[serde(default)]
+    pub qualifier: Option<Qualifier>,
+    /// A caveat about the metric; may be empty.
     pub why: String,
 }
 
 impl State {
-    /// Whether it moved towards a stall.
+    /// Whether threads are busier, or the queue is longer, than in the healthy window.
     pub fn moved(&self) -> bool {
         self.tag == Some(Tag::Moved)
     }
+
+    pub(super) fn format_figures(&self) -> String {
+        self.figures.iter().map(|(value, label)| format!("{value} {label}")).collect::<Vec<_>>().join(", ")
+    }
+
+    fn mark_unproven(self, why: &str) -> Self {
+        Self { tag: Some(Tag::Unproven), qualifier: None, why: why.to_owned(), ..self }
+    }
 }
 
-/// What to make of a state.
+/// How a [`State`] compares with the healthy window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tag {
-    /// Out of the healthy window's spread.
+    /// Worse than the healthy range.
     Moved,
-    /// Within it.
+    /// Not worse than the healthy range.
     Still,
-    /// The number does not say what its name says, or would not show a stall.
+    /// The metric would not reliably show a stall.
     Unproven,
     /// Only one window has it.
     OneWindow,
 }
 
-/// Idle shares that are shown, those that moved first.
-const IDLES: usize = 6;
+pub(super) struct States {
+    pub(super) network: State,
+    pub(super) request_queue: State,
+    pub(super) handlers: State,
+    pub(super) purgatory: State,
+    pub(super) response_queue: State,
+}
 
-impl Windows<'_> {
-    /// Network processor, request queue, handlers, purgatory, response queues, processor again.
-    pub(super) fn states(&self) -> Vec<State> {
-        let network = self.network();
-        let purgatory = pair(self.healthy.produce_purgatory.get(self.broker), self.incident.produce_purgatory.get(self.broker));
-        let again = State { why: "The same threads as on the left.".to_owned(), ..network.clone() };
-        vec![
-            network,
-            self.queue(&self.healthy.request_queue, &self.incident.request_queue),
-            self.handlers(),
-            lengths(purgatory, "Produce waiting", "May count one request several times."),
-            self.queue(&self.healthy.response_queue, &self.incident.response_queue),
-            again,
+impl States {
+    /// Each state with its name, in path order.
+    pub(super) fn list(&self) -> [(&'static str, &State); 5] {
+        [
+            ("Network threads", &self.network),
+            ("Request queue", &self.request_queue),
+            ("Handlers", &self.handlers),
+            ("Purgatory", &self.purgatory),
+            ("Response queues", &self.response_queue),
         ]
     }
 
-    /// Idle shares by listener, those that moved first.
-    fn network(&self) -> State {
-        let unit = unit_of(self.healthy.network_idle.values().chain(self.incident.network_idle.values()), MOST_PROCESSOR_IDLE);
-        let listeners = || {
-            let all = self.healthy.network_idle.keys().chain(self.incident.network_idle.keys());
-            let of_broker = all.filter(|(broker, _)| broker == self.broker).map(|(_, listener)| listener.clone());
-            of_broker.collect::<std::collections::BTreeSet<_>>()
-        };
-        let mut found: Vec<(Tag, String, String)> = listeners()
-            .into_iter()
-            .filter_map(|listener| {
-                let key = (self.broker.to_owned(), listener);
-                let idle = |metrics: &RequestMetrics| metrics.network_idle.get(&key).map(|idle| idle.times(unit));
-                let (tag, figure) = share(idle(self.healthy), idle(self.incident))?;
-                let tag = match (tag, key.1.as_str()) {
-                    // One that starves can hide in a number for all.
-                    (Tag::Still, "") => Tag::Unproven,
-                    // Where one process is both, the controller's numbers hide those of the broker: all of the average, some of the numbered.
-                    (Tag::Moved, "") if self.is_controller => Tag::Unproven,
-                    (Tag::Still, listener) if self.is_controller && listener.starts_with(NUMBERED) => Tag::Unproven,
-                    (tag, _) => tag,
-                };
-                let name = if key.1.is_empty() { "idle, all listeners".to_owned() } else { format!("idle, {}", key.1) };
-                Some((tag, figure, name))
-            })
-            .collect();
-        found.sort_by_key(|(tag, _, _)| match tag {
-            Tag::Moved => 0,
-            Tag::Still | Tag::OneWindow => 1,
-            Tag::Unproven => 2,
-        });
-        found.truncate(IDLES);
-        let tag = found.first().map(|(tag, _, _)| *tag);
-        let spent = self.incident.network_idle.iter().any(|((broker, _), idle)| broker == self.broker && idle.times(unit).middle < BUSY);
-        let why = match tag {
-            Some(Tag::Moved) if spent => "No idle time left: at work, or blocked in put() on a full queue. A dump or io-ratio tells which.",
-            Some(Tag::Unproven) if self.is_controller => {
-                "On a pod that is a controller too, this is the controller's idle time, or may be. Export it by listener."
+    /// One state per column of the map, where the network threads appear at both ends.
+    pub(super) fn to_columns(&self) -> Vec<State> {
+        let sending = State { why: "The same threads as on the left.".to_owned(), ..self.network.clone() };
+        self.list().into_iter().map(|(_, state)| state.clone()).chain([sending]).collect()
+    }
+
+    pub(super) fn withdraw(&mut self, qualifier: Qualifier) {
+        for state in [&mut self.network, &mut self.request_queue, &mut self.handlers, &mut self.purgatory, &mut self.response_queue] {
+            if matches!(state.tag, Some(Tag::Moved | Tag::Still)) {
+                (state.tag, state.qualifier) = (Some(Tag::Unproven), Some(qualifier));
             }
-            Some(Tag::Unproven) => "One number for all listeners: one that starves can hide in it.",
-            _ => "",
-        };
-        State { figures: found.into_iter().map(|(_, figure, name)| (figure, name)).collect(), tag, why: why.to_owned() }
-    }
-
-    fn queue(&self, healthy: &std::collections::BTreeMap<String, Spread>, incident: &std::collections::BTreeMap<String, Spread>) -> State {
-        let pair = pair(healthy.get(self.broker), incident.get(self.broker));
-        let is_zero = pair.is_some_and(|(healthy, incident)| [healthy, incident].into_iter().flatten().all(|spread| spread.high == 0.0));
-        if self.is_controller && is_zero {
-            return State {
-                figures: vec![("0?".to_owned(), "length".to_owned())],
-                tag: Some(Tag::Unproven),
-                why: "Queue length unknown: on a pod that is a controller too, this metric may show the controller's queue, which is always empty.".to_owned(),
-            };
         }
-        lengths(pair, "length", "")
-    }
-
-    fn handlers(&self) -> State {
-        let both = [self.healthy, self.incident].map(|metrics| metrics.handler_idle.get(self.broker));
-        let unproven = |why: &str| State { figures: Vec::new(), tag: Some(Tag::Unproven), why: why.to_owned() };
-        let says = |wanted: &HandlerIdle| both.into_iter().flatten().any(|handlers| handlers.idle == *wanted);
-        if says(&HandlerIdle::LifetimeMean) {
-            return unproven(
-                "Handler idle time is exported as an average since the process started, so it can't show this window. Export its one-minute rate.",
-            );
-        }
-        if says(&HandlerIdle::Unknown) {
-            return unproven("The name of the idle time does not say whether it is a mean since the start: not counted.");
-        }
-        let all = self.healthy.handler_idle.values().chain(self.incident.handler_idle.values());
-        let moments = all.filter_map(|handlers| if let HandlerIdle::Moment(spread) = &handlers.idle { Some(spread) } else { None });
-        let unit = unit_of(moments, MOST_HANDLER_IDLE);
-        let spread = |handlers: Option<&Handlers>| match handlers?.idle {
-            HandlerIdle::Moment(spread) => Some(spread.times(unit)),
-            HandlerIdle::Share(spread) => Some(spread),
-            HandlerIdle::LifetimeMean | HandlerIdle::Unknown => None,
-        };
-        let [healthy, incident] = both.map(spread);
-        let is_mixed = both.into_iter().flatten().any(|handlers| !handlers.own);
-        if is_mixed && [healthy, incident].into_iter().flatten().any(|spread| self.is_controller || spread.high > TWO_POOLS) {
-            return unproven(
-                "On a pod that is a controller too, two pools share this number: it can look idle while the broker's has no time left.",
-            );
-        }
-        let Some((tag, figure)) = share(healthy, incident) else { return State::default() };
-        State { figures: vec![(figure, "idle".to_owned())], tag: Some(tag), why: String::new() }
     }
 }
 
-fn pair<'a>(healthy: Option<&'a Spread>, incident: Option<&'a Spread>) -> Option<(Option<&'a Spread>, Option<&'a Spread>)> {
-    (healthy.is_some() || incident.is_some()).then_some((healthy, incident))
+impl Comparison<'_> {
+    pub(super) fn compare_states(&self) -> States {
+        let (healthy, incident) = (self.healthy, self.incident);
+        States {
+            network: self.compare_network(),
+            request_queue: self.compare_queue(healthy.request_queue.as_ref(), incident.request_queue.as_ref()),
+            handlers: self.compare_handlers(),
+            purgatory: compare_lengths(healthy.produce_purgatory.as_ref(), incident.produce_purgatory.as_ref(), "Produce waiting"),
+            response_queue: self.compare_queue(healthy.response_queue.as_ref(), incident.response_queue.as_ref()),
+        }
+    }
+
+    fn is_controller(&self) -> bool {
+        self.healthy.is_controller || self.incident.is_controller
+    }
+
+    /// Units are inferred from all brokers in both windows, because a saturated broker reads near zero in any unit.
+    fn all_brokers(&self) -> impl Iterator<Item = &BrokerMetrics> {
+        self.cluster.healthy.by_broker.values().chain(self.cluster.incident.by_broker.values())
+    }
+
+    fn compare_network(&self) -> State {
+        let highs = self.all_brokers().flat_map(|broker| broker.network_idle.values()).map(|idle| idle.spread.high);
+        let unit = share_unit(highs, MOST_PROCESSOR_IDLE);
+        let listeners: BTreeSet<&String> = self.healthy.network_idle.keys().chain(self.incident.network_idle.keys()).collect();
+        let mut states: Vec<State> = listeners.into_iter().map(|listener| self.compare_listener(listener, unit)).collect();
+        states.sort_by_key(|state| (!state.moved(), state.tag == Some(Tag::Unproven)));
+        let figures = states.iter().take(MAX_LISTENERS).flat_map(|state| state.figures.clone()).collect();
+        State { figures, ..states.into_iter().next().unwrap_or_default() }
+    }
+
+    fn compare_listener(&self, listener: &str, unit: f64) -> State {
+        let idle = [self.healthy, self.incident].map(|broker| broker.network_idle.get(listener).map(|idle| idle.spread.scale(unit)));
+        let is_average = listener.is_empty();
+        let state = compare_idle(idle, IDLE_STEP, &format!("idle, {}", if is_average { "all listeners" } else { listener }));
+        let is_unchanged = state.tag == Some(Tag::Still);
+        if self.is_controller() && (is_average || is_unchanged && listener.starts_with(NUMBERED)) {
+            state.mark_unproven("This node is also a controller, so these may be the controller's threads. Export idle time by listener.")
+        } else if is_average && is_unchanged {
+            state.mark_unproven("An average of all listeners can hide a saturated one.")
+        } else {
+            state
+        }
+    }
+
+    fn compare_queue(&self, healthy: Option<&Trace>, incident: Option<&Trace>) -> State {
+        let state = compare_lengths(healthy, incident, "length");
+        if self.is_controller() && state.tag.is_some() && [healthy, incident].into_iter().flatten().all(|queue| queue.spread.high == 0.0) {
+            let unverified = State { figures: vec![("0?".to_owned(), "length".to_owned())], ..state };
+            return unverified.mark_unproven("This node is also a controller, so this may be the controller's empty queue.");
+        }
+        state
+    }
+
+    /// The factor that converts handler idle values to ratios.
+    pub(super) fn handler_unit(&self, idle: &HandlerIdle) -> f64 {
+        if idle.kind == IdleKind::Nanoseconds {
+            return 1.0;
+        }
+        let all = self.all_brokers().filter_map(|broker| broker.handler_idle.as_ref());
+        share_unit(all.filter(|other| other.kind == idle.kind).map(|other| other.trace.spread.high), MOST_HANDLER_IDLE)
+    }
+
+    fn compare_handlers(&self) -> State {
+        let both = [self.healthy, self.incident].map(|broker| broker.handler_idle.as_ref());
+        let ratios = both.map(|idle| idle.map(|idle| idle.trace.spread.scale(self.handler_unit(idle))));
+        let has_two_pools = ratios.iter().flatten().any(|ratio| ratio.middle > TWO_POOLS);
+        let state = compare_idle(ratios, if has_two_pools { 2.0 * IDLE_STEP } else { IDLE_STEP }, "idle");
+        if !state.moved() && both.iter().flatten().any(|idle| idle.kind == IdleKind::UnknownAverage) {
+            state.mark_unproven("This may be an average since the process started. Export the one-minute rate.")
+        } else if has_two_pools {
+            State { why: "Sum of the broker's and the controller's pool: 2 is idle, and 1 can be saturated.".to_owned(), ..state }
+        } else {
+            state
+        }
+    }
 }
 
-/// The factor that makes shares of a metric's readings, those of all brokers in both windows: a broker without idle time reads the same in
-/// either unit.
-fn unit_of<'a>(readings: impl Iterator<Item = &'a Spread>, most: f64) -> f64 {
-    share_unit(readings.map(|spread| spread.high), most)
-}
-
-/// A share that moves by falling.
-fn share(healthy: Option<Spread>, incident: Option<Spread>) -> Option<(Tag, String)> {
-    let text = |spread: Option<Spread>| spread.map_or_else(|| "not read".to_owned(), |spread| format!("{:.2}", spread.middle));
-    let tag = match (healthy, incident) {
-        (None, None) => return None,
-        (Some(healthy), Some(incident)) if healthy.is_above(&incident, IDLE_STEP) => Tag::Moved,
-        (Some(_), Some(_)) => Tag::Still,
-        _ => Tag::OneWindow,
+fn compare_idle([healthy, incident]: [Option<Spread>; 2], step: f64, label: &str) -> State {
+    let (tag, qualifier) = match (healthy, incident) {
+        (None, None) => return State::default(),
+        (Some(healthy), Some(incident)) if healthy.is_above(&incident, step) => (Tag::Moved, None),
+        (Some(healthy), Some(incident)) => (Tag::Still, incident.is_above(&healthy, step).then_some(Qualifier::MoreIdle)),
+        _ => (Tag::OneWindow, None),
     };
-    Some((tag, format!("{} \u{2192} {}", text(healthy), text(incident))))
+    State { figures: vec![(format_medians([healthy, incident], 2), label.to_owned())], tag: Some(tag), qualifier, why: String::new() }
 }
 
-/// A length that moves by growing.
-fn lengths(pair: Option<(Option<&Spread>, Option<&Spread>)>, what: &str, why: &str) -> State {
-    let Some((healthy, incident)) = pair else { return State::default() };
-    let text = |spread: Option<&Spread>| spread.map_or_else(|| "not read".to_owned(), |spread| format!("{:.0}", spread.middle));
-    let tag = match (healthy, incident) {
-        (Some(healthy), Some(incident)) if healthy.is_below(incident, 1.0) => Tag::Moved,
-        (Some(_), Some(_)) => Tag::Still,
-        _ => Tag::OneWindow,
+fn compare_lengths(healthy: Option<&Trace>, incident: Option<&Trace>, label: &str) -> State {
+    let spreads = [healthy, incident].map(|trace| trace.map(|trace| trace.spread));
+    let (tag, qualifier) = match spreads {
+        [None, None] => return State::default(),
+        [Some(healthy), Some(incident)] if healthy.is_below(&incident, 1.0) => (Tag::Moved, None),
+        [Some(healthy), Some(incident)] => (Tag::Still, incident.is_below(&healthy, 1.0).then_some(Qualifier::Fell)),
+        _ => (Tag::OneWindow, None),
     };
-    let figure = format!("{} \u{2192} {}", text(healthy), text(incident));
-    State { figures: vec![(figure, what.to_owned())], tag: Some(tag), why: why.to_owned() }
+    let mut figures = vec![(format_medians(spreads, 0), label.to_owned())];
+    figures.extend(incident.map(|trace| (format!("{:.0}", trace.peak()), "at peak".to_owned())));
+    State { figures, tag: Some(tag), qualifier, why: String::new() }
+}
+
+fn format_medians(spreads: [Option<Spread>; 2], decimals: usize) -> String {
+    spreads.map(|spread| spread.map_or_else(|| "no data".to_owned(), |spread| format!("{:.decimals$}", spread.middle))).join(" \u{2192} ")
 }

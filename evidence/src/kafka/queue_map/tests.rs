@@ -8,7 +8,7 @@ fn around(ms: f64) -> Vec<f64> {
     [0.97, 1.0, 1.03, 0.99, 1.01].map(|part| ms * part).to_vec()
 }
 
-fn series(labels: &[(&str, &str)], values: &[f64]) -> Series {
+pub(super) fn series(labels: &[(&str, &str)], values: &[f64]) -> Series {
     let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     let point =
         |(place, value): (i64, &f64)| Point { at: Micros::from_secs(60 * place), value: Number::parse(&value.to_string()).unwrap() };
@@ -61,7 +61,7 @@ fn a_healthy_pair_of_windows_marks_nothing() {
     assert_eq!((map.first, map.named), (None, false));
     assert_eq!(verdicts(&map, "Produce"), [Verdict::Still; 5]);
     assert_eq!(verdicts(&map, "FetchFollower")[2], Verdict::ByDesign);
-    assert!(map.said.starts_with("No stage moved"), "{}", map.said);
+    assert!(map.said.starts_with("No stage is clearly slower"), "{}", map.said);
     // What is left is for whoever can ask clients.
     let checks = map.separating.unwrap().checks;
     assert!(checks.len() == 1 && checks[0].by_hand && checks[0].ask.contains("request-latency-max"), "{checks:?}");
@@ -97,7 +97,7 @@ fn a_slow_follower_moves_the_purgatory_of_produce_only() {
     let incident = broker("a", [0.4, 1.5, 900.0, 0.1, 0.3, 900.0], FOLLOWER);
     let map = queue_map(None, &waiting(incident, 420.0), Some(&waiting(healthy(), 35.0)), None).unwrap();
     assert_eq!((map.first, map.named), (Some(Stage::Remote), true));
-    assert!(map.advice.contains("the sick broker is another one"), "{}", map.advice);
+    assert!(map.advice.contains("Produce purgatory time p75: 12 ms \u{2192} 900 ms."), "{}", map.advice);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn a_signal_that_disagrees_is_named_and_no_place_is() {
     let map = queue_map(None, &with(convoy), Some(&with(healthy())), None).unwrap();
     assert_eq!((map.first, map.named), (Some(Stage::RequestQueue), false));
     assert!(map.said.starts_with("Metrics disagree"), "{}", map.said);
-    assert!(map.advice.starts_with("It did not show in: Length of the request queue."), "{}", map.advice);
+    assert!(map.advice.starts_with("Contradicted by: Length of the request queue."), "{}", map.advice);
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn one_signal_alone_names_no_boundary() {
     let only = |ms| timer("a", "Produce", "remote", ms);
     let map = queue_map(None, &metrics(&only(900.0)), Some(&metrics(&only(12.0))), None).unwrap();
     assert_eq!((map.first, map.named), (Some(Stage::Remote), false));
-    assert!(map.said.starts_with("One signal alone moved"), "{}", map.said);
+    assert!(map.said.starts_with("Unconfirmed"), "{}", map.said);
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn a_histogram_without_answers_is_exported_all_the_same() {
 fn a_small_wait_of_one_kind_does_not_speak_for_a_long_one_of_another() {
     let map = map(&broker("a", [0.4, 1.5, 900.0, 0.1, 0.3, 900.0], [3.0, 1.6, 480.0, 0.1, 0.2, 490.0]));
     assert_eq!(map.first, Some(Stage::Remote));
-    assert!(map.advice.contains("For FetchFollower time in the request queue moved first."), "{}", map.advice);
+    assert_eq!(verdicts(&map, "FetchFollower")[0], Verdict::Small);
 }
 
 #[test]
@@ -190,13 +190,13 @@ fn a_group_that_rebalances_is_no_sick_follower() {
 #[test]
 fn a_broker_that_did_not_report_is_first_among_its_peers_though_it_has_no_map() {
     let before: Vec<Series> = healthy().into_iter().chain(broker("z", PRODUCE, FOLLOWER)).collect();
-    let map = queue_map(None, &metrics(&healthy()), Some(&metrics(&before)), None).unwrap();
+    let map = queue_map(Some("a"), &metrics(&healthy()), Some(&metrics(&before)), None).unwrap();
     assert_eq!((map.broker.as_str(), map.silent.as_slice()), ("a", &["z".to_owned()][..]));
     let peers: Vec<(&str, Verdict)> = map.peers.iter().map(|peer| (peer.broker.as_str(), peer.cell.verdict)).collect();
     assert_eq!(peers, [("z", Verdict::NoReport), ("a", Verdict::Still)]);
     assert!(map.remarks[0].contains('z'), "{:?}", map.remarks);
-    let gone = queue_map(Some("z"), &metrics(&healthy()), Some(&metrics(&before)), None).unwrap();
-    assert!(gone.said.starts_with("It did not report"), "{}", gone.said);
+    let gone = queue_map(None, &metrics(&healthy()), Some(&metrics(&before)), None).unwrap();
+    assert_eq!((gone.broker.as_str(), shortfall(&gone)), ("z", Some(SampleShortfall::NoSamples)));
 }
 
 /// Requests per second of a kind, over five readings a minute apart.
@@ -214,7 +214,7 @@ fn a_broker_that_answers_nothing_is_named_though_its_timers_stand_still() {
     };
     let (before, now) = (with(120.0), with(0.0));
     let map = queue_map(Some("a"), &now, Some(&before), None).unwrap();
-    assert_eq!(map.said, "No stage moved here, but c answers no Produce request any more.");
+    assert_eq!(map.said, "No stage is slower here, but c completed no Produce requests.");
     assert_eq!(queue_map(None, &now, Some(&before), None).unwrap().broker, "c");
 }
 
@@ -225,7 +225,7 @@ fn a_broker_whose_leadership_moved_to_others_has_not_stopped() {
         metrics(&both.chain([rate("a", "Produce", a), rate("c", "Produce", c)]).collect::<Vec<_>>())
     };
     let map = queue_map(Some("a"), &with([240.0, 0.0]), Some(&with([120.0, 120.0])), None).unwrap();
-    assert!(map.said.starts_with("No stage moved out of the healthy window's own spread"), "{}", map.said);
+    assert!(map.said.starts_with("No stage is clearly slower"), "{}", map.said);
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn a_request_that_comes_now_and_then_is_no_sign_of_a_total_stall() {
         metrics(&healthy().into_iter().chain(join).collect::<Vec<_>>())
     };
     let map = queue_map(None, &with(0.0), Some(&with(1.0)), None).unwrap();
-    assert!(map.said.starts_with("No stage moved out of the healthy window's own spread"), "{}", map.said);
+    assert!(map.said.starts_with("No stage is clearly slower"), "{}", map.said);
 }
 
 #[test]
@@ -312,7 +312,7 @@ fn without_any_timer_the_map_shows_the_queue_and_the_idle_threads() {
     };
     let map = queue_map(None, &with(0.0, 500.0), Some(&with(0.95, 2.0)), None).unwrap();
     assert_eq!((map.first, verdicts(&map, "Produce")), (None, vec![Verdict::NotExported; 5]));
-    let moved = "What moved: network threads (idle, client 0.95 \u{2192} 0.00), request queue (length 2 \u{2192} 500).";
+    let moved = "Network threads (idle, client): 0.95 \u{2192} 0.00. Request queue (length): 2 \u{2192} 500.";
     assert!(map.advice.starts_with(moved), "{}", map.advice);
     // What is there needs no rule.
     let missing: Vec<usize> =
@@ -332,7 +332,7 @@ fn with_client(client: Option<&ClientLatency>) -> QueueMap {
 #[test]
 fn client_latency_without_the_brokers_clock_is_outside_the_broker() {
     let map = with_client(Some(&ClientLatency::new(&clients(&[&[20.0, 21.0, 22.0]]), &clients(&[&[60.0, 240_000.0, 240_000.0]]), "ms")));
-    assert!(map.said.contains("stay outside the broker"), "{}", map.said);
+    assert!(map.said.contains("Clients wait longer, outside the broker"), "{}", map.said);
     // 15 ms at the 75th percentile, three times that at the 99th.
     let figures = "Client latency: 21 ms \u{2192} 240 s. TotalTimeMs: Produce 45 ms \u{2192} 45 ms p99.";
     assert!(map.advice.starts_with(figures), "{}", map.advice);
@@ -345,7 +345,7 @@ fn clients_that_hang_do_not_hide_among_those_that_do_not() {
     let healthy = vec![usual; 30];
     let incident = [vec![hangs; 10], vec![usual; 20]].concat();
     let map = with_client(Some(&ClientLatency::new(&clients(&healthy), &clients(&incident), "ms")));
-    assert!(map.said.contains("stay outside the broker"), "{}", map.said);
+    assert!(map.said.contains("Clients wait longer, outside the broker"), "{}", map.said);
     let figures = "Client latency: 21 ms \u{2192} 240 s in the slowest of 30 series, 10 of which moved.";
     assert!(map.advice.starts_with(figures), "{}", map.advice);
 }
@@ -355,7 +355,7 @@ fn one_client_that_hangs_is_not_said_of_all() {
     let (usual, hangs): (&[f64], &[f64]) = (&[20.0, 21.0, 22.0], &[240_000.0; 3]);
     let incident = [vec![hangs], vec![usual; 29]].concat();
     let map = with_client(Some(&ClientLatency::new(&clients(&vec![usual; 30]), &clients(&incident), "ms")));
-    assert_eq!(map.said, "A few clients wait longer, and no broker's clock sees it: begin with them.");
+    assert_eq!(map.said, "A few clients wait longer, outside the broker's timers.");
 }
 
 #[test]
@@ -374,16 +374,16 @@ fn a_healthy_broker_sends_nobody_outside_while_another_stalls() {
     let before: Vec<Series> = healthy().into_iter().chain(broker("b", PRODUCE, FOLLOWER)).collect();
     let client = ClientLatency::new(&clients(&[&[20.0]]), &clients(&[&[240_000.0]]), "ms");
     let map = queue_map(Some("a"), &metrics(&incident), Some(&metrics(&before)), Some(&client)).unwrap();
-    assert_eq!((map.said.as_str(), map.separating), ("No stage moved here, but requests take longer on b.", None));
+    assert_eq!((map.said.as_str(), map.separating), ("No stage is slower here, but requests take longer on b.", None));
 }
 
 #[test]
 fn without_client_latency_the_map_says_how_to_get_it() {
-    assert!(with_client(None).advice.contains("request-latency-max"));
+    assert!(with_client(None).separating.unwrap().checks[0].ask.contains("request-latency-max"));
     // One that is there and did not move is not asked for again.
     let still = with_client(Some(&ClientLatency::new(&clients(&[&[0.02]]), &clients(&[&[0.02]]), "s")));
     assert!(still.advice.starts_with("Client latency: 20 ms \u{2192} 20 ms."), "{}", still.advice);
-    assert!(!still.advice.contains("request-latency-max"), "{}", still.advice);
+    assert_eq!(still.separating, None);
 }
 
 #[test]
@@ -432,7 +432,7 @@ fn idle_is_a_share_whether_it_comes_as_a_share_or_in_percent() {
 fn two_pools_on_one_meter_leave_the_processors_as_they_are() {
     let [network, handlers] = idle([0.97, 0.0], (MINUTE_RATE, [&[1.97], &[1.0]]));
     assert_eq!(network, "0.97 \u{2192} 0.00");
-    assert!(handlers.contains("two pools"), "{handlers}");
+    assert_eq!(handlers, "1.97 \u{2192} 1.00");
 }
 
 #[test]
@@ -469,8 +469,8 @@ fn the_worst_broker_is_shown_first_and_its_peers_beside_it() {
     let map = queue_map(None, &metrics(&incident), Some(&metrics(&before)), None).unwrap();
     assert_eq!(map.broker, "b");
     let peers: Vec<(&str, Verdict)> = map.peers.iter().map(|peer| (peer.broker.as_str(), peer.cell.verdict)).collect();
-    assert_eq!(peers, [("b", Verdict::Agrees), ("a", Verdict::Still)]);
-    assert_eq!(map.peers_by, "FetchFollower, the handlers' own time");
+    assert_eq!(peers, [("b", Verdict::First), ("a", Verdict::Still)]);
+    assert_eq!(map.peers_by, "Produce, request queue time");
     assert!(queue_map(Some("c"), &metrics(&incident), Some(&metrics(&before)), None).is_none());
 }
 
@@ -491,7 +491,7 @@ fn a_missed_completion_shows_in_the_tail_of_offset_commits() {
     let map = queue_map(None, &commits(|ms| ms), Some(&commits(|ms| ms.min(9.0))), None).unwrap();
     assert_eq!((map.first, map.named), (Some(Stage::Remote), false));
     assert_eq!(verdicts(&map, "OffsetCommit")[2], Verdict::First);
-    assert!(map.advice.contains("KAFKA-8334"), "{}", map.advice);
+    assert!(map.advice.contains("OffsetCommit purgatory time p99.9: 9 ms \u{2192} 5.0 s."), "{}", map.advice);
 }
 
 #[test]
@@ -501,68 +501,133 @@ fn a_request_that_was_asked_for_and_has_no_timer_is_shown_as_not_exported() {
     assert_eq!(verdicts(&map, "OffsetCommit"), [Verdict::NotExported; 5]);
 }
 
-#[test]
-fn a_reading_asks_for_the_names_that_the_source_has() {
-    let names = [
-        "kafka_network_requestmetrics_localtimems",
-        "kafka_network_requestmetrics_localtimems_count",
-        "up",
-        "kafka_network_processor_idle_percent",
-    ];
-    let names: Vec<String> = names.into_iter().map(str::to_owned).collect();
-    let query = super::super::request_metrics_query(&names, &["Produce", "OffsetCommit"], "").unwrap();
-    assert_eq!(
-        query,
-        "{__name__=~\"kafka_network_requestmetrics_localtimems|kafka_network_processor_idle_percent\",request=~\"Produce|OffsetCommit|\"}"
-    );
-    assert_eq!(crate::promql::listed(&query, "request"), ["Produce", "OffsetCommit"]);
-    let of_one = super::super::request_metrics_query(&names, &["Produce"], "cluster=\"prod\"").unwrap();
-    assert!(of_one.ends_with(",request=~\"Produce|\",cluster=\"prod\"}"), "{of_one}");
+fn shortfall(map: &QueueMap) -> Option<SampleShortfall> {
+    if let Conclusion::NotEnoughData { shortfall, .. } = map.conclusion { Some(shortfall) } else { None }
 }
 
-fn query(names: &[&str]) -> Option<String> {
+fn compare(incident: &[Series], healthy: &[Series]) -> QueueMap {
+    queue_map(None, &metrics(incident), Some(&metrics(healthy)), None).unwrap()
+}
+
+fn convoy(name: &str) -> Vec<Series> {
+    broker(name, [900.0, 180.0, 12.0, 0.1, 0.3, 1_200.0], [900.0, 61.0, 480.0, 0.1, 0.2, 1_400.0])
+}
+
+fn local_p75(values: &[f64]) -> Series {
+    series(&[("__name__", "kafka_network_requestmetrics_localtimems"), ("pod", "a"), ("request", "Produce"), ("quantile", "0.75")], values)
+}
+
+#[test]
+fn confluents_idle_gauge_confirms_busy_handlers_with_and_without_its_suffix() {
+    for suffix in ["_total", ""] {
+        let name = format!("kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent{suffix}");
+        let with = |ms, idle| [timer("a", "Produce", "requestqueue", ms), vec![gauge(&name, &[("pod", "a")], idle)]].concat();
+        let map = compare(&with(900.0, 0.01), &with(2.0, 0.9));
+        assert_eq!((map.first, map.named, map.states[2].figures[0].0.as_str()), (Some(Stage::RequestQueue), true, "0.90 \u{2192} 0.01"));
+    }
+}
+
+#[test]
+fn busy_handlers_contradict_a_network_verdict() {
+    let with = |send_ms, idle| {
+        let network = gauge("kafka_network_processor_idle_percent", &[("pod", "a"), ("listener", "client")], idle);
+        [timer("a", "Produce", "responsesend", send_ms), vec![network, gauge(MINUTE_RATE, &[("pod", "a")], idle)]].concat()
+    };
+    let map = compare(&with(90.0, 0.1), &with(1.0, 0.9));
+    assert!(!map.named && map.advice.starts_with("Contradicted by: Handlers, idle."), "{}", map.advice);
+}
+
+#[test]
+fn a_fall_is_not_called_unchanged() {
+    let map = compare(&healthy(), &convoy("a"));
+    assert_eq!((map.rows[0].cells[0].qualifier, map.rows[0].cells[2].qualifier), (Some(Qualifier::Fell), None));
+}
+
+#[test]
+fn a_broker_that_is_always_slow_ranks_below_one_that_slowed_down() {
+    let with = |ms| [timer("a", "Produce", "local", 800.0), timer("b", "Produce", "local", ms)].concat();
+    let map = compare(&with(60.0), &with(2.0));
+    assert_eq!((map.broker.as_str(), map.peers[0].broker.as_str()), ("b", "b"));
+}
+
+#[test]
+fn no_broker_is_blamed_while_another_has_too_few_samples() {
+    let sparse = convoy("b").into_iter().map(|one| Series { points: one.points[..2].to_vec(), ..one }).collect();
+    let map = compare(&[convoy("a"), sparse].concat(), &[healthy(), broker("b", PRODUCE, FOLLOWER)].concat());
+    assert_eq!((map.broker.as_str(), map.first, shortfall(&map)), ("b", None, Some(SampleShortfall::TooFewSamples)));
+    assert_eq!(map.coverage.iter().map(|samples| (samples.incident, samples.healthy)).collect::<Vec<_>>(), [(5, 5), (2, 5)]);
+    assert!(verdicts(&map, "Produce").iter().all(|verdict| !verdict.moved()));
+}
+
+#[test]
+fn a_stall_in_a_third_of_the_window_is_located_instead_of_missed() {
+    let map = compare(&[local_p75(&[[2.0; 5], [400.0; 5], [2.0; 5]].concat())], &[local_p75(&[2.0; 15])]);
+    let period = Window { start: Micros::from_secs(240), end: Micros::from_secs(540) };
+    assert_eq!(shortfall(&map), Some(SampleShortfall::BriefEpisode(period)));
+}
+
+#[test]
+fn a_decaying_or_frozen_percentile_counts_only_while_handlers_are_busy() {
+    let with = |ms: &[f64], idle: &[f64]| [local_p75(ms), series(&[("__name__", MINUTE_RATE), ("pod", "a")], idle)];
+    let is_left_over = |ms, idle| matches!(compare(&with(ms, idle), &with(&[2.0; 4], &[0.9; 4])).conclusion, Conclusion::LeftOver(_));
+    assert!(is_left_over(&[900.0; 4], &[0.9; 4]));
+    // A one-minute average closes 63% of its gap each minute.
+    assert!(is_left_over(&[900.0, 800.0, 500.0, 200.0], &[0.1, 0.61, 0.79, 0.86]));
+    assert!(!is_left_over(&[900.0; 4], &[0.1; 4]));
+    assert!(!is_left_over(&[700.0, 900.0, 800.0, 950.0], &[0.9; 4]));
+}
+
+fn build_query(names: &[&str], matchers: &str) -> Option<String> {
     let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-    super::super::request_metrics_query(&names, &["Produce"], "")
+    let half_hour = Window { start: Micros(0), end: Micros::from_secs(1_800) };
+    Some(RequestSelection::new(&names, &["Produce"], matchers)?.build_query(half_hour, 11_000).ask.text().to_owned())
 }
 
 #[test]
-fn a_source_with_nothing_to_draw_is_not_asked() {
-    assert_eq!(query(&["up", "node_cpu_seconds_total"]), None);
-    assert_eq!(query(&["kafka_network_requestmetrics_requests_total", "kafka_controller_kafkacontroller_activecontrollercount"]), None);
-    // Queues and idle threads can be drawn without any timer.
-    assert!(query(&["kafka_network_requestchannel_requestqueuesize"]).is_some());
+fn a_reading_selects_real_samples_by_exact_name() {
+    let (local, idle) = ("kafka_network_requestmetrics_localtimems", "kafka_network_processor_idle_percent");
+    let selector = r#"{request=~"Produce|",cluster="prod"}[15s]"#;
+    assert_eq!(
+        build_query(&[local, &format!("{local}_count"), "up", idle], "cluster=\"prod\"").unwrap(),
+        [(local, 0), (idle, 1)]
+            .map(|(name, part)| format!(r#"label_replace(last_over_time({name}{selector}), "part", "{part}", "", "")"#))
+            .join(" or ")
+    );
+    assert_eq!(
+        super::super::request_metrics_query(&[local, "up", idle].map(str::to_owned), &["Produce"], "").unwrap(),
+        format!(r#"{{__name__=~"{local}|{idle}",request=~"Produce|"}}"#)
+    );
 }
 
 #[test]
-fn the_default_format_is_asked_for_its_beans() {
-    let names = ["kafka_network_RequestMetrics_99thPercentile", "kafka_network_RequestMetrics_Mean", "kafka_network_RequestChannel_Value"];
-    let query = query(&names).unwrap();
-    let asked = "{__name__=~\"kafka_network_RequestMetrics_99thPercentile|kafka_network_RequestChannel_Value\",name=~\"";
-    assert!(query.starts_with(asked), "{query}");
+fn a_source_without_timers_idle_times_or_queues_is_not_queried() {
+    assert_eq!(
+        build_query(&["up", "kafka_network_requestmetrics_requests_total", "kafka_controller_kafkacontroller_activecontrollercount"], ""),
+        None
+    );
+    assert!(build_query(&["kafka_network_requestchannel_requestqueuesize"], "").is_some());
+}
+
+#[test]
+fn the_default_format_is_narrowed_to_its_beans() {
+    let names = ["kafka_network_RequestMetrics_99thPercentile", "kafka_network_RequestChannel_Value", "kafka_network_RequestMetrics_Mean"];
+    let query = build_query(&names, "").unwrap();
+    assert_eq!(crate::promql::metric_names(&query), names[..2]);
     let beans = crate::promql::listed(&query, "name");
     assert!(["LocalTimeMs", "RequestQueueSize"].iter().all(|bean| beans.iter().any(|one| one == bean)), "{beans:?}");
 }
 
 #[test]
-fn histograms_are_asked_for_quantiles_where_no_percentile_is_exported() {
-    let local = "kafka_network_requestmetrics_localtimems";
-    let (remote, queue) = ("kafka_network_requestmetrics_remotetimems_bucket", "kafka_network_requestchannel_requestqueuesize");
-    let query = query(&[local, &format!("{local}_bucket"), remote, queue]).unwrap();
-    let quantile = "label_replace(histogram_quantile(0.75, rate(label_replace({__name__=~\"kafka_network_requestmetrics_remotetimems_bucket\",\
-                    request=~\"Produce|\"}, \"name\", \"$1\", \"__name__\", \"(?i).*requestmetrics_(.*)_bucket\")[5m:1m])), \
-                    \"quantile\", \"0.75\", \"\", \"\")";
-    assert!(query.contains(quantile), "{query}");
-    assert!(query.starts_with(&format!("{{__name__=~\"{local}|{queue}\",request=~\"Produce|\"}} or ")), "{query}");
-    assert_eq!(crate::promql::check(&query), Ok(()));
+fn buckets_are_selected_only_for_timers_without_percentiles() {
+    let (local, remote) = ("kafka_network_requestmetrics_localtimems", "kafka_network_requestmetrics_remotetimems_bucket");
+    assert_eq!(crate::promql::metric_names(&build_query(&[local, &format!("{local}_bucket"), remote], "").unwrap()), [local, remote]);
 }
 
 #[test]
-fn what_the_rules_export_is_asked_for() {
-    let names = EXPORTER_RULES.iter().map(|rule| {
+fn every_metric_of_the_suggested_rules_is_selected() {
+    let names = EXPORTER_RULES.map(|rule| {
         let name = rule.lines().find_map(|line| line.trim().strip_prefix("name: ")).unwrap();
         name.replace("$1", if name.contains("timems") { "local" } else { "request" })
     });
-    let names: Vec<String> = names.collect();
-    let query = super::super::request_metrics_query(&names, &["Produce"], "").unwrap();
-    assert_eq!(crate::promql::listed(&query, "__name__"), names);
+    assert_eq!(crate::promql::metric_names(&build_query(&names.each_ref().map(String::as_str), "").unwrap()), names);
 }

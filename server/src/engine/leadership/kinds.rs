@@ -1,7 +1,7 @@
 //! Which evidence can say what on the leadership page.
 
 use super::super::picks::query_of;
-use evidence::kafka::{Missing, Origin, Signal, asks_for_moves, asks_for_scrapes, has_context, origin_of};
+use evidence::kafka::{Missing, Origin, RequestQueryKind, Signal, asks_for_moves, asks_for_scrapes, has_context, origin_of};
 use evidence::promql;
 use evidence::query::Ask;
 use ledger::event::Material;
@@ -58,7 +58,7 @@ pub(super) fn is_moves(record: &Evidence) -> bool {
 /// Whether evidence has several series of something that is no count of leaders.
 pub(super) fn is_signal(record: &Evidence) -> bool {
     let counts_none = query_of(record).is_some_and(|(query, series)| series > 2 && origin_of(query.ask.text()).is_none());
-    counts_none && !is_names(record) && !is_scrapes(record) && !is_moves(record)
+    counts_none && !is_for_queue_map(record) && !is_names(record) && !is_scrapes(record) && !is_moves(record)
 }
 
 /// Whether brokers are ranked by it without being told to: it is a signal of a stall, of several brokers.
@@ -85,7 +85,13 @@ fn measures_one_metric(query: &str) -> bool {
 
 fn is_stall(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {
     // Rates of change and sums over brokers have another scale, or no brokers.
-    query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
+    !is_for_queue_map(record) && query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
+}
+
+/// The queue map's queries name the same metrics as a signal, but mix them or count their samples.
+fn is_for_queue_map(record: &Evidence) -> bool {
+    let kind = query_of(record).and_then(|(query, _)| RequestQueryKind::classify(query));
+    matches!(kind, Some(RequestQueryKind::Complete | RequestQueryKind::Scrapes))
 }
 
 /// Whether evidence counts partitions that nobody leads.

@@ -3,7 +3,7 @@
 use super::*;
 use crate::bodies::FileBodies;
 use crate::sources::read_answer;
-use evidence::query::Query;
+use evidence::query::{Ask, Query};
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::{Event, Material};
 use std::collections::BTreeMap;
@@ -150,6 +150,21 @@ async fn a_follow_up_is_held_against_the_window_before_the_onset_not_against_the
 }
 
 #[tokio::test]
+async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read() {
+    let mut room = Room::new(None);
+    room.read_timers(from(9, 0), HEALTHY_MS).await;
+    room.read_timers(from(10, 0), STALLED_MS).await;
+    let name = "kafka_network_requestmetrics_localtimems";
+    let local =
+        ["a", "b", "c"].map(|pod| (format!(r#""__name__":"{name}","pod":"{pod}","request":"FetchFollower","quantile":"0.75""#), 2.0));
+    room.read(name, Window { start: from(8, 0).start, end: from(12, 0).end }, &local).await;
+    let page = room.page("", "").await;
+    assert_eq!((page.ask.of.as_str(), moved(&page)), ("E-2", true));
+    let subset = room.page("E-3", "").await.map.unwrap();
+    assert_eq!((subset.rows[0].cells[0].qualifier, subset.export.len()), (Some(evidence::kafka::Qualifier::NotRead), 0));
+}
+
+#[tokio::test]
 async fn a_window_that_is_not_answered_yet_is_waited_for() {
     let mut room = Room::new(None);
     room.read_timers(from(13, 30), STALLED_MS).await;
@@ -187,7 +202,7 @@ async fn the_worst_broker_is_looked_for_in_each_window_until_one_is_chosen() {
 #[test]
 fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
     use evidence::number::Number;
-    use evidence::reading::Column;
+    use evidence::reading::{Cell, Column, ColumnRole, Table};
     let column = |name: &str, role| Column { name: name.to_owned(), role };
     let row = |secs, host: &str, p99| {
         let number = |value| Cell::Number(Number::count(value));
@@ -199,8 +214,10 @@ fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
         rows: vec![row(0, "one", 20), row(0, "two", 21), row(60, "one", 240_000)],
         total: None,
     };
-    let read: Vec<(String, Vec<f64>)> =
-        columns(&table).iter().map(|one| (one.name(), one.points.iter().map(|point| point.value.value()).collect())).collect();
+    let read: Vec<(String, Vec<f64>)> = clients::table_to_series(&table)
+        .iter()
+        .map(|one| (one.name(), one.points.iter().map(|point| point.value.value()).collect()))
+        .collect();
     assert_eq!(read, [("p99{hosts=\"one\"}".to_owned(), vec![20.0, 240_000.0]), ("p99{hosts=\"two\"}".to_owned(), vec![21.0])]);
 }
 

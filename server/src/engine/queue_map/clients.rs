@@ -1,0 +1,82 @@
+//! Loads client-side latency from a metric or from a date histogram over application logs.
+
+use super::PAGE;
+use super::loader::Loader;
+use crate::engine::charts::{Held, read};
+use crate::engine::effects::within;
+use crate::engine::picks::{named, query_of, unreadable};
+use crate::engine::results::reading_of;
+use app::api::error::ApiError;
+use app::api::records::QueueMapAsk;
+use evidence::kafka::{ClientLatency, RequestQueryKind};
+use evidence::query::Ask;
+use evidence::reading::{Cell, ColumnRole, Data, Point, Series, Table};
+use evidence::time::Window;
+use ledger::id::EvidenceId;
+use ledger::state::{Evidence, Progress, What};
+use std::collections::BTreeMap;
+
+impl Loader<'_> {
+    pub(super) async fn load_client_latency(
+        &self,
+        ask: &QueueMapAsk,
+        incident: Window,
+        healthy: Option<Window>,
+    ) -> Result<Option<ClientLatency>, ApiError> {
+        let Some(of) = named(&ask.client, PAGE)? else { return Ok(None) };
+        // One result may span both windows.
+        let before = match named(&ask.client_healthy, PAGE)?.filter(|before| *before != of) {
+            Some(before) => Some(self.load_series(before).await?),
+            None => None,
+        };
+        let latency = self.load_series(of).await?;
+        let before = &before.as_ref().unwrap_or(&latency).series;
+        let healthy = healthy.map_or_else(Vec::new, |window| within(before, window));
+        Ok(Some(ClientLatency::new(&healthy, &within(&latency.series, incident), &latency.unit)))
+    }
+
+    async fn load_series(&self, id: EvidenceId) -> Result<Held, ApiError> {
+        let latency = read(self.bodies, self.ledger, self.state, id, parse_series).await;
+        latency.map_err(|_| unreadable("the client latency", PAGE, &format!("{id} has no series over time")))
+    }
+}
+
+pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
+    let What::Run(run) = &record.what else { return false };
+    match &run.query.ask {
+        Ask::PromqlRange { .. } => query_of(record).is_some() && RequestQueryKind::classify(&run.query).is_none(),
+        Ask::QueryDsl { text, .. } => text.contains("date_histogram") && matches!(run.progress, Progress::Answered(_)),
+        Ask::PromqlInstant { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => false,
+    }
+}
+
+fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Held> {
+    let (query, reading) = reading_of(record, bytes)?;
+    let series = match reading.data {
+        Data::Series { series } => series,
+        Data::Table(table) => table_to_series(&table),
+        _ => return None,
+    };
+    (!series.is_empty()).then_some(Held { window: query.window, series, unit: reading.headline.unit, step_secs: None })
+}
+
+/// Converts a date histogram to one series per value column and combination of keys.
+pub(super) fn table_to_series(table: &Table) -> Vec<Series> {
+    let mut found: BTreeMap<Vec<(String, String)>, Vec<Point>> = BTreeMap::new();
+    for row in &table.rows {
+        let cells = || table.columns.iter().zip(row);
+        let keys = || cells().filter(|(column, _)| column.role == ColumnRole::Key);
+        let Some(at) = keys().find_map(|(_, cell)| if let Cell::Time(at) = cell { Some(*at) } else { None }) else { continue };
+        for (column, cell) in cells() {
+            let (ColumnRole::Value, Cell::Number(value)) = (column.role, cell) else { continue };
+            let others = keys().filter_map(|(key, cell)| match cell {
+                Cell::Text(text) => Some((key.name.clone(), text.clone())),
+                Cell::Number(number) => Some((key.name.clone(), number.text().to_owned())),
+                Cell::Time(_) | Cell::None => None,
+            });
+            let labels = std::iter::once(("__name__".to_owned(), column.name.clone())).chain(others).collect();
+            found.entry(labels).or_default().push(Point { at, value: value.clone() });
+        }
+    }
+    found.into_iter().map(|(labels, points)| Series::new(labels, points, 0)).collect()
+}

@@ -1,0 +1,174 @@
+//! Selects and loads the two windows that the queue map compares.
+
+use super::PAGE;
+use crate::bodies::Bodies;
+use crate::engine::charts::read;
+use crate::engine::clusters::of_others;
+use crate::engine::picks::{named, query_of, series_of, unreadable};
+use crate::engine::results::reading_of;
+use app::api::error::ApiError;
+use app::api::records::{NOTHING, QueueMapAsk};
+use evidence::kafka::{RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
+use evidence::query::Ask;
+use evidence::reading::{Data, Outcome};
+use evidence::time::Window;
+use ledger::event::Milestone;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::rules::turns;
+use ledger::state::{Evidence, Progress, State, What};
+use std::cmp::Reverse;
+
+pub(super) struct Loader<'a> {
+    pub(super) bodies: &'a dyn Bodies,
+    pub(super) ledger: &'a LedgerId,
+    pub(super) state: &'a State,
+}
+
+/// Evidence whose query selects request metrics.
+#[derive(Clone, Copy)]
+pub(super) struct Candidate {
+    pub(super) id: EvidenceId,
+    window: Window,
+    is_complete: bool,
+}
+
+impl Candidate {
+    pub(super) fn new(record: &Evidence) -> Option<Self> {
+        let What::Run(run) = &record.what else { return None };
+        let Progress::Answered(answered) = &run.progress else { return None };
+        let kind = RequestQueryKind::classify(&run.query)?;
+        let is_complete = kind == RequestQueryKind::Complete;
+        let is_usable = is_complete || kind == RequestQueryKind::Subset && answered.summary.series > 2;
+        (is_usable && answered.summary.outcome != Outcome::CouldNotAsk).then_some(Self {
+            id: record.id,
+            window: run.query.window,
+            is_complete,
+        })
+    }
+}
+
+pub(super) struct Loaded {
+    pub(super) id: EvidenceId,
+    pub(super) window: Window,
+    pub(super) metrics: RequestMetrics,
+    /// The source marked its response as partial or truncated.
+    pub(super) is_partial: bool,
+}
+
+pub(super) struct Pair {
+    pub(super) incident: Loaded,
+    pub(super) healthy: Option<Loaded>,
+    /// The healthy window was neither chosen by the user nor recorded as outside the incident.
+    pub(super) is_assumed: bool,
+}
+
+impl Loader<'_> {
+    /// Unretracted candidates in order of preference: complete readings, then pinned ones, then the latest window.
+    pub(super) fn list_candidates(&self) -> Vec<Candidate> {
+        let active = self.state.evidence.values().filter(|record| !self.state.fallen.contains_key(&record.id.into()));
+        let mut candidates: Vec<Candidate> = active.filter_map(|record| Candidate::new(record)).collect();
+        candidates.sort_by_key(|one| Reverse((one.is_complete, self.state.pinned.contains(&one.id.into()), one.window.end, one.id)));
+        candidates
+    }
+
+    /// A status message if the named evidence is a query that is still running or has failed.
+    pub(super) fn describe_unavailable(&self, id: &str) -> Option<String> {
+        let What::Run(run) = &self.state.evidence.get(&id.parse::<EvidenceId>().ok()?)?.what else { return None };
+        match &run.progress {
+            Progress::Pending => Some(format!("Waiting for {id}. The map will appear here.")),
+            Progress::Answered(answered) => {
+                answered.summary.reason.as_ref().map(|reason| format!("Query {id} failed: {}. {}", reason.what, reason.todo))
+            }
+            _ => Some(format!("Query {id} ended without a result.")),
+        }
+    }
+
+    /// Whether a window ends before the recorded onset or starts after the recorded resolution.
+    fn is_outside_incident(&self, window: Window) -> bool {
+        let at = |wanted: Milestone| turns(self.state).into_iter().find(|turn| turn.milestone == wanted)?.at;
+        at(Milestone::Onset).is_some_and(|onset| window.end <= onset) || at(Milestone::Resolved).is_some_and(|end| end <= window.start)
+    }
+
+    /// Loads the windows named in the URL, choosing any that it leaves out.
+    pub(super) async fn load_pair(&self, ask: &QueueMapAsk, mut candidates: Vec<Candidate>) -> Result<Option<Pair>, ApiError> {
+        let mut incident = self.load_named(&ask.of, "the incident window").await?;
+        if incident.is_none() {
+            candidates.sort_by_key(|one| (!one.is_complete, self.is_outside_incident(one.window)));
+            incident = self.load_first(&candidates).await;
+        }
+        let Some(incident) = incident else { return Ok(None) };
+        let wants_none = ask.healthy == NOTHING;
+        let chosen = if wants_none { None } else { self.load_named(&ask.healthy, "the healthy window").await? };
+        if wants_none || chosen.is_some() {
+            return Ok(Some(Pair { incident, healthy: chosen, is_assumed: false }));
+        }
+        let healthy = self.load_first(&self.list_baselines(&incident, candidates)).await;
+        let is_assumed = healthy.as_ref().is_some_and(|healthy| !self.is_outside_incident(healthy.window));
+        Ok(Some(match healthy {
+            // The record does not tell the two apart, so the slower one is taken as the incident.
+            Some(slower) if is_assumed && ask.of.is_empty() && is_slower(&slower, &incident) && !is_slower(&incident, &slower) => {
+                Pair { incident: slower, healthy: Some(incident), is_assumed }
+            }
+            healthy => Pair { incident, healthy, is_assumed },
+        }))
+    }
+
+    fn list_baselines(&self, incident: &Loaded, mut candidates: Vec<Candidate>) -> Vec<Candidate> {
+        let other_clusters = of_others(self.state, incident.id);
+        let must_be_outside = self.is_outside_incident(incident.window);
+        candidates.retain(|Candidate { id, window, .. }| {
+            let is_apart = window.end <= incident.window.start || incident.window.end <= window.start;
+            is_apart && !other_clusters.contains(id) && (!must_be_outside || self.is_outside_incident(*window))
+        });
+        candidates.sort_by_key(|one| (!one.is_complete, !self.is_outside_incident(one.window)));
+        candidates
+    }
+
+    async fn load_named(&self, field: &str, description: &str) -> Result<Option<Loaded>, ApiError> {
+        let Some(id) = named(field, PAGE)? else { return Ok(None) };
+        let error = || unreadable(description, PAGE, &format!("{id} has no request timers over a window"));
+        self.load(id).await.map(Some).ok_or_else(error)
+    }
+
+    /// The first candidate with any samples.
+    async fn load_first(&self, candidates: &[Candidate]) -> Option<Loaded> {
+        for candidate in candidates {
+            if let Some(loaded) = self.load(candidate.id).await.filter(|loaded| !loaded.metrics.brokers().is_empty()) {
+                return Some(loaded);
+            }
+        }
+        None
+    }
+
+    /// A complete reading loads even if it is empty, because that means every scrape failed.
+    async fn load(&self, id: EvidenceId) -> Option<Loaded> {
+        let loaded = read(self.bodies, self.ledger, self.state, id, move |record, bytes| {
+            let (query, reading) = reading_of(record, bytes)?;
+            let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
+            let metrics = RequestMetrics::read_response(query, series);
+            let is_usable = !metrics.brokers().is_empty() || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
+            let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
+            is_usable.then_some(Loaded { id, window: query.window, metrics, is_partial })
+        });
+        loaded.await.ok()
+    }
+
+    /// The first list of scrapes that was queried after the reading, in the same stream and cluster, and surrounds its window.
+    pub(super) async fn load_nearby_scrapes(&self, incident: &Loaded) -> Option<ScrapeTimes> {
+        let (stream, other_clusters) = (&self.state.evidence.get(&incident.id)?.stream, of_others(self.state, incident.id));
+        let (id, step_secs) = self.state.evidence.values().find_map(|record| {
+            let (query, _) = query_of(record)?;
+            let Ask::PromqlRange { step_secs, .. } = query.ask else { return None };
+            let is_related = record.id > incident.id && record.stream == *stream && !other_clusters.contains(&record.id);
+            let surrounds = query.window.start <= incident.window.start && incident.window.end <= query.window.end;
+            (is_related && surrounds && RequestQueryKind::classify(query) == Some(RequestQueryKind::Scrapes))
+                .then_some((record.id, step_secs))
+        })?;
+        let parse = move |record: &Evidence, bytes: &[u8]| Some(ScrapeTimes::read(&series_of(record, bytes)?.1, step_secs));
+        read(self.bodies, self.ledger, self.state, id, parse).await.ok()
+    }
+}
+
+fn is_slower(one: &Loaded, baseline: &Loaded) -> bool {
+    queue_map(None, &one.metrics, Some(&baseline.metrics), None).is_some_and(|map| map.first.is_some())
+}

@@ -1,0 +1,173 @@
+// The queue map on the recording of a real cluster with failed scrapes. Expected values come from the recording's INDEX.md.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { hydrated } from "./demo.mjs";
+import { serveRecording } from "./prometheus.mjs";
+import { startRoom } from "./stub.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+
+const at = (clock) => Date.parse(`2026-12-24T${clock}Z`);
+const iso = (ms) => new Date(ms).toISOString();
+const between = (start, end) => [at(start), at(end)];
+const broker = (id) => `broker-${id}.parcels.example:7071`;
+
+const HEALTHY = between("23:37:38", "23:40:38");
+const HOT_PARTITION = between("23:42:16", "23:43:46");
+const CONVOY = between("23:44:17", "23:45:52");
+const SHIFTS_MS = [-60, -45, -30, -15, 0, 15, 30, 45, 60].map((secs) => secs * 1000);
+
+let prometheus;
+let server;
+before(async () => {
+  prometheus = await serveRecording();
+  server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+});
+after(async () => {
+  await server?.stop();
+  await prometheus?.stop();
+});
+
+/** Opens an incident and reads its healthy window. Returns a function that compares another window with it. */
+async function compareWith(baseline, { streams = "" } = {}) {
+  const { ada } = server;
+  const fields = { severity: "2", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams, solo: "on" };
+  const slug = await ada.send("open-incident", { title: `Comparison ${crypto.randomUUID()}`, ...fields });
+  async function take([start, end]) {
+    const { of } = await ada.send("take-queue-map", { slug, stream: "prometheus", from: iso(start), to: iso(end) });
+    const scrapes = `E-${Number(of.slice(2)) + 1}`;
+    for (const id of [of, scrapes]) await ada.answered(slug, id);
+    return of;
+  }
+  const healthy = await take(baseline);
+  return async (window, shown = "") => {
+    const query = new URLSearchParams({ slug, "ask[of]": await take(window), "ask[healthy]": healthy, "ask[broker]": shown });
+    return (await (await ada.get(`/rpc/queue-map?${query}`)).json()).view;
+  };
+}
+
+/** Both faults hold a lock in the request handlers, so requests queue in front of slow handlers. */
+function assertSlowHandlers(map, id, window) {
+  const message = `${window.map(iso).join(" to ")}: ${map.broker}: ${map.said} ${map.advice}`;
+  assert.deepEqual([map.broker, map.conclusion.kind, map.first], [broker(id), "confirmed", "request_queue"], message);
+  assert.match(map.said, /the handlers are slow too/, message);
+}
+
+for (const [fault, [start, end], id] of [["hot partition", HOT_PARTITION, 22], ["convoy", CONVOY, 24]]) {
+  test(`moving the edges of the ${fault} by up to a minute names its handlers or withholds the verdict`, async (context) => {
+    const counts = { named: 0, withheld: 0 };
+    for (const startShift of SHIFTS_MS) {
+      const compare = await compareWith(HEALTHY);
+      for (const endShift of SHIFTS_MS.filter((shift) => end + shift > start + startShift)) {
+        const window = [start + startShift, end + endShift];
+        const { map } = await compare(window);
+        const mayWithhold = Math.max(Math.abs(startShift), Math.abs(endShift)) > 15_000;
+        const isWithheld = mayWithhold && map.conclusion.kind === "not_enough_data";
+        if (isWithheld) assert.equal(map.first, null);
+        else assertSlowHandlers(map, id, window);
+        counts[isWithheld ? "withheld" : "named"] += 1;
+      }
+    }
+    context.diagnostic(JSON.stringify(counts));
+    assert.ok(counts.named > counts.withheld);
+  });
+}
+
+test("neither half of the healthy window flags anything against the other", async () => {
+  const halves = [between("23:37:38", "23:39:08"), between("23:39:08", "23:40:38")];
+  for (const [baseline, window] of [halves, [...halves].reverse()]) {
+    const { map } = await (await compareWith(baseline))(window);
+    assert.equal(map.conclusion.kind, "no_slow_stage", `${map.said} ${map.advice}`);
+    // 90 seconds at one scrape every 5 seconds.
+    assert.deepEqual(map.coverage.map((samples) => [samples.incident, samples.shortfall]), Array(4).fill([18, null]));
+  }
+});
+
+test("the convoy shows its real sample counts, queue peak and request rate, and suggests the dumps stream", async () => {
+  const { map, people } = await (await compareWith(HEALTHY, { streams: "Broker logs\nThread dumps" }))(CONVOY);
+  const query = new URLSearchParams({ query: "sum_over_time(up[95s])", time: iso(CONVOY[1]) });
+  const { data } = await (await fetch(`${prometheus.url}/api/v1/query?${query}`)).json();
+  assert.deepEqual(
+    Object.fromEntries(map.coverage.map((samples) => [samples.broker, [samples.incident, samples.expected]])),
+    Object.fromEntries(data.result.map(({ metric, value }) => [metric.instance, [Number(value[1]), 19]])),
+  );
+  assert.deepEqual(map.states[1].figures[1], ["38", "at peak"]);
+  const [healthyRate, incidentRate] = map.rows[0].work.match(/\d+/g).map(Number);
+  assert.ok(incidentRate > 100 * healthyRate, map.rows[0].work);
+  assert.equal(map.peers[0].broker, broker(24));
+  assert.equal(people, "thread-dumps");
+});
+
+test("percentiles that stay high after the load has ended blame nobody", async () => {
+  const compare = await compareWith(HEALTHY);
+  const storm = between("23:46:17", "23:47:27");
+  for (const [window, shown] of [[CONVOY, broker(22)], [storm, broker(24)], [storm, ""]]) {
+    const { map } = await compare(window, shown);
+    assert.deepEqual([map.conclusion.kind, map.first], ["left_over", null], `${map.broker}: ${map.said} ${map.advice}`);
+  }
+});
+
+test("a restart in or just before the window is not a stall", async () => {
+  const compare = await compareWith(HEALTHY);
+  for (const window of [between("23:40:20", "23:42:15"), between("23:41:30", "23:42:15")]) {
+    const { map } = await compare(window);
+    assert.deepEqual([map.broker, map.conclusion.kind], [broker(23), "restarted"], `${map.said} ${map.advice}`);
+  }
+});
+
+test("a window without enough data suggests one that gives the verdict", async () => {
+  const compare = await compareWith(HEALTHY);
+  for (const window of [between("23:44:55", "23:45:01"), between("23:44:40", "23:45:15"), between("23:44:00", "23:47:40")]) {
+    const { conclusion, said } = (await compare(window)).map;
+    assert.equal(said, "Not enough data.");
+    const nearest = [conclusion.nearest.start / 1000, conclusion.nearest.end / 1000];
+    assertSlowHandlers((await compare(nearest)).map, 24, nearest);
+  }
+});
+
+test("a new incident leads through leadership and the queue map to a finding in the exported post-mortem", async (context) => {
+  const browser = await launchBrowser();
+  context.after(() => browser.close());
+  const { page, complaints } = await server.open(browser, server.ada, "/");
+  await page.keyboard.press("i");
+  await page.locator("#title:focus").waitFor();
+  await hydrated(page);
+  await page.locator("#title").fill("Slow telemetry writes");
+  await page.getByLabel("Onset, UTC").fill("2026-12-24 23:44");
+  await page.getByRole("checkbox", { name: "prometheus" }).check();
+  await page.getByRole("checkbox", { name: "I do all of it" }).check();
+  await page.getByRole("button", { name: "Open the incident" }).click();
+  await page.waitForURL("**/i/slow-telemetry-writes");
+  await hydrated(page);
+
+  const openTab = (name) => page.getByRole("link", { name, exact: true }).first().click();
+  await openTab("Leadership");
+  await page.locator(".take [name=to]").fill(iso(at("23:44:15")));
+  await page.getByRole("button", { name: "Take reading" }).click();
+  await page.getByText(/24.* leads 119 of 204 partitions/).first().waitFor();
+
+  await openTab("Queue map");
+  await page.getByLabel("Incident from").waitFor();
+  const times = { from: CONVOY[0], to: CONVOY[1], healthy_from: HEALTHY[0], healthy_to: HEALTHY[1] };
+  for (const [name, time] of Object.entries(times)) await page.locator(`.take [name=${name}]`).fill(iso(time));
+  await page.getByRole("button", { name: "Read both windows" }).click();
+  await page.waitForURL(/\?of=E-\d+&healthy=E-\d+$/);
+  const headline = `${broker(24)}: Requests get stuck before the handlers, and the handlers are slow too.`;
+  await page.getByText(headline).waitFor();
+  await page.getByText("4 of 4 brokers reported").waitFor();
+  await page.getByRole("button", { name: "Record finding" }).click();
+  await page.getByRole("button", { name: "Pin to the post-mortem" }).click();
+  await page.getByRole("button", { name: "Unpin from the post-mortem" }).waitFor();
+  assert.deepEqual(await findBarriers(page), []);
+
+  // The reading mixes many metrics, so it must not be mistaken for the latency that brokers are ranked by.
+  const reading = new URL(page.url()).searchParams.get("of");
+  const leadership = await (await server.ada.get("/i/slow-telemetry-writes/leadership")).text();
+  assert.ok(!leadership.includes(`<option value="${reading}"`));
+
+  await openTab("Post-mortem");
+  const link = await page.getByRole("link", { name: "HTML file" }).getAttribute("href");
+  const exported = await (await server.ada.get(link)).text();
+  for (const text of [headline, "Produce request queue time p75", "of about 19 in the incident window"]) assert.ok(exported.includes(text), text);
+  assert.deepEqual(complaints, []);
+});
