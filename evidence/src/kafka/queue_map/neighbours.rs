@@ -1,11 +1,15 @@
 //! Checks a slow stage against related signals. One signal alone confirms nothing.
 
+use super::readings::BrokerMetrics;
+use super::samples::Trace;
 use super::stages::has_slower_total;
 use super::states::{State, States, Tag};
 use super::text::name_stage;
 use super::{ClientLatency, Comparison, RequestRow, Stage, StageCell};
 use serde::{Deserialize, Serialize};
 
+/// A queue whose peak exceeds its healthy peak by this factor does not contradict a longer wait.
+const PEAK_FACTOR: f64 = 2.0;
 const NOT_RELEVANT: &str = "Not relevant to this verdict.";
 const NOT_COMPARED: &str = "Not available in both windows.";
 
@@ -45,17 +49,25 @@ impl Comparison<'_> {
     pub(super) fn check_neighbours(&self, first: Stage, rows: &[RequestRow], states: &States) -> Vec<Neighbour> {
         // If only the tail rose, so few requests wait that queues and threads need not show it.
         let required = self.list_slow_stages(rows).iter().any(|slow| slow.stage == first && !slow.tail_only);
+        // A queue length is a snapshot, so an intermittent stall may show in its peak only.
+        let must_grow = |queue: fn(&BrokerMetrics) -> Option<&Trace>| {
+            let peaks = queue(self.healthy).map(Trace::peak).zip(queue(self.incident).map(Trace::peak));
+            required && peaks.is_none_or(|(healthy, incident)| incident <= PEAK_FACTOR * healthy.max(1.0))
+        };
         let network = |required| check_state(&states.network, "Network processors", "Less idle time.", required);
         let handlers = |required| check_state(&states.handlers, "Handlers, idle", "Less idle time.", required);
         let responses = |required| check_state(&states.response_queue, "Length of the response queues", "Longer too.", required);
         let (mut signals, adjacent) = match first {
             Stage::RequestQueue => {
-                let queue = check_state(&states.request_queue, "Length of the request queue", "Longer too.", required);
+                let is_required = must_grow(|broker| broker.request_queue.as_ref());
+                let queue = check_state(&states.request_queue, "Length of the request queue", "Longer too.", is_required);
                 (vec![queue, network(false), handlers(required)], Some(Stage::Local))
             }
             Stage::Local => (vec![handlers(false)], Some(Stage::RequestQueue)),
             Stage::Remote => (vec![check_state(&states.purgatory, "Purgatory, Produce", "More requests wait there.", required)], None),
-            Stage::ResponseQueue => (vec![network(required), responses(required)], Some(Stage::Send)),
+            Stage::ResponseQueue => {
+                (vec![network(required), responses(must_grow(|broker| broker.response_queue.as_ref()))], Some(Stage::Send))
+            }
             Stage::Send => (vec![network(false), responses(false)], None),
         };
         signals.extend(rows.iter().filter(|row| row.first_stage().is_some()).filter_map(|row| check_timer(row, adjacent?)));
