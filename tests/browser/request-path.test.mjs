@@ -101,7 +101,7 @@ test("the convoy shows its real sample counts, queue peak and request rate, and 
 test("percentiles that stay high after the load has ended blame nobody", async () => {
   const compare = await compareWith(HEALTHY);
   const storm = between("23:46:17", "23:47:27");
-  for (const [window, shown] of [[CONVOY, broker(22)], [storm, broker(24)], [storm, ""]]) {
+  for (const [window, shown] of [[CONVOY, broker(22)], [storm, broker(24)], [storm, ""], [between("23:46:01", "23:46:41"), ""]]) {
     const { map } = await compare(window, shown);
     assert.deepEqual([map.conclusion.kind, map.first], ["left_over", null], `${map.broker}: ${map.said} ${map.advice}`);
   }

@@ -20,6 +20,8 @@ const SPIKE_FACTOR: f64 = 10.0;
 const MIN_EPISODE: f64 = 0.1;
 /// A percentile that falls steadily to this fraction of its first value is decaying.
 const DECAYED_FRACTION: f64 = 0.8;
+/// A percentile moves by about this fraction as old values leave the reservoir.
+const JITTER: f64 = 0.01;
 /// How long a restarted broker's percentiles are dominated by its cold start.
 pub(super) const WARM_UP_SECS: i64 = 300;
 
@@ -82,8 +84,9 @@ impl Comparison<'_> {
             Stage::ResponseQueue | Stage::Send => (&states.network, &states.response_queue),
         };
         let decays = trace.values().last().is_some_and(|last| last < DECAYED_FRACTION * trace.peak());
-        // A few slow requests raise the tail without loading anything, so a steady tail is not evidence of past load.
-        never_rises(trace) && !queue.moved() && (decays || idle.tag == Some(Tag::Still) && !slow.tail_only)
+        // A few requests that time out in the purgatory hold the tail at a constant value without filling it.
+        let may_be_timeouts = slow.stage == Stage::Remote && slow.tail_only;
+        never_rises(trace) && !queue.moved() && (decays || idle.tag == Some(Tag::Still) && !may_be_timeouts)
     }
 
     pub(super) fn trace_of(&self, slow: &SlowStage) -> Option<&Trace> {
@@ -117,5 +120,8 @@ fn select_busy(idle: &Trace, baseline: f64, lag_minutes: Option<u8>) -> Vec<&Sam
 }
 
 pub(super) fn never_rises(trace: &Trace) -> bool {
-    trace.values().try_fold(f64::INFINITY, |lowest, value| (value <= lowest + ROUNDING_MS).then_some(lowest.min(value))).is_some()
+    trace
+        .values()
+        .try_fold(f64::INFINITY, |lowest, value| (value <= lowest + ROUNDING_MS.max(JITTER * value)).then_some(lowest.min(value)))
+        .is_some()
 }
