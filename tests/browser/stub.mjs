@@ -62,7 +62,7 @@ export async function startRoom(sources, source) {
     return opened;
   }
   return {
-    address: server.address, password, data, slug, ada, ben, enter, open,
+    address: server.address, pid: server.pid, password, data, slug, ada, ben, enter, open,
     /** Sends SIGTERM; answers a promise of how the server ends. */
     terminate() {
       process.kill(server.pid, "SIGTERM");

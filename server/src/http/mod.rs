@@ -5,6 +5,7 @@ mod evidence;
 pub mod export;
 mod guard;
 mod help;
+mod isolation;
 mod live;
 mod log;
 mod metrics;
@@ -63,6 +64,7 @@ impl FromRef<AppState> for Engine {
 
 /// The whole server as a function of its engine, so that tests can call it without a socket.
 pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
+    isolation::install_executor();
     let leptos = LeptosOptions::builder().output_name("inquest").site_root(".").site_pkg_dir(format!("pkg/{}", engine.build)).build();
     let state = AppState { engine: engine.clone(), leptos: leptos.clone(), figures: metrics::Figures::default(), stopped };
     let engine_build = engine.build.clone();
@@ -78,7 +80,7 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         move || shell(leptos.clone(), &build)
     };
 
-    Router::new()
+    let routes = Router::new()
         // People: pages and their server functions (app/src/lib.rs, app/src/api)
         .leptos_routes_with_context(&state, pages, context.clone(), document.clone())
         .fallback(move |request: Request| not_found(request, context, document))
@@ -109,7 +111,9 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .route("/pkg/{build}/{*file}", get(assets::asset))
         .route("/healthz", get(metrics::healthy))
         .route("/readyz", get(metrics::ready))
-        .route("/metrics", get(metrics::metrics))
+        .route("/metrics", get(metrics::metrics));
+
+    isolation::isolate(routes)
         .layer(middleware::from_fn_with_state(state.clone(), metrics::count))
         // Pages are made for one reader and sent once: a third more bytes cost less than the time to save them.
         .layer(CompressionLayer::new().quality(CompressionLevel::Fastest))

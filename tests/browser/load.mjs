@@ -1,0 +1,100 @@
+// Large incidents and concurrent readers, shared by the tests and the benchmark.
+
+import { readFile } from "node:fs/promises";
+import { startPrometheusRoom } from "./stub.mjs";
+
+/** @typedef {Awaited<ReturnType<typeof startPrometheusRoom>>} Room */
+
+/** The largest file that can be uploaded. */
+export const MAX_FILE_BYTES = 32 * 2 ** 20;
+
+/**
+ * Starts a server with one incident, for callers that run no query.
+ * @returns {Promise<Room>}
+ */
+export const startIdleRoom = () => startPrometheusRoom((_, response) => response.end());
+
+/**
+ * Runs `count` copies of a task at once.
+ * @template T
+ * @param {number} count
+ * @param {(index: number) => Promise<T>} task
+ * @returns {Promise<T[]>}
+ */
+export const runConcurrently = (count, task) => Promise.all(Array.from({ length: count }, (_, index) => task(index)));
+
+/**
+ * @param {Room} room
+ * @param {string} title
+ * @returns {Promise<string>} the incident's slug
+ */
+export const openIncident = (room, title) =>
+  room.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+
+/**
+ * Uploads a file to the room's stream.
+ * @param {Room} room
+ * @param {string} name
+ * @param {string | Buffer} body
+ * @returns {Promise<string>} the evidence's ID
+ */
+export async function upload(room, name, body) {
+  const url = `${room.address}/i/${room.slug}/s/prometheus/upload?${new URLSearchParams({ name })}`;
+  const response = await fetch(url, { method: "PUT", headers: { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" }, body });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`upload of ${name}: ${response.status} ${text}`);
+  return text.split("\n")[0];
+}
+
+/**
+ * Records findings that cite E-1 in the room's stream. Four of five also cite the previous finding.
+ * @param {Room} room
+ * @param {number} first the number of the incident's next finding
+ * @param {number} last
+ * @returns {Promise<void>}
+ */
+export async function recordFindings(room, first, last) {
+  for (let number = first; number <= last; number += 1) {
+    const text = number % 5 === 1 ? `Reading ${number} is high.` : `Reading ${number} agrees with F-${number - 1}.`;
+    await room.ada.send("record-finding", { slug: room.slug, stream: "prometheus", text, evidence: "E-1", question: "", severity: "", observed: "" });
+  }
+}
+
+/**
+ * Builds a file with as many timestamped rows as fit.
+ * @param {"csv" | "json" | "log"} format
+ * @param {number} bytes
+ * @returns {{ text: string, rows: number }}
+ */
+export function buildFile(format, bytes) {
+  const [head, row, separator, tail] = {
+    csv: ["time,text\n", "2026-09-10T13:00:00Z,request ####### is slow", "\n", ""],
+    json: ["[", '{"ts":1789045200,"text":"request #######"}', ",", "]"],
+    log: ["", "2026-09-10T13:00:00Z request ####### is slow", "\n", ""],
+  }[format];
+  const rows = Math.floor((bytes - head.length - tail.length) / (row.length + separator.length));
+  const lines = Array.from({ length: rows }, (_, index) => row.replace("#######", String(index + 1).padStart(7, "0")));
+  return { text: head + lines.join(separator) + tail, rows };
+}
+
+/**
+ * Downloads a path without keeping it.
+ * @param {Room} room
+ * @param {string} path
+ * @returns {Promise<number>} its size in bytes
+ */
+export async function download(room, path) {
+  const response = await fetch(room.address + path, { headers: { cookie: room.ada.cookie, "accept-encoding": "identity" } });
+  if (!response.ok) throw new Error(`${path}: ${response.status}`);
+  let bytes = 0;
+  for await (const chunk of response.body) bytes += chunk.length;
+  return bytes;
+}
+
+/**
+ * @param {Room} room
+ * @returns {Promise<number>} the server's peak resident memory in MiB
+ */
+export async function readPeakMemory(room) {
+  return Number((await readFile(`/proc/${room.pid}/status`, "utf8")).match(/VmHWM:\s+(\d+)/)[1]) / 1024;
+}
