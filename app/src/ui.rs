@@ -12,6 +12,7 @@ pub mod keys;
 pub mod ladder;
 pub mod outcome;
 pub mod prose;
+pub(crate) mod raw_text;
 pub mod said;
 pub mod sending;
 pub mod time;

@@ -1,4 +1,4 @@
-//! Which folders may contain SQL and colours.
+//! Which folders may contain SQL, colours and unescaped elements.
 
 use crate::{none, text, tracked};
 
@@ -32,4 +32,22 @@ fn colours_stand_in_the_tokens_only() {
         found
     });
     none("hex colours outside style/tokens.css", wrong.collect());
+}
+
+/// Leptos does not escape the content of these elements.
+#[test]
+fn raw_text_elements_get_their_content_through_the_shared_components() {
+    let is_unescaped = |line: &&str| {
+        line.contains("<textarea") && !line.contains("></textarea>")
+            || line.contains("<Title ") && !line.contains("<Title text=\"")
+            || ["<script", "<style", "<noscript"].iter().any(|tag| line.contains(tag))
+    };
+    let views = tracked()
+        .into_iter()
+        .filter(|path| ["app/src/pages", "app/src/panels", "app/src/ui"].iter().any(|folder| path.starts_with(folder)));
+    let mut wrong = Vec::new();
+    for path in views.filter(|path| !path.ends_with("raw_text.rs")) {
+        wrong.extend(text(&path).lines().filter(is_unescaped).map(|line| format!("{}: {}", path.display(), line.trim())));
+    }
+    none("raw-text elements outside app/src/ui/raw_text.rs", wrong);
 }

@@ -2,6 +2,7 @@
 
 use crate::api::write::{AmendFinding, CompleteFinding};
 use crate::ui::form::CommandForm;
+use crate::ui::raw_text::TextArea;
 use crate::ui::sending::Sending;
 use ledger::id::FindingId;
 use leptos::prelude::*;
@@ -52,9 +53,7 @@ pub fn AmendForm(
                 <input type="hidden" name="finding" value=id.to_string()/>
                 <label>
                     "The claim"
-                    <textarea name="text" rows="3" required>
-                        {text}
-                    </textarea>
+                    <TextArea text={text} {..} name="text" rows="3" required=true/>
                 </label>
                 <label>
                     "Why "

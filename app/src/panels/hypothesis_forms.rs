@@ -5,6 +5,7 @@ use crate::api::hypotheses::{
 };
 use crate::ui::field::stream_options;
 use crate::ui::form::CommandForm;
+use crate::ui::raw_text::TextArea;
 use crate::ui::sending::Sending;
 use ledger::id::{HypothesisId, QuestionId, StreamKey};
 use leptos::html;
@@ -56,9 +57,7 @@ pub fn ProposeForm(
             {hunch.map(|id| view! { <input type="hidden" name="hunch" value=id.to_string()/> })}
             <label>
                 "What is held to be so"
-                <textarea name="text" id=hunch.is_none().then_some("propose-text") rows="2" required>
-                    {text}
-                </textarea>
+                <TextArea text={text} {..} name="text" id=hunch.is_none().then_some("propose-text") rows="2" required=true/>
             </label>
             <RefuterFields streams/>
             <button type="submit" class="primary">
@@ -221,9 +220,7 @@ pub fn CauseForm(
                 <label>"The strongest rival" {select_of("rival", others)}</label>
                 <label>
                     "The paragraph for the note"
-                    <textarea name="text" rows="3" required>
-                        {format!("The cause is held to be {id}: ")}
-                    </textarea>
+                    <TextArea text={format!("The cause is held to be {id}: ")} {..} name="text" rows="3" required=true/>
                 </label>
                 <p class="meta">"It needs a failed attempt to refute it on record, and an attempt on the rival."</p>
                 <button type="submit">"Propose"</button>

@@ -8,6 +8,7 @@ use crate::ui::chip::Chip;
 use crate::ui::field::stream_options_with;
 use crate::ui::form::CommandForm;
 use crate::ui::prose::Prose;
+use crate::ui::raw_text::TextArea;
 use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
 use evidence::time::Micros;
@@ -53,7 +54,7 @@ pub fn Correct(
             <summary>"Correct it, or say when it ended"</summary>
             <CommandForm action=correct name=format!("correct-{}", moment.id)>
                 <input type="hidden" name="moment" value=moment.id.to_string()/>
-                <label>"What happened" <textarea name="text" rows="2" required>{moment.text.0}</textarea></label>
+                <label>"What happened" <TextArea text={moment.text.0} {..} name="text" rows="2" required=true/></label>
                 <label>"When, UTC" <input type="text" name="at" required value=occurred.at.rfc3339()/></label>
                 <label>"Until" <input type="text" name="until" placeholder="empty: a point; open: not ended yet" value=until/></label>
                 {known_to(occurred.precision)}

@@ -10,6 +10,7 @@ use crate::ui::draft::DraftArea;
 use crate::ui::form::{CommandForm, times_carried_out};
 use crate::ui::frame::PageContext;
 use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::raw_text::TextArea;
 use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
 use crate::{format, ui::chip::id_class};
@@ -347,19 +348,13 @@ fn Composer(page: PageContext, note: Memo<NoteView>, draft: Memo<Option<PassDraf
                         <CommandForm action=end name="end-pass">
                             <p class="meta">"Filled from the record: surviving hypotheses, what fell in this pass, what disagrees and what is open."</p>
                             <label>
-                                "What is believed now" <textarea name="believed" rows="4" required prop:value=move || drafted().believed>
-                                    {drafted().believed}
-                                </textarea>
+                                "What is believed now" <TextArea text={drafted().believed} {..} name="believed" rows="4" required=true prop:value=move || drafted().believed/>
                             </label>
                             <label>
-                                "What fell" <textarea name="fell" rows="3" prop:value=move || drafted().fell>
-                                    {drafted().fell}
-                                </textarea>
+                                "What fell" <TextArea text={drafted().fell} {..} name="fell" rows="3" prop:value=move || drafted().fell/>
                             </label>
                             <label>
-                                "What is next" <textarea name="next" rows="4" prop:value=move || drafted().next>
-                                    {drafted().next}
-                                </textarea>
+                                "What is next" <TextArea text={drafted().next} {..} name="next" rows="4" prop:value=move || drafted().next/>
                             </label>
                             <button type="submit">"End the pass"</button>
                         </CommandForm>

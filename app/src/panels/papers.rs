@@ -7,6 +7,7 @@ use crate::ui::chip::Chip;
 use crate::ui::error::FormError;
 use crate::ui::form::CommandForm;
 use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::raw_text::TextArea;
 use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
 use ledger::event::{Part, Profile};
@@ -61,9 +62,7 @@ pub fn Parts(
                     <CommandForm action=write name=format!("part-{word}")>
                         <input type="hidden" name="part" value=word/>
                         <label>
-                            "Text; cite the source of every number (E-17, F-12)" <textarea name="text" id=format!("part-{}", part.anchor()) rows="6" prop:value=text>
-                                {text()}
-                            </textarea>
+                            "Text; cite the source of every number (E-17, F-12)" <TextArea text={text()} {..} name="text" id=format!("part-{}", part.anchor()) rows="6" prop:value=text/>
                         </label>
                         <button type="submit">"Save"</button>
                     </CommandForm>

@@ -12,6 +12,7 @@ use crate::plan::{INSTANT, plan};
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandSeed, command_id, form_error, times_carried_out};
 use crate::ui::outcome::OutcomeBadge;
+use crate::ui::raw_text::TextArea;
 use crate::ui::sending::Sending;
 use crate::ui::time::use_clock;
 use evidence::query::SourceKind;
@@ -213,21 +214,21 @@ pub fn Runner(
                 <div class="code">
                     // For the key alone: the editor takes the focus of whatever names its field.
                     <label for="query-text" class="vh" data-key="e" aria-hidden="true"></label>
-                    <textarea
+                    <TextArea
+                        text=draft.text.get_untracked()
+                        node_ref={text}
+                        {..}
                         name="text"
                         id="query-text"
                         rows="4"
-                        required
+                        required=true
                         spellcheck="false"
                         aria-label="Query text"
                         aria-describedby="plan"
                         data-language=move || editor_language(&draft.language.read())
                         data-help=help
-                        node_ref=text
-                        on:input:target=move |event| draft.text.set(event.target().value())
-                    >
-                        {draft.text.get_untracked()}
-                    </textarea>
+                        on:input=move |event| draft.text.set(event_target_value(&event))
+                    />
                 </div>
                 <div class="bar">
                     <label for="run-expects">"I expect"</label>

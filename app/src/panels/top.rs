@@ -12,6 +12,7 @@ use crate::live::Live;
 use crate::ui::arrival::arrive;
 use crate::ui::form::CommandForm;
 use crate::ui::frame::{PageContext, Tab};
+use crate::ui::raw_text::PageTitle;
 use crate::ui::sending::Sending;
 use crate::ui::time::{BesideUtc, use_clock};
 use ledger::event::{IncidentState, Role};
@@ -20,7 +21,6 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
-use leptos_meta::Title;
 use leptos_router::hooks::use_location;
 use server_fn::ServerFn;
 
@@ -72,7 +72,7 @@ pub fn Top(
     let role = move || page.header.with(|header| header.me.role.map(role_word));
     let coordinates = Memo::new(move |_| page.header.with(|header| header.me.coordinates));
     view! {
-        <Title text=page_title/>
+        <PageTitle text=page_title/>
         <header class="top">
             <div class="top-a">
                 <p class="brand">

@@ -1,5 +1,6 @@
 //! A text field whose text survives a reload and a lost connection: it is kept on this device until the server has it.
 
+use super::raw_text::TextArea;
 use crate::glue::storage;
 use leptos::html;
 use leptos::prelude::*;
@@ -84,9 +85,7 @@ pub fn DraftArea(
         }
     };
     view! {
-        <textarea node_ref=area name=name rows=rows aria-label=label placeholder=placeholder data-key=shortcut id=id data-draft="" required on:input=keep>
-            {text.get_untracked()}
-        </textarea>
+        <TextArea text=text.get_untracked() node_ref={area} {..} name=name rows=rows aria-label=label placeholder=placeholder data-key=shortcut id=id data-draft="" required=true on:input=keep/>
         {move || {
             restored
                 .get()

@@ -1,5 +1,6 @@
 //! Fields that several forms have.
 
+use super::raw_text::TextArea;
 use crate::glue;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
@@ -33,9 +34,7 @@ pub fn CopyField(
     };
     view! {
         <div class="copyfield">
-            <textarea readonly rows=rows aria-label=what class="mono" prop:value=text>
-                {text.get_untracked()}
-            </textarea>
+            <TextArea text={text.get_untracked()} {..} readonly=true rows=rows aria-label=what class="mono" prop:value=text/>
             {move || {
                 hydrated
                     .get()
