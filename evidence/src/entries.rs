@@ -6,10 +6,13 @@
 mod json;
 mod links;
 mod log;
+mod messages;
+mod overview;
 mod stamp;
 mod table;
 
 pub use links::slack_channel;
+pub use overview::Overview;
 
 use crate::number::Number;
 use crate::reading::{Cell, Line, Series, Table};
@@ -79,31 +82,20 @@ impl Entries {
 
     /// As documents are shown: each line can be cited.
     pub fn lines(&self) -> Vec<Line> {
-        let field = |name: &str, value: String| (!value.is_empty()).then(|| (name.to_owned(), value));
-        let line = |entry: &Entry| {
-            let (until, edited) = (entry.until.map(Micros::rfc3339), entry.edited.map(Micros::rfc3339));
-            let fields = [
-                field("who", entry.who.clone()),
-                field("until", until.unwrap_or_default()),
-                field("edited", edited.unwrap_or_default()),
-                field("link", entry.link.clone()),
-            ];
-            let fields = fields.into_iter().flatten().collect();
-            Line { index: entry.index, at: Some(entry.at), message: entry.text.clone(), fields, origin: (String::new(), String::new()) }
-        };
-        self.entries.iter().map(line).collect()
+        self.entries.iter().map(Entry::to_line).collect()
     }
 
     /// One sentence: how many, from when to when, and by which clock.
     pub fn sentence(&self) -> String {
-        let times = || self.entries.iter().map(|entry| entry.at);
-        let span = match (times().min(), times().max()) {
-            (Some(first), Some(last)) => format!(", {} to {}", first.day_time(), last.day_time()),
-            _ => String::new(),
-        };
-        let clock = if self.zoned() { " UTC" } else { " by a clock whose zone it does not name" };
-        let left_out = if self.left_out > 0 { format!(" {} without a time or a text are left out.", self.left_out) } else { String::new() };
-        format!("{} entries ({}){span}{clock}.{left_out}", self.entries.len(), self.form)
+        self.summarize().describe()
+    }
+
+    /// Computes the totals that [`scan_entries`] returns.
+    pub fn summarize(&self) -> Overview {
+        let mut overview = Overview::new(self.form);
+        overview.left_out = self.left_out;
+        self.entries.iter().for_each(|entry| overview.add(entry));
+        overview
     }
 }
 
@@ -136,14 +128,47 @@ pub struct Entry {
     pub id: String,
 }
 
+impl Entry {
+    /// Converts the entry to a line that can be shown and cited like a search hit.
+    pub fn to_line(&self) -> Line {
+        let time = |at: Option<Micros>| at.map(Micros::rfc3339).unwrap_or_default();
+        let fields = [("who", self.who.clone()), ("until", time(self.until)), ("edited", time(self.edited)), ("link", self.link.clone())];
+        let fields = fields.into_iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value)).collect();
+        Line { index: self.index, at: Some(self.at), message: self.text.clone(), fields, origin: (String::new(), String::new()) }
+    }
+}
+
+/// Visits the entries of a text and returns how many rows it skipped. Returns `None` for another format, having visited nothing.
+type Reader = fn(&str, Days, &mut dyn FnMut(Entry)) -> Option<usize>;
+
+/// The formats, in the order in which they are tried.
+const READERS: [(&str, Reader); 3] = [("chat export or list", json::read), ("CSV", table::read), ("log", log::read)];
+
 /// Reads a text that was recorded then: a day without a year was the last one before.
 ///
 /// # Errors
 /// It is nothing in which things have times, or its days can be read in two ways.
 pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
+    let mut entries = Vec::new();
+    let Overview { form, left_out, .. } = scan_entries(text, recorded, |entry| entries.push(entry))?;
+    Ok(Entries { form, entries, left_out })
+}
+
+/// Like [`entries`], but passes each entry to `visit`, so that memory does not grow with their number.
+///
+/// # Errors
+/// The same as [`entries`]. Nothing has been visited then.
+pub fn scan_entries(text: &str, recorded: Micros, mut visit: impl FnMut(Entry)) -> Result<Overview, Unread> {
     let text = text.trim_start_matches('\u{feff}').trim();
     let days = Days::of(text, recorded);
-    let read = [json::read, table::read, log::read].into_iter().find_map(|read| read(text, days).filter(|read| !read.entries.is_empty()));
+    let read = READERS.into_iter().find_map(|(form, read)| {
+        let mut overview = Overview::new(form);
+        overview.left_out = read(text, days, &mut |entry| {
+            overview.add(&entry);
+            visit(entry);
+        })?;
+        (overview.count > 0).then_some(overview)
+    });
     read.ok_or_else(|| days.unsure(text).map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned())))
 }
 
@@ -250,7 +275,7 @@ fn address(text: &str) -> String {
 
 /// On one line, and cut.
 fn short(text: &str) -> String {
-    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let words = text.split_whitespace().take(TEXT).collect::<Vec<_>>().join(" ");
     match words.char_indices().nth(TEXT) {
         Some((cut, _)) => format!("{}\u{2026}", words.get(..cut).unwrap_or_default().trim_end()),
         None => words,

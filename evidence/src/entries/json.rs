@@ -3,16 +3,15 @@
 //! Slack, Mattermost, Microsoft Teams, Discord, Matrix, Rocket.Chat, Telegram, annotations and alerts differ in names only: each list below says
 //! where to look, the most telling place first.
 
+use super::messages::{Messages, parse_bounded};
 use super::stamp::{Days, Stamp};
-use super::{Entries, Entry, about, address, links, short};
-use crate::json::{Json, parse};
+use super::{Entry, about, address, links, short};
+use crate::json::Json;
 use crate::time::Micros;
 use std::collections::BTreeMap;
 
 /// Letters of a text that are looked at: marks and all, it is more than an entry keeps.
 const LONGEST: usize = 8_000;
-/// Where a list is, below the top.
-const LISTS: [&str; 8] = ["messages", "value", "posts", "events", "items", "alerts", "annotations", "data"];
 const TIMES: [&str; 15] = [
     "ts",
     "createdDateTime",
@@ -53,46 +52,25 @@ const PEOPLE: [&str; 15] = [
 const LINKS: [&str; 5] = ["permalink", "webUrl", "html_url", "url", "link"];
 const EDITS: [&str; 6] = ["edited.ts", "lastEditedDateTime", "timestampEdited", "edited_unixtime", "edit_at", "editedAt"];
 
-pub(super) fn read(text: &str, days: Days) -> Option<Entries> {
-    let (channel, objects) = match parse(text.as_bytes()) {
-        Ok(whole) => (links::discord(&whole), list(whole)?),
-        // One object a line; a log with some such lines is a log.
-        Err(_) => {
-            let lines = text.lines().filter(|line| !line.trim().is_empty());
-            (None, lines.map(|line| parse(line.trim().as_bytes()).ok()).collect::<Option<_>>()?)
-        }
-    };
-    let objects: Vec<&Json> = objects.iter().filter_map(message).collect();
-    let names = people(&objects);
-    let (mut entries, mut left_out) = (Vec::new(), 0);
-    for (index, object) in (1..).zip(&objects) {
-        match entry(object, &names, days) {
-            Some(mut entry) => {
+pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Option<usize> {
+    let messages = Messages::locate(text)?;
+    let channel = links::discord(&messages.envelope);
+    let names = collect_names(&messages);
+    let (mut index, mut left_out) = (0, 0);
+    messages.for_each(|text| {
+        index += 1;
+        let parsed = parse_bounded(text);
+        match parsed.as_ref().and_then(message).and_then(|object| Some((object, entry(object, &names, days)?))) {
+            Some((object, mut entry)) => {
                 if let Some((channel, id)) = channel.as_ref().zip(object.get("id").and_then(Json::text)) {
                     entry.link = format!("{channel}/{id}");
                 }
-                entries.push(Entry { index, ..entry });
+                visit(Entry { index, ..entry });
             }
             None => left_out += 1,
         }
-    }
-    Some(Entries { form: "chat export or list", entries, left_out })
-}
-
-/// The list itself, or the one below the top; an object of posts is a list too, and any other object is a list of one.
-fn list(whole: Json) -> Option<Vec<Json>> {
-    match whole {
-        Json::List(items) => Some(items),
-        Json::Object(_) => {
-            let below = LISTS.iter().find_map(|name| match whole.get(name)? {
-                Json::List(items) => Some(items.clone()),
-                Json::Object(entries) if name == &"posts" => Some(entries.iter().map(|(_, value)| value.clone()).collect()),
-                _ => None,
-            });
-            below.or(Some(vec![whole]))
-        }
-        _ => None,
-    }
+    });
+    Some(left_out)
 }
 
 /// A message as it stands in a list. A line of a bulk export wraps it and has others beside it, such as users.
@@ -146,7 +124,7 @@ fn fires(alert: &Json, until: Option<Micros>) -> bool {
 
 /// What is found first along the paths.
 fn first<T>(object: &Json, paths: &[&str], read: impl Fn(&Json) -> Option<T>) -> Option<T> {
-    paths.iter().find_map(|path| read(object.at(&path.split('.').collect::<Vec<_>>())?))
+    paths.iter().find_map(|path| read(path.split('.').try_fold(object, Json::get)?))
 }
 
 /// A time; zero is how some write "never".
@@ -244,13 +222,19 @@ fn is_element(inside: &str) -> bool {
 }
 
 /// Who is behind an id, as far as the messages say.
-fn people(objects: &[&Json]) -> BTreeMap<String, String> {
-    let named = |object: &&Json| {
+fn collect_names(messages: &Messages<'_>) -> BTreeMap<String, String> {
+    let named = |object: &Json| {
         let id = object.get("user")?.text()?;
         let name = first(object, &["user_profile.real_name", "user_profile.display_name"], |json| {
             json.text().filter(|name| !name.is_empty()).map(str::to_owned)
         })?;
         Some((id.to_owned(), name))
     };
-    objects.iter().filter_map(named).collect()
+    let mut names = BTreeMap::new();
+    messages.for_each(|text| {
+        if text.contains("user_profile") {
+            names.extend(parse_bounded(text).as_ref().and_then(message).and_then(named));
+        }
+    });
+    names
 }

@@ -1,19 +1,21 @@
 //! Logs: lines that begin with a day and a time. What follows a line without one, such as a stack trace, belongs to it.
 
 use super::stamp::{Days, Stamp};
-use super::{Entries, Entry, short};
+use super::{Entry, short};
 
 /// How far from its start a line may have its time, in bytes: collectors write the name of a container in front.
 const PREFIX: usize = 80;
 
-pub(super) fn read(text: &str, days: Days) -> Option<Entries> {
-    let mut entries: Vec<Entry> = Vec::new();
+pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Option<usize> {
+    // One line is not a log, so each entry is held back until the next is found.
+    let mut held = None;
+    let mut is_log = false;
     let mut left_out = 0;
     let mut usual = None;
     for (index, line) in (1..).zip(text.lines()) {
         let Some((prefix, stamp, rest)) = stamped(line, days) else {
             // A text that begins otherwise is something else.
-            if entries.is_empty() && !line.trim().is_empty() {
+            if held.is_none() && !line.trim().is_empty() {
                 return None;
             }
             continue;
@@ -22,16 +24,20 @@ pub(super) fn read(text: &str, days: Days) -> Option<Entries> {
         let said = short(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
         match (said.is_empty(), is_level || prefix.ends_with('|') || prefix == *usual.get_or_insert(prefix)) {
             // A time alone on its line stands above a thread dump.
-            (true, _) if entries.is_empty() => return None,
+            (true, _) if held.is_none() => return None,
             (false, true) => {
                 let who = if is_level { "" } else { prefix.trim_end_matches(['|', ' ']) };
                 let text = if is_level { format!("{prefix} {said}") } else { said };
-                entries.push(Entry { index, text, who: who.to_owned(), ..stamp.entry() });
+                if let Some(previous) = held.replace(Entry { index, text, who: who.to_owned(), ..stamp.entry() }) {
+                    is_log = true;
+                    visit(previous);
+                }
             }
             _ => left_out += 1,
         }
     }
-    (entries.len() > 1).then_some(Entries { form: "log", entries, left_out })
+    visit(held.filter(|_| is_log)?);
+    Some(left_out)
 }
 
 /// A line with what stands in front of its time, its time, and what follows.

@@ -1,9 +1,11 @@
 //! CSV and its kin, with a line of column names.
 
 use super::stamp::{Days, Stamp};
-use super::{Entries, Entry, address, short};
+use super::{Entry, address, short};
 use crate::time::{Micros, read_offset};
 use csv::{ReaderBuilder, StringRecord};
+
+const MAX_HEADER_BYTES: usize = 1024 * 1024;
 
 /// Names of columns, in small letters and without what stands in brackets.
 const TIMES: [&str; 13] = [
@@ -26,9 +28,13 @@ const TEXTS: [&str; 10] = ["text", "message", "event", "what", "what happened", 
 const PEOPLE: [&str; 7] = ["author", "who", "user", "by", "from", "owner", "name"];
 const LINKS: [&str; 4] = ["link", "url", "permalink", "address"];
 
-pub(super) fn read(text: &str, days: Days) -> Option<Entries> {
+pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Option<usize> {
     let head = text.lines().next()?;
     let separator = [b',', b';', b'\t'].into_iter().max_by_key(|byte| head.bytes().filter(|found| found == byte).count())?;
+    // A large one-line file, such as compact JSON, would become millions of column names.
+    if head.len() > MAX_HEADER_BYTES {
+        return None;
+    }
     let mut reader = ReaderBuilder::new().delimiter(separator).flexible(true).from_reader(text.as_bytes());
     let names: Vec<String> = reader.headers().ok()?.iter().map(plain_name).collect();
     let column = |known: &[&str]| known.iter().find_map(|known| names.iter().position(|name| name == known));
@@ -39,7 +45,7 @@ pub(super) fn read(text: &str, days: Days) -> Option<Entries> {
     let zone = reader.headers().ok()?.get(first).and_then(|name| name.split(['(', ')']).nth(1));
     let offset_mins = zone.filter(|zone| !zone.trim().is_empty()).and_then(read_offset);
 
-    let (mut entries, mut left_out) = (Vec::new(), 0);
+    let mut left_out = 0;
     for (index, row) in (1..).zip(reader.records()) {
         let Ok(row) = row else {
             left_out += 1;
@@ -62,12 +68,12 @@ pub(super) fn read(text: &str, days: Days) -> Option<Entries> {
                 let next_day = |at: Micros| if at < stamp.at && days.read(cell(end)).is_none() { at.plus_secs(86_400) } else { at };
                 let until = stamp_of(end).map(|end| next_day(end.at)).filter(|end| *end > stamp.at);
                 let (who, link) = (short(cell(who)), address(cell(link)));
-                entries.push(Entry { index, until, text: short(&said), who, link, ..stamp.entry() });
+                visit(Entry { index, until, text: short(&said), who, link, ..stamp.entry() });
             }
             None => left_out += 1,
         }
     }
-    Some(Entries { form: "CSV", entries, left_out })
+    Some(left_out)
 }
 
 fn plain_name(name: &str) -> String {
