@@ -13,6 +13,7 @@ pub use files::FileBodies;
 pub use writer::BodyWriter;
 
 use async_trait::async_trait;
+use futures::stream::{self, BoxStream};
 use ledger::event::{BodyRef, Event};
 use ledger::id::{BodyId, LedgerId};
 use std::collections::HashSet;
@@ -33,6 +34,13 @@ pub trait Bodies: Send + Sync {
 
     /// The decoded bytes of a body, as many as were written under it, checked against their digest.
     async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BodyError>;
+
+    /// Like [`read`](Bodies::read), in chunks. A damaged body ends with an error. The length of every chunk but the last is a multiple
+    /// of three.
+    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BodyError> {
+        let bytes = self.read(ledger, body).await?;
+        Ok(Box::pin(stream::iter([Ok(bytes)])))
+    }
 
     /// What is known of a body without reading it.
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BodyFacts, BodyError>;

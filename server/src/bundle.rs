@@ -2,6 +2,10 @@
 //!
 //! Invariant: what is in it hashes to the head it names, so a changed byte is found and named. Names of people are not in it.
 
+mod streaming;
+
+pub(crate) use streaming::stream_bundle;
+
 use crate::bodies::{Bodies, BodyError, KnownBody, named_by, taken_out};
 use crate::store::{Appended, Created, LedgerKind, Ledgers, StoreError};
 use base64::Engine as _;
@@ -83,8 +87,23 @@ pub enum BundleError {
     AlreadyHere(u64),
 }
 
-/// Makes the bundle of a ledger. `open` says that the incident is not closed.
+/// Makes the bundle of a ledger in memory. `open` says that the incident is not closed.
 pub async fn bundle(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerId, slug: &Slug, open: bool) -> Result<Bundle, BundleError> {
+    let mut bundle = load_outline(store, bodies, ledger, slug, open).await?;
+    for body in &mut bundle.bodies {
+        body.bytes = STANDARD.encode(bodies.read(ledger, &body.body).await?);
+    }
+    Ok(bundle)
+}
+
+/// Loads everything of a bundle except the `bytes` of its bodies.
+pub(crate) async fn load_outline(
+    store: &dyn Ledgers,
+    bodies: &dyn Bodies,
+    ledger: &LedgerId,
+    slug: &Slug,
+    open: bool,
+) -> Result<Bundle, BundleError> {
     let mut records = read_all(store, ledger).await?;
     if open {
         for record in records.iter_mut().filter(|record| record.kind == BLIND) {
@@ -96,14 +115,7 @@ pub async fn bundle(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerId,
     let gone = gone_from(&records);
     for raw in records.iter().filter_map(raw_of).filter(|raw| !gone.contains(&raw.body)) {
         let facts = bodies.facts(ledger, &raw.body).await?;
-        let bytes = bodies.read(ledger, &raw.body).await?;
-        kept.push(BundledBody {
-            body: raw.body,
-            media_type: facts.media_type,
-            cut: facts.cut,
-            salt: facts.salt,
-            bytes: STANDARD.encode(bytes),
-        });
+        kept.push(BundledBody { body: raw.body, media_type: facts.media_type, cut: facts.cut, salt: facts.salt, bytes: String::new() });
     }
     let head = records
         .last()

@@ -3,8 +3,10 @@
 pub mod auth;
 pub mod bodies;
 pub mod bundle;
+mod chunks;
 pub mod cli;
 pub mod clock;
+mod compat;
 pub mod config;
 pub mod demo;
 pub mod drawing;

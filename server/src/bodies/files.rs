@@ -1,15 +1,17 @@
 //! Bodies as files: `<folder>/<ledger>/<body>.zst`, and beside each a small `<body>.json` that says what it is.
 
 use super::writer::failed;
-use super::{Bodies, BodyError, BodyFacts, BodyWriter, KnownBody};
+use super::{Bodies, BodyError, BodyFacts, BodyWriter, DEFAULT_LIMIT_BYTES, KnownBody};
+use crate::chunks::{CHUNK_BYTES, read_chunk, stream_blocking};
 use async_trait::async_trait;
+use futures::stream::BoxStream;
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::fs::{self, DirEntry, File};
-use std::io::{self, Read};
+use std::io::{self, BufReader, Read, Take};
 use std::path::{Path, PathBuf};
 use uuid::Uuid;
 use zstd::stream::read::Decoder;
@@ -82,6 +84,11 @@ impl Bodies for FileBodies {
         self.work(ledger, body, |stored| Ok(stored.read()?.1)).await
     }
 
+    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BodyError> {
+        let mut reader = self.work(ledger, body, Stored::open).await?;
+        Ok(stream_blocking(move || reader.next_chunk().map_err(io::Error::other)))
+    }
+
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BodyFacts, BodyError> {
         let sidecar = self.work(ledger, body, Stored::sidecar).await?;
         let Sidecar { salt, sha256, size_bytes, media_type, cut } = sidecar;
@@ -103,7 +110,40 @@ impl Bodies for FileBodies {
     }
 }
 
+/// Unpacks a body and verifies it before returning its last chunk.
+struct BodyReader {
+    stored: Stored,
+    sidecar: Sidecar,
+    decoder: Take<Decoder<'static, BufReader<File>>>,
+    digest: Sha256,
+    bytes_read: u64,
+}
+
+impl BodyReader {
+    /// Returns an empty chunk at the end.
+    fn next_chunk(&mut self) -> Result<Vec<u8>, BodyError> {
+        let chunk = read_chunk(&mut self.decoder).map_err(|error| self.stored.damaged(format!("it cannot be unpacked ({error})")))?;
+        self.digest.update(&chunk);
+        self.bytes_read += chunk.len() as u64;
+        if chunk.len() < CHUNK_BYTES || self.bytes_read >= self.sidecar.size_bytes {
+            self.verify()?;
+        }
+        Ok(chunk)
+    }
+
+    fn verify(&self) -> Result<(), BodyError> {
+        if self.bytes_read != self.sidecar.size_bytes {
+            return Err(self.stored.damaged(format!("{} bytes were written, {} can be read", self.sidecar.size_bytes, self.bytes_read)));
+        }
+        if hex::encode(self.digest.clone().finalize()) != self.sidecar.sha256 {
+            return Err(self.stored.damaged("its sha256 is not the one it was written with".to_owned()));
+        }
+        Ok(())
+    }
+}
+
 /// A body that should be on disk.
+#[derive(Clone)]
 struct Stored {
     folder: PathBuf,
     body: BodyId,
@@ -116,24 +156,26 @@ impl Stored {
         serde_json::from_slice(&bytes).map_err(|error| self.damaged(format!("its description cannot be read ({error})")))
     }
 
-    fn read(&self) -> Result<(Sidecar, Vec<u8>), BodyError> {
+    fn open(&self) -> Result<BodyReader, BodyError> {
         let sidecar = self.sidecar()?;
         let path = self.folder.join(format!("{}.zst", self.body));
         let file = File::open(&path).map_err(|error| self.unreadable(&path, error))?;
         let decoder = Decoder::new(file).map_err(failed("read", &path))?;
-        let mut bytes = Vec::new();
         // A damaged or foreign file could unpack to any size: never take more than was written.
-        decoder
-            .take(sidecar.size_bytes.saturating_add(1))
-            .read_to_end(&mut bytes)
-            .map_err(|error| self.damaged(format!("it cannot be unpacked ({error})")))?;
-        if bytes.len() as u64 != sidecar.size_bytes {
-            return Err(self.damaged(format!("{} bytes were written, {} can be read", sidecar.size_bytes, bytes.len())));
+        let decoder = decoder.take(sidecar.size_bytes.saturating_add(1));
+        Ok(BodyReader { stored: self.clone(), sidecar, decoder, digest: Sha256::new(), bytes_read: 0 })
+    }
+
+    fn read(&self) -> Result<(Sidecar, Vec<u8>), BodyError> {
+        let mut reader = self.open()?;
+        let mut bytes = Vec::with_capacity(usize::try_from(reader.sidecar.size_bytes.min(DEFAULT_LIMIT_BYTES)).unwrap_or_default());
+        loop {
+            let chunk = reader.next_chunk()?;
+            if chunk.is_empty() {
+                return Ok((reader.sidecar, bytes));
+            }
+            bytes.extend_from_slice(&chunk);
         }
-        if hex::encode(Sha256::digest(&bytes)) != sidecar.sha256 {
-            return Err(self.damaged("its sha256 is not the one it was written with".to_owned()));
-        }
-        Ok((sidecar, bytes))
     }
 
     /// The bytes go first: a description without bytes says nothing.

@@ -2,20 +2,25 @@
 
 use super::DONE;
 use super::problem::Problem;
-use crate::bodies::FileBodies;
-use crate::bundle::{self, read_all};
+use crate::bodies::{Bodies, FileBodies};
+use crate::bundle::{load_outline, read_all, stream_bundle};
 use crate::drawing::Drawings;
 use crate::engine::draw_all;
 use crate::http::export::{Format, document, written};
 use crate::store::{DataFolder, Ledgers, SqliteStore};
 use clap::Args;
+use futures::{StreamExt, TryStreamExt, stream};
 use ledger::apply::fold;
 use ledger::event::Profile;
 use ledger::id::Slug;
 use ledger::post_mortem::Charts;
 use ledger::record::decode;
+use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
+use std::sync::Arc;
+
+const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 
 /// Export the post-mortem of an incident, or the whole incident as a bundle.
 ///
@@ -76,14 +81,18 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
         let why = format!("{} holds no such incident", arguments.data.display());
         return Err(Problem::because(what, why, "Look at its address: it is the last part of the incident's own."));
     };
-    let text = match arguments.format {
+    let mut chunks = match arguments.format {
         Format::Json => {
-            let bodies = FileBodies::new(folder.bodies());
+            let bodies = Arc::new(FileBodies::new(folder.bodies()));
             let records = read_all(&store, &ledger).await.map_err(|error| Problem::of_data(&what, &error))?;
             let open = fold(records.iter().map(decode)).incident.is_none_or(|incident| incident.closed.is_none());
-            let made = bundle::bundle(&store, &bodies, &ledger, &slug, open).await;
-            let bundle = made.map_err(|error| Problem::new(&what, &error, "Run `inquest verify` to see what is missing."))?;
-            serde_json::json!(bundle).to_string().into_bytes()
+            let outline = load_outline(&store, bodies.as_ref(), &ledger, &slug, open).await;
+            let outline = outline.map_err(|error| Problem::new(&what, &error, VERIFY_HINT))?;
+            // Find a damaged body before an earlier export is overwritten.
+            for body in &outline.bodies {
+                bodies.read(&ledger, &body.body).await.map_err(|error| Problem::new(&what, &error, VERIFY_HINT))?;
+            }
+            stream_bundle(outline, bodies).map_ok(String::into_bytes).boxed()
         }
         format => {
             let records = read_all(&store, &ledger).await.map_err(|error| Problem::of_data(&what, &error))?;
@@ -96,14 +105,18 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
             } else {
                 Charts::new()
             };
-            written(format, &document, &arguments.by, &head, &charts).ok_or_else(unread)?
+            stream::iter([Ok(written(format, &document, &arguments.by, &head, &charts).ok_or_else(unread)?)]).boxed()
         }
     };
     store.close().await;
-    let saved = match &arguments.out {
-        Some(file) => std::fs::write(file, text),
-        None => std::io::stdout().write_all(&text),
+    let unwritable = |error: std::io::Error| Problem::new(&what, &error, "Check the rights on that file and the space left on its disk.");
+    let mut out: Box<dyn Write + Send> = match &arguments.out {
+        Some(file) => Box::new(File::create(file).map_err(unwritable)?),
+        None => Box::new(std::io::stdout()),
     };
-    saved.map_err(|error| Problem::new(what, &error, "Check the rights on that file and the space left on its disk."))?;
+    while let Some(chunk) = chunks.try_next().await.map_err(|error| Problem::new(&what, &error, VERIFY_HINT))? {
+        out.write_all(&chunk).map_err(unwritable)?;
+    }
+    out.flush().map_err(unwritable)?;
     Ok(DONE)
 }

@@ -40,15 +40,7 @@ impl Backend for Engine {
 
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError> {
         let me = signed_in(session)?.clone();
-        let mut rows = Vec::new();
-        for row in self.store.list_ledgers().await.map_err(failed)? {
-            let visible = row.kind == crate::store::LedgerKind::Incident && session.only.as_ref().is_none_or(|only| *only == row.slug);
-            if visible {
-                let state = self.state(&row.ledger).await?;
-                rows.extend(ledger::view::row::incident_row(&row.slug, &state).map(|view| (row.slug, view)));
-            }
-        }
-        rows.sort_by_key(|(_, row)| std::cmp::Reverse(row.opened));
+        let rows = self.list_summaries(session).await?.iter().map(|summary| (summary.row.slug.clone(), summary.row.clone())).collect();
         let demo = self.demo_people().await;
         Ok(Incidents { me, rows, sources: self.cards(None), command_seed: crate::ids::command().0, now: self.clock.now(), demo })
     }

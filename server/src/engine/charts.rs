@@ -1,6 +1,7 @@
 //! The charts of an incident: as ECharts options for browsers, as SVG for pages without scripts and for files.
 
 use super::effects::naming;
+use super::parsing::parse_body;
 use super::picks::query_of;
 use super::redact::is_gone;
 use super::results::{raw_of, reading_of, step_of};
@@ -10,7 +11,7 @@ use crate::drawing::{Drawings, Size};
 use app::api::error::ApiError;
 use app::api::records::LeadershipAsk;
 use app::charts::{Asked, EffectChart, Noted, Side, chart_json, distribution_json, effect_json, on_clock, with_noted};
-use evidence::entries::{Entries, entries};
+use evidence::entries::{Entry, Overview, scan_entries};
 use evidence::kafka::{self, Distribution, KnownBrokers, Listing, LoggedRequest, logged_requests};
 use evidence::promql;
 use evidence::query::Ask;
@@ -27,7 +28,12 @@ impl Engine {
     /// The ECharts option of a thing's chart as JSON, with what was noted on it unless it is to stand `alone`; `Missing` where there is
     /// nothing to draw. Of a chart over time only what lies in `near` is shown, if that is given, with all the points that there is room for.
     pub async fn chart(&self, ledger: &LedgerId, state: &State, id: AnyId, alone: bool, near: Option<Window>) -> Result<String, ApiError> {
-        let option = on_clock(option_of(self.bodies.as_ref(), ledger, state, id, near).await?, near);
+        let parse = option_of(self.bodies.as_ref(), ledger, state, id, near);
+        let option = match id {
+            AnyId::EvidenceId(id) => self.0.charts.get_or_parse(ledger, state, id, near.map(|near| (near.start, near.end)), parse).await?,
+            _ => parse.await?,
+        };
+        let option = on_clock(option, near);
         Ok(if alone { option } else { marked(state, id, option) })
     }
 
@@ -166,17 +172,21 @@ pub(super) enum Understood {
     /// Requests as a broker logged them.
     Requests(Vec<LoggedRequest>),
     /// Things with a time: a log, a chat, a table.
-    Entries(Entries),
+    Entries(Overview),
 }
 
-/// Reads a pasted text that was recorded then; none if it is nothing that is known.
-pub(super) fn understood(bytes: &[u8], recorded: Micros) -> Option<Understood> {
+/// Reads a pasted text that was recorded then; none if it is nothing that is known. Entries go to `visit`.
+pub(super) fn understood(bytes: &[u8], recorded: Micros, visit: impl FnMut(Entry)) -> Option<Understood> {
     let text = std::str::from_utf8(bytes).ok()?;
     if let Some(leadership) = leadership_of(text) {
         return Some(Understood::Leadership(leadership));
     }
     let requests = logged_requests(text);
-    if requests.is_empty() { entries(text, recorded).ok().map(Understood::Entries) } else { Some(Understood::Requests(requests)) }
+    if requests.is_empty() {
+        scan_entries(text, recorded, visit).ok().map(Understood::Entries)
+    } else {
+        Some(Understood::Requests(requests))
+    }
 }
 
 fn leadership_of(text: &str) -> Option<Distribution> {
@@ -250,11 +260,10 @@ pub(super) async fn read<T: Send + 'static>(
     id: EvidenceId,
     make: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
 ) -> Result<T, ApiError> {
-    let record = state.evidence.get(&id).ok_or(ApiError::Missing)?.clone();
-    let raw = raw_of(&record).filter(|raw| !is_gone(state, &raw.body)).ok_or(ApiError::Missing)?;
-    let bytes = bodies.read(ledger, &raw.body).await.map_err(failed)?;
-    let made = tokio::task::spawn_blocking(move || make(&record, &bytes));
-    made.await.map_err(failed)?.ok_or(ApiError::Missing)
+    let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
+    let raw = raw_of(record).filter(|raw| !is_gone(state, &raw.body)).ok_or(ApiError::Missing)?;
+    let record = record.clone();
+    parse_body(bodies, ledger, raw, move |bytes| make(&record, bytes)).await?.ok_or(ApiError::Missing)
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use crate::zones::zone;
 use app::api::error::ApiError;
 use app::api::records::{TakeOverForm, Timed, TimedRow};
 use edits::{Messages, is_newer};
-use evidence::entries::{Entries, Entry, Unread, entries, of_lines, of_sentence, of_series, of_table, slack_channel};
+use evidence::entries::{Entries, Entry, Overview, Unread, of_lines, of_sentence, of_series, of_table, scan_entries, slack_channel};
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
 use ledger::actor::Actor;
@@ -28,27 +28,42 @@ use std::collections::{BTreeMap, BTreeSet};
 impl Engine {
     /// What of an evidence has a time: those with these words in them, all without words.
     pub async fn timed(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, words: &str) -> Result<Timed, ApiError> {
-        let found = self.entries_in(ledger, state, evidence, &format!("read the times in {evidence}")).await?;
-        let there = There::of(state, false);
         let words = words.trim().to_lowercase();
-        let has_words = |text: &str| text.to_lowercase().contains(&words);
-        let all: Vec<&Entry> = found.entries.iter().filter(|entry| has_words(&entry.text) || has_words(&entry.who)).collect();
-        let row = |entry: &&Entry| TimedRow {
+        let search = move |record: &Evidence, bytes: &[u8]| {
+            let mut matches = Matches::default();
+            let overview = visit_entries(record, bytes, |entry| matches.add(entry, &words))?;
+            Some(overview.map(|overview| (overview, matches)))
+        };
+        let (overview, matches) = self.parse_entries(ledger, state, evidence, &format!("read the times in {evidence}"), search).await?;
+        let there = There::of(state, false);
+        let row = |entry: &Entry| TimedRow {
             index: entry.index,
             occurred: occurred(entry, self.clock.now()),
             text: entry.text.clone(),
             who: entry.who.clone(),
             there: there.lines.get(&(evidence, entry.index)).map(|moment| moment.id),
         };
-        let rows = all.iter().take(MOST_MOMENTS).map(row).collect();
-        let by_channel = found.entries.iter().any(|entry| !entry.place.is_empty());
-        Ok(Timed { form: found.form.to_owned(), zoned: found.zoned(), by_channel, rows, total: all.len(), left_out: found.left_out })
+        Ok(Timed {
+            form: overview.form.to_owned(),
+            zoned: overview.zoned,
+            by_channel: matches.by_channel,
+            rows: matches.first.iter().map(row).collect(),
+            total: matches.total,
+            left_out: overview.left_out,
+        })
     }
 
-    /// What of an evidence has a time, or why nothing has.
-    async fn entries_in(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, what: &str) -> Result<Entries, ApiError> {
+    /// Runs `parse` on the body of a piece of evidence. If it finds no entries, refuses `what` with the reason.
+    async fn parse_entries<T: Send + 'static>(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+        what: &str,
+        parse: impl FnOnce(&Evidence, &[u8]) -> Option<Result<T, Unread>> + Send + 'static,
+    ) -> Result<T, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        let (why, todo) = match read(self.bodies.as_ref(), ledger, state, evidence, entries_of).await {
+        let (why, todo) = match read(self.bodies.as_ref(), ledger, state, evidence, parse).await {
             Ok(Ok(found)) => return Ok(found),
             Ok(Err(unread)) => (unread.to_string(), unread.todo().to_owned()),
             Err(ApiError::Missing) => untimed(record),
@@ -67,7 +82,7 @@ impl Engine {
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
         let what = format!("put entries of {} on the timeline", form.evidence);
         let invalid = |why: &str, todo: &str| ApiError::from(refused(&what, why, todo));
-        let found = match self.entries_in(ledger, &state, form.evidence, &what).await {
+        let found = match self.parse_entries(ledger, &state, form.evidence, &what, entries_of).await {
             // A query that is asked again finds nothing where nothing went on.
             Err(ApiError::Refused { .. }) if form.all && is_whole_answer(record) => {
                 return Ok(Made { seq: state.seq, hint: Some("Nothing new.".to_owned()), ..Made::default() });
@@ -167,6 +182,28 @@ impl Engine {
     }
 }
 
+/// The entries that contain a search text.
+#[derive(Default)]
+struct Matches {
+    /// As many as can be put on the timeline at once.
+    first: Vec<Entry>,
+    total: usize,
+    /// Whether any entry, matching or not, needs a channel's URL for its link.
+    by_channel: bool,
+}
+
+impl Matches {
+    fn add(&mut self, entry: Entry, lowercase_text: &str) {
+        self.by_channel |= !entry.place.is_empty();
+        if [&entry.text, &entry.who].iter().any(|field| field.to_lowercase().contains(lowercase_text)) {
+            self.total += 1;
+            if self.first.len() < MOST_MOMENTS {
+                self.first.push(entry);
+            }
+        }
+    }
+}
+
 /// Whether a source answered a query, and in full.
 fn is_whole_answer(record: &Evidence) -> bool {
     let What::Run(run) = &record.what else { return false };
@@ -176,10 +213,19 @@ fn is_whole_answer(record: &Evidence) -> bool {
 
 /// What of an answer or a file has a time.
 fn entries_of(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Unread>> {
+    let mut entries = Vec::new();
+    let overview = visit_entries(record, bytes, |entry| entries.push(entry))?;
+    Some(overview.map(|overview| Entries { form: overview.form, entries, left_out: overview.left_out }))
+}
+
+/// Like [`entries_of`], passing each entry to `visit` instead of keeping it.
+fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) -> Option<Result<Overview, Unread>> {
     let found = match &record.what {
         What::Material { .. } => {
             let (text, recorded) = (std::str::from_utf8(bytes).ok()?, record.recorded.at);
-            return Some(entries(text, recorded).or_else(|unread| of_sentence(text, recorded).ok_or(unread)));
+            let scanned = scan_entries(text, recorded, &mut visit);
+            let Some(sentence) = scanned.is_err().then(|| of_sentence(text, recorded)).flatten() else { return Some(scanned) };
+            sentence
         }
         What::Run(_) => {
             let (query, reading) = reading_of(record, bytes)?;
@@ -195,7 +241,9 @@ fn entries_of(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Unread>
             }
         }
     };
-    (!found.entries.is_empty()).then_some(Ok(found))
+    let overview = found.summarize();
+    found.entries.into_iter().for_each(visit);
+    (overview.count > 0).then_some(Ok(overview))
 }
 
 /// An entry by the clock that its time was read from, unless it names its zone itself.

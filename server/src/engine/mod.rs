@@ -13,6 +13,8 @@ mod execute;
 mod feeds;
 mod house;
 mod leadership;
+mod listing;
+mod parsing;
 mod paste;
 mod people;
 mod picks;
@@ -39,6 +41,8 @@ use crate::drawing::Drawings;
 use crate::sources::Sources;
 use crate::store::Ledgers;
 use app::api::error::ApiError;
+use app::api::records::ResultView;
+use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use std::sync::Arc;
 
@@ -72,6 +76,9 @@ struct Inner {
     runs: runs::Runs,
     watches: watch::Watches,
     drawings: Drawings,
+    results: parsing::ParseCache<Slug, ResultView>,
+    charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
+    summaries: listing::Summaries,
     leadership: leadership::Views,
 }
 
@@ -92,6 +99,9 @@ impl Engine {
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
             drawings: Drawings::default(),
+            results: parsing::ParseCache::new(),
+            charts: parsing::ParseCache::new(),
+            summaries: listing::Summaries::default(),
             leadership: leadership::Views::default(),
         }))
     }

@@ -110,6 +110,9 @@ impl Engine {
         }
         // After the bodies: until they were gone, one could be read into a view again.
         self.0.leadership.forget();
+        self.0.results.clear();
+        self.0.charts.clear();
+        self.0.summaries.invalidate(ledger);
         // Last, because it can fail.
         self.catch_up(&room, &mut folded).await?;
         Ok(told(&taking))

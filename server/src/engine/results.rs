@@ -1,6 +1,7 @@
 //! What an answer holds, read again from its body: the table under a chart, the chart, the lines.
 
 use super::charts::{Understood, understood};
+use super::parsing::parse_body;
 use super::redact::is_gone;
 use super::{Engine, failed};
 use crate::sources::read_answer;
@@ -11,10 +12,10 @@ use evidence::dsl::bucket_secs;
 use evidence::kafka::{led_alone, requests_sentence, stages_table};
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
-use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table, Total};
+use evidence::reading::{Cell, Column, ColumnRole, Data, Line, Reading, Series, Table, Total};
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
-use ledger::id::{EvidenceId, LedgerId};
+use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::state::{Evidence, Progress, State, What};
 use std::collections::BTreeSet;
 
@@ -45,36 +46,43 @@ impl Engine {
                 sha256: None,
             });
         }
-        let (bytes, sha256) = match &raw {
-            Some(raw) => {
-                let facts = self.bodies.facts(ledger, &raw.body).await.map_err(failed)?;
-                (self.bodies.read(ledger, &raw.body).await.map_err(failed)?, Some(facts.sha256))
-            }
-            None => (Vec::new(), None),
-        };
         let shown = match &record.what {
             What::Run(run) => self.sources.request_of(&run.source, &run.query),
             What::Material { .. } => None,
         };
         let (curl, link_out) = shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
         let picture = format!("/i/{slug}/{evidence}/raw");
-        let raw_bytes = raw.as_ref().map_or(0, |raw| raw.size_bytes);
-        // A large answer takes a while to read; the runtime's threads are for waiting.
-        let view = tokio::task::spawn_blocking(move || {
-            let raw_head = text_head(&bytes, RAW_HEAD);
-            let said = matches!(record.what, What::Material { .. }).then(|| understood(&bytes, record.recorded.at)).flatten();
-            let said = said.or_else(|| is_empty_request_log(&record, &bytes).then(|| Understood::Requests(Vec::new())));
-            let holds = holds_of(&record, &bytes, picture, said.as_ref());
-            let sentence = match said {
-                Some(Understood::Leadership(leadership)) => leadership.describe(),
-                Some(Understood::Requests(requests)) => requests_sentence(&requests),
-                Some(Understood::Entries(entries)) => entries.sentence(),
-                None => String::new(),
-            };
-            ResultView { evidence, holds, sentence, raw_head, raw_bytes, curl, link_out, sha256 }
-        });
-        view.await.map_err(failed)
+        let Some(raw) = raw else { return Ok(ResultView { curl, link_out, ..parse_result(&record, &[], picture) }) };
+        let parse = async {
+            let sha256 = Some(self.bodies.facts(ledger, &raw.body).await.map_err(failed)?.sha256);
+            let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| parse_result(&record, bytes, picture)).await?;
+            Ok(ResultView { curl, link_out, sha256, ..view })
+        };
+        self.0.results.get_or_parse(ledger, state, evidence, Slug(slug.to_owned()), parse).await
     }
+}
+
+/// Fills in the parts of a result that come from its body.
+fn parse_result(record: &Evidence, bytes: &[u8], picture: String) -> ResultView {
+    let mut lines = Vec::new();
+    let content = match record.what {
+        What::Run(_) => None,
+        What::Material { .. } if is_empty_request_log(record, bytes) => Some(Understood::Requests(Vec::new())),
+        What::Material { .. } => understood(bytes, record.recorded.at, |entry| {
+            if lines.len() < ROWS {
+                lines.push(entry.to_line());
+            }
+        }),
+    };
+    let holds = holds_of(record, bytes, picture, content.as_ref(), lines);
+    let sentence = match content {
+        Some(Understood::Leadership(leadership)) => leadership.describe(),
+        Some(Understood::Requests(requests)) => requests_sentence(&requests),
+        Some(Understood::Entries(overview)) => overview.describe(),
+        None => String::new(),
+    };
+    let (raw_head, raw_bytes) = (text_head(bytes, RAW_HEAD), bytes.len() as u64);
+    ResultView { evidence: record.id, holds, sentence, raw_head, raw_bytes, curl: None, link_out: None, sha256: None }
 }
 
 /// The bytes of a piece of evidence, if it has any.
@@ -96,15 +104,12 @@ pub(super) fn reading_of<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a 
     Some((&run.query, read_answer(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
 }
 
-fn holds_of(record: &Evidence, bytes: &[u8], picture: String, said: Option<&Understood>) -> Holds {
+fn holds_of(record: &Evidence, bytes: &[u8], picture: String, said: Option<&Understood>, lines: Vec<Line>) -> Holds {
     if let What::Material { material, raw, .. } = &record.what {
         return match (material, raw, said) {
             (Material::Picture { .. }, Some(_), _) => Holds::Picture { address: picture },
-            (_, Some(_), Some(Understood::Entries(entries))) => {
-                let mut lines = entries.lines();
-                let total = Total::Exact(lines.len() as u64);
-                lines.truncate(ROWS);
-                Holds::Lines { lines, total, zoned: entries.zoned() }
+            (_, Some(_), Some(Understood::Entries(overview))) => {
+                Holds::Lines { lines, total: Total::Exact(overview.count as u64), zoned: overview.zoned }
             }
             (_, Some(_), Some(Understood::Leadership(leadership))) => table_of(leadership.table(), true),
             (_, Some(_), Some(Understood::Requests(requests))) => table_of(stages_table(requests), false),
@@ -129,16 +134,22 @@ fn holds_of(record: &Evidence, bytes: &[u8], picture: String, said: Option<&Unde
         }
         Data::Table(mut table) => {
             let total = table.rows.len() as u64;
-            table.rows.truncate(ROWS);
+            keep_first_rows(&mut table.rows);
             Holds::Table { table, total, chart }
         }
         Data::Total(_) => Holds::Nothing,
         Data::Lines { total, mut lines } => {
-            lines.truncate(ROWS);
+            keep_first_rows(&mut lines);
             Holds::Lines { lines, total, zoned: true }
         }
         Data::Names { .. } | Data::Text { .. } => Holds::Text,
     }
+}
+
+/// Also frees the spare capacity, which the cache would not count.
+fn keep_first_rows<T>(rows: &mut Vec<T>) {
+    rows.truncate(ROWS);
+    rows.shrink_to_fit();
 }
 
 fn table_of(table: Table, chart: bool) -> Holds {

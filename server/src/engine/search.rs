@@ -71,17 +71,20 @@ impl Engine {
     /// What has an id: somebody read it out, or wrote it into a chat. Each incident has its own, the newest first.
     async fn named(&self, session: &Session, actor: &Actor, id: AnyId) -> Result<Hits, ApiError> {
         let mut hits = Vec::new();
-        let rows = self.store.list_ledgers().await.map_err(failed)?;
-        for row in rows.iter().filter(|row| session.only.as_ref().is_none_or(|only| *only == row.slug)) {
-            let state = self.state(&row.ledger).await?;
+        let mut candidates = self.list_summaries(session).await?;
+        candidates.retain(|summary| summary.may_contain(id));
+        for summary in candidates {
+            if hits.len() > SHOWN {
+                break;
+            }
+            let state = self.state(&summary.ledger).await?;
             if may(&state, actor, Act::ReadIncident).is_ok()
                 && let (Some(incident), Some(chip)) = (&state.incident, chip(&state, id))
             {
                 let says = chip.text.clone();
-                hits.push(hit(&row.slug, incident, Some(id), Some(chip), &says));
+                hits.push(hit(&summary.row.slug, incident, Some(id), Some(chip), &says));
             }
         }
-        hits.sort_by_key(|hit| std::cmp::Reverse(hit.opened));
         let more = hits.len() > SHOWN;
         hits.truncate(SHOWN);
         Ok(Hits { hits, more, too_short: false })

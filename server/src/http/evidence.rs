@@ -8,10 +8,12 @@ use app::api::error::ApiError;
 use app::api::records::LeadershipAsk;
 use app::charts::{as_small, on_clock};
 use axum::Extension;
+use axum::body::{Body, Bytes};
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use evidence::time::{Micros, Window};
+use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
 use ledger::refusal::RefusalKind;
 use ledger::rules::{effect_title, effect_words};
@@ -19,6 +21,7 @@ use ledger::state::What;
 use ledger::text::one_line;
 use ledger::view::evidence::chart_title;
 use serde::Deserialize;
+use std::io;
 
 /// The raw answer. An HTML answer must not run: it is text, and it is sandboxed.
 pub async fn raw(
@@ -30,8 +33,10 @@ pub async fn raw(
         let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
         let record = room.evidence.get(&id).ok_or(ApiError::Missing)?;
         let raw = raw_of(record).filter(|raw| !is_gone(&room, &raw.body)).ok_or(ApiError::Missing)?;
-        let bytes = state.engine.bodies.read(&ledger, &raw.body).await.map_err(crate::engine::failed)?;
-        Ok::<_, ApiError>((picture_type(&raw.media_type, &bytes).unwrap_or("text/plain; charset=utf-8"), bytes))
+        let mut chunks = state.engine.bodies.stream(&ledger, &raw.body).await.map_err(crate::engine::failed)?;
+        let first = chunks.try_next().await.map_err(crate::engine::failed)?.unwrap_or_default();
+        let media_type = picture_type(&raw.media_type, &first).unwrap_or("text/plain; charset=utf-8");
+        Ok::<_, ApiError>((media_type, stream_download(stream::iter([Ok(first)]).chain(chunks))))
     };
     match found.await {
         Ok((media_type, bytes)) => (
@@ -126,7 +131,7 @@ pub async fn table(
 ) -> Response {
     let made = async {
         let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
-        state.engine.csv(&ledger, &room, id).await
+        state.engine.stream_csv(&ledger, &room, id).await.map(stream_download)
     };
     match made.await {
         Ok(file) => csv_file(&format!("{slug}-{id}"), file),
@@ -263,8 +268,13 @@ async fn drawn_as(state: &AppState, option: String, size: Size, file: Option<(St
     Ok(svg(&framed(&drawing, &title, says, &source), Some(name)))
 }
 
+/// The status has been sent by the time a chunk fails, so the error is logged and the transfer is aborted.
+pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(chunks: impl Stream<Item = io::Result<Chunk>> + Send + 'static) -> Body {
+    Body::from_stream(chunks.map_err(crate::engine::failed))
+}
+
 /// Rows as a file of a name.
-pub fn csv_file(name: &str, file: Vec<u8>) -> Response {
+pub fn csv_file(name: &str, file: impl IntoResponse) -> Response {
     let how = format!("attachment; filename=\"{name}.csv\"");
     ([(header::CONTENT_TYPE, "text/csv; charset=utf-8".to_owned()), (header::CONTENT_DISPOSITION, how)], file).into_response()
 }

@@ -1,12 +1,13 @@
 //! The post-mortem as a file, and the bundle.
 
 use super::AppState;
-use super::evidence::answer;
-use crate::bundle::bundle;
+use super::evidence::{answer, stream_download};
+use crate::bundle::{load_outline, stream_bundle};
 use crate::drawing::{as_file, captioned};
 use app::api::backend::Session;
 use app::api::error::ApiError;
 use axum::Extension;
+use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
@@ -134,13 +135,13 @@ async fn file(
         let exporter = session.me.as_ref().map_or_else(String::new, |me| me.name.name.clone());
         if format == Format::Json {
             let open = incident.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
-            let bundle = bundle(state.engine.store.as_ref(), state.engine.bodies.as_ref(), &ledger, &slug, open).await;
-            return serde_json::to_vec(&bundle.map_err(crate::engine::failed)?).map_err(crate::engine::failed);
+            let outline = load_outline(state.engine.store.as_ref(), state.engine.bodies.as_ref(), &ledger, &slug, open).await;
+            return Ok(stream_download(stream_bundle(outline.map_err(crate::engine::failed)?, state.engine.bodies.clone())));
         }
         let head = state.engine.store.head(&ledger).await.map_err(crate::engine::failed)?;
         let document = document(&incident, profile).ok_or(ApiError::Missing)?;
         let charts = if format.has_charts() { state.engine.drawings(&ledger, &incident, &document).await } else { Charts::new() };
-        written(format, &document, &exporter, &hex::encode(head.hash), &charts).ok_or(ApiError::Missing)
+        written(format, &document, &exporter, &hex::encode(head.hash), &charts).map(Body::from).ok_or(ApiError::Missing)
     };
     match made.await {
         Ok(text) => {

@@ -1,0 +1,91 @@
+//! A small summary of every incident, so that listing them does not load their states.
+
+use super::{Engine, failed};
+use crate::store::{LedgerKind, LedgerRow};
+use app::api::backend::Session;
+use app::api::error::ApiError;
+use ledger::id::{AnyId, LedgerId};
+use ledger::state::State;
+use ledger::view::row::{IncidentRow, incident_row};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashMap};
+use std::mem::discriminant;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// An incident as of one event. Any later event, including a redaction, outdates it.
+pub(super) struct Summary {
+    pub ledger: LedgerId,
+    pub row: IncidentRow,
+    seq: u64,
+    /// The highest ID of each kind.
+    last_ids: Vec<AnyId>,
+}
+
+impl Summary {
+    /// Whether the incident's numbering has reached `id`.
+    pub fn may_contain(&self, id: AnyId) -> bool {
+        self.last_ids.iter().any(|last| discriminant(last) == discriminant(&id) && id <= *last)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Summaries(Mutex<HashMap<LedgerId, Arc<Summary>>>);
+
+impl Summaries {
+    pub fn invalidate(&self, ledger: &LedgerId) {
+        self.lock().remove(ledger);
+    }
+
+    fn get_current(&self, stored: &LedgerRow) -> Option<Arc<Summary>> {
+        self.lock().get(&stored.ledger).filter(|summary| summary.seq >= stored.last_seq && summary.row.slug == stored.slug).cloned()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Arc<Summary>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Engine {
+    /// Lists the incidents within the session's scope, newest first.
+    pub(super) async fn list_summaries(&self, session: &Session) -> Result<Vec<Arc<Summary>>, ApiError> {
+        let mut summaries = Vec::new();
+        for stored in self.store.list_ledgers().await.map_err(failed)? {
+            if stored.kind == LedgerKind::Incident && session.only.as_ref().is_none_or(|only| *only == stored.slug) {
+                match self.0.summaries.get_current(&stored) {
+                    Some(summary) => summaries.push(summary),
+                    None => summaries.extend(self.summarize(stored).await?),
+                }
+            }
+        }
+        summaries.sort_by_key(|summary| Reverse(summary.row.opened));
+        Ok(summaries)
+    }
+
+    async fn summarize(&self, stored: LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
+        let state = self.state(&stored.ledger).await?;
+        let Some(row) = incident_row(&stored.slug, &state) else { return Ok(None) };
+        let summary = Arc::new(Summary { ledger: stored.ledger.clone(), row, seq: state.seq, last_ids: find_last_ids(&state) });
+        self.0.summaries.lock().insert(stored.ledger, summary.clone());
+        Ok(Some(summary))
+    }
+}
+
+fn find_last_ids(state: &State) -> Vec<AnyId> {
+    fn last<Id: Copy + Into<AnyId>, Item>(items: &BTreeMap<Id, Item>) -> Option<AnyId> {
+        items.keys().next_back().map(|id| (*id).into())
+    }
+    let ids = [
+        last(&state.actions),
+        last(&state.contradictions),
+        last(&state.evidence),
+        last(&state.findings),
+        last(&state.follow_ups),
+        last(&state.hypotheses),
+        last(&state.moments),
+        last(&state.paragraphs),
+        last(&state.predictions),
+        last(&state.questions),
+        last(&state.retractions),
+    ];
+    ids.into_iter().flatten().collect()
+}
