@@ -11,6 +11,7 @@ pub mod frame;
 pub mod keys;
 pub mod ladder;
 pub mod outcome;
+pub(crate) mod pager;
 pub mod prose;
 pub(crate) mod raw_text;
 pub mod said;

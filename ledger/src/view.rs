@@ -17,6 +17,7 @@ pub(crate) mod look;
 pub mod matrix;
 pub mod moment;
 pub mod note;
+pub mod paging;
 pub mod parts;
 pub mod post_mortem;
 pub mod prediction;

@@ -4,7 +4,7 @@
 
 use super::codec::Text;
 use super::error::ApiError;
-use super::records::{DemoPerson, Frame, Hits, Hypotheses, Incidents, Page, PasteRead, ResultView};
+use super::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, PasteRead, ResultView};
 use evidence::time::Micros;
 use ledger::event::Profile;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
@@ -12,19 +12,38 @@ use ledger::post_mortem::Difference;
 use ledger::ratings::Ratings;
 use ledger::view::post_mortem::{BriefPage, PostMortemPage};
 use ledger::view::room::WarRoom;
-use ledger::view::stream::StreamPage;
+use ledger::view::stream::{PagedStream, StreamPage};
 use ledger::view::thing::ThingPage;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use ledger::post_mortem::{for_profile, since};
+#[cfg(feature = "ssr")]
+use ledger::view::{paging::PageRequest, stream::paginate_stream};
 
 /// The list of incidents.
 #[server(name = ListIncidents, prefix = "/rpc", endpoint = "incidents", input = GetUrl, output = Text)]
 pub async fn incidents() -> Result<Incidents, ApiError> {
     let (backend, session) = super::door::door().await?;
     backend.incidents(&session).await
+}
+
+/// One page of the list of incidents: open ones first, then the newest.
+#[server(name = ReadIncidentPage, prefix = "/rpc", endpoint = "incident-page", input = GetUrl, output = Text)]
+pub async fn incident_page(#[server(default)] only_open: bool, #[server(default)] page: usize) -> Result<IncidentPage, ApiError> {
+    const PAGE_SIZE: usize = 20;
+    let mut list = incidents().await?;
+    list.rows.sort_by_key(|(_, row)| row.closed.is_some());
+    let (all, open) = (list.rows.len(), list.rows.partition_point(|(_, row)| row.closed.is_none()));
+    let paging = PageRequest::new(page, PAGE_SIZE).locate(if only_open { open } else { all });
+    list.rows = paging.select(list.rows).collect();
+    Ok(IncidentPage { list, paging, all, open })
+}
+
+/// The reader, sources and clock, for pages that list no incidents.
+pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
+    Ok(Incidents { rows: Vec::new(), ..incident_page(true, 1).await?.list })
 }
 
 /// The war room. Of this and the pages below: as it is, or as it was believed at a time.
@@ -44,6 +63,25 @@ pub async fn stream(slug: Slug, stream: StreamKey, #[server(default)] at: Option
     let page_of = |state: &ledger::state::State| ledger::view::stream::stream_page(state, &room.names, &room.frame.me.actor.id, &stream);
     // What was not there yet is read as it is now; the page says so, and hides it.
     let view = page_of(&room.state).or_else(|| page_of(&room.now)).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: room.frame, view })
+}
+
+/// Like [`stream`], with only the given pages of findings and runs.
+#[server(name = ReadStreamPage, prefix = "/rpc", endpoint = "stream-page", input = GetUrl, output = Text)]
+pub async fn stream_page(
+    slug: Slug,
+    stream: StreamKey,
+    #[server(default)] findings: usize,
+    #[server(default)] runs: usize,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<PagedStream>, ApiError> {
+    const FINDINGS_PER_PAGE: usize = 25;
+    const RUNS_PER_PAGE: usize = 50;
+    let (backend, session) = super::door::door().await?;
+    let room = backend.enter(&session, &slug, at).await?;
+    let state = if room.state.stream(&stream).is_some() { &room.state } else { &room.now };
+    let (findings, runs) = (PageRequest::new(findings, FINDINGS_PER_PAGE), PageRequest::new(runs, RUNS_PER_PAGE));
+    let view = paginate_stream(state, &room.names, &room.frame.me.actor.id, &stream, findings, runs).ok_or(ApiError::Missing)?;
     Ok(Page { frame: room.frame, view })
 }
 

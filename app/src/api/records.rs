@@ -24,6 +24,7 @@ use ledger::id::{ActorId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::header::Header;
 use ledger::view::hypothesis::HypothesesPage;
 use ledger::view::matrix::Matrix;
+use ledger::view::paging::Paging;
 use ledger::view::row::IncidentRow;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -92,6 +93,19 @@ pub struct Incidents {
     pub now: Micros,
     /// Only in the demo: who one may be.
     pub demo: Vec<DemoPerson>,
+}
+
+/// One page of the list of incidents.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct IncidentPage {
+    /// Holds only this page's rows.
+    pub list: Incidents,
+    /// The position of those rows among the ones that pass the filter.
+    pub paging: Paging,
+    /// How many incidents the reader may see.
+    pub all: usize,
+    /// How many of those are open.
+    pub open: usize,
 }
 
 /// Somebody a visitor of the demo may be.

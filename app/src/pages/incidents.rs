@@ -1,13 +1,14 @@
 //! The list of incidents.
 
 use crate::api::read;
-use crate::api::records::Incidents;
+use crate::api::records::{IncidentPage, Incidents};
 use crate::format::{age, state_class, state_word};
 use crate::live::Live;
 use crate::panels::clock::PageClock;
 use crate::panels::top::{ThemeSwitch, WhoAmI};
 use crate::ui::arrival::arrive;
 use crate::ui::frame::page_error;
+use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
 use crate::ui::time::{provide_clock, use_clock};
 use evidence::time::Micros;
@@ -22,7 +23,11 @@ use leptos_router::hooks::use_query_map;
 /// The page.
 #[component]
 pub fn IncidentsPage() -> impl IntoView {
-    let list = Resource::new_serde_wb(|| (), |()| read::incidents());
+    let query = use_query_map();
+    let only_open = Memo::new(move |_| query.with(|query| query.get_str("show") == Some("open")));
+    let number = use_page_number("incidents");
+    let list =
+        Resource::new_serde_wb(move || (only_open.get(), number.get()), |(only_open, number)| read::incident_page(only_open, number));
     let live = use_context::<Live>();
     Effect::new(move |_| {
         if let Some(live) = live {
@@ -34,7 +39,7 @@ pub fn IncidentsPage() -> impl IntoView {
         <Transition fallback=|| view! { <p class="page meta">"The list is on its way."</p> }>
             {move || Suspend::new(async move {
                 match list.await {
-                    Ok(list) => Either::Left(view! { <List list/> }),
+                    Ok(page) => Either::Left(view! { <List page only_open/> }),
                     Err(error) => Either::Right(page_error(error)),
                 }
             })}
@@ -81,21 +86,12 @@ pub fn PlainTop(
 }
 
 #[component]
-fn List(list: Incidents) -> impl IntoView {
+fn List(page: IncidentPage, only_open: Memo<bool>) -> impl IntoView {
+    let IncidentPage { mut list, paging, all, open } = page;
     provide_clock(list.now);
-    let query = use_query_map();
+    let (open_rows, closed_rows): (Vec<_>, Vec<_>) = list.rows.drain(..).partition(|(_, row)| row.closed.is_none());
     let list = StoredValue::new(list);
-    let only_open = Memo::new(move |_| query.with(|query| query.get_str("show") == Some("open")));
-    let (all, open) = list.with_value(|list| (list.rows.len(), list.rows.iter().filter(|(_, row)| row.closed.is_none()).count()));
-    let rows = move || {
-        let rows: Vec<_> =
-            list.with_value(|list| list.rows.iter().filter(|(_, row)| row.closed.is_none() || !only_open.get()).cloned().collect());
-        let (open, closed): (Vec<_>, Vec<_>) = rows.into_iter().partition(|(_, row)| row.closed.is_none());
-        view! {
-            {group("Open", open)}
-            {group("Closed", closed)}
-        }
-    };
+    let rows = move || (group("Open", open_rows.clone()), group("Closed", closed_rows.clone()));
     view! {
         <PlainTop list here="/"/>
         <main id="main" class="page desk" tabindex="-1">
@@ -162,6 +158,7 @@ fn List(list: Incidents) -> impl IntoView {
                                 <tbody>{rows}</tbody>
                             </table>
                         </div>
+                        <Pager paging items="incidents" anchor="main"/>
                         <p class="meta">"A closed incident keeps its open questions: they are what the next one may answer."</p>
                     },
                 )

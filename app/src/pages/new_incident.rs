@@ -24,7 +24,7 @@ const USUAL: [&str; 5] = ["Responders", "Broker logs", "Application logs", "Thre
 /// The page.
 #[component]
 pub fn NewIncidentPage() -> impl IntoView {
-    let list = Resource::new_serde_wb(|| (), |()| read::incidents());
+    let list = Resource::new_serde_wb(|| (), |()| read::load_site_frame());
     view! {
         <Title text="New incident, Inquest"/>
         <Transition fallback=|| view! { <p class="page meta">"The form is on its way."</p> }>

@@ -24,7 +24,7 @@ pub fn SearchPage() -> impl IntoView {
     let query = use_query_map();
     let text = Memo::new(move |_| query.with(|query| query.get("q").unwrap_or_default()));
     let into = Memo::new(move |_| query.with(|query| query.get("into").filter(|slug| !slug.is_empty()).map(Slug)));
-    let list = Resource::new_serde_wb(|| (), |()| read::incidents());
+    let list = Resource::new_serde_wb(|| (), |()| read::load_site_frame());
     let hits = Resource::new_serde_wb(move || text.get(), read::search);
     let live = use_context::<Live>();
     Effect::new(move |_| {

@@ -19,11 +19,12 @@ use crate::panels::tries::Tries;
 use crate::panels::upload::UploadToken;
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
+use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::parts::Sign;
-use ledger::view::stream::{Chain, StreamPage};
+use ledger::view::stream::{Chain, PagedStream, StreamPage, paginate_stream};
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_params_map, use_query_map};
@@ -41,9 +42,10 @@ pub fn StreamPageView() -> impl IntoView {
     let query = use_query_map();
     let stream = Memo::new(move |_| StreamKey(params.read().get("stream").unwrap_or_default()));
     let pasted = query.with_untracked(|query| query.get("paste")).filter(|text| !text.trim().is_empty());
+    let (findings, runs) = (use_page_number("findings"), use_page_number("runs"));
     let page = Resource::new_serde_wb(
-        move || (slug.get(), stream.get()),
-        move |(slug, stream)| load(slug, stream, pasted.clone(), fetched_time(query)),
+        move || (slug.get(), stream.get(), (findings.get(), runs.get())),
+        move |(slug, stream, pages)| load(slug, stream, pages, pasted.clone(), fetched_time(query)),
     );
     in_frame(page, move || Tab::Stream(stream.get()), move |context, loaded| bench(context, loaded, query))
 }
@@ -51,21 +53,27 @@ pub fn StreamPageView() -> impl IntoView {
 /// A stream's page with what was read for it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Loaded {
-    stream: StreamPage,
+    stream: PagedStream,
     /// What the address brought along to be read.
     paste: Option<PasteRead>,
     /// The answers of the cells that are shown.
     answers: AnswerMap,
 }
 
-async fn load(slug: Slug, stream: StreamKey, pasted: Option<String>, at: Option<Micros>) -> Result<Page<Loaded>, ApiError> {
-    let Page { frame, view } = read::stream(slug.clone(), stream, at).await?;
+async fn load(
+    slug: Slug,
+    stream: StreamKey,
+    (findings, runs): (usize, usize),
+    pasted: Option<String>,
+    at: Option<Micros>,
+) -> Result<Page<Loaded>, ApiError> {
+    let Page { frame, view } = read::stream_page(slug.clone(), stream, findings, runs, at).await?;
     let paste = match pasted {
         // What can't be read is said beside the field; the page is there in any case.
         Some(text) => read::read_paste(Some(slug.clone()), text).await.ok(),
         None => None,
     };
-    let shown = view.tries.iter().take(CELLS).map(|chain| &chain.latest);
+    let shown = view.page.tries.iter().take(CELLS).map(|chain| &chain.latest);
     let answered = shown.filter(|row| !matches!(row.shown.sign, Sign::Pending | Sign::Ended { .. })).filter_map(|row| row.id).collect();
     let answers = read_answers(&slug, answered).await;
     Ok(Page { frame, view: Loaded { stream: view, paste, answers } })
@@ -74,13 +82,16 @@ async fn load(slug: Slug, stream: StreamKey, pasted: Option<String>, at: Option<
 /// The three columns.
 fn bench(context: PageContext, loaded: Loaded, query: Memo<ParamsMap>) -> AnyView {
     let Loaded { stream: first, paste, answers } = loaded;
-    let key = first.card.key.clone();
-    let source_name = first.card.source.clone();
+    let key = first.page.card.key.clone();
+    let source_name = first.page.card.source.clone();
     let me = context.me();
-    let page = {
-        let key = key.clone();
-        live_view(first, move |room| ledger::view::stream::stream_page(&room.state, &room.names, &me, &key))
+    let paged = {
+        let (key, findings, runs) = (key.clone(), first.findings.pin(), first.runs.pin());
+        live_view(first, move |room| paginate_stream(&room.state, &room.names, &me, &key, findings, runs))
     };
+    let page = Memo::new(move |_| paged.with(|paged| paged.page.clone()));
+    let finding_paging = Memo::new(move |_| paged.with(|paged| paged.findings.clone()));
+    let run_paging = Memo::new(move |_| paged.with(|paged| paged.runs.clone()));
     let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
     let desk = Desk::new(context, key.clone(), chips);
     provide_context(desk);
@@ -128,9 +139,14 @@ fn bench(context: PageContext, loaded: Loaded, query: Memo<ParamsMap>) -> AnyVie
                     {chain_cell(key, page, open)}
                 </For>
                 <Tries chains=Signal::derive(move || page.with(|page| page.tries.clone()))/>
+                <Pager paging=run_paging items="runs" anchor="h-tries"/>
             </section>
             <section class="file" aria-labelledby="h-file">
-                <Findings findings=Signal::derive(move || page.with(|page| page.findings.clone()))/>
+                <Findings
+                    findings=Signal::derive(move || page.with(|page| page.findings.clone()))
+                    total=Signal::derive(move || finding_paging.read().total)
+                />
+                <Pager paging=finding_paging items="findings" anchor="h-file"/>
             </section>
         </main>
     }

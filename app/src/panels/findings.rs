@@ -25,13 +25,16 @@ pub fn Findings(
     /// The findings, newest first.
     #[prop(into)]
     findings: Signal<Vec<FindingView>>,
+    /// How many findings the stream has, if `findings` is only one page.
+    #[prop(optional)]
+    total: Option<Signal<usize>>,
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let ids = Memo::new(move |_| findings.with(|findings| findings.iter().map(|finding| finding.id).collect::<Vec<_>>()));
     view! {
         <h2 class="colhead" id="h-file">
             <span>"Findings file"</span>
-            <span class="meta">{move || count(ids.read().len(), "finding", "findings")}</span>
+            <span class="meta">{move || count(total.map_or_else(|| ids.read().len(), |total| total.get()), "finding", "findings")}</span>
         </h2>
         <Show
             when=move || ids.with(|ids| !ids.is_empty())

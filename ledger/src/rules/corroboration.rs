@@ -37,12 +37,12 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
                 }
             }
         }
-        _ => below(state, claim, &mut BTreeSet::new(), &mut carrying),
+        _ => below(state, claim, &mut carrying),
     }
     let open = state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
     for contradiction in open.filter(|contradiction| contradiction.sides.contains(&claim)) {
         for side in contradiction.sides.iter().filter(|side| **side != claim) {
-            below(state, *side, &mut BTreeSet::new(), &mut against);
+            below(state, *side, &mut against);
         }
     }
     let streams = streams_of(state, &carrying);
@@ -55,17 +55,21 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
 }
 
 /// The evidence that a claim rests on, directly or through others.
-fn below(state: &State, claim: AnyId, met: &mut BTreeSet<AnyId>, found: &mut BTreeSet<EvidenceId>) {
-    if state.fallen.contains_key(&claim) || !met.insert(claim) {
-        return;
-    }
-    if let AnyId::EvidenceId(id) = claim {
-        found.insert(id);
-        return;
-    }
-    let cites = crate::falls::cites(state, claim);
-    for cite in cites.iter().filter(|cite| cite.how == Weight::RestsOn) {
-        below(state, cite.id, met, found);
+fn below(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>) {
+    let mut visited = BTreeSet::new();
+    // A chain of citations can be deeper than the call stack.
+    let mut pending = vec![claim];
+    while let Some(id) = pending.pop() {
+        match id {
+            _ if state.fallen.contains_key(&id) => {}
+            AnyId::EvidenceId(id) => {
+                found.insert(id);
+            }
+            _ if visited.insert(id) => {
+                pending.extend(crate::falls::cites(state, id).iter().filter(|cite| cite.how == Weight::RestsOn).map(|cite| cite.id));
+            }
+            _ => {}
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use crate::state::{Evidence, Progress, State, Stream, Try, What};
 use crate::view::chip::Chips;
 use crate::view::finding::{FindingView, finding_view, want};
 use crate::view::look::{Look, Wanted, chart_title, shown, title_of};
+use crate::view::paging::{PageRequest, Paging};
 use crate::view::parts::{By, Person, Shown, Sign, count};
 use crate::view::prediction::{self, PredictionRow, prediction_of_run};
 use crate::view::question::{QuestionRow, QuestionState, question_row};
@@ -118,8 +119,31 @@ pub struct Place {
     pub of: u32,
 }
 
-/// Makes a stream's page; none if there is no such stream.
+/// A stream's page with part of its findings and runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PagedStream {
+    /// Holds only the selected findings and chains.
+    pub page: StreamPage,
+    /// The position of `page.findings`.
+    pub findings: Paging,
+    /// The position of `page.tries`.
+    pub runs: Paging,
+}
+
+/// Makes a stream's page with all findings and runs; none if there is no such stream.
 pub fn stream_page(state: &State, names: &Names, who: &ActorId, key: &StreamKey) -> Option<StreamPage> {
+    paginate_stream(state, names, who, key, PageRequest::ALL, PageRequest::ALL).map(|paged| paged.page)
+}
+
+/// Like [`stream_page`], with one page of findings and one page of runs.
+pub fn paginate_stream(
+    state: &State,
+    names: &Names,
+    who: &ActorId,
+    key: &StreamKey,
+    findings: PageRequest,
+    runs: PageRequest,
+) -> Option<PagedStream> {
     let look = Look::at(state, names, who);
     let stream = state.stream(key)?;
     let mut answered = Vec::new();
@@ -133,9 +157,12 @@ pub fn stream_page(state: &State, names: &Names, who: &ActorId, key: &StreamKey)
         }
     }
     let of_stream = state.findings.values().rev().filter(|finding| finding.stream == *key);
-    let findings: Vec<FindingView> = of_stream.map(|finding| finding_view(&look, finding)).collect();
+    let finding_paging = findings.locate(of_stream.clone().count());
+    let findings: Vec<FindingView> = finding_paging.select(of_stream).map(|finding| finding_view(&look, finding)).collect();
     let card = stream_card(&look, stream);
     let tries = chains(&look, |stream, _| stream == key);
+    let run_paging = runs.locate(tries.len());
+    let tries: Vec<Chain> = run_paging.select(tries).collect();
 
     let mut wanted = Wanted::default();
     for row in card.open.iter().chain(&answered).chain(&closed) {
@@ -156,7 +183,8 @@ pub fn stream_page(state: &State, names: &Names, who: &ActorId, key: &StreamKey)
         }
     }
     wanted.ids(&tries.iter().filter_map(|chain| chain.question).collect::<Vec<_>>());
-    Some(StreamPage { card, answered, closed, findings, tries, chips: look.chips(&wanted) })
+    let page = StreamPage { card, answered, closed, findings, tries, chips: look.chips(&wanted) };
+    Some(PagedStream { page, findings: finding_paging, runs: run_paging })
 }
 
 pub(super) fn stream_card(look: &Look<'_>, stream: &Stream) -> StreamCard {

@@ -1,0 +1,43 @@
+//! Links between the pages of a long list. The page number is a query parameter.
+
+use ledger::view::paging::Paging;
+use leptos::prelude::*;
+use leptos_router::hooks::{use_location, use_query_map};
+
+/// Reads a page number from the URL; 1 if there is none.
+pub(crate) fn use_page_number(parameter: &'static str) -> Memo<usize> {
+    let query = use_query_map();
+    Memo::new(move |_| query.with(|query| query.get_str(parameter).and_then(|number| number.parse().ok())).unwrap_or(1))
+}
+
+/// Renders nothing while the list fits on one page.
+#[component]
+pub(crate) fn Pager(
+    #[prop(into)] paging: Signal<Paging>,
+    /// What is listed, in the plural. Also the name of the query parameter.
+    items: &'static str,
+    /// The ID of the element at which the list begins.
+    anchor: &'static str,
+) -> impl IntoView {
+    let (path, query) = (use_location().pathname, use_query_map());
+    let url = move |number: usize| {
+        let mut query = query.get();
+        query.replace(items, number.to_string());
+        format!("{}{}#{anchor}", path.get(), query.to_query_string())
+    };
+    move || {
+        let Paging { number, total, range, .. } = paging.get();
+        let previous = (range.start > 0).then(|| view! { <a rel="prev" href=url(number - 1)>"Previous"</a> });
+        let next = (range.end < total).then(|| view! { <a rel="next" href=url(number + 1)>"Next"</a> });
+        let position = format!("{}\u{2013}{} of {total}", range.start + 1, range.end);
+        (range.len() < total).then(|| {
+            view! {
+                <nav class="tools" aria-label=format!("Pages of {items}")>
+                    {previous}
+                    <span class="meta">{position}</span>
+                    {next}
+                </nav>
+            }
+        })
+    }
+}

@@ -1,0 +1,62 @@
+// Long lists come in pages, and every item can be reached.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openIncident, recordFindings, startIdleRoom, upload } from "./load.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+
+let room, browser;
+before(async () => {
+  [room, browser] = await Promise.all([startIdleRoom(), launchBrowser()]);
+  for (let number = 1; number <= 52; number += 1) await upload(room, `file ${number}`, "text");
+  await recordFindings(room, 1, 30);
+  for (let number = 1; number <= 24; number += 1) await openIncident(room, `Outage ${number}`);
+  await room.ada.send("close-incident", { slug: "outage-24", why: "Resolved" });
+});
+after(() => Promise.all([room.stop(), browser.close()]));
+
+const countDown = (prefix, from, to) => Array.from({ length: from - to + 1 }, (_, index) => `${prefix}${from - index}`);
+
+async function turnPage(page, items, link, position) {
+  const pager = page.getByRole("navigation", { name: `Pages of ${items}` });
+  await pager.getByRole("link", { name: link }).click();
+  await pager.getByText(position).waitFor();
+}
+
+test("findings and runs are paginated, and a new finding pushes none off the screen", async () => {
+  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/s/prometheus`);
+  const findings = () => page.locator(".file article").evaluateAll((articles) => articles.map((article) => article.id));
+  assert.deepEqual(await findings(), countDown("F-", 30, 6));
+  await recordFindings(room, 31, 31);
+  await page.locator("#h-file").getByText("31 findings").waitFor();
+  assert.deepEqual(await findings(), countDown("F-", 31, 6));
+  await turnPage(page, "findings", "Next", "26–31 of 31");
+  await turnPage(page, "runs", "Next", "51–52 of 52");
+  assert.deepEqual(await findings(), countDown("F-", 6, 1));
+  assert.deepEqual(await page.locator("[aria-labelledby=h-tries] td.mono-s").allTextContents(), ["file 2", "file 1"]);
+  assert.deepEqual(await findBarriers(page), []);
+  await turnPage(page, "findings", "Previous", "1–25 of 31");
+  assert.deepEqual(await findings(), countDown("F-", 31, 7));
+  assert.deepEqual(complaints, []);
+  const { view } = await (await room.ada.get(`/rpc/stream?slug=${room.slug}&stream=prometheus`)).json();
+  assert.equal(view.findings.length, 31);
+});
+
+test("incidents are paginated with the open ones first", async () => {
+  const { page, complaints } = await room.open(browser, room.ada, "/");
+  const titles = () => page.locator("a.title", { hasText: "Outage" }).allTextContents();
+  assert.deepEqual(await titles(), countDown("Outage ", 23, 4));
+  await turnPage(page, "incidents", "Next", "21–");
+  assert.deepEqual(await titles(), [...countDown("Outage ", 3, 1), "Outage 24"]);
+  assert.deepEqual(await findBarriers(page), []);
+  await page.getByRole("link", { name: /^open \d+/ }).click();
+  await turnPage(page, "incidents", "Next", "21–");
+  assert.deepEqual(await titles(), countDown("Outage ", 3, 1));
+  assert.deepEqual(complaints, []);
+});
+
+test("the search page carries only the incidents that match", async () => {
+  const html = await (await room.ada.get("/search?q=F-30")).text();
+  assert.ok(html.includes(`href="/i/${room.slug}/F-30"`));
+  assert.ok(!html.includes("Outage"));
+});
