@@ -14,6 +14,7 @@ import { signIn } from "../tests/browser/desk.mjs";
 import { hydrated } from "../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../tests/browser/support.mjs";
 import { startPainter } from "./paint.mjs";
+import { measureScale } from "./scale.mjs";
 
 const binary = process.env.INQUEST_BIN;
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -351,6 +352,8 @@ const added = quantile(through, 0.5) - quantile(direct, 0.5);
 note(`a query through Inquest adds, p50 (direct ${quantile(direct, 0.5).toFixed(2)} ms)`, added, "ms", "< 3", added < 3);
 await server.stop();
 await prometheus.stop();
+
+await measureScale(note);
 
 // The fold.
 const fold = execFileSync("cargo", ["run", "--quiet", "--release", "--package", "ledger", "--example", "fold_speed"], { cwd: root }).toString();

@@ -1,0 +1,109 @@
+// How memory and page times grow with the data.
+//
+// Part of `cargo xtask bench`. To run it alone: INQUEST_BIN=target/release/inquest node bench/scale.mjs
+
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import {
+  MAX_FILE_BYTES, buildFile, download, openIncident, readPeakMemory, recordFindings, runConcurrently, startIdleRoom, upload,
+} from "../tests/browser/load.mjs";
+
+/** @typedef {import("../tests/browser/load.mjs").Room} Room */
+/** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Report */
+
+const ROUNDS = 51;
+
+/**
+ * Runs a measurement on a new server.
+ * @param {(room: Room) => Promise<void>} measure
+ * @returns {Promise<void>}
+ */
+async function withRoom(measure) {
+  const room = await startIdleRoom();
+  try {
+    await measure(room);
+  } finally {
+    await room.stop();
+  }
+}
+
+/**
+ * @param {Room} room
+ * @param {Report} report
+ * @returns {Promise<void>}
+ */
+async function measureMemory(room, report) {
+  const files = [buildFile("csv", MAX_FILE_BYTES), buildFile("json", MAX_FILE_BYTES), buildFile("log", MAX_FILE_BYTES)];
+  for (let index = 0; index < 10; index += 1) await upload(room, `file ${index}`, files[index % files.length].text);
+  await runConcurrently(16, () => download(room, `/i/${room.slug}/s/prometheus`));
+  const viewing = await readPeakMemory(room);
+  report("16 readers of a stream with ten 32 MiB files, peak memory", viewing, "MiB", "< 512", viewing < 512);
+  await Promise.all(["post-mortem.json", "E-1/table.csv"].map((file) => download(room, `/i/${room.slug}/${file}`)));
+  const exporting = await readPeakMemory(room);
+  report("the same after downloading its bundle and a CSV file", exporting, "MiB", "< 512", exporting < 512);
+}
+
+/**
+ * Adds incidents with 400 timeline entries each, and ten times as many findings to the room's stream.
+ * @param {Room} room
+ * @param {number} incidents
+ * @returns {Promise<void>}
+ */
+async function populate(room, incidents) {
+  const text = Array.from({ length: 400 }, (_, minute) => `${new Date(minute * 60_000).toISOString().slice(11, 16)} Entry ${minute}`).join("\n");
+  for (let number = 1; number <= incidents; number += 1) {
+    await room.ada.send("add-moments", { slug: await openIncident(room, `Outage ${number}`), day: "2026-09-01", zone: "", text });
+  }
+  await upload(room, "readings", "high");
+  await recordFindings(room, 1, 10 * incidents);
+}
+
+/**
+ * Loads a page from each server in turn, so that other load on the machine affects them alike.
+ * @param {Room[]} rooms
+ * @param {string} path
+ * @returns {Promise<number[]>} each server's median in milliseconds
+ */
+async function timePage(rooms, path) {
+  /** @type {number[][]} */
+  const times = rooms.map(() => []);
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const [index, room] of rooms.entries()) {
+      const start = performance.now();
+      await download(room, path);
+      times[index].push(performance.now() - start);
+    }
+  }
+  return times.map((values) => values.toSorted((a, b) => a - b)[Math.floor(ROUNDS / 2)]);
+}
+
+/**
+ * @param {Room} small
+ * @param {Room} large
+ * @param {Report} report
+ * @returns {Promise<void>}
+ */
+async function measureGrowth(small, large, report) {
+  await Promise.all([populate(small, 20), populate(large, 200)]);
+  const pages = [
+    ["incident list, 200 against 20 incidents", "/"],
+    ["stream page, 2,000 against 200 findings", `/i/${small.slug}/s/prometheus`],
+  ];
+  for (const [what, path] of pages) {
+    const [before, after] = await timePage([small, large], path);
+    report(`${what} (${after.toFixed(1)} and ${before.toFixed(1)} ms)`, after / before, "times", "<= 2", after <= 2 * before);
+  }
+}
+
+/**
+ * @param {Report} report receives each result with its goal
+ * @returns {Promise<void>}
+ */
+export async function measureScale(report) {
+  await withRoom((room) => measureMemory(room, report));
+  await withRoom((small) => withRoom((large) => measureGrowth(small, large, report)));
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  await measureScale((what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`));
+}
