@@ -11,6 +11,8 @@ use clap::Args;
 use ledger::id::Slug;
 use std::path::PathBuf;
 
+const MAX_SLUG_LENGTH: usize = 200;
+
 /// Take an incident over from a bundle that another Inquest exported.
 ///
 /// The bundle is verified first; what is not whole is not taken over. The incident has the same state and the same hashes here.
@@ -36,6 +38,11 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
     let what = format!("could not import {}", arguments.bundle.display());
     let bundle = read_bundle(&arguments.bundle, &what)?;
     let slug = arguments.slug.map_or_else(|| bundle.slug.clone(), Slug);
+    if !is_valid_slug(&slug.0) {
+        let next =
+            format!("Give one with --as: up to {MAX_SLUG_LENGTH} ASCII letters, digits, '-', '_' or '.', starting with a letter or digit.");
+        return Err(Problem::because(what, format!("{:?} is not a valid slug", slug.0), next));
+    }
     let folder = DataFolder::create(&arguments.data).map_err(|error| Problem::of_data(&what, &error))?;
     let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
     let bodies = FileBodies::new(folder.bodies());
@@ -56,4 +63,11 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
         println!("{slug}: {events} events, {} bodies; head {}", bundle.bodies.len(), bundle.head.hash);
     }
     Ok(DONE)
+}
+
+/// Slugs appear unescaped in URLs and file names. A leading underscore is reserved for the system ledger.
+fn is_valid_slug(slug: &str) -> bool {
+    slug.len() <= MAX_SLUG_LENGTH
+        && slug.starts_with(|first: char| first.is_ascii_alphanumeric())
+        && slug.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
 }

@@ -110,7 +110,7 @@ pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Res
         .public_url
         .map(|address| {
             let (line, text) = (line_of(address.span().start), address.into_inner());
-            read_url(&text).map_err(|why| ConfigError::Value {
+            read_public_url(&text).map_err(|why| ConfigError::Value {
                 file: file.clone(),
                 line,
                 source_name: "[server]".into(),
@@ -226,6 +226,15 @@ fn read_url(text: &str) -> Result<Url, String> {
         return Err("ends in ?… or #…; write the address without".to_owned());
     }
     Ok(url)
+}
+
+/// Pages link to absolute paths, so Inquest cannot be served below a path prefix.
+fn read_public_url(text: &str) -> Result<Url, String> {
+    let url = read_url(text)?;
+    match url.path().trim_end_matches('/') {
+        "" => Ok(url),
+        path => Err(format!("has the path \"{path}\", but Inquest must be served at the root; give it a host name or port of its own")),
+    }
 }
 
 /// Headers that are no secret and that this server does not set itself.

@@ -72,6 +72,12 @@ fn a_source_without_address_is_refused() {
 }
 
 #[test]
+fn a_public_url_with_a_path_prefix_is_refused() {
+    let error = error_of("[server]\npublic_url = \"https://ops.example/inquest\"\n");
+    assert!(error.contains("public_url") && error.contains("\"/inquest\"") && error.contains("root"), "{error}");
+}
+
+#[test]
 fn two_sources_of_one_name_are_refused() {
     assert!(error_of(&format!("{SOURCE}{SOURCE}")).contains("source \"metrics\": name is taken"));
 }
