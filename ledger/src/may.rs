@@ -4,7 +4,7 @@
 //! Whether the act fits the state of the incident (closed, answered, already retracted) is not asked here but in [`decide`](crate::decide).
 
 use crate::actor::{Actor, Nature, Via};
-use crate::command::{ActionCommand, Command, DocumentCommand, MendCommand, MomentCommand, NewMoment, WatchCommand};
+use crate::command::{ActionCommand, Command, DocumentCommand, MendCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
 use crate::event::{Material, Role};
 use crate::id::{ActorId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
@@ -27,7 +27,7 @@ pub enum Act<'a> {
     Write(&'a Command),
     /// Gets help for a query from a stream's source: metadata, completion.
     GetHelp(&'a StreamKey),
-    /// Makes a join link to this incident.
+    /// Creates, lists or revokes join links to this incident.
     MakeLink,
     /// Makes an upload token for a stream.
     MakeUploadToken(&'a StreamKey),
@@ -123,7 +123,8 @@ enum Rule<'a> {
     /// The owner of the stream, whoever asked, whoever coordinates.
     CloseQuestion(QuestionId),
     /// An account may open a stream for itself or for nobody; for others, as [`Rule::Coordinate`].
-    OpenStream(Option<&'a ActorId>),
+    /// A guest is limited to the sources that the incident already uses.
+    OpenStream(&'a NewStream),
     /// An owned stream: its owner, or as [`Rule::Coordinate`]. A free one: everybody who contributes, for themselves.
     OwnStream(&'a StreamKey, Option<&'a ActorId>),
     /// With the role that account or link gives.
@@ -166,7 +167,7 @@ fn rule(act: Act<'_>) -> Rule<'_> {
             | Command::Document(DocumentCommand::Publish { .. } | DocumentCommand::Sign { .. })
             | Command::Mend(MendCommand::Check { .. })
             | Command::Action(ActionCommand::Done { .. } | ActionCommand::Correct { .. } | ActionCommand::Confirm { .. }) => Rule::Judge,
-            Command::OpenStream(stream) => Rule::OpenStream(stream.owner.as_ref()),
+            Command::OpenStream(stream) => Rule::OpenStream(stream),
             Command::OwnStream { stream, owner } => Rule::OwnStream(stream, owner.as_ref()),
             Command::AskQuery { stream, .. } | Command::KeepTry { stream, .. } => Rule::Ask(stream),
             Command::Watch(WatchCommand::Pin { evidence, .. }) => Rule::Watch(*evidence),
@@ -283,7 +284,8 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
             coordinates || contributes && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
         }
-        Rule::OpenStream(for_whom) => coordinates || account && contributes && (for_whom.is_none() || is_me(for_whom)),
+        Rule::OpenStream(new) if account => coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref())),
+        Rule::OpenStream(new) => coordinates && (new.source.is_none() || state.streams.iter().any(|stream| stream.source == new.source)),
         Rule::OwnStream(stream, for_whom) => match owner(stream).ok_or_else(|| no_stream(stream))? {
             Some(owner) => coordinates || contributes && *owner == actor.id,
             None => coordinates || contributes && (for_whom.is_none() || is_me(for_whom)),
@@ -370,6 +372,9 @@ fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
             "a stream is given away by its owner or by whoever coordinates",
             "Ask the owner or whoever coordinates. A stream that nobody owns you may take for yourself.",
         ),
+        (Rule::OpenStream(_), Standing::Coordinator) => {
+            ("a guest cannot add a source to the incident", "Ask someone with an account to open this stream.")
+        }
         (Rule::OpenStream(_), _) => (
             "streams are opened by people with an account, for themselves, and by whoever coordinates, for anybody",
             "Open it without an owner or with yourself as owner, or ask whoever coordinates.",
