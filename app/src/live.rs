@@ -17,7 +17,11 @@ use ledger::id::Slug;
 use ledger::state::State;
 use leptos::prelude::*;
 use std::sync::Arc;
+use std::time::Duration;
 use wire::Wire;
+
+/// The longest the server stays silent on a live connection.
+pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 
 /// The incident on screen, as far as the browser holds it. Context of the whole interface.
 #[derive(Clone, Copy)]
@@ -30,6 +34,8 @@ pub struct Live {
     pub connection: RwSignal<Connection>,
     /// The time the screen is at, if not now.
     pub past: Past,
+    /// A problem on the server that this reader should know about, for as long as it lasts.
+    pub(crate) warning: RwSignal<Option<String>>,
     wire: Wire,
 }
 
@@ -82,7 +88,14 @@ impl Live {
     /// An interface without an incident.
     pub fn new() -> Self {
         let connection = RwSignal::new(Connection::Server);
-        Self { room: RwSignal::new(None), sources: RwSignal::new(None), connection, past: Past::new(), wire: Wire::new() }
+        Self {
+            room: RwSignal::new(None),
+            sources: RwSignal::new(None),
+            connection,
+            past: Past::new(),
+            warning: RwSignal::new(None),
+            wire: Wire::new(),
+        }
     }
 
     /// Begins with the page of an incident, at the time it was made for. Within the same incident the screen stays where it is.

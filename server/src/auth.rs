@@ -4,6 +4,7 @@
 //! random and leave this module once, to whoever they are for; the store keeps their sha256.
 
 mod error;
+mod links;
 mod name;
 mod password;
 mod slowdown;
@@ -126,6 +127,12 @@ impl Auth {
         self.keep_person(actor, new, password::UNUSABLE.to_owned(), now).await
     }
 
+    /// Changes an account's password and signs it out everywhere.
+    pub(crate) async fn set_password(&self, actor: &ActorId, password: &str) -> Result<(), AuthError> {
+        let hash = self.passwords.hash(password).await?;
+        Ok(self.people.set_password_hash(actor, &hash).await?)
+    }
+
     /// What everybody is called, guests included.
     pub async fn names(&self) -> Result<Names, AuthError> {
         Ok(self.people.list_names().await?)
@@ -138,13 +145,15 @@ impl Auth {
         let person = self.people.find_person_by_name(name).await?;
         // An unknown name takes as long as a wrong password, so that time does not tell which names exist.
         let fits = self.passwords.verify(password, person.as_ref().map(|person| person.password_hash.as_str())).await?;
-        match person {
-            Some(person) if fits => {
-                self.slowdown.forget(name);
-                Ok(SignIn::Yes { cookie: self.open_session(&person.actor, None, now, Micros(i64::MAX)).await? })
-            }
-            _ => Ok(SignIn::No),
+        let Some(person) = person.filter(|_| fits) else { return Ok(SignIn::No) };
+        let cookie = self.open_session(&person.actor, None, now, Micros(i64::MAX)).await?;
+        // Checked after the session is stored, so that a concurrent password change either ends the session or is seen here.
+        if self.people.find_enabled_person(&person.actor).await? != Some(person) {
+            self.end_session(&cookie).await?;
+            return Ok(SignIn::No);
         }
+        self.slowdown.forget(name);
+        Ok(SignIn::Yes { cookie })
     }
 
     /// Opens a session for an account without its password, for the demo, where a visitor picks who they are. Answers the cookie's value.
@@ -162,7 +171,10 @@ impl Auth {
             Some(link) => self.guest(&session.actor, link, now).await?,
         };
         if visitor.is_some() && now.0.saturating_sub(session.last_seen_at.0) >= TOUCH_US {
-            self.people.extend_session(&sha256, now, session_end(now, latest)).await?;
+            // Reading must keep working on a full disk. The next request tries again.
+            if let Err(error) = self.people.extend_session(&sha256, now, session_end(now, latest)).await {
+                tracing::debug!(%error, "a session could not be extended");
+            }
         }
         Ok(visitor)
     }
@@ -184,16 +196,14 @@ impl Auth {
 
     /// Where a join link leads, if it still works.
     pub async fn invitation(&self, secret: &str, now: Micros) -> Result<Option<Invitation>, AuthError> {
-        let Some(sha256) = token::sha256_of(secret) else { return Ok(None) };
-        let link = self.people.find_link_by_secret(&sha256).await?.filter(|link| link.expires_at > now);
+        let link = self.find_active_link(secret, now).await?;
         Ok(link.map(|link| Invitation { ledger: link.ledger, slug: link.slug, role: link.role, expires_at: link.expires_at }))
     }
 
     /// Comes in by a join link under a name of one's own; none if the link does not work. The session ends with the link at the latest.
     pub async fn enter_by_link(&self, secret: &str, name: &str, now: Micros) -> Result<Option<Entered>, AuthError> {
         let name = name::parse(name)?;
-        let Some(sha256) = token::sha256_of(secret) else { return Ok(None) };
-        let Some(link) = self.people.find_link_by_secret(&sha256).await?.filter(|link| link.expires_at > now) else { return Ok(None) };
+        let Some(link) = self.find_active_link(secret, now).await? else { return Ok(None) };
         let actor = new_actor();
         self.people.add_guest(&Guest { actor: actor.clone(), name, link: link.link.clone(), created_at: now }).await?;
         let cookie = self.open_session(&actor, Some(link.link), now, link.expires_at).await?;
@@ -209,11 +219,7 @@ impl Auth {
         made_by: &ActorId,
         latest: Micros,
     ) -> Result<(String, Micros), AuthError> {
-        let link = match self.people.find_guest(made_by).await? {
-            Some(guest) => self.people.find_link(&guest.link).await?,
-            None => None,
-        };
-        let expires_at = link.map_or(latest, |link| link.expires_at.min(latest));
+        let expires_at = self.effective_expiry(made_by, latest).await?;
         let (token, token_sha256) = token::random()?;
         let (ledger, stream, made_by) = (ledger.clone(), stream.clone(), made_by.clone());
         self.people.add_upload(&UploadRow { token_sha256, ledger, stream, made_by, expires_at }).await?;
@@ -228,7 +234,10 @@ impl Auth {
     /// What an upload token allows, if it is one and has not ended.
     pub async fn upload(&self, token: &str, now: Micros) -> Result<Option<Upload>, AuthError> {
         let Some(sha256) = token::sha256_of(token) else { return Ok(None) };
-        let Some(upload) = self.people.find_upload(&sha256).await?.filter(|upload| upload.expires_at > now) else { return Ok(None) };
+        let Some(upload) = self.people.find_upload(&sha256).await? else { return Ok(None) };
+        if self.effective_expiry(&upload.made_by, upload.expires_at).await? <= now {
+            return Ok(None);
+        }
         let maker = self.people.find_person(&upload.made_by).await?;
         // Guests are people: a program gets an account.
         let nature = maker.as_ref().map_or(Nature::Person, nature_of);
@@ -253,7 +262,7 @@ impl Auth {
     }
 
     async fn account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
-        Ok(self.people.find_person(actor).await?.map(|person| Visitor {
+        Ok(self.people.find_enabled_person(actor).await?.map(|person| Visitor {
             actor: Actor { id: person.actor.clone(), nature: nature_of(&person), via: Via::Account { admin: person.admin } },
             name: Name { name: person.name, by_link: false, agent: person.agent },
             only: None,
@@ -262,7 +271,8 @@ impl Auth {
 
     /// A guest, while their link lasts, and until when that is.
     async fn guest(&self, actor: &ActorId, link: &str, now: Micros) -> Result<(Option<Visitor>, Micros), AuthError> {
-        let Some(link) = self.people.find_link(link).await?.filter(|link| link.expires_at > now) else { return Ok((None, now)) };
+        let Some(link) = self.people.find_link(link).await? else { return Ok((None, now)) };
+        let Some(link) = self.keep_if_active(link, now).await? else { return Ok((None, now)) };
         let visitor = self.people.find_guest(actor).await?.map(|guest| Visitor {
             actor: Actor { id: guest.actor, nature: Nature::Person, via: Via::Link { role: link.role } },
             name: Name { name: guest.name, by_link: true, agent: false },

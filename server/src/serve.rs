@@ -107,7 +107,11 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
             .map_or_else(|| format!("http://{address}"), |url| url.as_str().trim_end_matches('/').to_owned()),
         demo: options.demo,
     });
-    engine.note_start(&config.digest).await.map_err(|error| ServeError::Demo(error.to_string()))?;
+    engine.note_start(&config.digest).await.map_err(|error| StoreError::Folder {
+        attempted: "record the server start in",
+        path: options.data.clone(),
+        source: io::Error::other(error),
+    })?;
     if options.demo {
         crate::demo::prepare(&engine).await.map_err(ServeError::Demo)?;
     }
@@ -118,6 +122,7 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
     let prober = tokio::spawn(engine.sources.clone().keep_probing());
     let watcher = tokio::spawn(watch_store(engine.clone()));
     let watched = tokio::spawn(engine.clone().keep_watching());
+    let purger = tokio::spawn(engine.clone().keep_purging());
     let swept = tokio::spawn(sweep(engine.clone()));
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let served = axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {
@@ -131,6 +136,7 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
     watched.abort();
     prober.abort();
     watcher.abort();
+    purger.abort();
     swept.abort();
     store.close().await;
     tracing::info!("stopped");

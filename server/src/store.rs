@@ -10,10 +10,12 @@ pub mod links;
 mod migrations;
 pub mod people;
 mod postgres;
+mod revocation;
 mod rows;
 mod sqlite;
 
 pub use error::StoreError;
+pub(crate) use error::is_disk_full;
 pub use folder::{DataFolder, WriterLock};
 pub use people::People;
 pub use postgres::PostgresStore;
@@ -46,7 +48,7 @@ pub trait Ledgers: Send + Sync {
     async fn append(&self, ledger: &LedgerId, expected_seq: u64, command: &CommandId, records: &[Record]) -> Result<Appended, StoreError>;
 
     /// As [`append`](Ledgers::append), and in the same transaction puts the bodies of `rewritten` in the place of those that these records
-    /// had. When it answers `Written`, what stood there is gone from the files of the database.
+    /// had. The old bodies may remain in the database files until [`purge_redacted`](Ledgers::purge_redacted) returns `true`.
     async fn redact(
         &self,
         ledger: &LedgerId,
@@ -55,6 +57,21 @@ pub trait Ledgers: Send + Sync {
         records: &[Record],
         rewritten: &[Record],
     ) -> Result<Appended, StoreError>;
+
+    /// Erases leftover copies of redacted content from the database files. Returns `false` while a reader keeps them in use.
+    async fn purge_redacted(&self) -> Result<bool, StoreError> {
+        Ok(true)
+    }
+
+    /// Changes a ledger's slug. Returns `false` if the slug is taken or the store does not support renaming.
+    async fn rename_ledger(&self, _ledger: &LedgerId, _slug: &Slug) -> Result<bool, StoreError> {
+        Ok(false)
+    }
+
+    /// Fails if the store is unreachable or known to be unable to accept a write.
+    async fn check_ready(&self) -> Result<(), StoreError> {
+        self.data_version().await.map(drop)
+    }
 
     /// The texts that hold all of the words, each as it stands or as a part of another; upper and lower case are the same. At most `limit`.
     async fn search(&self, words: &[String], limit: u32) -> Result<Vec<Found>, StoreError>;

@@ -107,6 +107,8 @@ const writes = [
   ["change-severity", { severity: "3", why: "" }, [401, 404, 403, 403, 403, 403, 200]],
   ["describe-incident", { title: "Another title", onset: "", description: "" }, [401, 404, 403, 403, 403, 403, 200]],
   ["join-link", { role: "reader", hours: "1" }, [401, 404, 403, 403, 403, 403, 200]],
+  ["list-join-links", {}, [401, 404, 403, 403, 403, 403, 200]],
+  ["revoke-join-link", { link: "no-such-link" }, [401, 404, 403, 403, 403, 403, 404]],
   ["open-stream", { name: "more", source: "" }, [401, 404, 403, 403, 403, 200, 200]],
 ];
 const reads = [
@@ -230,7 +232,7 @@ test("every server function is in this table or excused", async () => {
     // What follows from a record, tested where the record is made: by its owner alone, as `may` says in its own table.
     ..."see-question take-question reassign-question answer-question close-question record-finding complete-finding amend-finding retract-claim affirm-claims add-refuter look-for relate-hypothesis demote-hypothesis propose-cause rate-evidence expect-answer revise-paragraph excuse-absence score-prediction note-contradiction explain-contradiction expect-effect decide-action confirm-action correct-action measure-effect cancel-query own-stream close-incident reopen-incident correct-moment name-milestone".split(" "),
     // Coming in, opening, and the reads behind the pages above.
-    ..."open-incident sign-in sign-out choose-zone join become incidents incident-page war-room stream stream-page thing hypotheses post-mortem ratings frame result demo-people read-paste since brief search leadership queue-map timeline timed moved".split(" "),
+    ..."open-incident sign-in sign-out choose-zone join account-name become incidents incident-page war-room stream stream-page thing hypotheses post-mortem ratings frame result demo-people read-paste since brief search leadership queue-map timeline timed moved".split(" "),
   ]);
   const folder = new URL("../../app/src/api/", import.meta.url);
   const files = (await readdir(folder)).filter((name) => name.endsWith(".rs"));

@@ -2,10 +2,14 @@
 
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
+use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::door::{clear_cookie, cookie, door, go_on, invalid, set_cookie, set_zone};
 use super::error::ApiError;
+use super::records::ActiveLink;
+use ledger::id::Slug;
 use leptos::prelude::*;
+use server_fn::codec::GetUrl;
 
 /// Signs in and goes on to the page that was asked for.
 #[server(prefix = "/rpc", endpoint = "sign-in")]
@@ -28,14 +32,40 @@ pub async fn sign_out() -> Result<(), ApiError> {
     Ok(())
 }
 
-/// Comes in by a join link under a name.
+/// The name of the signed-in account; `None` for guests and anonymous visitors.
+#[server(prefix = "/rpc", endpoint = "account-name", input = GetUrl, output = Text)]
+pub async fn account_name() -> Result<Option<String>, ApiError> {
+    let (_, session) = door().await?;
+    Ok(session.account().map(|me| me.name.name.clone()))
+}
+
+/// Follows a join link. An account stays signed in; anyone else becomes a guest called `name`.
 #[server(prefix = "/rpc", endpoint = "join")]
-pub async fn join(secret: String, name: String) -> Result<(), ApiError> {
-    let (backend, _) = door().await?;
-    let (cookie, slug) = backend.join(&secret, &name).await?;
-    set_cookie(&cookie)?;
-    leptos_axum::redirect(&format!("/i/{slug}"));
+pub async fn join(secret: String, #[server(default)] name: String) -> Result<(), ApiError> {
+    let (backend, session) = door().await?;
+    let slug = if session.account().is_some() {
+        backend.join_with_account(&session, &secret).await?
+    } else {
+        let (cookie, slug) = backend.join(&secret, &name).await?;
+        set_cookie(&cookie)?;
+        slug
+    };
+    go_on(&format!("/i/{slug}"));
     Ok(())
+}
+
+/// Lists an incident's active join links, newest first.
+#[server(prefix = "/rpc", endpoint = "list-join-links")]
+pub async fn list_join_links(slug: Slug) -> Result<Vec<ActiveLink>, ApiError> {
+    let (backend, session) = door().await?;
+    backend.list_join_links(&session, &slug).await
+}
+
+/// Revokes a join link by its ID and signs out its guests.
+#[server(prefix = "/rpc", endpoint = "revoke-join-link")]
+pub async fn revoke_join_link(slug: Slug, link: String) -> Result<(), ApiError> {
+    let (backend, session) = door().await?;
+    backend.revoke_join_link(&session, &slug, &link).await
 }
 
 /// Only in the demo: becomes somebody.

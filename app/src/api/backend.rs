@@ -2,13 +2,14 @@
 
 use super::error::ApiError;
 use super::records::{
-    DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, MapTaken, Me, PasteRead, QueueMapAsk,
-    QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, TakeForm, TakeMapForm, TakeOverForm, Timed, UploadToken,
+    ActiveLink, DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, MapTaken, Me, PasteRead,
+    QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, TakeForm, TakeMapForm, TakeOverForm, Timed,
+    UploadToken,
 };
 use async_trait::async_trait;
 use axum::http::{HeaderMap, header};
 use evidence::time::{Micros, Window, Zone};
-use ledger::actor::Names;
+use ledger::actor::{Names, Via};
 use ledger::command::{Command, Made};
 use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug, StreamKey};
@@ -25,6 +26,13 @@ pub struct Session {
     pub only: Option<Slug>,
     /// The zone that they see beside UTC, by its name.
     pub zone: Option<String>,
+}
+
+impl Session {
+    /// The caller, if signed in with an account rather than as a guest.
+    pub fn account(&self) -> Option<&Me> {
+        self.me.as_ref().filter(|me| matches!(me.actor.via, Via::Account { .. }))
+    }
 }
 
 /// The value of one cookie of a request.
@@ -121,6 +129,14 @@ pub trait Backend: Send + Sync + 'static {
     ) -> Result<Made, ApiError>;
     /// Makes a join link.
     async fn join_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError>;
+    /// Lists an incident's active join links, newest first.
+    async fn list_join_links(&self, _session: &Session, _slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
+        Ok(Vec::new())
+    }
+    /// Revokes a join link and signs out its guests.
+    async fn revoke_join_link(&self, _session: &Session, _slug: &Slug, _link: &str) -> Result<(), ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Makes an upload token for a stream, good for so many hours.
     async fn upload_token(&self, session: &Session, slug: &Slug, stream: &StreamKey, hours: u32) -> Result<UploadToken, ApiError>;
     /// Revokes all upload tokens of a stream; answers how many were still good.
@@ -131,6 +147,14 @@ pub trait Backend: Send + Sync + 'static {
     async fn sign_out(&self, cookie: &str);
     /// Comes in by a join link under a name; answers the cookie's value and the incident.
     async fn join(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError>;
+    /// Follows a join link without giving up the caller's account. Returns the incident.
+    async fn join_with_account(&self, _session: &Session, _secret: &str) -> Result<Slug, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
+    fn uses_https(&self) -> bool {
+        false
+    }
     /// Only in the demo: becomes somebody; answers the cookie's value.
     async fn become_person(&self, person: &str) -> Result<String, ApiError>;
     /// Only in the demo: who one may be.

@@ -293,31 +293,34 @@ pub(super) fn cookie() -> Option<String> {
 
 /// The cookie ends with the browser; the server ends the session after twelve hours without use.
 pub(super) fn set_cookie(value: &str) -> Result<(), ApiError> {
-    write_cookie(&format!("{COOKIE}={value}; Path=/; HttpOnly; SameSite=Lax"))
+    write_cookie(&format!("{COOKIE}={value}"))
 }
 
 /// Keeps the zone beside UTC for a year; an empty name forgets it.
 pub(super) fn set_zone(name: &str) -> Result<(), ApiError> {
     let age = if name.is_empty() { 0 } else { 31_536_000 };
-    write_cookie(&format!("{ZONE}={name}; Path=/; HttpOnly; SameSite=Lax; Max-Age={age}"))
+    write_cookie(&format!("{ZONE}={name}; Max-Age={age}"))
 }
 
 /// Forgets who was here, and the zone they chose.
 pub(super) fn clear_cookie() -> Result<(), ApiError> {
     set_zone("")?;
-    write_cookie(&format!("{COOKIE}=; Path=/; HttpOnly; SameSite=Lax; Max-Age=0"))
+    write_cookie(&format!("{COOKIE}=; Max-Age=0"))
 }
 
 fn write_cookie(text: &str) -> Result<(), ApiError> {
     let response = use_context::<leptos_axum::ResponseOptions>().ok_or_else(unwired)?;
-    let value = HeaderValue::from_str(text).map_err(|_| unwired())?;
+    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(unwired)?;
+    let secure = if backend.uses_https() { "; Secure" } else { "" };
+    let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}")).map_err(|_| unwired())?;
     response.append_header(SET_COOKIE, value);
     Ok(())
 }
 
-/// Only to a page of this server: an address that begins with one slash.
+/// Redirects to `next` if it is a path on this server, otherwise to the start page.
+/// Browsers read a backslash as a slash and drop tabs and line breaks, so either could hide a leading `//`.
 pub(super) fn go_on(next: &str) {
-    let safe = next.starts_with('/') && !next.starts_with("//") && !next.contains('\\');
+    let safe = next.starts_with('/') && !next.starts_with("//") && !next.contains('\\') && !next.contains(char::is_control);
     leptos_axum::redirect(if safe { next } else { "/" });
 }
 

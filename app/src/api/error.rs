@@ -36,6 +36,12 @@ pub enum ApiError {
 }
 
 impl ApiError {
+    /// The error for a write that failed for lack of disk space.
+    pub fn disk_full() -> Self {
+        let hint = "Ask the server's administrator to free some space, then try again.";
+        Refusal::new(RefusalKind::ReadOnly, "could not save", "the server's disk is full", hint).into()
+    }
+
     /// What to do next, in one sentence.
     pub fn todo(&self) -> String {
         match self {

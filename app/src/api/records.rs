@@ -11,7 +11,7 @@ pub use found::{Hit, Hits, RedactForm, Redacted};
 pub use leadership::{Choice, LeadershipAsk, LeadershipPage, Missed, NOTHING, Sheet, SheetChart, TakeForm};
 pub use past::{AsOf, LogEnd};
 pub use queue_map::{MapTaken, QueueMapAsk, QueueMapPage, TakeMapForm};
-pub use secrets::{JoinLink, UploadToken};
+pub use secrets::{ActiveLink, JoinLink, UploadToken};
 pub use timed::{TakeOverForm, Timed, TimedRow};
 
 use evidence::query::{Query, SourceKind};

@@ -1,6 +1,6 @@
 //! The browser's end of the live events.
 
-use super::{Connection, Live, RoomState};
+use super::{Connection, HEARTBEAT_INTERVAL, Live, RoomState};
 use crate::api::codec::from_json;
 use crate::api::records::SourceCard;
 use crate::glue;
@@ -25,6 +25,8 @@ use wasm_bindgen_futures::JsFuture;
 const HIDDEN: Duration = Duration::from_secs(20);
 /// How long after a failure it is tried again.
 const RETRY: Duration = Duration::from_secs(3);
+/// How late the greeting or a heartbeat may be before the connection counts as lost.
+const GRACE: Duration = Duration::from_secs(10);
 /// How long the page says that the connection is back.
 const SETTLED: Duration = Duration::from_secs(10);
 /// The state of `EventSource` in which it will not try again by itself.
@@ -51,6 +53,7 @@ thread_local! {
 /// An open stream; dropping it closes it.
 struct Stream {
     source: EventSource,
+    watchdog: Option<Timer>,
     // The browser calls these for as long as the stream is open.
     _listeners: Vec<Closure<dyn FnMut(MessageEvent)>>,
 }
@@ -58,6 +61,15 @@ struct Stream {
 impl Drop for Stream {
     fn drop(&mut self) {
         self.source.close();
+    }
+}
+
+/// A timeout that is cancelled when dropped.
+struct Timer(TimeoutHandle);
+
+impl Drop for Timer {
+    fn drop(&mut self) {
+        self.0.clear();
     }
 }
 
@@ -97,6 +109,7 @@ impl Wire {
         live.connection.set(Connection::Server);
         live.room.set(None);
         live.sources.set(None);
+        live.warning.set(None);
         if !self.watches.get_value() {
             self.watches.set_value(true);
             self.watch_visibility(live);
@@ -147,6 +160,7 @@ impl Wire {
                     live.log_after_state();
                 }
                 Err(Some(status)) if status == 409 || status == 410 => self.reload(live, "the server has a newer version"),
+                Err(Some(401)) => self.reload(live, "your session has ended"),
                 Err(_) => {
                     lose(live);
                     set_timeout(move || self.again(live, &slug), RETRY);
@@ -171,8 +185,11 @@ impl Wire {
             return;
         };
         let mut listeners = Vec::new();
-        let mut on = |kind: &str, listener: Box<dyn FnMut(MessageEvent)>| {
-            let listener = Closure::wrap(listener);
+        let mut on = |kind: &str, mut listener: Box<dyn FnMut(MessageEvent)>| {
+            let listener = Closure::<dyn FnMut(MessageEvent)>::new(move |event| {
+                self.expect_event_within(live, HEARTBEAT_INTERVAL + GRACE);
+                listener(event);
+            });
             if source.add_event_listener_with_callback(kind, listener.as_ref().unchecked_ref()).is_ok() {
                 listeners.push(listener);
             }
@@ -210,6 +227,18 @@ impl Wire {
                 }
             }),
         );
+        on("heartbeat", Box::new(move |_| found(live)));
+        on("warning", Box::new(move |event| live.warning.set(read::<Option<String>>(&event).flatten())));
+        on(
+            "moved",
+            Box::new(move |event| {
+                if let Some(slug) = read::<Slug>(&event) {
+                    self.close();
+                    // Replaces the history entry, whose URL contains redacted text.
+                    let _ = window().location().replace(&format!("/i/{slug}"));
+                }
+            }),
+        );
         on(
             "reload",
             Box::new(move |event| {
@@ -226,11 +255,33 @@ impl Wire {
                 if closed {
                     let slug = slug.clone();
                     stop();
-                    set_timeout(move || self.again(live, &slug), RETRY);
+                    set_timeout(move || self.refetch(live, &slug), RETRY);
                 }
             }),
         );
-        STREAM.set(Some(Stream { source, _listeners: listeners }));
+        STREAM.set(Some(Stream { source, watchdog: None, _listeners: listeners }));
+        self.expect_event_within(live, GRACE);
+    }
+
+    /// Restarts the watchdog. A buffering proxy or a dead network path causes silence, which `EventSource` does not report.
+    fn expect_event_within(self, live: Live, limit: Duration) {
+        let reconnect = move || {
+            lose(live);
+            stop();
+            self.listen(live);
+        };
+        STREAM.with_borrow_mut(|stream| {
+            if let Some(stream) = stream {
+                stream.watchdog = set_timeout_with_handle(reconnect, limit).ok().map(Timer);
+            }
+        });
+    }
+
+    /// Starts over after a refused stream. Unlike `EventSource`, a fetch reveals whether the session has ended.
+    fn refetch(self, live: Live, slug: &Slug) {
+        if self.follows(slug) && STREAM.with_borrow(Option::is_none) {
+            self.fetch(live);
+        }
     }
 
     fn fold(self, live: Live, entry: &Entry) {

@@ -39,6 +39,7 @@ pub fn ConnectionLine() -> impl IntoView {
                         }
                     })
             }}
+            {move || live?.warning.get().map(|warning| view! { <p class="net off">{warning}</p> })}
         </div>
     }
 }

@@ -38,7 +38,7 @@ pub fn RedactionForm(
     view! {
         <CommandForm action=redact name="redact" label="Take something out of the record">
             <p class="meta">
-                "For secrets and personal data. They are removed for good from this server and from later exports; digests, who did it and why stay on record. Existing backups still hold them."
+                "For secrets and personal data. They are removed for good from this server and from later exports; digests, who did it and why stay on record. Existing backups still hold them. If the incident's URL contains the text from its title, the URL changes and old links stop working."
             </p>
             <label>"The exact text" <input type="text" name="text" node_ref=text autocomplete="off"/></label>
             <label>

@@ -2,13 +2,16 @@
 
 use super::DONE;
 use super::problem::Problem;
-use crate::store::{DataFolder, Ledgers, SqliteStore};
+use crate::store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use clap::Args;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use tar::{Builder, Header};
 use tempfile::NamedTempFile;
+
+/// How often a backup is started before redactions make it give up.
+const ATTEMPTS: u32 = 10;
 
 /// Write everything to one file, also beside a running server.
 ///
@@ -38,22 +41,52 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
         return Err(Problem::because(what, "the file is there already", "Name a new file, or move the old one away."));
     }
     let folder = DataFolder::existing(&arguments.data).map_err(|error| Problem::of_data(&what, &error))?;
-    let unwritable = |error: io::Error| Problem::new(&what, &error, "Check the rights on that folder and the space left on its disk.");
-    // Both temporary files stand beside the final one: a name can only be given on the same disk.
-    let beside = file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let copies = tempfile::Builder::new().prefix(".inquest-backup-").tempdir_in(beside).map_err(unwritable)?;
-    let copy = copies.path().join("inquest.db");
     let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
-    store.copy_to(&copy).await.map_err(|error| Problem::of_data(&what, &error))?;
+    let written = back_up(&store, &folder, file).await;
     store.close().await;
-    // The bodies come after the database: whatever an event in it names was on disk before that event.
-    let bodies = write_archive(&copy, &folder.bodies(), file, beside).map_err(unwritable)?;
+    let bodies = written.map_err(|error| match &error {
+        BackupError::Store(error) => Problem::of_data(what, error),
+        BackupError::Io(error) => Problem::new(what, error, "Check the rights on that folder and the space left on its disk."),
+        BackupError::Interrupted => Problem::new(what, &error, "Try again when the redactions are done."),
+    })?;
     println!("{}: the database and {bodies} bodies", file.display());
     Ok(DONE)
 }
 
-/// Writes the archive and answers how many bodies it holds. Only a whole archive gets the file's name.
-fn write_archive(database: &Path, bodies: &Path, file: &Path, beside: &Path) -> io::Result<u64> {
+#[derive(Debug, thiserror::Error)]
+enum BackupError {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    #[error("a redaction interrupted each of {ATTEMPTS} attempts")]
+    Interrupted,
+}
+
+/// Writes the backup and returns the number of bodies in it. Only a complete archive gets the file's name.
+async fn back_up(store: &SqliteStore, folder: &DataFolder, file: &Path) -> Result<u64, BackupError> {
+    // Temporary files go next to the final one, because a rename cannot cross file systems.
+    let beside = file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    for _ in 0..ATTEMPTS {
+        let redactions = store.count_redactions().await?;
+        let scratch = tempfile::Builder::new().prefix(".inquest-backup-").tempdir_in(beside)?;
+        let snapshot = scratch.path().join("inquest.db");
+        store.copy_to(&snapshot).await?;
+        // Bodies are copied second: each was on disk before the event that names it.
+        let (archive, bodies) = write_archive(&snapshot, &folder.bodies(), beside)?;
+        // A snapshot from before a redaction contains the secret, and may name bodies that have been deleted.
+        if store.count_redactions().await? == redactions {
+            archive.persist_noclobber(file).map_err(|error| error.error)?;
+            File::open(beside)?.sync_all()?;
+            return Ok(bodies);
+        }
+        eprintln!("A redaction was recorded during the backup; starting again.");
+    }
+    Err(BackupError::Interrupted)
+}
+
+/// Returns the archive, synced to disk, and the number of bodies in it.
+fn write_archive(database: &Path, bodies: &Path, beside: &Path) -> io::Result<(NamedTempFile, u64)> {
     let mut archive = Builder::new(NamedTempFile::new_in(beside)?);
     append(&mut archive, database, Path::new("inquest.db"))?;
     let mut count = 0;
@@ -64,16 +97,18 @@ fn write_archive(database: &Path, bodies: &Path, file: &Path, beside: &Path) -> 
                 continue;
             }
             let inside = Path::new("bodies").join(ledger.file_name().unwrap_or_default()).join(body.file_name().unwrap_or_default());
-            append(&mut archive, &body, &inside)?;
+            match append(&mut archive, &body, &inside) {
+                // Deleted since the listing: either no event names it, or the caller sees the redaction.
+                Err(error) if error.kind() == io::ErrorKind::NotFound && !body.is_symlink() => continue,
+                appended => appended?,
+            }
             count += u64::from(body.extension().is_some_and(|ending| ending == "zst"));
         }
     }
     let mut written = archive.into_inner()?;
     written.flush()?;
     written.as_file().sync_all()?;
-    written.persist_noclobber(file).map_err(|error| error.error)?;
-    File::open(beside)?.sync_all()?;
-    Ok(count)
+    Ok((written, count))
 }
 
 /// Adds a file readable by its owner only, and nothing else about the machine it comes from.

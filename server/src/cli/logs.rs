@@ -26,7 +26,8 @@ enum Format {
 impl Logs {
     /// Logs from here on.
     pub(super) fn start(self) {
-        let logs = tracing_subscriber::fmt().with_env_filter(self.log).with_writer(io::stderr);
+        // A failed log write would be reported with `eprintln!`, which panics when standard error is on a full disk.
+        let logs = tracing_subscriber::fmt().log_internal_errors(false).with_env_filter(self.log).with_writer(io::stderr);
         match self.log_format {
             Format::Text => logs.init(),
             Format::Json => logs.json().init(),

@@ -1,6 +1,6 @@
 //! What is told when a command fails.
 
-use crate::store::StoreError;
+use crate::store::{StoreError, is_disk_full};
 use std::error::Error;
 use std::fmt;
 
@@ -39,6 +39,7 @@ impl Problem {
             StoreError::NoData { .. } => "Check the folder given with --data.",
             StoreError::InUse { .. } => "Stop the other server, or give another folder with --data.",
             StoreError::Damaged { .. } => "Restore the data folder from a backup.",
+            _ if is_disk_full(error) => "The disk is full. Free some space and try again.",
             _ => "Check the folder given with --data, the rights on it and the space left on its disk.",
         };
         Self::new(what, error, next)

@@ -6,13 +6,14 @@ use super::read::read_input;
 use crate::auth::{Auth, AuthError, NewPerson};
 use crate::clock::Clock;
 use crate::house::note;
-use crate::store::{DataFolder, Ledgers, SqliteStore};
+use crate::store::{DataFolder, Ledgers, People, SqliteStore};
 use clap::{Args, Subcommand};
 use ledger::house::HouseEvent;
-use std::io::{self, IsTerminal};
+use ledger::id::ActorId;
+use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
-/// Manage accounts.
+/// Manage accounts. Changes apply at once, also while a server is running.
 #[derive(Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
@@ -22,6 +23,39 @@ pub(super) struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     Add(Add),
+    /// List the accounts with their status and type.
+    #[command(after_help = "Example:\n  inquest user list --data ./inquest-data\n\nExit codes: 0 listed, 1 failed.")]
+    List {
+        /// Data folder
+        #[arg(long, value_name = "DIR")]
+        data: PathBuf,
+    },
+    /// Change an account's password and sign it out everywhere.
+    #[command(after_help = "Example:\n  inquest user passwd Ada --data ./inquest-data < password.txt\n\nExit codes: 0 changed, 1 failed.")]
+    Passwd {
+        #[command(flatten)]
+        account: Account,
+        /// File with the new password; - is standard input
+        #[arg(long, default_value = "-", value_name = "FILE")]
+        password_file: PathBuf,
+    },
+    /// Block an account, and revoke its sessions, upload tokens and join links.
+    ///
+    /// Guests who joined through those links lose access too. Everything the account recorded keeps its name.
+    #[command(after_help = "Example:\n  inquest user disable Ada --data ./inquest-data\n\nExit codes: 0 disabled, 1 failed.")]
+    Disable(Account),
+    /// Let a disabled account sign in again.
+    #[command(after_help = "Example:\n  inquest user enable Ada --data ./inquest-data\n\nExit codes: 0 enabled, 1 failed.")]
+    Enable(Account),
+}
+
+#[derive(Args)]
+struct Account {
+    /// Account name, in any letter case
+    name: String,
+    /// Data folder
+    #[arg(long, value_name = "DIR")]
+    data: PathBuf,
 }
 
 /// Make an account, also beside a running server.
@@ -53,11 +87,70 @@ struct Add {
 }
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
-    let Command::Add(add) = arguments.command;
-    let what = format!("could not make an account for {}", add.name.trim());
-    if add.password_file.as_os_str() == "-" && io::stdin().is_terminal() {
-        eprintln!("Type the password, Enter and Ctrl-D. It is shown as you type; with --password-file it is not.");
+    match arguments.command {
+        Command::Add(add) => add_account(add).await?,
+        Command::List { data } => list_accounts(&data).await?,
+        Command::Passwd { account, password_file } => {
+            let password = read_password(&password_file)?;
+            account.update(async |people, actor| Auth::new(people).set_password(&actor, &password).await).await?;
+            println!("{} has a new password and is signed out everywhere", account.name);
+        }
+        Command::Disable(account) => {
+            account.update(async |people, actor| Ok(people.disable(&actor).await?)).await?;
+            println!("{} is disabled; their sessions, upload tokens and join links are revoked", account.name);
+        }
+        Command::Enable(account) => {
+            account.update(async |people, actor| Ok(people.enable(&actor).await?)).await?;
+            println!("{} can sign in now", account.name);
+        }
     }
+    Ok(DONE)
+}
+
+impl Account {
+    async fn update(&self, change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>) -> Result<(), Problem> {
+        let what = format!("could not change the account {}", self.name);
+        let changed = with_people(&self.data, async |people| match people.find_person_by_name(self.name.trim()).await? {
+            Some(person) => change(people, person.actor).await.map(Some),
+            None => Ok(None),
+        });
+        let changed = changed.await.map_err(|error| explain(&what, &error))?;
+        changed.ok_or_else(|| Problem::because(what, "no account has this name", "`inquest user list` shows the accounts."))
+    }
+}
+
+async fn list_accounts(data: &Path) -> Result<(), Problem> {
+    let what = "could not list the accounts";
+    let table = with_people(data, format_accounts).await.map_err(|error| explain(what, &error))?;
+    writeln!(io::stdout(), "{table}").map_err(|error| Problem::new(what, &error, "Check where standard output goes."))
+}
+
+async fn format_accounts(people: People) -> Result<String, AuthError> {
+    // The name comes last because it may contain spaces.
+    let row = |status: &str, kind: &str, name: &str| format!("{status:<10}{kind:<8}{name}");
+    let mut rows = vec![row("STATUS", "TYPE", "NAME")];
+    for person in people.list_people().await? {
+        let status = if people.find_enabled_person(&person.actor).await?.is_some() { "active" } else { "disabled" };
+        let kind = match (person.agent, person.admin) {
+            (true, _) => "agent",
+            (false, true) => "admin",
+            (false, false) => "person",
+        };
+        rows.push(row(status, kind, &person.name));
+    }
+    Ok(rows.join("\n"))
+}
+
+/// Opens an existing data folder for the duration of `work`.
+async fn with_people<T>(data: &Path, work: impl AsyncFnOnce(People) -> Result<T, AuthError>) -> Result<T, AuthError> {
+    let store = SqliteStore::open(&DataFolder::existing(data)?).await?;
+    let result = work(store.people()).await;
+    store.close().await;
+    result
+}
+
+async fn add_account(add: Add) -> Result<(), Problem> {
+    let what = format!("could not make an account for {}", add.name.trim());
     let password = read_password(&add.password_file)?;
     let folder = DataFolder::create(&add.data).map_err(|error| Problem::of_data(&what, &error))?;
     let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
@@ -70,16 +163,23 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
     };
     store.close().await;
     noted.map_err(|error| Problem::new(&what, &error, "The account is there; the house ledger lacks its entry. Check the data folder."))?;
-    added.map_err(|error| match &error {
-        AuthError::Store(store) => Problem::of_data(what, store),
-        AuthError::BadPassword { .. } => Problem::new(what, &error, "Give a longer password on standard input or with --password-file."),
-        _ => Problem::new(what, &error, "Put that right, and try again."),
-    })?;
+    added.map_err(|error| explain(&what, &error))?;
     println!("{} can sign in now", add.name.trim());
-    Ok(DONE)
+    Ok(())
+}
+
+fn explain(what: &str, error: &AuthError) -> Problem {
+    match error {
+        AuthError::Store(store) => Problem::of_data(what, store),
+        AuthError::BadPassword { .. } => Problem::new(what, error, "Give another password on standard input or with --password-file."),
+        _ => Problem::new(what, error, "Correct that and try again."),
+    }
 }
 
 fn read_password(file: &Path) -> Result<String, Problem> {
+    if file.as_os_str() == "-" && io::stdin().is_terminal() {
+        eprintln!("Type the password, Enter and Ctrl-D. It is shown as you type; with --password-file it is not.");
+    }
     let text = String::from_utf8(read_input(file)?)
         .map_err(|error| Problem::new("could not read the password", &error.utf8_error(), "Save it as UTF-8 text."))?;
     Ok(text.strip_suffix('\n').map_or(text.as_str(), |line| line.strip_suffix('\r').unwrap_or(line)).to_owned())

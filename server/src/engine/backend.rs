@@ -6,9 +6,9 @@ use crate::zones::zone;
 use app::api::backend::{Backend, Room, Session};
 use app::api::error::ApiError;
 use app::api::records::{
-    AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, LogEnd, MapTaken, Me, PasteRead,
-    QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, SourceCard, TakeForm, TakeMapForm, TakeOverForm,
-    Timed, UploadToken, Waiting,
+    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, LogEnd, MapTaken,
+    Me, PasteRead, QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, SourceCard, TakeForm, TakeMapForm,
+    TakeOverForm, Timed, UploadToken, Waiting,
 };
 use async_trait::async_trait;
 use evidence::paste::Pasted;
@@ -23,8 +23,6 @@ use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use std::sync::Arc;
 
-/// The longest a join link lets people in.
-const LINK_HOURS: u32 = 7 * 24;
 /// The longest an upload token is good: an incident may take weeks, and its pipelines should tell of every deploy.
 const TOKEN_HOURS: u32 = 30 * 24;
 
@@ -42,7 +40,14 @@ impl Backend for Engine {
         let me = signed_in(session)?.clone();
         let rows = self.list_summaries(session).await?.iter().map(|summary| (summary.row.slug.clone(), summary.row.clone())).collect();
         let demo = self.demo_people().await;
-        Ok(Incidents { me, rows, sources: self.cards(None), command_seed: crate::ids::command().0, now: self.clock.now(), demo })
+        Ok(Incidents {
+            me,
+            rows,
+            sources: self.visible_sources(session).await?,
+            command_seed: crate::ids::command().0,
+            now: self.clock.now(),
+            demo,
+        })
     }
 
     async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<Room, ApiError> {
@@ -105,7 +110,9 @@ impl Backend for Engine {
 
     async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<Redacted, ApiError> {
         let (ledger, ..) = self.readable(session, slug).await?;
-        Engine::redact(self, &signed_in(session)?.actor, &ledger, &command_id, &form).await
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        // Pages reload during a redaction, which cancels the request. The redaction must still run to its end.
+        tokio::spawn(async move { Engine::redact(&engine, &actor, &ledger, &command_id, &form).await }).await.map_err(failed)?
     }
 
     async fn run(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RunForm) -> Result<RunStarted, ApiError> {
@@ -153,7 +160,7 @@ impl Backend for Engine {
             let source = source.as_ref()?;
             state.streams.iter().find(|stream| stream.source.as_ref() == Some(source)).map(|stream| stream.key.clone())
         };
-        Ok(match self.translate_paste(text.to_owned(), session.zone.clone()).await? {
+        Ok(match self.translate_paste(session, text.to_owned()).await? {
             Pasted::Query { source, query, note } => {
                 PasteRead::Query { stream: stream_of(&source), source, query: Box::new(query), notes: note }
             }
@@ -237,20 +244,15 @@ impl Backend for Engine {
     }
 
     async fn join_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
-        let actor = &signed_in(session)?.actor;
-        may(&state, actor, Act::MakeLink)?;
-        if role == Role::Coordinator || !(1..=LINK_HOURS).contains(&hours) {
-            return Err(refused(
-                "make the link",
-                "a link lets in investigators, responders and readers, for 1 to 168 hours",
-                "Choose another role or time.",
-            )
-            .into());
-        }
-        let expires = self.clock.now().plus_secs(i64::from(hours) * 3600);
-        let secret = self.auth.make_link(&ledger, role, &actor.id, expires).await.map_err(failed)?;
-        Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
+        self.create_link(session, slug, role, hours).await
+    }
+
+    async fn list_join_links(&self, session: &Session, slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
+        self.list_links(session, slug).await
+    }
+
+    async fn revoke_join_link(&self, session: &Session, slug: &Slug, link: &str) -> Result<(), ApiError> {
+        self.revoke_link(session, slug, link).await
     }
 
     async fn upload_token(&self, session: &Session, slug: &Slug, stream: &StreamKey, hours: u32) -> Result<UploadToken, ApiError> {
@@ -294,7 +296,15 @@ impl Backend for Engine {
     }
 
     async fn join(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError> {
-        self.join_by_link(secret, name).await
+        self.admit_guest(secret, name).await
+    }
+
+    async fn join_with_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError> {
+        self.admit_account(session, secret).await
+    }
+
+    fn uses_https(&self) -> bool {
+        self.public_url.starts_with("https://")
     }
 
     async fn become_person(&self, person: &str) -> Result<String, ApiError> {
@@ -316,7 +326,7 @@ impl Engine {
         let ledger = self.ledger_at(slug).await?;
         let state = self.state(&ledger).await?;
         may(&state, &me.actor, Act::ReadIncident).map_err(|_| ApiError::Missing)?;
-        let names = self.auth.names().await.map_err(failed)?;
+        let names = self.visible_names(session, &state).await?;
         Ok((ledger, state, names))
     }
 

@@ -3,6 +3,7 @@
 //! Write path: state (cached, plus what is new in the store) -> `may` -> `decide` -> append with the expected seq -> nudge.
 //! Query path: the same for `AskQuery`, which mints the evidence id; then the source's lane, the fetch, the reading, and `QueryAnswered`.
 
+mod access;
 mod backend;
 mod charts;
 mod clusters;
@@ -13,6 +14,7 @@ mod execute;
 mod feeds;
 mod house;
 mod leadership;
+mod links;
 mod listing;
 mod parsing;
 mod paste;
@@ -73,6 +75,7 @@ pub struct Parts {
 struct Inner {
     parts: Parts,
     rooms: rooms::Rooms,
+    purge: redact::PurgeStatus,
     runs: runs::Runs,
     watches: watch::Watches,
     drawings: Drawings,
@@ -96,6 +99,7 @@ impl Engine {
         Self(Arc::new(Inner {
             parts,
             rooms: rooms::Rooms::default(),
+            purge: redact::PurgeStatus::default(),
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
             drawings: Drawings::default(),
@@ -110,6 +114,12 @@ impl Engine {
     pub async fn ledger_at(&self, slug: &Slug) -> Result<LedgerId, ApiError> {
         self.store.find_ledger(slug).await.map_err(failed)?.ok_or(ApiError::Missing)
     }
+
+    /// A ledger's current slug, which a redaction can change.
+    pub(crate) async fn find_slug(&self, ledger: &LedgerId) -> Result<Slug, ApiError> {
+        let rows = self.store.list_ledgers().await.map_err(failed)?;
+        rows.into_iter().find(|row| row.ledger == *ledger).map(|row| row.slug).ok_or(ApiError::Missing)
+    }
 }
 
 /// A failure of the server itself: the reader gets a reference, the log gets the chain of causes.
@@ -122,5 +132,5 @@ pub fn failed(error: impl std::error::Error) -> ApiError {
         source = cause.source();
     }
     tracing::error!(reference, causes, "request failed");
-    ApiError::Failed { reference }
+    if crate::store::is_disk_full(&error) { ApiError::disk_full() } else { ApiError::Failed { reference } }
 }

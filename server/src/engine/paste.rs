@@ -1,15 +1,17 @@
-//! Reads pasted text with this server's sources and the user's time zone.
+//! Reads pasted text with the user's sources and time zone.
 
 use super::{Engine, failed};
 use crate::zones;
+use app::api::backend::Session;
 use app::api::error::ApiError;
 use evidence::paste::{Context, Pasted, SearchDefaults, read_with};
 use evidence::query::SourceKind;
 
 impl Engine {
     /// Parses on a blocking thread, because the text can be large.
-    pub(super) async fn translate_paste(&self, text: String, zone: Option<String>) -> Result<Pasted, ApiError> {
-        let (sources, cards, now) = (self.sources.known(), self.sources.cards(), self.clock.now());
+    pub(super) async fn translate_paste(&self, session: &Session, text: String) -> Result<Pasted, ApiError> {
+        let (sources, cards) = (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
+        let (zone, now) = (session.zone.clone(), self.clock.now());
         let translate = move || {
             let mut context = Context::new(&sources, now);
             for card in cards.into_iter().filter(|card| card.kind == SourceKind::Search) {

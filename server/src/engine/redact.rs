@@ -1,7 +1,12 @@
 //! Taking something out of the record: a secret, personal data.
 //!
-//! Invariant: when this answers, the bytes are in no file of this server but in backups, the chain verifies, and who did it and why is
+//! Invariant: when this succeeds, the bytes are in no file of this server but in backups, the chain verifies, and who did it and why is
 //! on record. A body that could not be removed at once goes with the next sweep.
+
+mod purge;
+mod slug;
+
+pub(super) use purge::PurgeStatus;
 
 use super::execute::{check_command_id, crowded, too_large};
 use super::{Engine, failed, raw_of};
@@ -76,7 +81,8 @@ impl Engine {
         let mut folded = room.lock().await;
         may(&folded.state, actor, Act::Redact)?;
         if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
-            return Ok(Redacted::default());
+            drop(folded);
+            return self.confirm_purged().await.map(|()| Redacted::default());
         }
         evidence.retain(|(_, body)| !is_gone(&folded.state, body));
         evidence.extend(self.holders(ledger, &folded.state, form, &mut read).await?);
@@ -97,6 +103,8 @@ impl Engine {
             command: command_id.clone(),
         };
         let record = seal(envelope, &event, crate::ids::nonce().map_err(failed)?).map_err(|error| too_large(&error))?;
+        // First, so that a redaction interrupted between the two steps can be repeated.
+        self.redact_slug(ledger, &form.text).await?;
         if self.store.redact(ledger, expected, command_id, &[record], &taking.records).await.map_err(failed)? != Appended::Written {
             return Err(crowded().into());
         }
@@ -113,8 +121,9 @@ impl Engine {
         self.0.results.clear();
         self.0.charts.clear();
         self.0.summaries.invalidate(ledger);
-        // Last, because it can fail.
-        self.catch_up(&room, &mut folded).await?;
+        let caught_up = self.catch_up(&room, &mut folded).await;
+        drop(folded);
+        self.confirm_purged().await.and(caught_up)?;
         Ok(told(&taking))
     }
 

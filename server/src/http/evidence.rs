@@ -313,6 +313,8 @@ pub fn answer(error: &ApiError) -> Response {
 /// The status an error stands for.
 pub fn status_of(error: &ApiError) -> StatusCode {
     match error {
+        // Webhook senders retry only after a 5xx.
+        _ if *error == ApiError::disk_full() => StatusCode::INSUFFICIENT_STORAGE,
         ApiError::SignIn => StatusCode::UNAUTHORIZED,
         ApiError::Missing => StatusCode::NOT_FOUND,
         ApiError::Refused { refusal } => match refusal.kind {

@@ -1,14 +1,12 @@
 //! Who is asking, and whether the request comes from our own pages.
 
-use super::AppState;
+use super::{AppState, evidence::answer};
 use app::api::backend::{Session, cookie_named};
-use app::api::records::Me;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
-use ledger::actor::Via;
 
 /// The name of the session cookie; `app` sets it on signing in.
 const COOKIE: &str = "inquest";
@@ -19,15 +17,13 @@ const ZONE: &str = "inquest-zone";
 pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, next: Next) -> Response {
     let writes = !matches!(*request.method(), Method::GET | Method::HEAD);
     // A browser sends cookies along for other sites' pages, but never their bearer tokens.
-    if writes && !bearer(request.headers()) && !same_origin(request.headers()) {
-        return (StatusCode::FORBIDDEN, "This request came from another site. Open Inquest itself and try again.\n").into_response();
+    if writes && bearer_token(request.headers()).is_none() && !same_origin(request.headers(), &state.engine.public_url) {
+        return (StatusCode::FORBIDDEN, "This request came from another site. Behind a proxy, set `public_url` to the URL you opened.\n")
+            .into_response();
     }
-    let session = match session_of(&state, request.headers()).await {
-        Ok(session) => session,
-        Err(reference) => {
-            return (StatusCode::INTERNAL_SERVER_ERROR, format!("The session could not be read (reference {reference}).\n"))
-                .into_response();
-        }
+    let session = match state.engine.authenticate(session_token(request.headers())).await {
+        Ok(session) => Session { zone: cookie_named(request.headers(), ZONE).map(str::to_owned), ..session },
+        Err(error) => return answer(&error),
     };
     let path = request.uri().path();
     if session.me.is_none() && !writes && is_page(path) {
@@ -52,37 +48,20 @@ fn is_page(path: &str) -> bool {
     !open && !data
 }
 
-async fn session_of(state: &AppState, headers: &HeaderMap) -> Result<Session, String> {
-    let zone = cookie_named(headers, ZONE).map(str::to_owned);
-    let nobody = Session { me: None, only: None, zone: None };
-    let Some(cookie) = cookie_named(headers, COOKIE) else { return Ok(nobody) };
-    let engine = &state.engine;
-    match engine.auth.session(cookie, engine.clock.now()).await {
-        Ok(Some(found)) => {
-            let only = match found.actor.via {
-                Via::Link { .. } => found.only,
-                Via::Account { .. } | Via::Upload { .. } | Via::CommandLine => None,
-            };
-            Ok(Session { me: Some(Me { actor: found.actor, name: found.name }), only, zone })
-        }
-        Ok(None) => Ok(nobody),
-        Err(error) => {
-            let reference = crate::ids::reference();
-            tracing::error!(reference, %error, "a session could not be read");
-            Err(reference)
-        }
-    }
+pub(super) fn session_token(headers: &HeaderMap) -> Option<&str> {
+    cookie_named(headers, COOKIE)
 }
 
-fn bearer(headers: &HeaderMap) -> bool {
-    headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()).is_some_and(|value| value.starts_with("Bearer "))
+pub(super) fn bearer_token(headers: &HeaderMap) -> Option<&str> {
+    headers.get(header::AUTHORIZATION)?.to_str().ok()?.strip_prefix("Bearer ").map(str::trim)
 }
 
-/// Every current browser says where a request comes from; one that says nothing is judged by its Origin.
-fn same_origin(headers: &HeaderMap) -> bool {
+/// Browsers omit `Sec-Fetch-Site` on plain HTTP, which leaves `Origin`. A proxy may rewrite `Host`, so the public URL counts too.
+fn same_origin(headers: &HeaderMap, public_url: &str) -> bool {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     match (text("sec-fetch-site"), text("origin"), text("host")) {
         (Some(site), _, _) => matches!(site, "same-origin" | "none"),
+        (None, Some(origin), _) if origin == public_url => true,
         (None, Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(_, rest)| rest == host),
         // No browser: a program that holds a cookie of its own accord.
         (None, None, _) => true,

@@ -1,8 +1,10 @@
 //! Live delivery: the state once, then every event after it, in order, without gaps.
 
-use super::{AppState, evidence::answer};
+use super::{AppState, evidence::answer, guard::session_token};
 use crate::engine::{Engine, Room};
 use app::api::backend::Session;
+use app::api::error::ApiError;
+use app::live::HEARTBEAT_INTERVAL;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::response::sse::{Event, KeepAlive, Sse};
@@ -14,6 +16,7 @@ use ledger::id::Slug;
 use ledger::ratings::without_rating;
 use ledger::record::decode;
 use serde::{Deserialize, Serialize};
+use std::collections::HashMap;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -72,12 +75,16 @@ pub async fn follow(
     let after = after.after.unwrap_or(0).max(resumed.unwrap_or(0));
     let (sender, receiver) = mpsc::channel(BEHIND);
     let stopped = state.stopped.clone();
+    let token = session_token(&headers).map(str::to_owned);
     tokio::spawn(async move {
-        let mut reader = Reader { engine, session, slug, room, after, sender, stopped, sources: String::new(), names: String::new() };
+        let mut reader = Reader { engine, token, slug, room, after, sender, stopped, last_sent: HashMap::new() };
         // The reader has gone away: nothing is left to do for it.
         let _ = reader.follow().await;
     });
-    Sse::new(messages(receiver)).keep_alive(KeepAlive::new().interval(Duration::from_secs(15)).text("alive")).into_response()
+    // An event rather than a comment, which scripts cannot see.
+    let heartbeat = KeepAlive::new().interval(HEARTBEAT_INTERVAL).event(Event::default().event("heartbeat").data("{}"));
+    // Without this header nginx holds events back until its buffer is full.
+    ([("x-accel-buffering", "no")], Sse::new(messages(receiver)).keep_alive(heartbeat)).into_response()
 }
 
 fn messages(receiver: mpsc::Receiver<Event>) -> impl Stream<Item = Result<Event, Infallible>> {
@@ -91,15 +98,15 @@ async fn stopping(stopped: &mut watch::Receiver<bool>) {
 
 struct Reader {
     engine: Engine,
-    session: Session,
+    /// The session token, checked again before every delivery.
+    token: Option<String>,
     slug: Slug,
     room: Arc<Room>,
     after: u64,
     sender: mpsc::Sender<Event>,
     stopped: watch::Receiver<bool>,
-    /// What was last sent, so that only changes are.
-    sources: String,
-    names: String,
+    /// The latest data of each kind of status event.
+    last_sent: HashMap<&'static str, String>,
 }
 
 /// The reader went away, or was told to reload.
@@ -135,6 +142,8 @@ impl Reader {
             if entries.is_empty() {
                 return Ok(());
             }
+            // Checked after reading, so that nothing written after a revocation is delivered.
+            self.check_access().await?;
             for (seq, text) in entries {
                 self.send(Event::default().event("entry").id(seq.to_string()).data(&*text)).await?;
                 self.after = seq;
@@ -153,27 +162,48 @@ impl Reader {
 
     /// What is not in the ledger: rights, who is called what, how the sources do.
     async fn look(&mut self) -> Result<(), Gone> {
-        let Ok((_, state, names)) = self.engine.readable(&self.session, &self.slug).await else {
-            return self.tell_to_reload("your access to this incident has changed").await;
-        };
-        let names = serde_json::to_string(&names).map_err(|_| Gone)?;
-        if names != self.names {
-            self.send(Event::default().event("names").data(&names)).await?;
-            self.names = names;
+        let session = self.check_access().await?;
+        let (_, state, names) = self.engine.readable(&session, &self.slug).await.map_err(|error| self.end_after(&error))?;
+        self.send_if_changed("names", names).await?;
+        self.send_if_changed("sources", self.engine.cards_for(&self.room.ledger, &self.slug, &state)).await?;
+        self.send_if_changed("warning", self.engine.purge_warning(&session, &state)).await
+    }
+
+    /// Ends the stream if the session has ended or the incident has a new slug.
+    async fn check_access(&self) -> Result<Session, Gone> {
+        let session = self.engine.reauthenticate(self.token.as_deref()).await.map_err(|error| self.end_after(&error))?;
+        if self.engine.ledger_at(&self.slug).await == Err(ApiError::Missing) {
+            let slug = self.engine.find_slug(&self.room.ledger).await.map_err(|error| self.end_after(&error))?;
+            return Err(self.end_with("moved", &serde_json::json!(slug)));
         }
-        let sources = serde_json::to_string(&self.engine.cards_for(&self.room.ledger, &self.slug, &state)).map_err(|_| Gone)?;
-        if sources != self.sources {
-            self.send(Event::default().event("sources").data(&sources)).await?;
-            self.sources = sources;
+        Ok(session)
+    }
+
+    async fn send_if_changed(&mut self, kind: &'static str, value: impl Serialize) -> Result<(), Gone> {
+        let data = serde_json::to_string(&value).map_err(|_| Gone)?;
+        if self.last_sent.get(kind) != Some(&data) {
+            self.send(Event::default().event(kind).data(&data)).await?;
+            self.last_sent.insert(kind, data);
         }
         Ok(())
     }
 
-    async fn tell_to_reload(&self, why: &str) -> Result<(), Gone> {
-        let reload = Event::default().event("reload").data(serde_json::json!({ "why": why }).to_string());
-        // Whether it is heard or not, this stream ends here.
-        let _ = self.sender.try_send(reload);
-        Err(Gone)
+    fn end_after(&self, error: &ApiError) -> Gone {
+        match error {
+            ApiError::SignIn | ApiError::Missing => self.tell_to_reload("your access to this incident has changed"),
+            // A server failure may pass, and the browser reconnects by itself.
+            _ => Gone,
+        }
+    }
+
+    fn tell_to_reload(&self, why: &str) -> Gone {
+        self.end_with("reload", &serde_json::json!({ "why": why }))
+    }
+
+    fn end_with(&self, kind: &str, data: &serde_json::Value) -> Gone {
+        // The stream ends whether or not there is room for this last event.
+        let _ = self.sender.try_send(Event::default().event(kind).data(data.to_string()));
+        Gone
     }
 
     /// A reader that takes nothing for a while is told to reload rather than skipped.
@@ -181,7 +211,7 @@ impl Reader {
         match self.sender.send_timeout(event, PATIENCE).await {
             Ok(()) => Ok(()),
             Err(mpsc::error::SendTimeoutError::Closed(_)) => Err(Gone),
-            Err(mpsc::error::SendTimeoutError::Timeout(_)) => self.tell_to_reload("this page fell behind").await,
+            Err(mpsc::error::SendTimeoutError::Timeout(_)) => Err(self.tell_to_reload("this page fell behind")),
         }
     }
 }

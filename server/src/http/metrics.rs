@@ -66,14 +66,11 @@ pub async fn healthy() -> &'static str {
     "alive\n"
 }
 
-/// The store answers too.
+/// The store is reachable and has space for a write.
 pub async fn ready(State(state): State<AppState>) -> Response {
-    match state.engine.store.data_version().await {
-        Ok(_) => "ready\n".into_response(),
-        Err(error) => {
-            tracing::error!(%error, "not ready: the store does not answer");
-            (StatusCode::SERVICE_UNAVAILABLE, "the store does not answer; the log says why\n").into_response()
-        }
+    match state.engine.store.check_ready().await.map_err(crate::engine::failed) {
+        Ok(()) => "ready\n".into_response(),
+        Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("not ready: {error}\n")).into_response(),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Files from machines without a browser, and pictures from the clipboard: the bytes become evidence of a stream.
 
-use super::{AppState, evidence::answer};
+use super::{AppState, evidence::answer, guard::bearer_token};
 use crate::engine::{failed, is_gone, raw_of};
 use app::api::backend::Session;
 use app::api::error::ApiError;
@@ -13,7 +13,6 @@ use axum::response::{IntoResponse, Response};
 use evidence::capture_time;
 use evidence::time::{TimeError, parse_moment};
 use futures::StreamExt;
-use ledger::actor::Actor;
 use ledger::command::Command;
 use ledger::event::{BodyRef, Material, MomentKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
@@ -105,7 +104,7 @@ async fn take(
     headers: &HeaderMap,
     body: Body,
 ) -> Result<(EvidenceId, String), Refused> {
-    let (ledger, actor) = uploader(state, session, slug, headers).await?;
+    let (ledger, actor) = state.engine.authenticate_upload(session, slug, bearer_token(headers)).await?;
     let material = if about.kind == "picture" {
         Material::Picture {
             shows: if about.title.trim().is_empty() { "a picture from the clipboard".to_owned() } else { about.title.clone() },
@@ -189,17 +188,4 @@ async fn keep(state: &AppState, ledger: &LedgerId, media_type: &str, body: Body)
         writer.write(&chunk).await.map_err(failed)?;
     }
     Ok(writer.finish(false).await.map_err(failed)?)
-}
-
-/// By an upload token, which is good for one stream of one incident; or by the session.
-async fn uploader(state: &AppState, session: &Session, slug: &Slug, headers: &HeaderMap) -> Result<(LedgerId, Actor), ApiError> {
-    let engine = &state.engine;
-    let bearer = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()).and_then(|value| value.strip_prefix("Bearer "));
-    let Some(token) = bearer else {
-        let (ledger, _, _) = engine.readable(session, slug).await?;
-        return Ok((ledger, session.me.as_ref().ok_or(ApiError::SignIn)?.actor.clone()));
-    };
-    let upload = engine.auth.upload(token.trim(), engine.clock.now()).await.map_err(failed)?.ok_or(ApiError::SignIn)?;
-    let ledger = engine.ledger_at(slug).await?;
-    if upload.ledger == ledger { Ok((ledger, upload.actor)) } else { Err(ApiError::Missing) }
 }

@@ -1,6 +1,7 @@
 //! What a store could not do.
 
 use ledger::id::LedgerId;
+use std::error::Error;
 use std::io;
 use std::path::PathBuf;
 
@@ -76,4 +77,17 @@ impl StoreError {
     pub(super) fn database(attempted: &'static str) -> impl FnOnce(sqlx::Error) -> Self {
         move |source| Self::Database { attempted, source }
     }
+}
+
+/// `SQLITE_FULL`, `SQLITE_IOERR_SHMSIZE` and PostgreSQL's `disk_full`.
+const DISK_FULL_CODES: [&str; 3] = ["13", "4874", "53100"];
+
+/// Whether any cause of `error` is a lack of disk space, reported by the database or by the file system.
+pub(crate) fn is_disk_full(error: &dyn Error) -> bool {
+    std::iter::successors(error.source(), |&cause| cause.source()).any(|cause| {
+        if let Some(sqlx::Error::Database(error)) = cause.downcast_ref() {
+            return error.code().is_some_and(|code| DISK_FULL_CODES.contains(&&*code));
+        }
+        matches!(cause.downcast_ref().map(io::Error::kind), Some(io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded))
+    })
 }

@@ -2,8 +2,12 @@
 
 use super::StoreError;
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
+use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
+
+/// Enough space for a large event and its search index entries.
+const PROBE_BYTES: usize = 256 * 1024;
 
 /// A folder with everything that one server keeps.
 #[derive(Clone, Debug)]
@@ -51,6 +55,14 @@ impl DataFolder {
     /// The folder of bodies.
     pub fn bodies(&self) -> PathBuf {
         self.root.join("bodies")
+    }
+
+    /// Writes and discards a file. Unlike a free-space figure, this also detects quotas and read-only mounts.
+    pub(super) async fn check_writable(&self) -> Result<(), StoreError> {
+        let root = self.root.clone();
+        let probe = tokio::task::spawn_blocking(move || tempfile::tempfile_in(root)?.write_all(&vec![1; PROBE_BYTES]));
+        let written = probe.await.unwrap_or_else(|error| Err(error.into()));
+        written.map_err(|source| StoreError::Folder { attempted: "write to", path: self.root.clone(), source })
     }
 
     pub(super) fn lock(&self) -> Result<WriterLock, StoreError> {

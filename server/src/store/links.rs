@@ -24,6 +24,14 @@ pub struct LinkRow {
     pub uses: u32,
 }
 
+impl LinkRow {
+    /// The creation time, to the millisecond, taken from the link's UUIDv7.
+    pub(crate) fn created_at(&self) -> Option<Micros> {
+        let (secs, nanos) = uuid::Uuid::parse_str(&self.link).ok()?.get_timestamp()?.to_unix();
+        Some(Micros(i64::from(nanos / 1000)).plus_secs(secs.try_into().ok()?))
+    }
+}
+
 /// Somebody who came by a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Guest {
@@ -102,6 +110,28 @@ impl People {
         .await
         .map_err(StoreError::database("look up a join link"))?;
         found.map(link_of).transpose()
+    }
+
+    /// Lists a ledger's links, newest first, including expired ones.
+    pub(crate) async fn list_links(&self, ledger: &LedgerId) -> Result<Vec<LinkRow>, StoreError> {
+        let found: Vec<LinkColumns> = sqlx::query_as(
+            "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
+             from links k join ledgers l on l.ledger_id = k.ledger_id where k.ledger_id = $1 order by k.link_id desc",
+        )
+        .bind(&ledger.0)
+        .fetch_all(&self.reader)
+        .await
+        .map_err(StoreError::database("list the join links"))?;
+        found.into_iter().map(link_of).collect()
+    }
+
+    /// Lists the names of a link's guests in the order they joined.
+    pub(crate) async fn list_guest_names(&self, link: &str) -> Result<Vec<String>, StoreError> {
+        sqlx::query_scalar("select name from guests where link_id = $1 order by created_at_us")
+            .bind(link)
+            .fetch_all(&self.reader)
+            .await
+            .map_err(StoreError::database("list the guests of a join link"))
     }
 
     /// Keeps a guest, and counts the use of their link.

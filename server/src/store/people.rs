@@ -103,6 +103,18 @@ impl People {
         Ok(found.map(person_of))
     }
 
+    /// Like [`find_person`](Self::find_person), but `None` for a disabled account.
+    pub(crate) async fn find_enabled_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
+        let found: Option<PersonRow> = sqlx::query_as(
+            "select actor_id, name, password_hash, admin, agent, created_at_us from people where actor_id = $1 and not disabled",
+        )
+        .bind(&actor.0)
+        .fetch_optional(&self.reader)
+        .await
+        .map_err(StoreError::database("look up a person"))?;
+        Ok(found.map(person_of))
+    }
+
     /// Every account, by name.
     pub async fn list_people(&self) -> Result<Vec<Person>, StoreError> {
         let found: Vec<PersonRow> =

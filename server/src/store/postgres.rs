@@ -135,6 +135,16 @@ impl Ledgers for PostgresStore {
         Ok(if inserted.rows_affected() == 1 { Created::Yes } else { Created::SlugTaken })
     }
 
+    async fn rename_ledger(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, StoreError> {
+        let updated = sqlx::query(rows::RENAME_LEDGER)
+            .bind(&ledger.0)
+            .bind(&slug.0)
+            .execute(&self.pool)
+            .await
+            .map_err(StoreError::database("rename a ledger"))?;
+        Ok(updated.rows_affected() == 1)
+    }
+
     async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError> {
         let found: Option<String> = sqlx::query_scalar(rows::FIND_LEDGER)
             .bind(&slug.0)

@@ -10,6 +10,9 @@ use ledger::record::{Chain, Record, decode};
 pub(super) const INSERT_LEDGER: &str =
     "insert into ledgers (ledger_id, kind, slug, created_at_us) values ($1, $2, $3, $4) on conflict (slug) do nothing";
 
+pub(super) const RENAME_LEDGER: &str =
+    "update ledgers set slug = $2 where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)";
+
 pub(super) const FIND_LEDGER: &str = "select ledger_id from ledgers where slug = $1";
 
 pub(super) const LIST_LEDGERS: &str = "select l.ledger_id, l.kind, l.slug, l.created_at_us, \

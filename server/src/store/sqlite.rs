@@ -6,21 +6,37 @@ use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug};
 use ledger::record::Record;
-use sqlx::SqlitePool;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous};
+use sqlx::{Connection, SqliteConnection, SqlitePool};
 use std::time::Duration;
 
 const READERS: u32 = 4;
 /// How long a write waits for another process, such as `inquest user add`, before it fails.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a checkpoint waits for readers. Writes are blocked meanwhile.
+const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// A data folder with its database open.
 #[derive(Clone, Debug)]
 pub struct SqliteStore {
     folder: DataFolder,
-    /// One connection for the life of the store: SQLite has one writer, and `data_version` is told per connection.
+    /// A single connection, because SQLite allows one writer at a time.
     writer: SqlitePool,
     reader: SqlitePool,
+    /// Runs checkpoints and reads `data_version`, whose values are only comparable on one connection.
+    maintenance: SqlitePool,
+}
+
+fn single_connection() -> SqlitePoolOptions {
+    SqlitePoolOptions::new().max_connections(1).min_connections(1).idle_timeout(None).max_lifetime(None).test_before_acquire(false)
+}
+
+/// After a full disk or an I/O error SQLite rolls back by itself. The rollback that sqlx sends then fails, and sqlx considers the
+/// transaction open forever, so the connection has to be replaced.
+async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+    // Waits for the rollback that a dropped transaction has queued.
+    connection.ping().await?;
+    Ok(!connection.is_in_transaction())
 }
 
 impl SqliteStore {
@@ -36,12 +52,8 @@ impl SqliteStore {
             .busy_timeout(BUSY_TIMEOUT)
             // What is redacted must not stay readable in free pages.
             .pragma("secure_delete", "on");
-        let writer = SqlitePoolOptions::new()
-            .max_connections(1)
-            .min_connections(1)
-            .idle_timeout(None)
-            .max_lifetime(None)
-            .test_before_acquire(false)
+        let writer = single_connection()
+            .after_release(|connection, _| Box::pin(is_reusable(connection)))
             .connect_with(options.clone())
             .await
             .map_err(StoreError::database("open the database of the data folder"))?;
@@ -49,18 +61,30 @@ impl SqliteStore {
             .run(&writer)
             .await
             .map_err(|source| StoreError::Migrate { database: folder.database().display().to_string(), source })?;
+        let maintenance = single_connection()
+            .connect_with(options.clone().busy_timeout(CHECKPOINT_TIMEOUT))
+            .await
+            .map_err(StoreError::database("open the database of the data folder for maintenance"))?;
         let reader = SqlitePoolOptions::new()
             .max_connections(READERS)
             .test_before_acquire(false)
             .connect_with(options.pragma("query_only", "on"))
             .await
             .map_err(StoreError::database("open the database of the data folder for reading"))?;
-        Ok(Self { folder: folder.clone(), writer, reader })
+        Ok(Self { folder: folder.clone(), writer, reader, maintenance })
     }
 
     /// People, sessions, links and tokens in the same database.
     pub fn people(&self) -> People {
         People::new(self.writer.clone(), self.reader.clone())
+    }
+
+    /// Counts the redactions in all ledgers.
+    pub(crate) async fn count_redactions(&self) -> Result<i64, StoreError> {
+        sqlx::query_scalar("select count(*) from events where kind = 'text.redacted'")
+            .fetch_one(&self.reader)
+            .await
+            .map_err(StoreError::database("count the redactions"))
     }
 
     /// Writes a consistent copy of the database, as of now, to a file that is not there yet. Others may write meanwhile.
@@ -165,6 +189,16 @@ impl Ledgers for SqliteStore {
         Ok(if inserted.rows_affected() == 1 { Created::Yes } else { Created::SlugTaken })
     }
 
+    async fn rename_ledger(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, StoreError> {
+        let updated = sqlx::query(rows::RENAME_LEDGER)
+            .bind(&ledger.0)
+            .bind(&slug.0)
+            .execute(&self.writer)
+            .await
+            .map_err(StoreError::database("rename a ledger"))?;
+        Ok(updated.rows_affected() == 1)
+    }
+
     async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError> {
         let found: Option<String> = sqlx::query_scalar(rows::FIND_LEDGER)
             .bind(&slug.0)
@@ -202,12 +236,25 @@ impl Ledgers for SqliteStore {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         let appended = self.write(ledger, expected_seq, command, records, rewritten).await?;
-        // Old pages wait in the log until they are moved into the file, where secure_delete has overwritten them.
-        sqlx::query("pragma wal_checkpoint(truncate)")
-            .execute(&self.writer)
-            .await
-            .map_err(StoreError::database("empty the log of the database"))?;
+        // The redaction is committed, so a failure from here on must not be reported as a failed write.
+        if let Err(error) = self.purge_redacted().await {
+            tracing::warn!(%error, "redacted content remains in the write-ahead log");
+        }
         Ok(appended)
+    }
+
+    async fn purge_redacted(&self) -> Result<bool, StoreError> {
+        // A blocked checkpoint is not an error: SQLite reports it in the first column.
+        let blocked: bool = sqlx::query_scalar("pragma wal_checkpoint(truncate)")
+            .fetch_one(&self.maintenance)
+            .await
+            .map_err(StoreError::database("truncate the write-ahead log"))?;
+        Ok(!blocked)
+    }
+
+    async fn check_ready(&self) -> Result<(), StoreError> {
+        self.data_version().await?;
+        self.folder.check_writable().await
     }
 
     async fn search(&self, words: &[String], limit: u32) -> Result<Vec<Found>, StoreError> {
@@ -279,8 +326,10 @@ impl Ledgers for SqliteStore {
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {
-        // On the connection that writes: its own commits do not change the number, those of other processes do.
-        sqlx::query_scalar("pragma data_version").fetch_one(&self.writer).await.map_err(StoreError::database("see whether others wrote"))
+        sqlx::query_scalar("pragma data_version")
+            .fetch_one(&self.maintenance)
+            .await
+            .map_err(StoreError::database("see whether others wrote"))
     }
 
     async fn lock_writer(&self) -> Result<WriterLock, StoreError> {
@@ -290,6 +339,7 @@ impl Ledgers for SqliteStore {
     async fn close(&self) {
         // Readers first: the last connection to close, the writer, moves the log into the database file.
         self.reader.close().await;
+        self.maintenance.close().await;
         self.writer.close().await;
     }
 }

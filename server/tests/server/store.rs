@@ -73,10 +73,11 @@ macro_rules! cases {
     ($($case:ident,)*) => { [$((stringify!($case), |place| Box::pin($case(place)))),*] };
 }
 
-const CASES: [Case; 22] = cases![
+const CASES: [Case; 23] = cases![
     a_new_store_lists_no_ledger,
     a_ledger_is_found_and_listed,
     a_taken_address_is_told,
+    a_ledger_can_be_renamed_to_a_free_slug_only,
     an_unknown_address_is_none,
     an_empty_ledger_ends_at_zero,
     a_ledger_that_is_not_there_has_no_head,
@@ -281,6 +282,16 @@ async fn a_write_of_another_process_changes_the_data_version(place: Place) {
     assert_eq!(mine.data_version().await.unwrap(), before);
     empty_ledger(&*theirs, "lock-convoy").await;
     assert_ne!(mine.data_version().await.unwrap(), before);
+}
+
+async fn a_ledger_can_be_renamed_to_a_free_slug_only(place: Place) {
+    let store = place.open().await;
+    let ledger = empty_ledger(&*store, "old").await;
+    empty_ledger(&*store, "taken").await;
+    assert!(!store.rename_ledger(&ledger, &"taken".into()).await.unwrap());
+    assert!(store.rename_ledger(&ledger, &"new".into()).await.unwrap());
+    assert_eq!(store.find_ledger(&"old".into()).await.unwrap(), None);
+    assert_eq!(store.find_ledger(&"new".into()).await.unwrap(), Some(ledger));
 }
 
 async fn one_server_at_a_time(place: Place) {

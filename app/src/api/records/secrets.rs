@@ -15,6 +15,21 @@ pub struct JoinLink {
     pub expires: Micros,
 }
 
+/// A join link that has neither expired nor been revoked, without its secret.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ActiveLink {
+    /// Identifies the link when revoking it. Cannot be used to join.
+    pub id: String,
+    /// The role its guests get.
+    pub role: Role,
+    /// The display name of its creator.
+    pub created_by: String,
+    /// When the link and its guests' sessions end.
+    pub expires: Micros,
+    /// The names of those who joined through it.
+    pub guests: Vec<String>,
+}
+
 /// A token with which a machine can add a file to one stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadToken {

@@ -1,0 +1,77 @@
+//! Resolves credentials to callers, and limits what a guest can see to their own incident.
+
+use super::backend::signed_in;
+use super::{Engine, failed};
+use app::api::backend::Session;
+use app::api::error::ApiError;
+use app::api::records::{Me, SourceCard};
+use evidence::paste::KnownSource;
+use ledger::actor::{Actor, Names};
+use ledger::id::{ActorId, LedgerId, Slug};
+use ledger::state::State;
+use std::collections::BTreeSet;
+
+impl Engine {
+    /// Resolves a session token. A missing, expired or revoked token gives an anonymous session.
+    pub(crate) async fn authenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
+        let anonymous = Session { me: None, only: None, zone: None };
+        let Some(token) = token else { return Ok(anonymous) };
+        let Some(visitor) = self.auth.session(token, self.clock.now()).await.map_err(failed)? else { return Ok(anonymous) };
+        Ok(Session { me: Some(Me { actor: visitor.actor, name: visitor.name }), only: visitor.only, zone: None })
+    }
+
+    /// Like [`authenticate`](Self::authenticate), for a connection that outlives its request: fails once the session has ended.
+    pub(crate) async fn reauthenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
+        let session = self.authenticate(token).await?;
+        signed_in(&session)?;
+        Ok(session)
+    }
+
+    /// Identifies who uploads to an incident: the holder of the upload token if there is one, otherwise the session.
+    pub(crate) async fn authenticate_upload(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        token: Option<&str>,
+    ) -> Result<(LedgerId, Actor), ApiError> {
+        let Some(token) = token else {
+            let (ledger, ..) = self.readable(session, slug).await?;
+            return Ok((ledger, signed_in(session)?.actor.clone()));
+        };
+        let upload = self.auth.upload(token, self.clock.now()).await.map_err(failed)?.ok_or(ApiError::SignIn)?;
+        let ledger = self.ledger_at(slug).await?;
+        if upload.ledger == ledger { Ok((ledger, upload.actor)) } else { Err(ApiError::Missing) }
+    }
+
+    /// Every name for an account; only the incident's participants for a guest.
+    pub(super) async fn visible_names(&self, session: &Session, state: &State) -> Result<Names, ApiError> {
+        let mut names = self.auth.names().await.map_err(failed)?;
+        if session.only.is_some() {
+            let participants = participants(state);
+            names.0.retain(|actor, _| participants.contains(actor));
+        }
+        Ok(names)
+    }
+
+    /// Every source for an account; only the incident's sources for a guest.
+    pub(super) async fn visible_sources(&self, session: &Session) -> Result<Vec<SourceCard>, ApiError> {
+        let Some(slug) = &session.only else { return Ok(self.cards(None)) };
+        let (ledger, state, _) = self.readable(session, slug).await?;
+        Ok(self.cards_for(&ledger, slug, &state))
+    }
+
+    /// The visible sources with their URLs, for matching a pasted link.
+    pub(super) async fn visible_source_urls(&self, session: &Session) -> Result<Vec<KnownSource>, ApiError> {
+        let visible = self.visible_sources(session).await?;
+        Ok(self.sources.known().into_iter().filter(|source| visible.iter().any(|card| card.name == source.name)).collect())
+    }
+}
+
+/// The members, plus those who appear in the incident without having joined it.
+fn participants(state: &State) -> BTreeSet<&ActorId> {
+    let coordinator = state.incident.iter().map(|incident| &incident.coordinator);
+    let owners = state.streams.iter().filter_map(|stream| stream.owner.as_ref());
+    let uploaders = state.evidence.values().map(|evidence| &evidence.recorded.by);
+    let redactors = state.redactions.iter().map(|redaction| &redaction.stamp.by);
+    state.members.keys().chain(coordinator).chain(owners).chain(uploaders).chain(redactors).collect()
+}

@@ -1,0 +1,97 @@
+//! Join links: creating, listing, revoking and following them.
+
+use super::backend::{refused, signed_in};
+use super::{Engine, failed};
+use crate::auth::AuthError;
+use crate::store::links::LinkRow;
+use app::api::backend::Session;
+use app::api::error::ApiError;
+use app::api::records::{ActiveLink, JoinLink};
+use ledger::actor::{Actor, Nature, Via};
+use ledger::command::Command;
+use ledger::event::Role;
+use ledger::id::{LedgerId, Slug};
+use ledger::may::{Act, may};
+
+const MAX_LINK_HOURS: u32 = 7 * 24;
+const JOIN_FAILED: &str = "could not join";
+
+impl Engine {
+    pub(super) async fn create_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
+        let ledger = self.authorize_link_management(session, slug).await?;
+        if role == Role::Coordinator || !(1..=MAX_LINK_HOURS).contains(&hours) {
+            let why = format!("a link admits investigators, responders or readers, for 1 to {MAX_LINK_HOURS} hours");
+            return Err(refused("could not create the link", &why, "Choose another role or duration.").into());
+        }
+        let issuer = &signed_in(session)?.actor.id;
+        let requested = self.clock.now().plus_secs(i64::from(hours) * 3600);
+        let expires = self.auth.effective_expiry(issuer, requested).await.map_err(failed)?;
+        let secret = self.auth.make_link(&ledger, role, issuer, expires).await.map_err(failed)?;
+        Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
+    }
+
+    pub(super) async fn list_links(&self, session: &Session, slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
+        let ledger = self.authorize_link_management(session, slug).await?;
+        let links = self.auth.list_active_links(&ledger, self.clock.now()).await.map_err(failed)?;
+        let names = self.auth.names().await.map_err(failed)?;
+        let links = links.into_iter().map(|(link, guests)| {
+            let created_by = names.0.get(&link.made_by).map_or(&link.made_by.0, |name| &name.name).clone();
+            ActiveLink { id: link.link, role: link.role, created_by, expires: link.expires_at, guests }
+        });
+        Ok(links.collect())
+    }
+
+    pub(super) async fn revoke_link(&self, session: &Session, slug: &Slug, link: &str) -> Result<(), ApiError> {
+        let ledger = self.authorize_link_management(session, slug).await?;
+        if self.auth.revoke_link(&ledger, link).await.map_err(failed)? { Ok(()) } else { Err(ApiError::Missing) }
+    }
+
+    /// Creates a guest with the link's role. Returns their session token and the incident.
+    pub(super) async fn admit_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError> {
+        let link = self.require_active_link(secret).await?;
+        self.check_admits_guests(&link).await?;
+        let guest = match self.auth.enter_by_link(secret, name, self.clock.now()).await {
+            Err(error @ AuthError::BadName { .. }) => return Err(refused(JOIN_FAILED, &error.to_string(), "Enter another name.").into()),
+            entered => entered.map_err(failed)?.ok_or_else(inactive_link)?,
+        };
+        let actor = Actor { id: guest.actor, nature: Nature::Person, via: Via::Link { role: guest.role } };
+        self.execute(&actor, &guest.ledger, &crate::ids::command(), &Command::Join { role: guest.role }).await?;
+        Ok((guest.cookie, link.slug))
+    }
+
+    /// A link never changes an account's rights. An invitation to contribute makes it a member, as its first write would.
+    pub(super) async fn admit_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError> {
+        let actor = &session.account().ok_or(ApiError::SignIn)?.actor;
+        let link = self.require_active_link(secret).await?;
+        let state = self.state(&link.ledger).await?;
+        let role = may(&state, actor, Act::ReadIncident)?.role();
+        if link.role != Role::Reader && !state.members.contains_key(&actor.id) {
+            self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role }).await?;
+        }
+        Ok(link.slug)
+    }
+
+    /// Closing an incident suspends its links. One created afterwards, for example to review the post-mortem, works.
+    async fn check_admits_guests(&self, link: &LinkRow) -> Result<(), ApiError> {
+        let state = self.state(&link.ledger).await?;
+        let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
+        if closed.is_some_and(|(closed, _)| link.created_at().is_none_or(|created| created <= closed.at)) {
+            return Err(refused(JOIN_FAILED, "the incident is closed", "Ask the coordinator for a new link.").into());
+        }
+        Ok(())
+    }
+
+    async fn require_active_link(&self, secret: &str) -> Result<LinkRow, ApiError> {
+        self.auth.find_active_link(secret, self.clock.now()).await.map_err(failed)?.ok_or_else(inactive_link)
+    }
+
+    async fn authorize_link_management(&self, session: &Session, slug: &Slug) -> Result<LedgerId, ApiError> {
+        let (ledger, state, _) = self.readable(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::MakeLink)?;
+        Ok(ledger)
+    }
+}
+
+fn inactive_link() -> ApiError {
+    refused(JOIN_FAILED, "the link is unknown, expired or revoked", "Ask the coordinator for a new link.").into()
+}

@@ -1,0 +1,76 @@
+//! Erases redacted content from the database files. Another program's read transaction or a full disk can delay this.
+
+use crate::engine::Engine;
+use app::api::backend::Session;
+use app::api::error::ApiError;
+use ledger::may::{Act, may};
+use ledger::refusal::{Refusal, RefusalKind};
+use ledger::state::State;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+use tokio::sync::Mutex;
+
+/// Attempts before the user is told. The server's own readers are done by then.
+const ATTEMPTS: u32 = 6;
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
+
+const CAUSE: &str = "another program is reading the database, or the disk is full";
+const REMEDY: &str = "Inquest keeps retrying and erases the text as soon as it can.";
+
+#[derive(Default)]
+pub(in crate::engine) struct PurgeStatus {
+    pending: AtomicBool,
+    /// Held during a purge, so that an earlier success cannot overwrite a later failure.
+    running: Mutex<()>,
+}
+
+impl Engine {
+    /// Retries delayed purges forever, starting with any that the previous process left behind.
+    pub(crate) async fn keep_purging(self) {
+        self.purge(ATTEMPTS).await;
+        loop {
+            tokio::time::sleep(RETRY_INTERVAL).await;
+            if self.is_purge_pending() && self.purge(1).await {
+                tracing::info!("redacted content has been erased from the database files");
+            }
+        }
+    }
+
+    /// The warning about a delayed purge, for those who may redact.
+    pub(crate) fn purge_warning(&self, session: &Session, state: &State) -> Option<String> {
+        let actor = &session.me.as_ref()?.actor;
+        let applies = self.is_purge_pending() && !state.redactions.is_empty() && may(state, actor, Act::Redact).is_ok();
+        applies.then(|| format!("Redacted text may still be on the server's disk: {CAUSE}. {REMEDY}"))
+    }
+
+    /// Fails if redacted content is still on disk, leaving it to [`keep_purging`](Self::keep_purging).
+    pub(super) async fn confirm_purged(&self) -> Result<(), ApiError> {
+        if self.purge(ATTEMPTS).await {
+            return Ok(());
+        }
+        Err(Refusal::new(RefusalKind::Conflict, "the redaction is recorded, but the text is still on disk", CAUSE, REMEDY).into())
+    }
+
+    fn is_purge_pending(&self) -> bool {
+        self.0.purge.pending.load(Ordering::Relaxed)
+    }
+
+    async fn purge(&self, attempts: u32) -> bool {
+        let status = &self.0.purge;
+        let _running = status.running.lock().await;
+        for _ in 0..attempts {
+            match self.store.purge_redacted().await {
+                Ok(true) => {
+                    status.pending.store(false, Ordering::Relaxed);
+                    return true;
+                }
+                Ok(false) => {}
+                Err(error) => tracing::warn!(%error, "a purge failed"),
+            }
+        }
+        if !status.pending.swap(true, Ordering::Relaxed) {
+            tracing::warn!("redacted content may remain in the database files: {CAUSE}");
+        }
+        false
+    }
+}
