@@ -21,13 +21,15 @@ export async function signIn(address, name, password) {
   return desk(address, cookie);
 }
 
-function post(address, cookie, endpoint, fields) {
+/** Posts a form and returns the raw response. */
+export function post(address, cookie, endpoint, fields) {
   const headers = { accept: "application/json", "content-type": "application/x-www-form-urlencoded", "sec-fetch-site": "same-origin" };
   if (cookie) headers.cookie = cookie;
   return fetch(`${address}/rpc/${endpoint}`, { method: "POST", redirect: "manual", headers, body: new URLSearchParams(fields) });
 }
 
-function desk(address, cookie) {
+/** A client that uses an existing session cookie. */
+export function desk(address, cookie) {
   /** Sends a form; answers the JSON of its result. */
   async function send(endpoint, fields) {
     const answer = await post(address, cookie, endpoint, { command_id: randomUUID(), ...fields });

@@ -19,9 +19,12 @@ const INITDB: Program = Program { name: "initdb", package: "postgresql", purpose
 const PG_CTL: Program = Program { name: "pg_ctl", package: "postgresql", purpose: "store tests" };
 const JAVAC: Program = Program { name: "javac", package: "default-jdk-headless", purpose: "a real search engine" };
 const MAVEN: Program = Program { name: "mvn", package: "maven", purpose: "the search engine's libraries" };
+const NGINX: Program = Program { name: "nginx", package: "nginx", purpose: "reverse proxy tests" };
+const OPENSSL: Program = Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
+const PYTHON: Program = Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
 
 /// What the tests start.
-pub const ALL: [Program; 7] = [CHROMIUM, PROMETHEUS, PROMTOOL, INITDB, PG_CTL, JAVAC, MAVEN];
+pub const ALL: [Program; 10] = [CHROMIUM, PROMETHEUS, PROMTOOL, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
 
 /// What the bench starts.
 pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];
@@ -64,9 +67,9 @@ fn missing(needed: &[Program]) -> Vec<Program> {
     needed.iter().copied().filter(|program| !is_present(program.name)).collect()
 }
 
-/// Debian keeps the programs of a PostgreSQL server out of the search path, one folder for each version.
+/// Debian keeps nginx and the PostgreSQL server programs out of an ordinary user's search path.
 fn is_present(name: &str) -> bool {
-    let found = format!("command -v {name} || ls /usr/lib/postgresql/*/bin/{name}");
+    let found = format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
     step::read(Command::new("sh").args(["-c", &found]), "").is_ok()
 }
 

@@ -1,0 +1,39 @@
+// What an operator does next to a running server: the command line, SQL, and a look at the files.
+
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+/** Runs the command line and returns its `status`, `stdout` and `stderr`. */
+export const inquest = (args, input) => spawnSync(process.env.INQUEST_BIN, args, { input, encoding: "utf8" });
+
+/** Runs SQL on a data folder's database from another process. */
+export function runSql(data, sql) {
+  execFileSync("python3", ["-c", "import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])", join(data, "inquest.db"), sql]);
+}
+
+/** Whether the database or its write-ahead log contains a text. */
+export async function databaseContains(data, text) {
+  const names = (await readdir(data)).filter((name) => name.startsWith("inquest.db"));
+  const files = await Promise.all(names.map((name) => readFile(join(data, name))));
+  return files.some((bytes) => bytes.includes(text));
+}
+
+/** Creates a folder that is removed when the test `t` ends. */
+export async function scratchFolder(t) {
+  const folder = await mkdtemp(join(tmpdir(), "inquest-scratch-"));
+  t.after(() => rm(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** Opens an incident with a stream called "files" and returns its slug. */
+export const openIncident = (client, title, fields = {}) =>
+  client.send("open-incident", { title, severity: "2", onset: "", description: "", labels: "", streams: "files", ...fields });
+
+/** Uploads a file to the stream "files" and returns the HTTP status. */
+export async function upload(address, slug, headers) {
+  const response = await fetch(`${address}/i/${slug}/s/files/upload?name=dump.txt`, { method: "PUT", headers, body: "a thread dump" });
+  await response.text();
+  return response.status;
+}
