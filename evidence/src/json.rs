@@ -1,6 +1,5 @@
-//! JSON with the source's own number texts: 64-bit integers keep their digits, `99.0` stays `99.0`.
-//!
-//! `serde_json` finds and checks the text; only what a number looked like is kept beside it.
+//! A JSON tree that preserves number literals: 64-bit integers keep all digits and `99.0` stays
+//! `99.0`. Tokenizing and validation are left to `serde_json`.
 
 use crate::number::Number;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
@@ -8,10 +7,10 @@ use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::fmt;
 
-/// Deeper nesting is refused: no answer that is asked for here comes near it, and a reader must not run out of stack.
+/// Guards against stack overflow. Real responses are far shallower.
 const MAX_DEPTH: usize = 64;
 
-/// Any JSON value; objects keep their order.
+/// A JSON value. Objects preserve key order.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Json {
     Null,
@@ -22,29 +21,27 @@ pub(crate) enum Json {
     Object(Vec<(String, Json)>),
 }
 
-/// Why bytes are not JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Fault {
-    /// The text ends in the middle.
-    CutOff,
-    /// It is not JSON, or nested beyond reason; with the parser's words.
+pub(crate) enum ParseError {
+    /// The input ends unexpectedly.
+    Truncated,
+    /// Invalid or too deeply nested JSON, with the parser's message.
     Malformed(String),
 }
 
-impl From<serde_json::Error> for Fault {
+impl From<serde_json::Error> for ParseError {
     fn from(error: serde_json::Error) -> Self {
-        if error.is_eof() { Self::CutOff } else { Self::Malformed(error.to_string()) }
+        if error.is_eof() { Self::Truncated } else { Self::Malformed(error.to_string()) }
     }
 }
 
-/// Reads a whole body.
-pub(crate) fn parse(body: &[u8]) -> Result<Json, Fault> {
+pub(crate) fn parse(body: &[u8]) -> Result<Json, ParseError> {
     let raw: &RawValue = serde_json::from_slice(strip_bom(body))?;
     Ok(read(raw.get(), 0)?)
 }
 
-/// The entries of an object, each still as text.
-pub(crate) fn entries(body: &[u8]) -> Result<Vec<(Cow<'_, str>, &RawValue)>, Fault> {
+/// Splits an object into its entries without parsing the values.
+pub(crate) fn entries(body: &[u8]) -> Result<Vec<(Cow<'_, str>, &RawValue)>, ParseError> {
     let entries: Entries<'_> = serde_json::from_slice(strip_bom(body))?;
     Ok(entries.0)
 }
@@ -101,7 +98,7 @@ impl<'de> Deserialize<'de> for Entries<'de> {
     }
 }
 
-/// A key, borrowed where it holds no escapes.
+/// An object key, borrowed unless it contains escapes.
 #[derive(serde::Deserialize)]
 struct Key<'a>(#[serde(borrow)] Cow<'a, str>);
 
@@ -116,37 +113,34 @@ impl Json {
         path.iter().try_fold(self, |json, key| json.get(key))
     }
 
-    /// The entries of an object; none for anything else.
+    /// The entries of an object; empty for other values.
     pub fn entries(&self) -> &[(String, Json)] {
         if let Self::Object(entries) = self { entries } else { &[] }
     }
 
-    /// The items of a list; none for anything else.
+    /// The items of an array; empty for other values.
     pub fn items(&self) -> &[Json] {
         if let Self::List(items) = self { items } else { &[] }
     }
 
-    /// Text, if this is text.
     pub fn text(&self) -> Option<&str> {
         if let Self::Text(text) = self { Some(text) } else { None }
     }
 
-    /// A number, if this is one.
     pub fn number(&self) -> Option<&Number> {
         if let Self::Number(number) = self { Some(number) } else { None }
     }
 
-    /// A whole number that is not negative, if this is one.
+    /// The value as a non-negative integer.
     pub fn count(&self) -> Option<u64> {
         self.number()?.text().parse().ok()
     }
 
-    /// Whether this is `true`.
     pub fn is_true(&self) -> bool {
         *self == Self::Bool(true)
     }
 
-    /// A scalar in plain text, anything else in compact JSON.
+    /// Returns strings unquoted and other values as compact JSON.
     pub fn plain(&self) -> String {
         match self {
             Self::Text(text) => text.clone(),
@@ -156,7 +150,7 @@ impl Json {
 }
 
 impl fmt::Display for Json {
-    /// Compact JSON with the source's number texts.
+    /// Writes compact JSON with the original number literals.
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Null => formatter.write_str("null"),

@@ -1,20 +1,19 @@
-//! Reading a saved answer of which only the kind is known.
+//! Reads a saved response whose source kind is known but whose endpoint is not.
 
 use crate::json::{self, Json};
 use crate::reading::Reading;
 use crate::{prometheus, search};
 use std::str::FromStr;
 
-/// The kinds of answer that can be read.
+/// The API that produced a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
-    /// An answer of the Prometheus HTTP API.
+    /// The Prometheus HTTP API.
     Prometheus,
-    /// An answer of Elasticsearch or OpenSearch.
+    /// Elasticsearch or OpenSearch.
     Search,
 }
 
-/// A word that names no kind.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("unknown kind \"{0}\"; the kinds are: prometheus, search")]
 pub struct UnknownKind(String);
@@ -31,7 +30,7 @@ impl FromStr for Kind {
     }
 }
 
-/// Reads an answer, guessing from its shape which address it comes from.
+/// Reads a response, inferring the endpoint from its structure.
 pub fn read_any(kind: Kind, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
     match kind {
         Kind::Prometheus => prometheus::read(guess_prometheus(body), status, content_type, body),
@@ -41,13 +40,13 @@ pub fn read_any(kind: Kind, status: u16, content_type: Option<&str>, body: &[u8]
 
 fn guess_prometheus(body: &[u8]) -> prometheus::Endpoint {
     use prometheus::Endpoint;
-    // A matrix can be tens of megabytes, and its shape stands at the front: do not read it twice.
-    let front = body.get(..256).unwrap_or(body);
-    if front.windows(12).any(|part| part == b"\"resultType\"") {
+    // A matrix can be tens of megabytes. Its type comes first, so avoid parsing it twice.
+    let prefix = body.get(..256).unwrap_or(body);
+    if prefix.windows(12).any(|part| part == b"\"resultType\"") {
         return Endpoint::Query;
     }
-    let Ok(answer) = json::parse(body) else { return Endpoint::Query };
-    let Some(data) = answer.get("data") else { return Endpoint::Query };
+    let Ok(response) = json::parse(body) else { return Endpoint::Query };
+    let Some(data) = response.get("data") else { return Endpoint::Query };
     match data {
         Json::List(items) if items.iter().any(|item| matches!(item, Json::Object(_))) => Endpoint::Series,
         Json::List(_) => Endpoint::LabelValues,

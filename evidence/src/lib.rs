@@ -1,15 +1,19 @@
-//! What a source said.
+//! Parses data source responses and diagnostic files into evidence.
 //!
-//! Pure code: bytes in, a [`Reading`](reading::Reading) out. No I/O, no clock, no randomness; builds for wasm32.
-//! What is hard here is honesty: real sources answer 200 for failures, floors for totals and nothing for "no such thing".
-//! Every reader must tell four outcomes apart, and the last two must never look like a zero.
+//! The crate is pure: bytes in, a [`Reading`](reading::Reading) out. It uses no I/O, clock or
+//! randomness, and builds for wasm32.
 //!
-//! Without the feature `readers` only the record types, time, numbers, summaries, [`reduce`], pasted lines and the queue map remain: what a
-//! browser needs.
+//! Sources return status 200 for failures, lower bounds for totals and empty results for unknown
+//! names. Every reader therefore distinguishes four outcomes: value, zero, no data and query
+//! failed. The last two must never be reported as zero.
+//!
+//! Without the `readers` feature, only the parts that the browser needs remain: record types, time,
+//! numbers, summaries, [`reduce`], [`timeline`] and the queue map.
 
 #[cfg(feature = "readers")]
 mod body;
 pub mod capture_time;
+mod compat;
 #[cfg(feature = "readers")]
 pub mod dsl;
 #[cfg(feature = "readers")]
@@ -19,7 +23,6 @@ mod json;
 pub mod kafka;
 #[cfg(feature = "readers")]
 pub mod kind;
-pub mod moments;
 pub mod number;
 #[cfg(feature = "readers")]
 pub mod paste;
@@ -36,4 +39,8 @@ pub mod request;
 pub mod search;
 mod shape;
 pub mod time;
+pub mod timeline;
 pub mod transport;
+
+#[doc(hidden)]
+pub use crate::compat::moments;

@@ -1,7 +1,7 @@
-//! Reads answers of the Prometheus HTTP API: Prometheus 2 and 3, Thanos, Mimir, VictoriaMetrics.
+//! Reads Prometheus HTTP API responses from Prometheus 2 and 3, Thanos, Mimir and VictoriaMetrics.
 //!
-//! The status code cannot be trusted alone (time-outs come as 400, failures as 200), `errorType` is free text, an empty list is not a
-//! zero, and `warnings` may mean that half of the stores did not answer.
+//! The status code alone is unreliable (timeouts can be 400, failures 200), `errorType` is free
+//! text, an empty result is not a zero, and `warnings` may mean that some stores did not respond.
 
 mod data;
 mod error;
@@ -17,9 +17,11 @@ use crate::query::Query;
 use crate::reading::{Data, Reading, Remark, RemarkLevel};
 use serde_json::value::RawValue;
 
-const API: Api = Api { name: "Prometheus", code: "not_prometheus", usual_port: 9_090 };
+#[doc(hidden)]
+pub use crate::compat::prometheus::*;
 
-/// Which address of the API answered.
+const API: Api = Api { name: "Prometheus", code: "not_prometheus", default_port: 9_090 };
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
     /// `/api/v1/query`.
@@ -40,42 +42,44 @@ pub enum Endpoint {
     BuildInfo,
 }
 
-/// Reads an answer, whatever it is. Never fails: what cannot be read is could-not-ask.
+/// Reads any response. Invalid input yields a failed reading instead of an error.
 pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
     let envelope = match json::entries(body) {
         Ok(entries) => Envelope(entries),
-        Err(_) if json::parse(body).is_ok() => return body::foreign_json(&API, status, body),
-        Err(fault) => return body::unreadable(&API, &fault, status, content_type, body),
+        Err(_) if json::parse(body).is_ok() => return body::classify_unexpected_json(&API, status, body),
+        Err(error) => return body::classify_unparsable(&API, &error, status, content_type, body),
     };
     let mut reading = match envelope.text("status").as_deref() {
         Some("success") if (200..300).contains(&status) => match envelope.raw("data") {
-            Some(data) => read_data(endpoint, data).unwrap_or_else(|| body::foreign_json(&API, status, body)),
-            None => body::foreign_json(&API, status, body),
+            Some(data) => read_data(endpoint, data).unwrap_or_else(|| body::classify_unexpected_json(&API, status, body)),
+            None => body::classify_unexpected_json(&API, status, body),
         },
         Some("error") => error::read(status, &envelope.text("errorType").unwrap_or_default(), &envelope.text("error").unwrap_or_default()),
-        _ => body::foreign_json(&API, status, body),
+        _ => body::classify_unexpected_json(&API, status, body),
     };
     annotate(&mut reading, &envelope);
     reading
 }
 
-/// Adds what only the query knows: the unit of numbers whose series name no metric, and the coarser step that covers the whole window.
-pub fn advise(reading: &mut Reading, query: &Query) {
+/// Adds details that depend on the query: the unit of series without a metric name, and a suggested
+/// step if there were too many points.
+pub fn apply_query_context(reading: &mut Reading, query: &Query) {
     let has_numbers = matches!(reading.data, Data::Series { .. }) && reading.data.counts().1 > 0;
     if has_numbers && reading.headline.unit.is_empty() {
         reading.headline.unit = promql::unit_of(query.ask.text());
     }
     if let Some(reason) = reading.reason.as_mut().filter(|reason| reason.code == "too_many_points") {
-        reason.todo = error::coarser_step(query.window, error::points_limit(&reason.detail));
+        reason.todo = error::suggest_step(query.window, error::parse_points_limit(&reason.detail));
     }
 }
 
-/// What builds this source is, from the answer of `/api/v1/status/buildinfo`: `Prometheus 3.16.0`.
+/// Reads the product and version, such as `Prometheus 3.16.0`, from `/api/v1/status/buildinfo`.
 ///
-/// VictoriaMetrics answers with the version of Prometheus it stands in for and nothing else; that is called Prometheus-compatible.
-pub fn build(body: &[u8]) -> Option<String> {
-    let answer = json::parse(body).ok()?;
-    let data = answer.get("data")?;
+/// VictoriaMetrics reports only the Prometheus version it emulates, and is labelled
+/// "Prometheus-compatible".
+pub fn read_version(body: &[u8]) -> Option<String> {
+    let response = json::parse(body).ok()?;
+    let data = response.get("data")?;
     let version = data.get("version")?.text().filter(|version| !version.is_empty())?;
     let name = if data.get("goVersion").is_some() { "Prometheus" } else { "Prometheus-compatible" };
     Some(format!("{name} {version}"))
@@ -84,26 +88,26 @@ pub fn build(body: &[u8]) -> Option<String> {
 fn read_data(endpoint: Endpoint, data: &RawValue) -> Option<Reading> {
     match endpoint {
         Endpoint::Query | Endpoint::QueryRange => data::read(data),
-        Endpoint::Series => lists::series(data),
-        Endpoint::Labels => lists::names(data, "label names"),
-        Endpoint::LabelValues => lists::names(data, "label values"),
-        Endpoint::Metadata => lists::metadata(data),
-        Endpoint::Targets => lists::targets(data),
-        Endpoint::BuildInfo => lists::build_info(data),
+        Endpoint::Series => lists::read_series(data),
+        Endpoint::Labels => lists::read_names(data, "label names"),
+        Endpoint::LabelValues => lists::read_names(data, "label values"),
+        Endpoint::Metadata => lists::read_metadata(data),
+        Endpoint::Targets => lists::read_targets(data),
+        Endpoint::BuildInfo => lists::read_build_info(data),
     }
 }
 
-/// Puts the source's remarks into the reading, with what they mean for it.
+/// Copies warnings and infos to the reading, and marks it partial or truncated accordingly.
 fn annotate(reading: &mut Reading, envelope: &Envelope<'_>) {
     if envelope.raw("isPartial").is_some_and(|raw| raw.get() == "true") {
-        reading.missing.push("the source says that its answer is partial: some of its storage nodes did not answer".to_owned());
+        reading.missing.push("the source reported a partial response: some of its storage nodes did not respond".to_owned());
     }
     for text in envelope.texts("warnings") {
         if text.contains("truncated") {
             let (series, items) = reading.data.counts();
-            let left = if matches!(reading.data, Data::Series { .. }) { format!("{series} series") } else { format!("{items} items") };
-            reading.truncated = Some(format!("{left} left by a limit"));
-        } else if means_partial(&text) {
+            let returned = if matches!(reading.data, Data::Series { .. }) { format!("{series} series") } else { format!("{items} items") };
+            reading.truncated = Some(format!("limited to {returned}"));
+        } else if indicates_partial_result(&text) {
             reading.missing.push(format!("the source warns: {text}"));
         }
         reading.remarks.push(Remark { level: RemarkLevel::Warning, text });
@@ -111,8 +115,8 @@ fn annotate(reading: &mut Reading, envelope: &Envelope<'_>) {
     reading.remarks.extend(envelope.texts("infos").into_iter().map(|text| Remark { level: RemarkLevel::Info, text }));
 }
 
-/// Whether a warning means that something did not answer. Warnings of PromQL itself do not.
-fn means_partial(warning: &str) -> bool {
+/// Whether a warning indicates missing data. PromQL evaluation warnings do not.
+fn indicates_partial_result(warning: &str) -> bool {
     let warning = warning.to_lowercase();
     !warning.starts_with("promql ")
         && [
@@ -133,7 +137,7 @@ fn means_partial(warning: &str) -> bool {
         .any(|word| warning.contains(word))
 }
 
-/// The outer object of every answer.
+/// The outer object of every response.
 struct Envelope<'a>(Vec<(std::borrow::Cow<'a, str>, &'a RawValue)>);
 
 impl<'a> Envelope<'a> {
@@ -145,7 +149,7 @@ impl<'a> Envelope<'a> {
         serde_json::from_str(self.raw(key)?.get()).ok()
     }
 
-    /// A list of texts; empty if it is absent, null or anything else.
+    /// An array of strings; empty if the key is absent or has another type.
     fn texts(&self, key: &str) -> Vec<String> {
         self.raw(key).and_then(|raw| serde_json::from_str(raw.get()).ok()).unwrap_or_default()
     }

@@ -1,56 +1,53 @@
-//! What is asked of a source: the text, the window and the step, all absolute.
+//! A source query: its text, absolute time window and step.
 
 use crate::time::Window;
 use serde::{Deserialize, Serialize};
 
-/// The kind of a source, which decides the languages it takes.
+/// The kind of a source, which determines the query languages it accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SourceKind {
-    /// Prometheus and what speaks its HTTP API: Thanos, Mimir, VictoriaMetrics.
+    /// Prometheus or a compatible server: Thanos, Mimir, VictoriaMetrics.
     Prometheus,
     /// Elasticsearch 7 to 9 and OpenSearch.
     Search,
 }
 
-/// One query, complete: sending it twice asks the same thing twice.
+/// A fully specified, repeatable query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Query {
-    /// What is asked.
+    /// The query text and its language-specific parameters.
     pub ask: Ask,
-    /// The absolute window it is asked for.
     pub window: Window,
 }
 
-/// The languages, with what each needs beside its text.
+/// The query text and its parameters, by language.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "language", rename_all = "snake_case")]
 pub enum Ask {
     /// PromQL over the window, one point every `step_secs` (`/api/v1/query_range`).
     PromqlRange {
-        /// The expression.
         text: String,
         /// Seconds between points, at least 1.
         step_secs: u32,
-        /// Asked in consecutive pieces of at most so many seconds, one after the other; none: in one request.
+        /// Splits the window into consecutive requests of at most this many seconds. `None` sends a
+        /// single request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         piece_secs: Option<u32>,
     },
     /// PromQL at the end of the window (`/api/v1/query`).
-    PromqlInstant {
-        /// The expression.
-        text: String,
-    },
-    /// A Query DSL body for `_search`. The window is added as a filter on `time_field`, unless that is empty.
+    PromqlInstant { text: String },
+    /// A Query DSL body for `_search`. The window is added as a filter on `time_field`, unless that
+    /// is empty.
     QueryDsl {
         /// Index, alias, list or pattern.
         index: String,
         /// The JSON body as written.
         text: String,
-        /// The date field the window is applied to; empty: the body speaks for itself.
+        /// The date field to filter by the window. If empty, the body is sent unchanged.
         time_field: String,
     },
-    /// A query string, for the lines it finds.
+    /// A query string search that returns matching documents.
     QueryString {
         /// Index, alias, list or pattern.
         index: String,
@@ -58,14 +55,13 @@ pub enum Ask {
         text: String,
         /// The date field the window is applied to.
         time_field: String,
-        /// How many lines to bring, newest last; 0 counts only.
+        /// The number of documents to return, oldest first. Zero returns only the count.
         size: u32,
     },
-    /// ES|QL, where the source offers it. The window is handed over as a filter on `time_field`, unless that is empty.
+    /// ES|QL, if the source supports it.
     Esql {
-        /// The query.
         text: String,
-        /// The date field the window is applied to; empty: none.
+        /// The date field to filter by the window. If empty, no filter is added.
         time_field: String,
     },
 }
@@ -73,14 +69,15 @@ pub enum Ask {
 /// The longest query text that can be recorded, in characters.
 pub const MAX_QUERY_CHARS: usize = 16_000;
 
-/// The most pieces one query is asked in.
+/// The maximum number of requests that a query can be split into.
 pub const MAX_PIECES: usize = 12;
 
 impl Query {
-    /// The requests that are really sent, in order: one, unless a range is asked in pieces.
+    /// Returns the requests to send, in order: a single one unless `piece_secs` is set.
     ///
-    /// A piece begins one step after the last point of the one before, so that the pieces hold the very points of the whole, each once.
-    /// Too many pieces are cut at one more than [`MAX_PIECES`], so that a caller can tell.
+    /// Each piece starts one step after the previous one ends, so every point is evaluated exactly
+    /// once. At most [`MAX_PIECES`] + 1 pieces are returned, which lets callers detect an exceeded
+    /// limit.
     pub fn pieces(&self) -> Vec<Self> {
         let Ask::PromqlRange { text, step_secs, piece_secs: Some(piece_secs) } = &self.ask else { return vec![self.clone()] };
         let step = i64::from((*step_secs).max(1));
@@ -98,7 +95,7 @@ impl Query {
 }
 
 impl Ask {
-    /// The text a person wrote.
+    /// The query text as the user entered it.
     pub fn text(&self) -> &str {
         match self {
             Self::PromqlRange { text, .. }
@@ -117,7 +114,7 @@ impl Ask {
         }
     }
 
-    /// The language's name as people say it.
+    /// The display name of the query language.
     pub fn language(&self) -> &'static str {
         match self {
             Self::PromqlRange { .. } | Self::PromqlInstant { .. } => "PromQL",
@@ -127,7 +124,7 @@ impl Ask {
         }
     }
 
-    /// The kind of source that takes it.
+    /// The kind of source that accepts this query.
     pub fn source_kind(&self) -> SourceKind {
         match self {
             Self::PromqlRange { .. } | Self::PromqlInstant { .. } => SourceKind::Prometheus,

@@ -1,4 +1,4 @@
-//! The one record of what a source said.
+//! The parsed, source-independent form of a response.
 
 mod build;
 mod export;
@@ -16,100 +16,93 @@ use crate::number::Number;
 use crate::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
-/// The version of the readers. A better reader never changes an old summary; the events say which version read them.
+/// Recorded in every summary. Stored summaries are not recomputed when the readers change.
 pub const READER_VERSION: u16 = 1;
 
-/// What the answer alone says. Whether a zero is a true zero is not for this crate to say: it needs a control.
+/// The classification of a response. Confirming a zero requires a control query, which is outside
+/// this crate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
     /// At least one number, line or row that is not zero.
     Value,
-    /// The source counted or computed, and every number is zero.
+    /// The source returned numbers, and all of them are zero.
     Zero,
-    /// The source was asked and holds nothing that matches.
+    /// The query succeeded and matched nothing.
     NoData,
-    /// Nothing was learnt: the source failed, refused or was not what it should be.
+    /// The query failed: the source was unavailable, rejected it or sent an unexpected response.
     CouldNotAsk,
 }
 
-/// Why nothing was learnt, and what to do about it.
+/// Why a query failed, and how to fix it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reason {
-    /// A stable word for programs, such as `no_such_index` or `not_prometheus`.
+    /// A stable, machine-readable code such as `no_such_index` or `not_prometheus`.
     pub code: String,
-    /// What happened, in a short phrase that goes after "could not ask: ".
+    /// A short phrase that summarizes the failure.
     pub what: String,
-    /// The source's own words, or the detail that proves it; may be empty.
+    /// The source's error message or other supporting detail; may be empty.
     pub detail: String,
-    /// What to do next.
+    /// A hint that suggests the next step.
     pub todo: String,
 }
 
-/// The one number or phrase that answers.
+/// A result summarized as one number or phrase.
 ///
-/// A single point is its own text. Several are `lowest to highest`, or the one number if they are equal, after `8 series, ` if they
-/// are of several series; NaN and infinities show only where nothing is finite. Documents are counted: `389` `hits`, and a total that
-/// is only a floor reads `10000` `hits or more`. An aggregation of one number is that number, with its name as unit. Could-not-ask
-/// repeats what happened; no data says what there is none of.
+/// For series, see [`Headline::of_series`]. Documents are counted (`389` `hits`, or `10000`
+/// `hits or more` for a lower bound). A single-value aggregation shows its value, with its name as
+/// the unit. A failed query shows the failure summary, and an empty result states what was not
+/// found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Headline {
-    /// A number in the source's text, or a short phrase.
+    /// A number as the source sent it, or a short phrase.
     pub text: String,
-    /// What the number counts or measures, when known: `ms`, `requests`, `hits or more`; else empty.
+    /// For example `ms`, `requests` or `hits or more`; empty if unknown.
     pub unit: String,
 }
 
-/// A remark of the source about its own answer.
+/// A warning or informational message about a response.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remark {
-    /// `warning` may mean a partial or wrong answer; `info` is a hint.
     pub level: RemarkLevel,
-    /// The source's words.
     pub text: String,
 }
 
-/// How much a [`Remark`] weighs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RemarkLevel {
-    /// The answer may be partial or wrong.
+    /// The response may be partial or wrong.
     Warning,
-    /// A hint; known to fire falsely.
+    /// A hint, which may be a false positive.
     Info,
 }
 
-/// A whole reading: the outcome, and what the answer holds.
+/// A parsed response: its outcome, completeness and data.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Reading {
-    /// The outcome of the whole.
     pub outcome: Outcome,
-    /// Present exactly when the outcome is could-not-ask.
+    /// Present if and only if the query failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Reason>,
-    /// The one number or phrase.
     pub headline: Headline,
-    /// What is missing, one phrase each ("2 of 5 shards did not answer"). Not empty: the answer is partial.
+    /// Describes each missing part, such as failed shards. Non-empty for a partial response.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<String>,
-    /// The end of the window that was not answered, where a query in pieces stopped early.
+    /// The remainder of the window, if a split query stopped early.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unanswered: Option<Window>,
-    /// What was cut off ("500 series, limited by the source"), if something was.
+    /// Describes how the result was truncated, if it was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub truncated: Option<String>,
     /// The source's warnings and infos.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
-    /// What it holds.
     pub data: Data,
 }
 
-/// What an answer holds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "shape", rename_all = "snake_case")]
 pub enum Data {
-    /// Nothing to show.
     #[default]
     Nothing,
     /// Time series (a matrix), or one point each (a vector, a scalar).
@@ -123,9 +116,9 @@ pub enum Data {
     Total(Total),
     /// Documents, read as lines.
     Lines {
-        /// How many match in all, as far as the source says.
+        /// The total number of matches reported by the source.
         total: Total,
-        /// The lines the answer carries, in its order.
+        /// The returned documents, in response order.
         lines: Vec<Line>,
     },
     /// A list of names: label values, series names.
@@ -133,11 +126,8 @@ pub enum Data {
         /// The names in the source's order.
         names: Vec<String>,
     },
-    /// Text the source sent where a number was expected (a PromQL string).
-    Text {
-        /// The text.
-        text: String,
-    },
+    /// A PromQL string result.
+    Text { text: String },
 }
 
 /// One time series.
@@ -145,11 +135,10 @@ pub enum Data {
 pub struct Series {
     /// Label names and values in the source's order; `__name__` first where given.
     pub labels: Vec<(String, String)>,
-    /// Its own outcome.
     pub outcome: Outcome,
-    /// The points in time order. A gap is a point that is not there.
+    /// The points in time order. Gaps have no placeholder.
     pub points: Vec<Point>,
-    /// Native histograms in it, which are counted and not read.
+    /// The number of native histogram samples, which are counted but not parsed.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub histograms: u64,
 }
@@ -157,9 +146,8 @@ pub struct Series {
 /// One sample.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Point {
-    /// When.
     pub at: Micros,
-    /// The value in the source's text: NaN and infinities are values.
+    /// May be NaN or infinite.
     pub value: Number,
 }
 
@@ -170,67 +158,58 @@ pub struct Table {
     pub columns: Vec<Column>,
     /// Rows; each has as many cells as there are columns.
     pub rows: Vec<Vec<Cell>>,
-    /// How many documents the rows were made from, where the source says so.
+    /// The number of documents aggregated, if the source reports it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total: Option<Total>,
 }
 
-/// A column.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Column {
-    /// Its name.
     pub name: String,
-    /// Whether it names what a row is about, or holds what was measured.
     pub role: ColumnRole,
 }
 
-/// What a column is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ColumnRole {
-    /// Names the row: a bucket's key, an index.
+    /// Identifies the row, such as a bucket key or an index name.
     Key,
     /// Counts documents.
     Count,
-    /// Measured.
+    /// A measured value.
     Value,
 }
 
-/// A cell.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", content = "of", rename_all = "snake_case")]
 pub enum Cell {
-    /// A number in the source's text.
     Number(Number),
-    /// Text.
     Text(String),
-    /// A moment.
     Time(Micros),
-    /// The source has no value there (JSON null): not a zero.
+    /// A missing value (JSON null), which is distinct from zero.
     None,
 }
 
-/// How many matched.
+/// The number of matching documents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", content = "of", rename_all = "snake_case")]
 pub enum Total {
-    /// Exactly so many.
     Exact(u64),
-    /// So many or more: the source stopped counting.
+    /// A lower bound: the source stopped counting.
     AtLeast(u64),
-    /// The source did not say.
+    /// The source did not report a total.
     Unknown,
 }
 
 /// One document.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Line {
-    /// Its place in the answer, from 1: `E-28:4` is the fourth.
+    /// The 1-based position in the response: `E-28:4` cites the fourth line.
     pub index: u32,
-    /// Its time, if a date field is known.
+    /// The timestamp, if the document has a recognized date field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Micros>,
-    /// The message; of a document without one, its fields in words.
+    /// The message field, or a listing of the fields if there is none.
     pub message: String,
     /// Further fields, flattened with dots, in the document's order.
     pub fields: Vec<(String, String)>,
@@ -238,34 +217,32 @@ pub struct Line {
     pub origin: (String, String),
 }
 
-/// What the ledger keeps of a reading, at most 8 KiB of JSON.
+/// The part of a reading that is stored in the ledger: at most 8 KiB of JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
-    /// What the answer alone says.
     pub outcome: Outcome,
-    /// Present exactly when the outcome is could-not-ask.
+    /// Present if and only if the query failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Reason>,
-    /// The one number or phrase.
     pub headline: Headline,
-    /// What is missing; not empty: partial.
+    /// Describes each missing part. Non-empty for a partial response.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<String>,
-    /// What was cut off.
+    /// Describes how the result was truncated, if it was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub truncated: Option<String>,
-    /// Warnings and infos, the first few.
+    /// The first few warnings and infos.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
-    /// One sentence for people who can't see the chart, made of the data.
+    /// A one-sentence text alternative to the chart.
     pub sentence: String,
-    /// Series in the answer.
+    /// The number of series.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub series: u64,
-    /// Points, rows or lines in the answer.
+    /// The number of points, rows or lines.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub items: u64,
-    /// The readers' version.
+    /// The [`READER_VERSION`] that produced this summary.
     pub reader: u16,
 }
 

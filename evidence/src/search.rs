@@ -1,15 +1,16 @@
-//! Reads answers of Elasticsearch 7 to 9 and OpenSearch.
+//! Reads responses from Elasticsearch 7 to 9 and OpenSearch.
 //!
-//! The traps here: a total may be a floor, or absent; shards may have failed under status 200; a pattern that matches no index answers
-//! 200 with zero shards; a time-out comes with `_shards.failed: 0` and an "exact" total.
+//! Pitfalls: a total may be a lower bound or absent; shards may fail under status 200; a pattern
+//! that matches no index returns 200 with zero shards; and a timeout reports `_shards.failed: 0`
+//! with an "exact" total.
 
 mod aggregations;
 mod completeness;
 mod error;
 mod hits;
 mod lists;
-mod moment;
 mod table;
+mod timestamp;
 
 use crate::body::{self, Api};
 use crate::json::{self, Json};
@@ -17,9 +18,11 @@ use crate::reading::{Data, Headline, Outcome, Reading, Table, Total};
 use completeness::Completeness;
 pub(crate) use hits::message_of;
 
-const API: Api = Api { name: "Elasticsearch or OpenSearch", code: "not_search", usual_port: 9_200 };
+#[doc(hidden)]
+pub use crate::compat::search::*;
 
-/// Which address of the API answered.
+const API: Api = Api { name: "Elasticsearch or OpenSearch", code: "not_search", default_port: 9_200 };
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
     /// `/<index>/_search`.
@@ -38,42 +41,42 @@ pub enum Endpoint {
     Root,
 }
 
-/// Reads an answer, whatever it is. Never fails: what cannot be read is could-not-ask.
+/// Reads any response. Invalid input yields a failed reading instead of an error.
 pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
-    let answer = match json::parse(body) {
-        Ok(answer @ (Json::Object(_) | Json::List(_))) => answer,
-        Ok(_) => return body::foreign_json(&API, status, body),
-        Err(fault) => return body::unreadable(&API, &fault, status, content_type, body),
+    let response = match json::parse(body) {
+        Ok(response @ (Json::Object(_) | Json::List(_))) => response,
+        Ok(_) => return body::classify_unexpected_json(&API, status, body),
+        Err(error) => return body::classify_unparsable(&API, &error, status, content_type, body),
     };
-    if let Some(error) = answer.get("error").filter(|error| **error != Json::Null) {
+    if let Some(error) = response.get("error").filter(|error| **error != Json::Null) {
         return error::read(status, error);
     }
     if !(200..300).contains(&status) {
-        return body::foreign_json(&API, status, body);
+        return body::classify_unexpected_json(&API, status, body);
     }
     let reading = match endpoint {
-        Endpoint::Search => read_search(&answer),
-        Endpoint::Count => read_count(&answer),
-        Endpoint::FieldCaps => lists::field_caps(&answer),
-        Endpoint::Mapping => lists::mapping(&answer),
-        Endpoint::CatIndices => lists::cat_indices(&answer),
-        Endpoint::Esql => lists::esql(&answer),
-        Endpoint::Root => lists::root(&answer),
+        Endpoint::Search => read_search(&response),
+        Endpoint::Count => read_count(&response),
+        Endpoint::FieldCaps => lists::read_field_caps(&response),
+        Endpoint::Mapping => lists::read_mapping(&response),
+        Endpoint::CatIndices => lists::read_cat_indices(&response),
+        Endpoint::Esql => lists::read_esql(&response),
+        Endpoint::Root => lists::read_root(&response),
     };
-    reading.unwrap_or_else(|| body::foreign_json(&API, status, body))
+    reading.unwrap_or_else(|| body::classify_unexpected_json(&API, status, body))
 }
 
-/// What builds this source is, from the answer of `/`: `Elasticsearch 8.19.0`, `OpenSearch 2.19.6`.
-pub fn build(body: &[u8]) -> Option<String> {
-    lists::build_name(&json::parse(body).ok()?)
+/// Reads the product and version, such as `Elasticsearch 8.19.0`, from the response to `/`.
+pub fn read_version(body: &[u8]) -> Option<String> {
+    lists::read_version(&json::parse(body).ok()?)
 }
 
-/// Which address a saved answer comes from, guessed from its shape. An answer of none of them reads as a search, and fails as one.
+/// Infers the endpoint of a saved response from its structure. Defaults to `Search`.
 pub(crate) fn guess_endpoint(body: &[u8]) -> Endpoint {
-    let Ok(answer) = json::parse(body) else { return Endpoint::Search };
-    let has = |key: &str| answer.get(key).is_some();
-    let entries = answer.entries();
-    if let Json::List(_) = answer {
+    let Ok(response) = json::parse(body) else { return Endpoint::Search };
+    let has = |key: &str| response.get(key).is_some();
+    let entries = response.entries();
+    if let Json::List(_) = response {
         Endpoint::CatIndices
     } else if has("columns") && has("values") {
         Endpoint::Esql
@@ -90,30 +93,30 @@ pub(crate) fn guess_endpoint(body: &[u8]) -> Endpoint {
     }
 }
 
-fn read_search(answer: &Json) -> Option<Reading> {
-    let completeness = Completeness::of(answer);
-    if let Some(nothing) = completeness.nothing_asked() {
-        return Some(nothing);
+fn read_search(response: &Json) -> Option<Reading> {
+    let completeness = Completeness::of(response);
+    if let Some(failure) = completeness.detect_total_failure() {
+        return Some(failure);
     }
-    let found = answer.get("hits");
-    let aggregations = answer.get("aggregations");
+    let found = response.get("hits");
+    let aggregations = response.get("aggregations");
     if found.is_none() && aggregations.is_none() {
         return None;
     }
-    let total = completeness.floor(found.map_or(Total::Unknown, hits::total));
+    let total = completeness.adjust_total(found.map_or(Total::Unknown, hits::total));
     let lines = found.and_then(|found| found.get("hits")).map_or_else(Vec::new, |list| hits::lines(list.items()));
     let mut reading = match aggregations {
         Some(aggregations) => read_aggregations(aggregations, total, lines.len()),
-        None if !lines.is_empty() => Reading::understood(Outcome::Value, Headline::of_total(total), Data::Lines { total, lines }),
+        None if !lines.is_empty() => Reading::succeeded(Outcome::Value, Headline::of_total(total), Data::Lines { total, lines }),
         None => read_total(total),
     };
-    // What the search might have found had it gone on is not a zero.
+    // A search that timed out might have found matches later, so it is not a zero.
     if completeness.timed_out && reading.outcome != Outcome::Value {
-        return Some(Reading::could_not_ask(
+        return Some(Reading::failed(
             "timed_out",
-            "the search ran out of time before it found anything",
+            "the search timed out before it found anything",
             "timed_out: true, and nothing found",
-            "Ask for a shorter window, or raise the time-out of the search.",
+            "Use a shorter window, or increase the search timeout.",
         ));
     }
     if let Some(found) = found {
@@ -123,7 +126,7 @@ fn read_search(answer: &Json) -> Option<Reading> {
     Some(reading)
 }
 
-/// Aggregations speak for the answer; the total only where they hold no number at all.
+/// The aggregations determine the outcome. The total is used only if they contain no numbers.
 fn read_aggregations(aggregations: &Json, total: Total, lines: usize) -> Reading {
     let mut found = aggregations::read(aggregations);
     let Table { columns, rows, .. } = &found.table;
@@ -131,19 +134,19 @@ fn read_aggregations(aggregations: &Json, total: Total, lines: usize) -> Reading
         Outcome::NoData if total == Total::Exact(0) => Outcome::Zero,
         outcome => outcome,
     };
-    let headline = match (outcome, aggregations::only_value(&found.table)) {
+    let headline = match (outcome, aggregations::single_value_headline(&found.table)) {
         (Outcome::NoData, _) => Headline::new("no values in the aggregations", ""),
         (_, Some(headline)) => headline,
         (_, None) if total != Total::Unknown => Headline::of_total(total),
         _ => Headline::new(rows.len().to_string(), "rows"),
     };
     found.table.total = Some(total).filter(|total| *total != Total::Unknown);
-    let mut reading = Reading::understood(outcome, headline, Data::Table(found.table));
+    let mut reading = Reading::succeeded(outcome, headline, Data::Table(found.table));
     reading.remarks = found.remarks;
     if lines > 0 {
-        found.cut.push(format!("{lines} hits beside the aggregations are only in the raw answer"));
+        found.truncations.push(format!("{lines} hits returned with the aggregations are only in the raw response"));
     }
-    reading.truncated = (!found.cut.is_empty()).then(|| found.cut.join("; "));
+    reading.truncated = (!found.truncations.is_empty()).then(|| found.truncations.join("; "));
     reading
 }
 
@@ -152,23 +155,23 @@ fn read_total(total: Total) -> Reading {
         Total::Exact(0) | Total::AtLeast(0) => Outcome::Zero,
         Total::Exact(_) | Total::AtLeast(_) => Outcome::Value,
         Total::Unknown => {
-            return Reading::could_not_ask(
+            return Reading::failed(
                 "not_counted",
-                "the answer holds neither hits nor their number",
+                "the response contains neither hits nor a total",
                 "hits.total is absent",
-                "Ask with \"track_total_hits\": true, or with a size above 0.",
+                "Set \"track_total_hits\": true, or a size above 0.",
             );
         }
     };
-    Reading::understood(outcome, Headline::of_total(total), Data::Total(total))
+    Reading::succeeded(outcome, Headline::of_total(total), Data::Total(total))
 }
 
-fn read_count(answer: &Json) -> Option<Reading> {
-    let completeness = Completeness::of(answer);
-    if let Some(nothing) = completeness.nothing_asked() {
-        return Some(nothing);
+fn read_count(response: &Json) -> Option<Reading> {
+    let completeness = Completeness::of(response);
+    if let Some(failure) = completeness.detect_total_failure() {
+        return Some(failure);
     }
-    let mut reading = read_total(completeness.floor(Total::Exact(answer.get("count")?.count()?)));
+    let mut reading = read_total(completeness.adjust_total(Total::Exact(response.get("count")?.count()?)));
     completeness.annotate(&mut reading);
     Some(reading)
 }

@@ -1,17 +1,20 @@
-//! Time as this product keeps it: microseconds since 1970 in UTC, absolute; and how it is read and written.
+//! UTC timestamps and windows, with parsing and formatting.
 
 mod parse;
 pub(crate) mod written;
 mod zone;
 
-pub use parse::{TimeError, default_step, duration_text, parse_duration, parse_moment, parse_window};
+pub use parse::{TimeError, default_step, duration_text, parse_duration, parse_timestamp, parse_window};
 pub use written::{read_offset, read_zone};
 pub use zone::{LocalError, Zone};
 
 use chrono::{DateTime, SecondsFormat, Utc};
 use serde::{Deserialize, Serialize};
 
-/// A moment: microseconds since 1970-01-01T00:00:00Z.
+#[doc(hidden)]
+pub use crate::compat::time::*;
+
+/// A timestamp in microseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Micros(pub i64);
@@ -22,10 +25,11 @@ impl Micros {
         Self(secs.saturating_mul(1_000_000))
     }
 
-    /// Seconds with a fraction, as Prometheus writes them; `None` if they are not a moment that can be kept.
+    /// Converts fractional epoch seconds, as sent by Prometheus. Returns `None` if out of range or
+    /// not finite.
     pub fn from_secs_f64(secs: f64) -> Option<Self> {
         let micros = (secs * 1_000_000.0).round();
-        // 2^62 us is the year 148,108; below it every rounded f64 is a whole number that i64 holds.
+        // 2^62 µs is in the year 148,108. Every rounded `f64` up to it fits in an `i64`.
         let limit = 4_611_686_018_427_387_904.0;
         #[expect(clippy::cast_possible_truncation, reason = "the range is checked, and the value is rounded")]
         (-limit..=limit).contains(&micros).then_some(Self(micros as i64))
@@ -41,7 +45,7 @@ impl Micros {
         self.0.div_euclid(1_000_000)
     }
 
-    /// This moment moved by a number of seconds.
+    /// Saturates on overflow.
     #[must_use]
     pub fn plus_secs(self, secs: i64) -> Self {
         Self(self.0.saturating_add(secs.saturating_mul(1_000_000)))
@@ -62,7 +66,7 @@ impl Micros {
         self.format("%-d %b %H:%M")
     }
 
-    /// `13:30:00`, UTC: only below a heading that gives the day.
+    /// `13:30:00`, UTC. Use only where the date is shown nearby.
     pub fn clock(self) -> String {
         self.format("%H:%M:%S")
     }
@@ -81,22 +85,20 @@ impl Micros {
     }
 }
 
-/// An absolute span of time, both ends named. `start <= end` holds for every window made by [`Window::new`].
+/// An absolute time range, inclusive at both ends. [`Window::new`] guarantees `start <= end`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Window {
-    /// The first moment in it.
     pub start: Micros,
-    /// The last moment in it.
     pub end: Micros,
 }
 
 impl Window {
-    /// A window, if its end is not before its start.
+    /// Returns `None` if `end` is before `start`.
     pub fn new(start: Micros, end: Micros) -> Option<Self> {
         (start <= end).then_some(Self { start, end })
     }
 
-    /// Its length in seconds.
+    /// The duration in whole seconds.
     pub fn secs(self) -> i64 {
         self.end.0.saturating_sub(self.start.0).div_euclid(1_000_000)
     }
@@ -107,7 +109,7 @@ impl Window {
         format!("{} to {end} UTC", self.start.day_time())
     }
 
-    /// Whether the two share a moment.
+    /// Whether the windows share at least one instant.
     pub fn overlaps(self, other: Self) -> bool {
         self.start <= other.end && other.start <= self.end
     }

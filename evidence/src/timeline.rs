@@ -1,232 +1,235 @@
-//! Lines of `HH:MM text` as people paste them from a chat or a notebook.
+//! Parses timeline entries pasted from a chat or notes as `HH:MM text` lines.
 
-use crate::time::written::{self, Clock, First, UNSURE};
+use crate::time::written::{self, AMBIGUOUS_ZONES, Clock, DateOrder};
 use crate::time::{Micros, Zone};
 use chrono::{DateTime, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike};
 
-/// The most lines that are read at once.
-const LINES: usize = 500;
-/// A line up to so many hours earlier than the one above it is out of order; one still earlier is on the next day.
+const MAX_LINES: usize = 500;
+/// A time up to this many hours before the previous line is out of order. An even earlier time
+/// belongs to the next day.
 const OUT_OF_ORDER_HOURS: i64 = 3;
-/// A line may name a clock so far ahead of the text's own, in seconds.
-const AHEAD_SECS: i64 = 14 * 3_600;
-/// What may stand before a time: signs of lists and brackets.
-const BEFORE: [char; 5] = ['[', '-', '*', ' ', '\u{2022}'];
-/// What may stand between a time and its text.
-const AFTER: [char; 7] = [']', ':', '-', '\u{2013}', '\u{2014}', ' ', ','];
+/// How far a line's own zone can be ahead of the default zone.
+const MAX_ZONE_LEAD_SECS: i64 = 14 * 3_600;
+/// Bullets and brackets that may precede a time.
+const BULLETS: [char; 5] = ['[', '-', '*', ' ', '\u{2022}'];
+/// Characters that may separate a time from its text.
+const SEPARATORS: [char; 7] = [']', ':', '-', '\u{2013}', '\u{2014}', ' ', ','];
 
-/// One line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PastedMoment {
-    /// When it happened, or when it began.
+pub struct PastedEntry {
+    /// The time of the event, or the start of a range.
     pub at: Micros,
-    /// When it ended, if the line says so.
+    /// The end of a range.
     pub until: Option<Micros>,
-    /// The line says "about", "ca." or "~".
+    /// Whether the time is marked as approximate ("about", "ca." or "~").
     pub about: bool,
-    /// The time has seconds.
+    /// Whether the time includes seconds.
     pub seconds: bool,
-    /// The line names its zone itself.
+    /// Whether the line specifies its own time zone.
     pub zoned: bool,
-    /// What happened.
     pub text: String,
 }
 
-/// A line that can't be read.
+/// A line that could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLine {
-    /// Its number, from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// Why, in words.
+    /// The error message.
     pub why: String,
 }
 
-/// Reads lines, the first of them on `day` unless it names its own, the others roughly in the order in which they happened.
+/// Parses lines that are roughly in chronological order, starting on `day`.
 ///
-/// A line begins with `HH:MM` or `HH:MM:SS`, maybe after `about` and its day (`2026-09-10 13:18`, `10 Sep 13:18`), and maybe with an end:
-/// `13:18-15:49 text`. A time more than three hours earlier than that of the line above is on the next day; a smaller step back is a line
-/// out of order, and shifts nothing. A line that is a day alone says that of those that follow; none of them is before that day. `zone` is
-/// that of the clock that the text goes by; a line may name its own: `13:18 UTC`, `15:18 +02:00`. Blank lines are passed over. A day without
-/// a year is the last such day up to `now`, and at most 300 days after the line above.
+/// A line starts with `HH:MM`, `HH:MM:SS` or a range (`13:18-15:49`), optionally preceded by
+/// `about` and a date (`2026-09-10 13:18`, `10 Sep 13:18`). Times are in `zone` unless the line
+/// specifies another (`13:18 UTC`, `15:18 +02:00`). Blank lines are skipped.
+///
+/// A time more than three hours before the previous line belongs to the next day. A smaller step
+/// back is treated as out of order and does not change the date. A line with only a date sets the
+/// earliest date of the following lines. A date without a year resolves to its latest occurrence up
+/// to `now`, and at most 300 days after the previous line.
 ///
 /// # Errors
-/// Every line that can't be read; nothing is taken then.
-pub fn read_moments(text: &str, day: Option<NaiveDate>, zone: &Zone, now: Micros) -> Result<Vec<PastedMoment>, Vec<BadLine>> {
-    let mut place = Place { zone, order: First::of(text), now, first: day, above: None, half: None };
-    let mut moments = Vec::new();
-    let mut bad = Vec::new();
+/// Returns all invalid lines, and no entries, if any line is invalid.
+pub fn parse_entries(text: &str, day: Option<NaiveDate>, zone: &Zone, now: Micros) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
+    let mut parser = LineParser { zone, order: DateOrder::of(text), now, base_date: day, previous: None, meridiem: None };
+    let mut entries = Vec::new();
+    let mut errors = Vec::new();
     for (line, text) in (1..).zip(text.lines()) {
-        // Tables are pasted with tabs, and many programs write `3:18 PM` with a narrow blank of its own.
+        // Pasted tables contain tabs, and many programs put a narrow no-break space in `3:18 PM`.
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         if text.is_empty() {
             continue;
         }
-        if moments.len() >= LINES {
-            bad.push(BadLine { line, why: format!("more than {LINES} lines; paste the rest after these") });
+        if entries.len() >= MAX_LINES {
+            errors.push(BadLine { line, why: format!("more than {MAX_LINES} lines; paste the rest separately") });
             break;
         }
-        match place.read(&text) {
-            Ok(moment) => moments.extend(moment),
-            Err(why) => bad.push(BadLine { line, why }),
+        match parser.parse(&text) {
+            Ok(entry) => entries.extend(entry),
+            Err(why) => errors.push(BadLine { line, why }),
         }
     }
-    if bad.is_empty() { Ok(moments) } else { Err(bad) }
+    if errors.is_empty() { Ok(entries) } else { Err(errors) }
 }
 
-/// A half of the day.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Half {
+enum Meridiem {
     Am,
     Pm,
 }
 
-/// What the lines so far say about the day of the next one.
-struct Place<'a> {
+/// Carries the date and AM/PM context from one line to the next.
+struct LineParser<'a> {
     zone: &'a Zone,
-    order: Option<First>,
+    order: Option<DateOrder>,
     now: Micros,
-    /// The day that was named last.
-    first: Option<NaiveDate>,
-    above: Option<Micros>,
-    /// What the last line said that said AM or PM.
-    half: Option<Half>,
+    /// The most recent explicit date.
+    base_date: Option<NaiveDate>,
+    previous: Option<Micros>,
+    /// The most recent explicit AM or PM.
+    meridiem: Option<Meridiem>,
 }
 
-impl Place<'_> {
-    /// Reads a line; none if it is a day alone.
-    fn read(&mut self, line: &str) -> Result<Option<PastedMoment>, String> {
-        let small = line.to_ascii_lowercase();
-        let about = ["about ", "ca. ", "ca ", "~", "circa "].into_iter().find(|word| small.starts_with(word));
-        let rest = about.and_then(|word| line.get(word.len()..)).unwrap_or(line).trim_start_matches(BEFORE);
+impl LineParser<'_> {
+    /// Returns `None` for a line that contains only a date.
+    fn parse(&mut self, line: &str) -> Result<Option<PastedEntry>, String> {
+        let lowercase = line.to_ascii_lowercase();
+        let about = ["about ", "ca. ", "ca ", "~", "circa "].into_iter().find(|word| lowercase.starts_with(word));
+        let rest = about.and_then(|word| line.get(word.len()..)).unwrap_or(line).trim_start_matches(BULLETS);
         let day = written::day(rest, self.latest_day(), self.order);
         if let Some((day, rest)) = day
-            && rest.trim_start_matches(AFTER).is_empty()
+            && rest.trim_start_matches(SEPARATORS).is_empty()
         {
-            (self.first, self.above) = (Some(day), None);
+            (self.base_date, self.previous) = (Some(day), None);
             return Ok(None);
         }
         let (day, rest, is_iso) = match day.and_then(|(day, rest)| Some((day, rest, written::after_day(rest)?))) {
             Some((day, gap, rest)) => (Some(day), rest, gap.starts_with(['T', 't'])),
             None => (None, rest, false),
         };
-        let Some(time) = Times::read(rest, is_iso)? else {
-            return Err(format!("\"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18", shown(line)));
+        let Some(time) = TimePrefix::parse(rest, is_iso)? else {
+            return Err(format!("\"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18", excerpt(line)));
         };
         let hour = time.start.time.hour();
-        let is_unsure = match self.half {
+        let is_ambiguous = match self.meridiem {
             None => false,
-            Some(Half::Am) => hour == 12,
-            Some(Half::Pm) => (1..=12).contains(&hour),
+            Some(Meridiem::Am) => hour == 12,
+            Some(Meridiem::Pm) => (1..=12).contains(&hour),
         };
-        if time.start.halved {
-            self.half = Some(if hour < 12 { Half::Am } else { Half::Pm });
-        } else if is_unsure && day.is_none() {
-            return Err(format!("\"{}\" may be AM or PM; write which, as above it", shown(line)));
+        if time.start.has_meridiem {
+            self.meridiem = Some(if hour < 12 { Meridiem::Am } else { Meridiem::Pm });
+        } else if is_ambiguous && day.is_none() {
+            return Err(format!("\"{}\" may be AM or PM; specify which, as in the previous lines", excerpt(line)));
         }
-        // `13:18 -20% traffic`: that dash is a minus.
-        let is_minus = time.text.strip_prefix(" -").is_some_and(|rest| rest.starts_with(|letter: char| letter.is_ascii_digit()));
-        let text = if is_minus { time.text.trim() } else { time.text.trim_start_matches(AFTER) };
+        // In `13:18 -20% traffic`, the dash is a minus sign.
+        let is_minus = time.text.strip_prefix(" -").is_some_and(|rest| rest.starts_with(|ch: char| ch.is_ascii_digit()));
+        let text = if is_minus { time.text.trim() } else { time.text.trim_start_matches(SEPARATORS) };
         if text.is_empty() {
-            return Err(format!("\"{}\" says when and not what", shown(line)));
+            return Err(format!("\"{}\" has a time but no description", excerpt(line)));
         }
-        let own = time.offset_mins.map(Zone::fixed);
-        let zone = own.as_ref().unwrap_or(self.zone);
-        let start = match (day, self.first) {
+        let explicit_zone = time.offset_mins.map(Zone::fixed);
+        let zone = explicit_zone.as_ref().unwrap_or(self.zone);
+        let start = match (day, self.base_date) {
             (Some(day), _) => day.and_time(time.start.time),
-            (None, Some(first)) => next(self.earliest(first, zone), time.start.time),
+            (None, Some(base_date)) => next_occurrence(self.earliest(base_date, zone), time.start.time),
             (None, None) => {
-                return Err(format!("\"{}\" has no day; fill in that of the first line, or write 2026-09-10 13:18", shown(line)));
+                return Err(format!("\"{}\" has no date; enter the date of the first line, or write 2026-09-10 13:18", excerpt(line)));
             }
         };
-        let at = instant(start, zone)?;
-        let until = time.end.map(|end| instant(next(start, end.time), zone)).transpose()?;
-        (self.first, self.above) = (day.or(self.first), Some(at));
-        let (about, seconds, zoned) = (about.is_some(), time.start.within_secs == 1, own.is_some());
-        Ok(Some(PastedMoment { at, until, about, seconds, zoned, text: text.to_owned() }))
+        let at = to_utc(start, zone)?;
+        let until = time.end.map(|end| to_utc(next_occurrence(start, end.time), zone)).transpose()?;
+        (self.base_date, self.previous) = (day.or(self.base_date), Some(at));
+        let (about, seconds, zoned) = (about.is_some(), time.start.within_secs == 1, explicit_zone.is_some());
+        Ok(Some(PastedEntry { at, until, about, seconds, zoned, text: text.to_owned() }))
     }
 
-    /// The latest day that one without a year can be: over the turn of a year, the lines above say which year it is.
+    /// The upper bound for a date without a year. Around New Year, previous lines determine the
+    /// year.
     fn latest_day(&self) -> NaiveDate {
-        let above = self.above.and_then(|above| shown_by(self.zone, above)).map(|above| above.date()).or(self.first);
-        // A line out of order is at most two months earlier, and none is still to come.
-        let far_on = above.and_then(|above| above.checked_add_days(Days::new(300)));
-        let today = shown_by(self.zone, self.now.plus_secs(AHEAD_SECS)).map(|now| now.date());
-        far_on.into_iter().chain(today).min().unwrap_or_default()
+        let previous = self.previous.and_then(|previous| to_local(self.zone, previous)).map(|previous| previous.date()).or(self.base_date);
+        // An out-of-order line is at most two months earlier, and no line is in the future.
+        let horizon = previous.and_then(|previous| previous.checked_add_days(Days::new(300)));
+        let today = to_local(self.zone, self.now.plus_secs(MAX_ZONE_LEAD_SECS)).map(|now| now.date());
+        horizon.into_iter().chain(today).min().unwrap_or_default()
     }
 
-    /// What the clock showed when a line without a day can have happened at the earliest.
-    fn earliest(&self, first: NaiveDate, zone: &Zone) -> NaiveDateTime {
-        let midnight = first.and_time(NaiveTime::MIN);
-        let above = self.above.and_then(|above| shown_by(zone, above));
-        above.and_then(|above| above.checked_sub_signed(TimeDelta::hours(OUT_OF_ORDER_HOURS))).map_or(midnight, |above| above.max(midnight))
+    /// The earliest possible local time of a line without a date.
+    fn earliest(&self, base_date: NaiveDate, zone: &Zone) -> NaiveDateTime {
+        let midnight = base_date.and_time(NaiveTime::MIN);
+        let previous = self.previous.and_then(|previous| to_local(zone, previous));
+        previous
+            .and_then(|previous| previous.checked_sub_signed(TimeDelta::hours(OUT_OF_ORDER_HOURS)))
+            .map_or(midnight, |previous| previous.max(midnight))
     }
 }
 
-/// The times at the start of a line, and what follows them.
-struct Times<'a> {
+/// The time or time range at the start of a line, and the remaining text.
+struct TimePrefix<'a> {
     start: Clock,
     end: Option<Clock>,
     offset_mins: Option<i32>,
     text: &'a str,
 }
 
-impl<'a> Times<'a> {
-    /// None: the text begins otherwise.
-    fn read(text: &'a str, is_iso: bool) -> Result<Option<Self>, String> {
+impl<'a> TimePrefix<'a> {
+    /// Returns `None` if `text` does not start with a time.
+    fn parse(text: &'a str, is_iso: bool) -> Result<Option<Self>, String> {
         let Some((start, rest)) = written::clock(text) else { return Ok(None) };
-        let (offset_mins, rest) = own_zone(start, rest, is_iso)?;
+        let (offset_mins, rest) = parse_zone(start, rest, is_iso)?;
         let dash = rest.trim_start().strip_prefix(['-', '\u{2013}', '\u{2014}']).or_else(|| rest.strip_prefix(" to "));
         let end = dash.map(str::trim_start);
         if end.is_some_and(|end| end.starts_with("24:")) {
-            return Err("24:00 is no time of day; write 00:00 or 23:59".to_owned());
+            return Err("24:00 is not a valid time; write 00:00 or 23:59".to_owned());
         }
         let Some((end, rest)) = end.and_then(written::clock) else {
             return Ok(Some(Self { start, end: None, offset_mins, text: rest }));
         };
-        if start.halved != end.halved {
-            return Err("only one of its two times says AM or PM; write it with both".to_owned());
+        if start.has_meridiem != end.has_meridiem {
+            return Err("only one time in the range has AM or PM; add it to both".to_owned());
         }
-        let (own, rest) = own_zone(end, rest, false)?;
-        if offset_mins.is_some() && own.is_some() && offset_mins != own {
-            return Err("its two times are of two zones; write both by one clock".to_owned());
+        let (explicit_zone, rest) = parse_zone(end, rest, false)?;
+        if offset_mins.is_some() && explicit_zone.is_some() && offset_mins != explicit_zone {
+            return Err("the start and end have different time zones; use the same zone for both".to_owned());
         }
-        Ok(Some(Self { start, end: Some(end), offset_mins: offset_mins.or(own), text: rest }))
+        Ok(Some(Self { start, end: Some(end), offset_mins: offset_mins.or(explicit_zone), text: rest }))
     }
 }
 
-/// The zone that a line names after a time, in minutes ahead of UTC, and what follows it.
-fn own_zone(time: Clock, text: &str, is_iso: bool) -> Result<(Option<i32>, &str), String> {
+/// Parses an optional zone after a time. Returns its UTC offset in minutes and the remaining text.
+fn parse_zone(time: Clock, text: &str, is_iso: bool) -> Result<(Option<i32>, &str), String> {
     let rest = text.trim_start();
-    let word = rest.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default();
-    if UNSURE.contains(&word) {
-        return Err(format!("{word} is not one offset all over the world and all year; write the offset instead, such as +02:00"));
+    let word = rest.split(|ch: char| !ch.is_alphanumeric()).next().unwrap_or_default();
+    if AMBIGUOUS_ZONES.contains(&word) {
+        return Err(format!("{word} is an ambiguous time zone; write the offset instead, such as +02:00"));
     }
-    // `+1000 requests` is no zone, `13:18-15:49` is a span, and `09:18:05-04:00` is not.
+    // `+1000 requests` is a count, `13:18-15:49` is a range, and `09:18:05-04:00` has an offset.
     let is_count = !is_iso && rest.strip_prefix(['+', '-']).is_some_and(|rest| !rest.starts_with('0') && rest.get(2..3) != Some(":"));
     let end = rest.strip_prefix('-').and_then(written::clock).map(|(end, _)| end).filter(|_| !is_iso);
     let is_span = rest.len() == text.len() && end.is_some_and(|end| end.within_secs == time.within_secs);
-    let Some((mins, left)) = written::zone(rest).filter(|_| !is_count && !is_span) else { return Ok((None, text)) };
+    let Some((mins, remaining)) = written::zone(rest).filter(|_| !is_count && !is_span) else { return Ok((None, text)) };
     if let Some(end) = end.filter(|end| end.time > time.time) {
         let (end, offset) = (end.time.format("%H:%M"), Zone::fixed(mins).name);
-        return Err(format!("{offset} may be its zone or its end; write UTC{offset}, or to {end}"));
+        return Err(format!("{offset} could be a UTC offset or an end time; write UTC{offset}, or to {end}"));
     }
-    Ok((Some(mins), left))
+    Ok((Some(mins), remaining))
 }
 
-/// When a clock first shows a time of day from `earliest` on.
-fn next(earliest: NaiveDateTime, time: NaiveTime) -> NaiveDateTime {
+/// The first occurrence of `time` at or after `earliest`.
+fn next_occurrence(earliest: NaiveDateTime, time: NaiveTime) -> NaiveDateTime {
     let day = earliest.date();
     if time < earliest.time() { day.succ_opt().unwrap_or(day).and_time(time) } else { day.and_time(time) }
 }
 
-fn shown_by(zone: &Zone, at: Micros) -> Option<NaiveDateTime> {
-    DateTime::from_timestamp_micros(zone.shown(at).0).map(|shown| shown.naive_utc())
+fn to_local(zone: &Zone, at: Micros) -> Option<NaiveDateTime> {
+    DateTime::from_timestamp_micros(zone.to_local(at).0).map(|local| local.naive_utc())
 }
 
-fn instant(shown: NaiveDateTime, zone: &Zone) -> Result<Micros, String> {
-    zone.moment(Micros(shown.and_utc().timestamp_micros())).map_err(|error| error.to_string())
+fn to_utc(local: NaiveDateTime, zone: &Zone) -> Result<Micros, String> {
+    zone.to_utc(Micros(local.and_utc().timestamp_micros())).map_err(|error| error.to_string())
 }
 
-fn shown(line: &str) -> String {
+fn excerpt(line: &str) -> String {
     line.chars().take(40).collect()
 }

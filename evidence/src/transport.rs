@@ -1,96 +1,93 @@
-//! Failures on the way to a source, in the same words as failures the source tells of itself.
+//! Converts transport failures to readings, in the same form as errors reported by a source.
 
 use crate::reading::Reading;
 
-/// What went wrong before an answer was complete.
+/// A failure that prevented a complete response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// Nothing listens at the address.
+    /// The connection was refused.
     Refused,
-    /// The name is not known.
+    /// The host name could not be resolved.
     Dns(String),
-    /// No agreement on encryption; with the library's words.
+    /// The TLS handshake failed.
     Tls(String),
-    /// No complete answer in time.
     TimedOut {
-        /// The limit, in seconds.
         secs: u64,
     },
-    /// The answer is larger than this source may send.
+    /// The response exceeds the source's size limit.
     TooLarge {
-        /// The limit, in bytes of the decoded answer.
+        /// Applies to the decoded response.
         limit_bytes: u64,
     },
-    /// The source sent us elsewhere, where we do not follow.
+    /// The source sent a redirect that is not followed.
     Redirected {
-        /// The host it named.
         to_host: String,
     },
-    /// The connection ended before the answer did; with the library's words.
+    /// The connection closed before the response was complete.
     Closed(String),
-    /// Somebody stopped the run.
+    /// A user cancelled the query.
     Cancelled,
-    /// The server stopped while the run waited or ran.
+    /// Inquest stopped while the query was queued or running.
     ServerStopped,
-    /// Anything else; with the library's words.
+    /// Any other error, with the HTTP client's message.
     Other(String),
 }
 
-/// The reading of a failure. `source` is the source's configured name.
+/// Converts a failure to a reading. `source` is the source's configured name.
 pub fn reading(source: &str, failure: &Failure) -> Reading {
-    let (code, what, detail, todo) = match failure {
+    let (code, summary, detail, hint) = match failure {
         Failure::Refused => (
             "refused",
             format!("{source} refused the connection"),
             "",
-            format!("Check that {source} runs and listens at its configured address."),
+            format!("Check that {source} is running and listening at its configured address."),
         ),
-        Failure::Dns(words) => (
+        Failure::Dns(message) => (
             "unknown_host",
-            format!("the host name of {source} is not known"),
-            words.as_str(),
+            format!("the host name of {source} could not be resolved"),
+            message.as_str(),
             format!("Check the address of {source} in the configuration, and name resolution on this server."),
         ),
-        Failure::Tls(words) => (
+        Failure::Tls(message) => (
             "tls",
-            format!("no encrypted connection to {source}"),
-            words.as_str(),
+            format!("the TLS connection to {source} failed"),
+            message.as_str(),
             format!("Check the certificate of {source} and the CA file in its configuration."),
         ),
         Failure::TimedOut { secs } => (
             "timed_out",
-            format!("{source} did not answer within {secs} s"),
+            format!("{source} did not respond within {secs} s"),
             "",
-            "Ask for a shorter window, a narrower selection or a coarser step; asking the same again adds load.".to_owned(),
+            "Use a shorter window, a narrower selector or a larger step. Retrying the same query adds load.".to_owned(),
         ),
         Failure::TooLarge { limit_bytes } => (
             "too_large",
-            format!("the answer is larger than {} MiB", limit_bytes.div_ceil(1_048_576)),
+            format!("the response is larger than {} MiB", limit_bytes.div_ceil(1_048_576)),
             "",
-            "Ask for fewer series, a coarser step or an aggregation. The first part is kept and marked as cut.".to_owned(),
+            "Select fewer series, use a larger step or aggregate. The first part is kept and marked as truncated.".to_owned(),
         ),
         Failure::Redirected { to_host } => (
             "redirected",
-            format!("{source} redirects to {to_host}, where we do not follow"),
+            format!("{source} redirects to {to_host}; the redirect was not followed"),
             "",
-            "Put the address behind the redirect into the configuration, if it is the source; it may be a login page.".to_owned(),
+            "If the redirect target is the source and not a login page, configure it as the source URL.".to_owned(),
         ),
-        Failure::Closed(words) => (
+        Failure::Closed(message) => (
             "closed",
-            format!("{source} closed the connection before its answer was complete"),
-            words.as_str(),
-            "Look at the source's own log; a proxy between may have cut the answer. Ask for less, then again.".to_owned(),
+            format!("{source} closed the connection before the response was complete"),
+            message.as_str(),
+            "Check the source's logs; a proxy may have truncated the response. Retry with a smaller query.".to_owned(),
         ),
-        Failure::Cancelled => ("cancelled", "the run was cancelled".to_owned(), "", "Run it again when it is wanted.".to_owned()),
+        Failure::Cancelled => ("cancelled", "the run was cancelled".to_owned(), "", "Run it again if needed.".to_owned()),
         Failure::ServerStopped => {
-            ("server_stopped", "this server stopped before the answer came".to_owned(), "", "Run it again.".to_owned())
+            ("server_stopped", "this server stopped before the response arrived".to_owned(), "", "Run it again.".to_owned())
         }
-        Failure::Other(words) => (
+        Failure::Other(message) => (
             "unreachable",
             format!("{source} could not be reached"),
-            words.as_str(),
+            message.as_str(),
             format!("Check {source} with `inquest source check`."),
         ),
     };
-    Reading::could_not_ask(code, what, detail, todo)
+    Reading::failed(code, summary, detail, hint)
 }

@@ -1,8 +1,8 @@
 //! Times as tools write them: with a zone, without one, or as a count since 1970.
 
 use super::Entry;
-use crate::time::written::{self, First};
-use crate::time::{Micros, parse_moment};
+use crate::time::written::{self, DateOrder};
+use crate::time::{Micros, parse_timestamp};
 use chrono::{DateTime, Datelike, NaiveDate, NaiveTime, Weekday};
 
 /// A clock may be so far ahead of UTC, in seconds: what it wrote last may be of the next day.
@@ -29,14 +29,14 @@ impl Stamp {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Days {
     latest: NaiveDate,
-    first: Option<First>,
+    first: Option<DateOrder>,
 }
 
 impl Days {
     /// Of a text and when it was recorded.
     pub fn of(text: &str, recorded: Micros) -> Self {
         let latest = DateTime::from_timestamp_micros(recorded.plus_secs(AHEAD_SECS).0).map(|latest| latest.date_naive());
-        Self { latest: latest.unwrap_or_default(), first: First::of(text) }
+        Self { latest: latest.unwrap_or_default(), first: DateOrder::of(text) }
     }
 
     /// A day of the text that can be read in two ways, such as `09/10/2026`.
@@ -49,7 +49,7 @@ impl Days {
         let text = text.trim();
         // `10.09.2026` is a day, and no count.
         if text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
-            && let Ok(at) = parse_moment(text, Micros(0))
+            && let Ok(at) = parse_timestamp(text, Micros(0))
         {
             return Some(Stamp { at, zoned: true, within_secs: 1 });
         }

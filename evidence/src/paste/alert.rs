@@ -2,7 +2,7 @@
 
 use super::{Context, DEFAULT_POINTS, Pasted, Translation, translate_url};
 use crate::query::{Ask, Query};
-use crate::time::{Micros, Window, default_step, parse_moment};
+use crate::time::{Micros, Window, default_step, parse_timestamp};
 use serde_json::Value;
 use url::Url;
 
@@ -43,7 +43,7 @@ fn find_common_labels(alerts: &[Value]) -> Option<Vec<(String, String)>> {
 /// Returns the earliest start of the firing alerts, or of all alerts if none is firing.
 fn find_onset(alerts: &[Value]) -> Option<Micros> {
     // Alertmanager writes an unset time as the year 1.
-    let start = |alert: &Value| parse_moment(alert.get("startsAt")?.as_str()?, Micros(0)).ok().filter(|at| at.0 > 0);
+    let start = |alert: &Value| parse_timestamp(alert.get("startsAt")?.as_str()?, Micros(0)).ok().filter(|at| at.0 > 0);
     let fires = |alert: &&Value| {
         let status = alert.pointer("/status/state").or_else(|| alert.get("status")).and_then(Value::as_str);
         status != Some("resolved")

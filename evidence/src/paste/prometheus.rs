@@ -2,7 +2,7 @@
 
 use super::{Context, DEFAULT_POINTS, Params, Result, Translation, times};
 use crate::query::{Ask, Query, SourceKind};
-use crate::time::{Micros, Window, default_step, parse_moment, parse_window};
+use crate::time::{Micros, Window, default_step, parse_timestamp, parse_window};
 use url::Url;
 
 /// Graph page parameters that only affect the display.
@@ -42,7 +42,7 @@ pub(super) fn translate_api(url: &Url, mut params: Params, context: &Context<'_>
         let window = parse_window(&start, &end, context.now)?;
         Query { ask: build_range(text, window, params.take("step"), notes)?, window }
     } else {
-        let at = params.take("time").map(|time| parse_moment(&time, context.now)).transpose()?.unwrap_or_else(|| {
+        let at = params.take("time").map(|time| parse_timestamp(&time, context.now)).transpose()?.unwrap_or_else(|| {
             notes.push(format!("No time was given; now was made absolute: {}.", context.now.rfc3339()));
             context.now
         });
@@ -59,7 +59,7 @@ fn is_of_later_panel(name: &str) -> bool {
 fn take_graph_window(params: &mut Params, now: Micros, notes: &mut Vec<String>) -> Result<Window> {
     let given_end = params.take("g0.end_input").or(params.take("g0.moment_input"));
     let range = params.take("g0.range_input").unwrap_or_else(|| "1h".to_owned());
-    let end = given_end.as_deref().map_or(Ok(now), |end| parse_moment(end, now))?;
+    let end = given_end.as_deref().map_or(Ok(now), |end| parse_timestamp(end, now))?;
     let window = Window { start: Micros(end.0.saturating_sub(times::parse_micros(&range)?)), end };
     if given_end.is_none() {
         times::note_absolute(&format!("now-{range}"), "now", window, notes);

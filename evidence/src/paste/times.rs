@@ -1,7 +1,7 @@
 //! Times and durations as dashboards and search requests write them.
 
 use super::{Context, Result};
-use crate::time::{Micros, TimeError, Window, Zone, parse_duration, parse_moment, parse_window};
+use crate::time::{Micros, TimeError, Window, Zone, parse_duration, parse_timestamp, parse_window};
 use serde_json::Value;
 
 /// Which end of a period, such as `now/d` or a date, is meant.
@@ -35,13 +35,13 @@ pub(super) fn note_absolute(from: &str, to: &str, window: Window, notes: &mut Ve
 /// Resolves an absolute or relative time, using `zone` where the text depends on one.
 pub(super) fn resolve(text: &str, rounding: Rounding, zone: &Zone, now: Micros) -> Result<Micros> {
     let parse = |now| match rounding {
-        Rounding::Down => parse_moment(text, now),
+        Rounding::Down => parse_timestamp(text, now),
         Rounding::Up => parse_window(text, text, now).map(|period| period.end),
     };
     if !depends_on_zone(text) {
         return Ok(parse(now)?);
     }
-    zone.moment(parse(zone.shown(now))?).map_err(|error| error.to_string().into())
+    zone.to_utc(parse(zone.to_local(now))?).map_err(|error| error.to_string().into())
 }
 
 /// Whether `text` is a rounded relative time, or a date without a UTC offset.

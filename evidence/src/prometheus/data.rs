@@ -1,4 +1,4 @@
-//! The data of `query` and `query_range`: matrix, vector, scalar, string.
+//! Reads `query` and `query_range` results: matrix, vector, scalar and string.
 
 use crate::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
@@ -8,10 +8,10 @@ use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::fmt;
 
-/// How much of a text result the headline shows, in characters.
+/// Maximum headline length for a string result, in characters.
 const MAX_HEADLINE: usize = 120;
 
-/// Reads `{"resultType": …, "result": …}`; `None` if it is not that.
+/// Reads `{"resultType": …, "result": …}`. Returns `None` for any other structure.
 pub(super) fn read(data: &RawValue) -> Option<Reading> {
     #[derive(serde::Deserialize)]
     struct Result<'a> {
@@ -23,25 +23,25 @@ pub(super) fn read(data: &RawValue) -> Option<Reading> {
     let Result { kind, result } = serde_json::from_str(data.get()).ok()?;
     match kind.as_ref() {
         "matrix" | "vector" => {
-            // `null` is how some proxies write an empty list.
+            // Some proxies send `null` for an empty list.
             let rows: Option<Vec<Row>> = serde_json::from_str(result.get()).ok()?;
-            Some(of_series(rows.unwrap_or_default().into_iter().map(Row::into_series).collect()))
+            Some(build_reading(rows.unwrap_or_default().into_iter().map(Row::into_series).collect()))
         }
         "scalar" => {
             let Sample(point) = serde_json::from_str(result.get()).ok()?;
-            Some(of_series(vec![Series::new(Vec::new(), vec![point], 0)]))
+            Some(build_reading(vec![Series::new(Vec::new(), vec![point], 0)]))
         }
         "string" => {
             let (_, text): (f64, String) = serde_json::from_str(result.get()).ok()?;
             let headline = Headline::new(text.chars().take(MAX_HEADLINE).collect::<String>(), "");
-            Some(Reading::understood(Outcome::Value, headline, Data::Text { text }))
+            Some(Reading::succeeded(Outcome::Value, headline, Data::Text { text }))
         }
         _ => None,
     }
 }
 
-pub(super) fn of_series(series: Vec<Series>) -> Reading {
-    Reading::understood(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series })
+pub(super) fn build_reading(series: Vec<Series>) -> Reading {
+    Reading::succeeded(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series })
 }
 
 /// One row of a vector or matrix.
@@ -98,8 +98,8 @@ impl<'de> Deserialize<'de> for Labels {
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
                 let mut labels = Vec::new();
                 while let Some(label) = map.next_entry::<String, String>()? {
-                    let place = if label.0 == "__name__" { 0 } else { labels.len() };
-                    labels.insert(place, label);
+                    let index = if label.0 == "__name__" { 0 } else { labels.len() };
+                    labels.insert(index, label);
                 }
                 Ok(Labels(labels))
             }

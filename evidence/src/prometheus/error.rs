@@ -1,33 +1,34 @@
-//! Errors of the API, told apart by type and message: the status code and `errorType` mean different things to different servers.
+//! Classifies API errors mainly by message, because servers disagree on status codes and
+//! `errorType`.
 
 use crate::body;
 use crate::reading::Reading;
 use crate::time::{Micros, Window, default_step, duration_text};
 
-/// The limit that Prometheus has built in, points a series.
-const DEFAULT_POINTS: u32 = 11_000;
+/// Prometheus's built-in limit on points per series.
+const DEFAULT_POINTS_LIMIT: u32 = 11_000;
 
-const SHORTER: &str = "Ask for a shorter window, a narrower selector, or an instant query with offset.";
+const NARROW_QUERY_HINT: &str = "Use a shorter window, a narrower selector, or an instant query with offset.";
 
-/// Messages that name their cause, most telling first: the word that shows it (lower case), code, what happened, what to do.
-/// An empty todo is computed from the message.
+/// Known errors, most specific first: lowercase message fragment, reason code, summary and hint. An
+/// empty hint is derived from the message.
 const CAUSES: [(&str, &str, &str, &str); 36] = [
     ("exceeded maximum resolution", "too_many_points", "the step is too fine for this window", ""),
     ("too many points", "too_many_points", "the step is too fine for this window", ""),
-    ("too many samples", "too_many_samples", "the query needs more samples than the source loads", SHORTER),
-    ("maxsamplesperquery", "too_many_samples", "the query needs more samples than the source loads", SHORTER),
-    ("maxuniquetimeseries", "too_many_series", "the query selects more series than the source allows", SHORTER),
-    ("number of matching timeseries exceeds", "too_many_series", "the query selects more series than the source allows", SHORTER),
-    ("max number of series", "too_many_series", "the query selects more series than the source allows", SHORTER),
-    ("max-fetched-series", "too_many_series", "the query selects more series than the source allows", SHORTER),
-    ("duplicate series", "duplicate_series", "two series fit where one must", ""),
-    ("duplicate time series", "duplicate_series", "two series fit where one must", ""),
-    ("many-to-many", "duplicate_series", "two series fit where one must", ""),
-    ("multiple matches for labels", "duplicate_series", "two series fit where one must", ""),
-    ("same labelset", "duplicate_series", "two series end up with the same labels", "Keep a label that tells them apart."),
-    ("parse error", "syntax", "the query is not valid PromQL", "Correct the query at the place the source names."),
-    ("unexpected token", "syntax", "the query is not valid PromQL", "Correct the query at the place the source names."),
-    ("unparsed data", "syntax", "the query is not valid PromQL", "Correct the query at the place the source names."),
+    ("too many samples", "too_many_samples", "the query needs more samples than the source allows", NARROW_QUERY_HINT),
+    ("maxsamplesperquery", "too_many_samples", "the query needs more samples than the source allows", NARROW_QUERY_HINT),
+    ("maxuniquetimeseries", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
+    ("number of matching timeseries exceeds", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
+    ("max number of series", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
+    ("max-fetched-series", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
+    ("duplicate series", "duplicate_series", "multiple series match where only one is allowed", ""),
+    ("duplicate time series", "duplicate_series", "multiple series match where only one is allowed", ""),
+    ("many-to-many", "duplicate_series", "multiple series match where only one is allowed", ""),
+    ("multiple matches for labels", "duplicate_series", "multiple series match where only one is allowed", ""),
+    ("same labelset", "duplicate_series", "two series end up with the same labels", "Keep a label that distinguishes them."),
+    ("parse error", "syntax", "the query is not valid PromQL", "Correct the query at the position given in the error."),
+    ("unexpected token", "syntax", "the query is not valid PromQL", "Correct the query at the position given in the error."),
+    ("unparsed data", "syntax", "the query is not valid PromQL", "Correct the query at the position given in the error."),
     (
         "unknown function",
         "syntax",
@@ -46,80 +47,86 @@ const CAUSES: [(&str, &str, &str, &str); 36] = [
     ("to a valid timestamp", "bad_parameter", "a time could not be read", "Write the time like 2026-09-10T13:30:00Z."),
     ("to a valid duration", "bad_parameter", "a duration could not be read", "Write the duration like 30s, 5m or 1h."),
     ("no match[] parameter", "bad_parameter", "no selector was given", "Give a selector such as up{job=\"kafka\"}."),
-    ("timed out", "timed_out", "the query ran out of time", SHORTER),
-    ("timeout", "timed_out", "the query ran out of time", SHORTER),
-    ("deadline exceeded", "timed_out", "the query ran out of time", SHORTER),
-    ("canceled", "cancelled", "the source cancelled the query", "Run it again when it is wanted."),
-    ("cancelled", "cancelled", "the source cancelled the query", "Run it again when it is wanted."),
-    ("too many outstanding requests", "rate_limited", "the source has too much to do", "Wait a minute, then ask once, for less."),
-    ("couldn't start executing", "rate_limited", "the source has too much to do", "Wait a minute, then ask once, for less."),
-    ("too many requests", "rate_limited", "the source has too much to do", "Wait a minute, then ask once, for less."),
+    ("timed out", "timed_out", "the query timed out", NARROW_QUERY_HINT),
+    ("timeout", "timed_out", "the query timed out", NARROW_QUERY_HINT),
+    ("deadline exceeded", "timed_out", "the query timed out", NARROW_QUERY_HINT),
+    ("canceled", "cancelled", "the source cancelled the query", "Run it again if needed."),
+    ("cancelled", "cancelled", "the source cancelled the query", "Run it again if needed."),
+    ("too many outstanding requests", "rate_limited", "the source is overloaded", "Wait a minute, then retry once with a smaller query."),
+    ("couldn't start executing", "rate_limited", "the source is overloaded", "Wait a minute, then retry once with a smaller query."),
+    ("too many requests", "rate_limited", "the source is overloaded", "Wait a minute, then retry once with a smaller query."),
     (
         "no org id",
         "unauthorized",
-        "the source asks for a tenant",
-        "Name it in the configuration of this source: headers = { X-Scope-OrgID = \"...\" }.",
+        "the source requires a tenant ID",
+        "Set it in the source's configuration: headers = { X-Scope-OrgID = \"...\" }.",
     ),
-    ("not ready", "unavailable", "the source is starting", "Wait until it has read its data, then ask again."),
-    ("unavailable", "unavailable", "the source is not available", "Look whether all its parts run, then ask again."),
-    ("connection refused", "unavailable", "a part of the source is not available", "Look whether all its parts run, then ask again."),
+    ("not ready", "unavailable", "the source is starting", "Wait until it has loaded its data, then retry."),
+    ("unavailable", "unavailable", "the source is not available", "Check that all its components are running, then retry."),
+    (
+        "connection refused",
+        "unavailable",
+        "a part of the source is not available",
+        "Check that all its components are running, then retry.",
+    ),
 ];
 
-/// Reads an error answer.
 pub(super) fn read(status: u16, error_type: &str, message: &str) -> Reading {
     let detail = match (error_type.is_empty(), message.is_empty()) {
         (true, true) => format!("status {status}, no message"),
         (true, false) => message.to_owned(),
         _ => format!("{error_type}: {message}"),
     };
-    // The quoted parts hold the query or label values, whose words say nothing about the cause.
-    let words = without_quotes(message).to_lowercase();
-    if let Some((_, code, what, todo)) = CAUSES.iter().find(|(word, ..)| words.contains(word)) {
-        let todo = match *code {
-            "too_many_points" => match window_of(message) {
-                Some(window) => coarser_step(window, points_limit(message)),
-                None => format!("Choose a coarser step: the window's seconds divided by {}, or more.", points_limit(message) - 1),
+    // Quoted parts contain the query or label values, which must not affect the classification.
+    let unquoted = strip_quoted(message).to_lowercase();
+    if let Some((_, code, summary, hint)) = CAUSES.iter().find(|(fragment, ..)| unquoted.contains(fragment)) {
+        let hint = match *code {
+            "too_many_points" => match parse_window(message) {
+                Some(window) => suggest_step(window, parse_points_limit(message)),
+                None => format!("Choose a coarser step: the window's seconds divided by {}, or more.", parse_points_limit(message) - 1),
             },
-            "duplicate_series" if todo.is_empty() => one_side_unique(message),
-            _ => (*todo).to_owned(),
+            "duplicate_series" if hint.is_empty() => suggest_deduplication(message),
+            _ => (*hint).to_owned(),
         };
-        return Reading::could_not_ask(code, *what, detail, todo);
+        return Reading::failed(code, *summary, detail, hint);
     }
     match (error_type, status) {
-        ("timeout", _) => Reading::could_not_ask("timed_out", "the query ran out of time", detail, SHORTER),
-        ("canceled", _) => Reading::could_not_ask("cancelled", "the source cancelled the query", detail, "Run it again when it is wanted."),
+        ("timeout", _) => Reading::failed("timed_out", "the query timed out", detail, NARROW_QUERY_HINT),
+        ("canceled", _) => Reading::failed("cancelled", "the source cancelled the query", detail, "Run it again if needed."),
         ("bad_data", 400) => {
-            Reading::could_not_ask("bad_parameter", "the source refused a part of the request", detail, "Correct what the source names.")
+            Reading::failed("bad_parameter", "the source rejected a request parameter", detail, "Correct the parameter named in the error.")
         }
-        ("execution", _) | (_, 422) => Reading::could_not_ask(
+        ("execution", _) | (_, 422) => Reading::failed(
             "execution",
             "the query could not be computed",
             detail,
-            "Read the source's words, then change the query.",
+            "Read the source's error message, then change the query.",
         ),
-        // An error in a body of status 200 says nothing by its status.
-        (_, 200..=299) => Reading::could_not_ask("source_error", "the source reports an error", detail, "Read the source's words."),
-        _ => body::by_status(&super::API, status, detail),
+        // A success status gives no information about the error.
+        (_, 200..=299) => Reading::failed("source_error", "the source reports an error", detail, "Read the source's error message."),
+        _ => body::classify_status(&super::API, status, detail),
     }
 }
 
-/// The advice for a step that is too fine: the first round step that fits the whole window.
-pub(super) fn coarser_step(window: Window, limit: u32) -> String {
+/// Suggests the smallest round step that keeps the window within `limit` points.
+pub(super) fn suggest_step(window: Window, limit: u32) -> String {
     let step = default_step(window, limit);
     let points = window.secs() / i64::from(step) + 1;
-    format!("Use a step of {} ({step} s) or more: the whole window then has {points} points a series.", duration_text(step))
+    format!("Use a step of {} ({step} s) or more: the whole window then has {points} points per series.", duration_text(step))
 }
 
-/// The limit a message names, in points a series.
-pub(super) fn points_limit(message: &str) -> u32 {
-    let after = ["maximum resolution of ", "maximum number of points is "].into_iter().find_map(|words| Some(message.split_once(words)?.1));
+/// Extracts the limit on points per series from an error message.
+pub(super) fn parse_points_limit(message: &str) -> u32 {
+    let after =
+        ["maximum resolution of ", "maximum number of points is "].into_iter().find_map(|prefix| Some(message.split_once(prefix)?.1));
     let digits: String =
         after.unwrap_or_default().chars().take_while(|char| char.is_ascii_digit() || *char == ',').filter(char::is_ascii_digit).collect();
-    digits.parse().ok().filter(|limit| *limit >= 2).unwrap_or(DEFAULT_POINTS)
+    digits.parse().ok().filter(|limit| *limit >= 2).unwrap_or(DEFAULT_POINTS_LIMIT)
 }
 
-/// The window in a message of VictoriaMetrics: `start=1767225600000, end=1789045800000`, in milliseconds.
-fn window_of(message: &str) -> Option<Window> {
+/// Extracts the window from a VictoriaMetrics message: `start=1767225600000, end=1789045800000`, in
+/// milliseconds.
+fn parse_window(message: &str) -> Option<Window> {
     let number = |key: &str| -> Option<i64> {
         let digits = message.split_once(key)?.1;
         digits.get(..digits.bytes().take_while(u8::is_ascii_digit).count())?.parse().ok()
@@ -127,9 +134,9 @@ fn window_of(message: &str) -> Option<Window> {
     Window::new(Micros(number("start=")?.checked_mul(1_000)?), Micros(number("end=")?.checked_mul(1_000)?))
 }
 
-/// Names the labels in which two series differ that must not both be there.
-fn one_side_unique(message: &str) -> String {
-    let sets: Vec<Vec<(String, String)>> = label_sets(message).into_iter().filter(|set| !set.is_empty()).collect();
+/// Builds a hint that lists the labels in which two conflicting series differ.
+fn suggest_deduplication(message: &str) -> String {
+    let sets: Vec<Vec<(String, String)>> = parse_label_sets(message).into_iter().filter(|set| !set.is_empty()).collect();
     let [.., a, b] = sets.as_slice() else {
         return "Aggregate one side first, or name the labels to match in on().".to_owned();
     };
@@ -148,8 +155,8 @@ fn one_side_unique(message: &str) -> String {
     )
 }
 
-/// Every `{k="v", …}` in a text.
-fn label_sets(text: &str) -> Vec<Vec<(String, String)>> {
+/// Parses every `{k="v", …}` in `text`.
+fn parse_label_sets(text: &str) -> Vec<Vec<(String, String)>> {
     let mut sets = Vec::new();
     let mut rest = text;
     while let Some((_, after)) = rest.split_once('{') {
@@ -160,7 +167,7 @@ fn label_sets(text: &str) -> Vec<Vec<(String, String)>> {
             if key.is_empty() || key.contains(['{', '}', '"', ' ']) {
                 break;
             }
-            let Some(end) = end_of_quoted(value) else { break };
+            let Some(end) = find_closing_quote(value) else { break };
             set.push((key.to_owned(), value.get(..end).unwrap_or_default().to_owned()));
             rest = value.get(end + 1..).unwrap_or_default();
         }
@@ -169,8 +176,8 @@ fn label_sets(text: &str) -> Vec<Vec<(String, String)>> {
     sets
 }
 
-/// Where quoted text ends, given what follows its opening quote.
-fn end_of_quoted(text: &str) -> Option<usize> {
+/// Returns the offset of the closing quote. `text` starts after the opening quote.
+fn find_closing_quote(text: &str) -> Option<usize> {
     let mut escaped = false;
     for (at, char) in text.char_indices() {
         match char {
@@ -183,12 +190,12 @@ fn end_of_quoted(text: &str) -> Option<usize> {
     None
 }
 
-fn without_quotes(message: &str) -> String {
+fn strip_quoted(message: &str) -> String {
     let mut kept = String::with_capacity(message.len());
     let mut rest = message;
     while let Some((before, quoted)) = rest.split_once('"') {
         kept.push_str(before);
-        match end_of_quoted(quoted) {
+        match find_closing_quote(quoted) {
             Some(end) => rest = quoted.get(end + 1..).unwrap_or_default(),
             None => return kept + quoted,
         }

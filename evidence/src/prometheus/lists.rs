@@ -1,31 +1,32 @@
-//! What is not a query's result: series, label names and values, metadata, targets, build.
+//! Reads the metadata endpoints: series, label names and values, metric metadata, targets and build
+//! info.
 
 use crate::json::{self, Json};
 use crate::number::Number;
 use crate::reading::{Cell, Data, Headline, Outcome, Reading, Series};
-use crate::time::{Micros, parse_moment};
+use crate::time::{Micros, parse_timestamp};
 use serde_json::value::RawValue;
 
 /// Series by name: `up{job="kafka"}`.
-pub(super) fn series(data: &RawValue) -> Option<Reading> {
-    let list = list(data)?;
+pub(super) fn read_series(data: &RawValue) -> Option<Reading> {
+    let list = parse_list(data)?;
     let mut names = Vec::with_capacity(list.len());
     for labels in &list {
         let Json::Object(entries) = labels else { return None };
         let labels = entries.iter().map(|(key, value)| (key.clone(), value.plain())).collect();
         names.push(Series::new(labels, Vec::new(), 0).name());
     }
-    Some(of_names(names, "series", "no series matched"))
+    Some(build_name_list(names, "series", "no series matched"))
 }
 
 /// Label names or label values.
-pub(super) fn names(data: &RawValue, what: &str) -> Option<Reading> {
-    let names = list(data)?.into_iter().map(|name| if let Json::Text(name) = name { Some(name) } else { None });
-    Some(of_names(names.collect::<Option<_>>()?, what, &format!("no {what}")))
+pub(super) fn read_names(data: &RawValue, noun: &str) -> Option<Reading> {
+    let names = parse_list(data)?.into_iter().map(|name| if let Json::Text(name) = name { Some(name) } else { None });
+    Some(build_name_list(names.collect::<Option<_>>()?, noun, &format!("no {noun}")))
 }
 
-/// One row a metric and help text; empty on a server without live targets, even if it holds data.
-pub(super) fn metadata(data: &RawValue) -> Option<Reading> {
+/// One row per metric and help text. Empty on a server without active targets, even if it has data.
+pub(super) fn read_metadata(data: &RawValue) -> Option<Reading> {
     let Json::Object(metrics) = json::parse(data.get().as_bytes()).ok()? else { return None };
     let mut rows = Vec::new();
     for (metric, entries) in &metrics {
@@ -42,12 +43,12 @@ pub(super) fn metadata(data: &RawValue) -> Option<Reading> {
     Some(Reading::of_facts(&["metric", "type", "unit", "help"], rows, headline))
 }
 
-/// One row an active target.
-pub(super) fn targets(data: &RawValue) -> Option<Reading> {
+/// One row per active target.
+pub(super) fn read_targets(data: &RawValue) -> Option<Reading> {
     let data = json::parse(data.get().as_bytes()).ok()?;
     let targets = data.get("activeTargets")?.items();
     let up = targets.iter().filter(|target| target.get("health").and_then(Json::text) == Some("up")).count();
-    let rows = targets.iter().map(target_row).collect();
+    let rows = targets.iter().map(read_target).collect();
     let headline = if targets.is_empty() {
         Headline::new("no active targets", "")
     } else {
@@ -56,9 +57,9 @@ pub(super) fn targets(data: &RawValue) -> Option<Reading> {
     Some(Reading::of_facts(&["job", "instance", "health", "last scrape", "scrape duration, s", "last error"], rows, headline))
 }
 
-fn target_row(target: &Json) -> Vec<Cell> {
+fn read_target(target: &Json) -> Vec<Cell> {
     let text = |path: &[&str]| target.at(path).map_or(Cell::None, |value| Cell::Text(value.plain()));
-    let scraped = target.get("lastScrape").and_then(Json::text).and_then(|text| parse_moment(text, Micros(0)).ok());
+    let scraped = target.get("lastScrape").and_then(Json::text).and_then(|text| parse_timestamp(text, Micros(0)).ok());
     vec![
         text(&["labels", "job"]),
         text(&["labels", "instance"]),
@@ -69,16 +70,16 @@ fn target_row(target: &Json) -> Vec<Cell> {
     ]
 }
 
-/// One row a fact about the build.
-pub(super) fn build_info(data: &RawValue) -> Option<Reading> {
-    let Json::Object(facts) = json::parse(data.get().as_bytes()).ok()? else { return None };
-    let version = facts.iter().find(|(key, _)| key == "version").and_then(|(_, value)| value.text())?;
+/// One row per build property.
+pub(super) fn read_build_info(data: &RawValue) -> Option<Reading> {
+    let Json::Object(properties) = json::parse(data.get().as_bytes()).ok()? else { return None };
+    let version = properties.iter().find(|(key, _)| key == "version").and_then(|(_, value)| value.text())?;
     let headline = Headline::new(if version.is_empty() { "version not given" } else { version }, "");
-    let rows = facts.iter().map(|(key, value)| vec![Cell::Text(key.clone()), Cell::Text(value.plain())]).collect();
+    let rows = properties.iter().map(|(key, value)| vec![Cell::Text(key.clone()), Cell::Text(value.plain())]).collect();
     Some(Reading::of_facts(&["fact", "value"], rows, headline))
 }
 
-fn list(data: &RawValue) -> Option<Vec<Json>> {
+fn parse_list(data: &RawValue) -> Option<Vec<Json>> {
     match json::parse(data.get().as_bytes()).ok()? {
         Json::List(list) => Some(list),
         Json::Null => Some(Vec::new()),
@@ -86,10 +87,10 @@ fn list(data: &RawValue) -> Option<Vec<Json>> {
     }
 }
 
-fn of_names(names: Vec<String>, unit: &str, none: &str) -> Reading {
+fn build_name_list(names: Vec<String>, unit: &str, empty_headline: &str) -> Reading {
     if names.is_empty() {
-        return Reading::understood(Outcome::NoData, Headline::new(none, ""), Data::Names { names });
+        return Reading::succeeded(Outcome::NoData, Headline::new(empty_headline, ""), Data::Names { names });
     }
     let count = Number::count(u64::try_from(names.len()).unwrap_or(u64::MAX));
-    Reading::understood(Outcome::Value, Headline::new(count.text(), unit), Data::Names { names })
+    Reading::succeeded(Outcome::Value, Headline::new(count.text(), unit), Data::Names { names })
 }

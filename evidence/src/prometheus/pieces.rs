@@ -1,4 +1,4 @@
-//! A range that was asked in pieces: several answers, one after the other, read as one.
+//! Merges the responses to a range query that was split into several requests.
 
 use super::{Endpoint, data, read};
 use crate::query::Query;
@@ -7,52 +7,54 @@ use crate::time::Window;
 use serde_json::value::RawValue;
 use std::collections::HashMap;
 
-/// Reads the answers to the pieces of one range query, as they stand behind each other in one body.
+/// Reads the concatenated responses to the [pieces](Query::pieces) of a range query.
 ///
-/// Asking ends with the first piece that is not answered. If that is the very first, its answer alone is the body and is read as such;
-/// else the body holds the answers before it, and what is missing is said. `pieces` are those of the [query](Query::pieces).
+/// Querying stops at the first failed piece. If that is the first piece, `body` is its response.
+/// Otherwise `body` contains the preceding responses, and the remaining window is reported as
+/// missing.
 pub fn read_pieces(pieces: &[Query], status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
-    let answers: Vec<&RawValue> = serde_json::Deserializer::from_slice(body).into_iter().map_while(Result::ok).collect();
-    if answers.is_empty() {
+    let responses: Vec<&RawValue> = serde_json::Deserializer::from_slice(body).into_iter().map_while(Result::ok).collect();
+    if responses.is_empty() {
         return read(Endpoint::QueryRange, status, content_type, body);
     }
     let (mut missing, mut truncated, mut remarks) = (Vec::new(), None, Vec::new());
-    let mut all: Vec<Series> = Vec::new();
-    let mut places: HashMap<Vec<(String, String)>, usize> = HashMap::new();
-    for answer in &answers {
-        let piece = read(Endpoint::QueryRange, status, content_type, answer.get().as_bytes());
+    let mut merged: Vec<Series> = Vec::new();
+    let mut index_by_labels: HashMap<Vec<(String, String)>, usize> = HashMap::new();
+    for response in &responses {
+        let piece = read(Endpoint::QueryRange, status, content_type, response.get().as_bytes());
         let Data::Series { series } = piece.data else { return piece };
-        for one in series {
-            match places.get(&one.labels).and_then(|place| all.get_mut(*place)) {
-                Some(known) => append(known, one),
+        for item in series {
+            match index_by_labels.get(&item.labels).and_then(|index| merged.get_mut(*index)) {
+                Some(existing) => append(existing, item),
                 None => {
-                    places.insert(one.labels.clone(), all.len());
-                    all.push(one);
+                    index_by_labels.insert(item.labels.clone(), merged.len());
+                    merged.push(item);
                 }
             }
         }
-        add_new(&mut missing, piece.missing);
-        add_new(&mut remarks, piece.remarks);
+        extend_unique(&mut missing, piece.missing);
+        extend_unique(&mut remarks, piece.remarks);
         truncated = truncated.or(piece.truncated);
     }
-    let left = pieces.get(answers.len()..).unwrap_or_default();
-    let unanswered = left.first().zip(left.last()).map(|(first, last)| Window { start: first.window.start, end: last.window.end });
-    missing.extend(unanswered.map(|window| format!("not answered from {}, {} of {} pieces", window.text(), left.len(), pieces.len())));
-    Reading { missing, unanswered, truncated, remarks, ..data::of_series(all) }
+    let remaining = pieces.get(responses.len()..).unwrap_or_default();
+    let unanswered =
+        remaining.first().zip(remaining.last()).map(|(first, last)| Window { start: first.window.start, end: last.window.end });
+    missing.extend(unanswered.map(|window| format!("no response for {}, {} of {} pieces", window.text(), remaining.len(), pieces.len())));
+    Reading { missing, unanswered, truncated, remarks, ..data::build_reading(merged) }
 }
 
-/// Adds the points of the same series from a later answer.
-fn append(known: &mut Series, later: Series) {
-    let mut points = std::mem::take(&mut known.points);
+/// Adds the points of the same series from a later response.
+fn append(existing: &mut Series, later: Series) {
+    let mut points = std::mem::take(&mut existing.points);
     points.extend(later.points);
-    *known = Series::new(std::mem::take(&mut known.labels), points, known.histograms.saturating_add(later.histograms));
+    *existing = Series::new(std::mem::take(&mut existing.labels), points, existing.histograms.saturating_add(later.histograms));
 }
 
-/// Adds what is not there yet: every piece repeats the warnings about the whole query.
-fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {
-    for one in more {
-        if !known.contains(&one) {
-            known.push(one);
+/// Skips duplicates, because every piece repeats the warnings for the whole query.
+fn extend_unique<T: PartialEq>(existing: &mut Vec<T>, more: Vec<T>) {
+    for item in more {
+        if !existing.contains(&item) {
+            existing.push(item);
         }
     }
 }

@@ -1,11 +1,13 @@
-//! A reading as `inquest read` prints it.
+//! The JSON output of `inquest read`.
 
 use super::{Reading, RemarkLevel};
 use serde_json::{Map, Value, json};
 
 impl Reading {
-    /// The reading as JSON: `outcome`, `proven` (always false here: a zero is true only beside a passing control), `reason`,
-    /// `headline`, `partial`, `missing`, `truncated`, `warnings`, `infos`, `sentence`, then `shape` and what that shape holds.
+    /// Returns `outcome`, `proven`, `reason`, `headline`, `partial`, `missing`, `truncated`,
+    /// `warnings`, `infos`, `sentence`, `shape` and the fields of that shape.
+    ///
+    /// `proven` is always false, because only a passing control query can prove a zero.
     pub fn to_json(&self) -> Value {
         let remarks = |level: RemarkLevel| -> Vec<&str> {
             self.remarks.iter().filter(|remark| remark.level == level).map(|remark| remark.text.as_str()).collect()

@@ -1,32 +1,32 @@
-//! The one number or phrase that answers.
-//!
-//! Series: a single point is its own text. Else `lowest to highest`, or the one number if they are equal, after `8 series, ` if there
-//! are several; NaN and infinities count only where nothing is finite. The unit comes from the metric's name where that names one.
+//! Summarizes a result as one number or phrase.
 
 use super::range::Range;
 use super::{Headline, Series, Total};
 use std::collections::BTreeSet;
 
 impl Headline {
-    /// The headline of a matrix or vector.
+    /// Summarizes a matrix or vector as `lowest to highest`, or as one number if they are equal.
+    ///
+    /// Multiple series get a prefix such as `8 series, `. NaN and infinities appear only if no
+    /// value is finite. The unit is inferred from the metric name.
     pub fn of_series(series: &[Series]) -> Self {
         let range = Range::of(series);
-        let histograms: u64 = series.iter().map(|one| one.histograms).sum();
+        let histograms: u64 = series.iter().map(|series| series.histograms).sum();
         let numbers = match (range.lowest, range.highest) {
             (Some((_, low)), Some((_, high))) if low.value.value() == high.value.value() => low.value.text().to_owned(),
             (Some((_, low)), Some((_, high))) => format!("{} to {}", low.value.text(), high.value.text()),
             _ if range.not_finite > 0 => {
-                let texts: BTreeSet<&str> = series.iter().flat_map(|one| &one.points).map(|point| point.value.text()).collect();
+                let texts: BTreeSet<&str> = series.iter().flat_map(|series| &series.points).map(|point| point.value.text()).collect();
                 texts.into_iter().collect::<Vec<_>>().join(", ")
             }
             _ if histograms > 0 => "native histograms, not read".to_owned(),
             _ => return Self::new("no series matched", ""),
         };
         let text = if series.len() > 1 { format!("{} series, {numbers}", series.len()) } else { numbers };
-        Self::new(text, unit_of(series))
+        Self::new(text, infer_common_unit(series))
     }
 
-    /// The headline of a count of documents: a floor reads `10000`, `hits or more`.
+    /// Summarizes a document count. A lower bound gets the unit `hits or more`.
     pub fn of_total(total: Total) -> Self {
         match total {
             Total::Exact(count) => Self::new(count.to_string(), if count == 1 { "hit" } else { "hits" }),
@@ -41,18 +41,19 @@ impl Headline {
     }
 }
 
-/// The unit that all the series' metric names end in; empty if they do not name one. Functions drop the name, and with it the unit.
-fn unit_of(series: &[Series]) -> &'static str {
-    let mut units = series.iter().map(|one| one.label("__name__").map_or("", unit_of_name));
+/// The unit shared by all metric names, or an empty string. PromQL functions drop the name, and
+/// therefore the unit.
+fn infer_common_unit(series: &[Series]) -> &'static str {
+    let mut units = series.iter().map(|series| series.label("__name__").map_or("", unit_of_name));
     let first = units.next().unwrap_or("");
     if units.all(|unit| unit == first) { first } else { "" }
 }
 
-/// The unit that a metric's name ends in; empty if it names none.
+/// Infers the unit from a metric name's suffix; empty if unknown.
 pub(crate) fn unit_of_name(name: &str) -> &'static str {
     let name = name.strip_suffix("_total").or_else(|| name.strip_suffix("_sum")).unwrap_or(name);
-    for (ending, unit) in [("_seconds", "s"), ("_milliseconds", "ms"), ("_ms", "ms"), ("timems", "ms"), ("_bytes", "bytes")] {
-        if name.ends_with(ending) {
+    for (suffix, unit) in [("_seconds", "s"), ("_milliseconds", "ms"), ("_ms", "ms"), ("timems", "ms"), ("_bytes", "bytes")] {
+        if name.ends_with(suffix) {
             return unit;
         }
     }

@@ -1,13 +1,12 @@
-//! What the numbers of an answer alone say.
+//! Derives the outcome from the numbers in a response.
 //!
-//! The rules, in order: one number that is not zero, NaN and infinities included, makes a value; numbers that are all zero make a
-//! zero; no number at all makes no data. The outcome of several series is the strongest of theirs in that order.
+//! Any non-zero number, including NaN and infinities, yields `Value`. Only zeros yield `Zero`, and
+//! no numbers yield `NoData`. Multiple series combine with the same precedence.
 
 use super::{Cell, Column, ColumnRole, Outcome, Series, Table};
 use crate::number::Number;
 
 impl Outcome {
-    /// The outcome of numbers.
     pub fn of_numbers<'a>(numbers: impl IntoIterator<Item = &'a Number>) -> Self {
         let mut outcome = Self::NoData;
         for number in numbers {
@@ -21,16 +20,16 @@ impl Outcome {
 
     /// The outcome of a whole matrix or vector.
     pub fn of_series(series: &[Series]) -> Self {
-        if series.iter().any(|one| one.outcome == Self::Value) {
+        if series.iter().any(|series| series.outcome == Self::Value) {
             Self::Value
-        } else if series.iter().any(|one| one.outcome == Self::Zero) {
+        } else if series.iter().any(|series| series.outcome == Self::Zero) {
             Self::Zero
         } else {
             Self::NoData
         }
     }
 
-    /// The outcome of the counted and measured cells of a table; keys do not count.
+    /// The outcome of a table's count and value cells. Key cells are ignored.
     pub fn of_cells(columns: &[Column], rows: &[Vec<Cell>]) -> Self {
         let measured = rows.iter().flat_map(|row| row.iter().zip(columns)).filter(|(_, column)| column.role != ColumnRole::Key);
         let mut outcome = Self::NoData;
@@ -46,7 +45,7 @@ impl Outcome {
 }
 
 impl Table {
-    /// Whether each row is about a time.
+    /// Whether the first key column contains only timestamps.
     pub fn is_over_time(&self) -> bool {
         let key = self.columns.iter().position(|column| column.role == ColumnRole::Key);
         key.is_some_and(|key| self.rows.iter().all(|row| matches!(row.get(key), Some(Cell::Time(_)))))
@@ -54,7 +53,8 @@ impl Table {
 }
 
 impl Series {
-    /// A series with its outcome; points are put in time order. Native histograms are not read, so they are never a zero.
+    /// Sorts the points by time and derives the outcome. Native histograms are not parsed, so they
+    /// never count as zero.
     pub fn new(labels: Vec<(String, String)>, mut points: Vec<super::Point>, histograms: u64) -> Self {
         if !points.is_sorted_by_key(|point| point.at) {
             points.sort_by_key(|point| point.at);
@@ -79,7 +79,6 @@ impl Series {
         format!("{name}{{{}}}", rest.join(","))
     }
 
-    /// The value of a label.
     pub fn label(&self, key: &str) -> Option<&str> {
         self.labels.iter().find(|(name, _)| name == key).map(|(_, value)| value.as_str())
     }

@@ -1,22 +1,22 @@
-//! One sentence for people who can't see the chart, made of the data alone.
+//! Generates a one-sentence text alternative to a chart.
 
 use super::range::Range;
 use super::{Data, Line, Point, Reading, Series, Table, Total};
 use crate::time::Micros;
 use std::collections::BTreeSet;
 
-/// How many names a sentence lists.
+/// Further names are abbreviated to "and N more".
 const MAX_NAMES: usize = 8;
 
 impl Reading {
-    /// One sentence, at most a few hundred characters, that says what the answer holds and what it lacks.
+    /// Describes the data and any missing parts in at most a few hundred characters.
     pub fn sentence(&self) -> String {
         let mut text = match (&self.reason, &self.data) {
             (Some(reason), _) => format!("Could not ask: {}", reason.what),
             (None, Data::Series { series }) if !series.is_empty() => describe_series(series),
             (None, Data::Table(table)) if !table.rows.is_empty() => describe_table(table),
             (None, Data::Lines { total, lines }) => describe_lines(*total, lines),
-            (None, Data::Names { names }) if !names.is_empty() => format!("{}: {}", self.headline.phrase(), list(names.iter())),
+            (None, Data::Names { names }) if !names.is_empty() => format!("{}: {}", self.headline.phrase(), join_names(names.iter())),
             (None, Data::Text { text }) => format!("The text \"{text}\""),
             (None, _) => capitalise(&self.headline.phrase()),
         };
@@ -25,10 +25,10 @@ impl Reading {
             text.push_str(&self.missing.join("; "));
         }
         if let Some(truncated) = &self.truncated {
-            text.push_str("; cut off: ");
+            text.push_str("; truncated: ");
             text.push_str(truncated);
         }
-        // The source's own words may already end in one.
+        // A message from the source may already end with a period.
         if !text.ends_with('.') {
             text.push('.');
         }
@@ -38,7 +38,7 @@ impl Reading {
 
 fn describe_series(series: &[Series]) -> String {
     let mut text = format!("{} series", series.len());
-    let counts = series.iter().map(|one| one.points.len());
+    let counts = series.iter().map(|series| series.points.len());
     let (fewest, most) = (counts.clone().min().unwrap_or(0), counts.max().unwrap_or(0));
     match (fewest, most) {
         (0, 0) => {}
@@ -46,10 +46,10 @@ fn describe_series(series: &[Series]) -> String {
         (fewest, most) if fewest == most => text.push_str(&format!(", {most} points each")),
         (fewest, most) => text.push_str(&format!(", {fewest} to {most} points each")),
     }
-    let from = series.iter().filter_map(|one| one.points.first()).map(|point| point.at).min();
-    let to = series.iter().filter_map(|one| one.points.last()).map(|point| point.at).max();
+    let from = series.iter().filter_map(|series| series.points.first()).map(|point| point.at).min();
+    let to = series.iter().filter_map(|series| series.points.last()).map(|point| point.at).max();
     if let (Some(from), Some(to)) = (from, to) {
-        text.push_str(&span(from, to));
+        text.push_str(&describe_span(from, to));
     }
     let range = Range::of(series);
     match (range.lowest, range.highest) {
@@ -58,47 +58,47 @@ fn describe_series(series: &[Series]) -> String {
             text.push_str(low.value.text());
         }
         (Some(low), Some(high)) => {
-            let telling = telling_labels(series);
-            text.push_str(&format!("; lowest {}, highest {}", extreme(low, &telling), extreme(high, &telling)));
+            let label_keys = pick_distinguishing_labels(series);
+            text.push_str(&format!("; lowest {}, highest {}", describe_extreme(low, &label_keys), describe_extreme(high, &label_keys)));
         }
         _ => {}
     }
     if range.not_finite > 0 {
-        let were = if range.not_finite == 1 { "1 point is" } else { &format!("{} points are", range.not_finite) };
-        text.push_str(&format!("; {were} NaN or infinite and left out of lowest and highest"));
+        let subject = if range.not_finite == 1 { "1 point is" } else { &format!("{} points are", range.not_finite) };
+        text.push_str(&format!("; {subject} NaN or infinite and left out of lowest and highest"));
     }
-    let histograms: u64 = series.iter().map(|one| one.histograms).sum();
+    let histograms: u64 = series.iter().map(|series| series.histograms).sum();
     if histograms > 0 {
         text.push_str(&format!("; native histograms are counted ({histograms}), not read"));
     }
     text
 }
 
-fn extreme((series, point): (&Series, &Point), telling: &[&str]) -> String {
-    let labels: Vec<String> = telling.iter().filter_map(|key| Some(format!("{key}={}", series.label(key)?))).collect();
+fn describe_extreme((series, point): (&Series, &Point), label_keys: &[&str]) -> String {
+    let labels: Vec<String> = label_keys.iter().filter_map(|key| Some(format!("{key}={}", series.label(key)?))).collect();
     if labels.is_empty() { point.value.text().to_owned() } else { format!("{} ({})", point.value.text(), labels.join(", ")) }
 }
 
-/// The labels that tell the series apart for a person: a well-known one first, a second one only if the first does not suffice.
-fn telling_labels(series: &[Series]) -> Vec<&str> {
-    let known = ["pod", "broker", "instance", "node", "topic"].into_iter();
-    let own = series.first().into_iter().flat_map(|first| &first.labels).map(|(key, _)| key.as_str());
-    let mut telling = Vec::new();
-    for key in known.chain(own) {
-        let values = series.iter().map(|one| one.label(key)).collect::<BTreeSet<_>>().len();
-        if values < 2 || telling.contains(&key) {
+/// Picks up to two labels that distinguish the series, preferring well-known ones.
+fn pick_distinguishing_labels(series: &[Series]) -> Vec<&str> {
+    let preferred = ["pod", "broker", "instance", "node", "topic"].into_iter();
+    let present = series.first().into_iter().flat_map(|first| &first.labels).map(|(key, _)| key.as_str());
+    let mut label_keys = Vec::new();
+    for key in preferred.chain(present) {
+        let values = series.iter().map(|series| series.label(key)).collect::<BTreeSet<_>>().len();
+        if values < 2 || label_keys.contains(&key) {
             continue;
         }
-        telling.push(key);
-        if values == series.len() || telling.len() == 2 {
+        label_keys.push(key);
+        if values == series.len() || label_keys.len() == 2 {
             break;
         }
     }
-    telling
+    label_keys
 }
 
-/// ` at 13:30:00`, or ` from 13:00 to 16:00`, with the days where they differ.
-fn span(from: Micros, to: Micros) -> String {
+/// Formats ` at 13:30:00` or ` from 13:00 to 16:00`, with both dates if they differ.
+fn describe_span(from: Micros, to: Micros) -> String {
     if from == to {
         return format!(" at {} UTC", from.day_time());
     }
@@ -110,13 +110,13 @@ fn span(from: Micros, to: Micros) -> String {
 
 fn describe_table(table: &Table) -> String {
     let rows = table.rows.len();
-    let names = list(table.columns.iter().map(|column| &column.name));
-    let of = match table.total {
+    let names = join_names(table.columns.iter().map(|column| &column.name));
+    let scope = match table.total {
         Some(Total::Exact(count)) => format!(" over {count} hits"),
         Some(Total::AtLeast(count)) => format!(" over {count} hits or more"),
         _ => String::new(),
     };
-    format!("{rows} {}{of}: {names}", if rows == 1 { "row" } else { "rows" })
+    format!("{rows} {}{scope}: {names}", if rows == 1 { "row" } else { "rows" })
 }
 
 fn describe_lines(total: Total, lines: &[Line]) -> String {
@@ -124,17 +124,17 @@ fn describe_lines(total: Total, lines: &[Line]) -> String {
     let mut text = match total {
         Total::Exact(count) => format!("{shown} of {count} lines"),
         Total::AtLeast(count) => format!("{shown} of {count} or more lines"),
-        Total::Unknown => format!("{shown} lines; how many match in all was not given"),
+        Total::Unknown => format!("{shown} lines; the total was not reported"),
     };
     let from = lines.iter().filter_map(|line| line.at).min();
     let to = lines.iter().filter_map(|line| line.at).max();
     if let (Some(from), Some(to)) = (from, to) {
-        text.push_str(&span(from, to));
+        text.push_str(&describe_span(from, to));
     }
     text
 }
 
-fn list<'a>(names: impl ExactSizeIterator<Item = &'a String>) -> String {
+fn join_names<'a>(names: impl ExactSizeIterator<Item = &'a String>) -> String {
     let count = names.len();
     let mut text = names.take(MAX_NAMES).cloned().collect::<Vec<_>>().join(", ");
     if count > MAX_NAMES {

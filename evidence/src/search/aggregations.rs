@@ -1,37 +1,37 @@
-//! Aggregations of any nesting as one table.
+//! Flattens nested aggregations into one table.
 //!
-//! Every bucket is one row, so that every number stands exactly once: its key and the keys above it, its count, and what was measured
-//! in it. Buckets within it follow as rows of their own. Column names are paths such as `per_minute > total > 99.0`.
+//! Each bucket becomes a row with its key, its ancestors' keys, its count and its metrics, so every
+//! number appears exactly once. Child buckets follow as separate rows. Column names are paths such
+//! as `per_minute > total > 99.0`.
 
-use super::moment;
 use super::table::{Row, TableBuilder};
+use super::timestamp;
 use crate::json::Json;
 use crate::reading::{Cell, ColumnRole, Headline, Remark, Table};
 
-/// What was found in the aggregations of an answer.
-pub(super) struct Found {
+pub(super) struct Flattened {
     pub table: Table,
     pub remarks: Vec<Remark>,
-    /// What the source left out.
-    pub cut: Vec<String>,
+    /// Describes each part that is omitted from the table.
+    pub truncations: Vec<String>,
 }
 
 /// Reads the value of `aggregations`.
-pub(super) fn read(aggregations: &Json) -> Found {
-    let mut reader = Reader { table: TableBuilder::default(), remarks: Vec::new(), cut: Vec::new() };
+pub(super) fn read(aggregations: &Json) -> Flattened {
+    let mut reader = Reader { table: TableBuilder::default(), remarks: Vec::new(), truncations: Vec::new() };
     reader.read_row(aggregations, "", &[], Row::new());
     if reader.table.dropped_columns {
-        reader.cut.push("further columns are only in the raw answer".to_owned());
+        reader.truncations.push("further columns are only in the raw response".to_owned());
     }
     let (table, dropped) = reader.table.finish();
     if dropped > 0 {
-        reader.cut.push(format!("{dropped} further rows are only in the raw answer"));
+        reader.truncations.push(format!("{dropped} further rows are only in the raw response"));
     }
-    Found { table, remarks: reader.remarks, cut: reader.cut }
+    Flattened { table, remarks: reader.remarks, truncations: reader.truncations }
 }
 
-/// The headline of a table that holds exactly one measured number: that number, with its column as unit.
-pub(super) fn only_value(table: &Table) -> Option<Headline> {
+/// If the table contains a single value, returns it as a headline with the column name as its unit.
+pub(super) fn single_value_headline(table: &Table) -> Option<Headline> {
     let ([column], [row]) = (table.columns.as_slice(), table.rows.as_slice()) else { return None };
     match row.as_slice() {
         [Cell::Number(number)] if column.role != ColumnRole::Key => Some(Headline::new(number.text(), column.name.clone())),
@@ -40,20 +40,20 @@ pub(super) fn only_value(table: &Table) -> Option<Headline> {
     }
 }
 
-/// A key above a row: its column and its cell.
+/// A bucket key: column name and value.
 type Key = (String, Cell);
 
 struct Reader {
     table: TableBuilder,
     remarks: Vec<Remark>,
-    cut: Vec<String>,
+    truncations: Vec<String>,
 }
 
 impl Reader {
-    /// Writes the row of a bucket, or of the whole, then the rows of the buckets within it.
+    /// Writes the row for a bucket or the top level, followed by the rows of its child buckets.
     fn read_row(&mut self, bucket: &Json, path: &str, keys: &[Key], mut row: Row) {
-        let place = self.table.reserve();
-        let mut inner = Vec::new();
+        let index = self.table.reserve();
+        let mut nested = Vec::new();
         for (name, value) in bucket.entries() {
             if matches!(name.as_str(), "key" | "key_as_string" | "doc_count" | "from" | "from_as_string" | "to" | "to_as_string" | "meta")
                 && !path.is_empty()
@@ -61,54 +61,54 @@ impl Reader {
                 continue;
             }
             if let Json::Object(_) = value {
-                self.read_metric(value, &join(path, untyped(name)), kind(name), &mut row, &mut inner);
+                self.read_metric(value, &join(path, strip_type_prefix(name)), type_prefix(name), &mut row, &mut nested);
             }
         }
-        self.table.fill(place, row);
-        for (aggregation, path, kind) in inner {
+        self.table.fill(index, row);
+        for (aggregation, path, kind) in nested {
             self.read_buckets(aggregation, &path, kind, keys);
         }
     }
 
-    /// Puts what an aggregation measured into the row; buckets are left for later.
+    /// Adds an aggregation's metrics to `row`. Bucket aggregations are deferred to `nested`.
     fn read_metric<'a>(
         &mut self,
         aggregation: &'a Json,
         path: &str,
         kind: &'a str,
         row: &mut Row,
-        inner: &mut Vec<(&'a Json, String, &'a str)>,
+        nested: &mut Vec<(&'a Json, String, &'a str)>,
     ) {
         if aggregation.get("buckets").is_some() {
-            inner.push((aggregation, path.to_owned(), kind));
+            nested.push((aggregation, path.to_owned(), kind));
             return;
         }
         for (name, value) in aggregation.entries() {
-            let shown = aggregation.get(&format!("{name}_as_string")).and_then(Json::text);
+            let formatted = aggregation.get(&format!("{name}_as_string")).and_then(Json::text);
             match (name.as_str(), value) {
                 ("meta", _) => {}
                 ("doc_count", Json::Number(count)) => {
                     self.table.put(row, &join(path, "count"), ColumnRole::Count, Cell::Number(count.clone()))
                 }
-                ("value", value) => self.table.put(row, path, ColumnRole::Value, measured(value, shown)),
+                ("value", value) => self.table.put(row, path, ColumnRole::Value, to_value_cell(value, formatted)),
                 ("values", values) => self.read_percentiles(values, path, row),
                 ("hits", hits) if hits.get("hits").is_some() => {
                     let count = hits.get("hits").map_or(0, |hits| hits.items().len());
-                    let text = format!("{count} {}, only in the raw answer", if count == 1 { "document" } else { "documents" });
+                    let text = format!("{count} {}, only in the raw response", if count == 1 { "document" } else { "documents" });
                     self.table.put(row, &join(path, "top hits"), ColumnRole::Key, Cell::Text(text));
                 }
-                (name, Json::Object(_)) => self.read_metric(value, &join(path, untyped(name)), self::kind(name), row, inner),
+                (name, Json::Object(_)) => self.read_metric(value, &join(path, strip_type_prefix(name)), type_prefix(name), row, nested),
                 (name, Json::Text(_)) if name.ends_with("_as_string") => {}
-                (name, value) => self.table.put(row, &join(path, name), ColumnRole::Value, measured(value, shown)),
+                (name, value) => self.table.put(row, &join(path, name), ColumnRole::Value, to_value_cell(value, formatted)),
             }
         }
     }
 
-    /// Percentiles: an object by percent, or a list of key and value.
+    /// Accepts an object keyed by percentile, or an array of key-value pairs.
     fn read_percentiles(&mut self, values: &Json, path: &str, row: &mut Row) {
         for (percent, value) in values.entries().iter().filter(|(percent, _)| !percent.ends_with("_as_string")) {
-            let shown = values.get(&format!("{percent}_as_string")).and_then(Json::text);
-            self.table.put(row, &join(path, percent), ColumnRole::Value, measured(value, shown));
+            let formatted = values.get(&format!("{percent}_as_string")).and_then(Json::text);
+            self.table.put(row, &join(path, percent), ColumnRole::Value, to_value_cell(value, formatted));
         }
         for item in values.items() {
             if let (Some(percent), Some(value)) = (item.get("key"), item.get("value")) {
@@ -116,7 +116,7 @@ impl Reader {
                     row,
                     &join(path, &percent.plain()),
                     ColumnRole::Value,
-                    measured(value, item.get("value_as_string").and_then(Json::text)),
+                    to_value_cell(value, item.get("value_as_string").and_then(Json::text)),
                 );
             }
         }
@@ -125,13 +125,13 @@ impl Reader {
     fn read_buckets(&mut self, aggregation: &Json, path: &str, kind: &str, keys: &[Key]) {
         let count = |key: &str| aggregation.get(key).and_then(Json::count).filter(|count| *count > 0);
         if let Some(others) = count("sum_other_doc_count") {
-            self.cut.push(format!("{others} documents of {path} are in buckets that are not shown"));
+            self.truncations.push(format!("{others} documents of {path} are in buckets that are not shown"));
         }
         if let Some(bound) = count("doc_count_error_upper_bound") {
             self.remarks.push(Remark::warning(format!("counts of {path} may be too low by up to {bound}")));
         }
         if let Some(after) = aggregation.get("after_key") {
-            self.cut.push(format!("more buckets of {path} may follow after {after}"));
+            self.truncations.push(format!("more buckets of {path} may follow after {after}"));
         }
         let buckets = aggregation.get("buckets");
         let named = buckets.map_or(&[] as &[_], Json::entries).iter().map(|(name, bucket)| (Some(name), bucket));
@@ -141,10 +141,10 @@ impl Reader {
             match (name, bucket.get("key")) {
                 (Some(name), _) => keys.push((path.to_owned(), Cell::Text(name.clone()))),
                 (None, Some(Json::Object(parts))) => {
-                    keys.extend(parts.iter().map(|(part, value)| (join(path, part), key_cell(value, None, ""))));
+                    keys.extend(parts.iter().map(|(part, value)| (join(path, part), to_key_cell(value, None, ""))));
                 }
                 (None, Some(key)) => {
-                    keys.push((path.to_owned(), key_cell(key, bucket.get("key_as_string").and_then(Json::text), kind)));
+                    keys.push((path.to_owned(), to_key_cell(key, bucket.get("key_as_string").and_then(Json::text), kind)));
                 }
                 (None, None) => {}
             }
@@ -160,44 +160,50 @@ impl Reader {
     }
 }
 
-/// A measured value: a moment where the source writes it as one, else the number with its digits. Null is none, not zero.
-fn measured(value: &Json, shown: Option<&str>) -> Cell {
+/// Converts a metric to a timestamp if the source formats it as one, otherwise to a number. Null
+/// becomes an empty cell, not zero.
+fn to_value_cell(value: &Json, formatted: Option<&str>) -> Cell {
     match value {
         Json::Null => Cell::None,
-        Json::Number(number) => match shown {
-            // "+52855856-…" is a date made of nanoseconds that were taken for milliseconds: the number still has the truth.
-            Some(shown) if shown.starts_with('+') => moment::of_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time),
-            Some(shown) => moment::of_text(shown).filter(|_| shown.contains('-')).map_or_else(|| Cell::Number(number.clone()), Cell::Time),
+        Json::Number(number) => match formatted {
+            // "+52855856-…" results from formatting nanoseconds as milliseconds. The raw number is
+            // still correct.
+            Some(formatted) if formatted.starts_with('+') => {
+                timestamp::from_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
+            }
+            Some(formatted) => {
+                timestamp::from_text(formatted).filter(|_| formatted.contains('-')).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
+            }
             None => Cell::Number(number.clone()),
         },
         other => Cell::Text(other.plain()),
     }
 }
 
-/// A bucket's key: a moment for dates, the source's word for booleans, else as it stands.
-fn key_cell(key: &Json, shown: Option<&str>, kind: &str) -> Cell {
+/// Converts date keys to timestamps and boolean keys to text. Other keys are unchanged.
+fn to_key_cell(key: &Json, formatted: Option<&str>, kind: &str) -> Cell {
     let is_date = matches!(kind, "date_histogram" | "auto_date_histogram")
-        || shown.is_some_and(|shown| moment::of_text(shown).is_some() && shown.contains('-'));
-    match (key, shown) {
+        || formatted.is_some_and(|formatted| timestamp::from_text(formatted).is_some() && formatted.contains('-'));
+    match (key, formatted) {
         (Json::Null, _) => Cell::None,
-        (Json::Number(number), _) if is_date => moment::of_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time),
-        (Json::Number(_), Some(shown @ ("true" | "false"))) => Cell::Text(shown.to_owned()),
-        // A date in a format of its own still counts milliseconds.
+        (Json::Number(number), _) if is_date => timestamp::from_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time),
+        (Json::Number(_), Some(formatted @ ("true" | "false"))) => Cell::Text(formatted.to_owned()),
+        // A date with a custom format still has epoch milliseconds as its key.
         (Json::Number(number), Some(_)) if number.value().abs() >= 1e11 => {
-            moment::of_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
+            timestamp::from_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
         }
         (Json::Number(number), _) => Cell::Number(number.clone()),
         (other, _) => Cell::Text(other.plain()),
     }
 }
 
-/// `sterms#by_api` with `typed_keys`, else the name itself.
-fn untyped(name: &str) -> &str {
+/// Removes the `typed_keys` prefix: `sterms#by_api` becomes `by_api`.
+fn strip_type_prefix(name: &str) -> &str {
     name.split_once('#').map_or(name, |(_, name)| name)
 }
 
-/// The type that `typed_keys` writes before the name; else empty.
-fn kind(name: &str) -> &str {
+/// The `typed_keys` prefix, or an empty string.
+fn type_prefix(name: &str) -> &str {
     name.split_once('#').map_or("", |(kind, _)| kind)
 }
 

@@ -1,26 +1,25 @@
-//! Who did not answer: shards, clusters, the clock.
+//! Detects incomplete searches: failed shards, skipped clusters and timeouts.
 
 use super::error;
 use crate::json::Json;
 use crate::reading::{Reading, Total};
 
-/// What an answer says about its own completeness.
 pub(super) struct Completeness<'a> {
-    answer: &'a Json,
+    response: &'a Json,
     total_shards: Option<u64>,
-    /// Shards that answered; a skipped shard could hold nothing and counts as one that did.
+    /// Includes skipped shards, which cannot contain matches.
     successful: u64,
-    /// The time ran out. Shards still count as successful then, and the total claims to be exact.
+    /// After a timeout, shards are still reported as successful and the total as exact.
     pub timed_out: bool,
     terminated_early: bool,
 }
 
 impl<'a> Completeness<'a> {
-    pub fn of(answer: &'a Json) -> Self {
-        let shards = |key: &str| answer.at(&["_shards", key]).and_then(Json::count);
-        let flag = |key: &str| answer.get(key).is_some_and(Json::is_true);
+    pub fn of(response: &'a Json) -> Self {
+        let shards = |key: &str| response.at(&["_shards", key]).and_then(Json::count);
+        let flag = |key: &str| response.get(key).is_some_and(Json::is_true);
         Self {
-            answer,
+            response,
             total_shards: shards("total"),
             successful: shards("successful").unwrap_or(0),
             timed_out: flag("timed_out"),
@@ -28,16 +27,16 @@ impl<'a> Completeness<'a> {
         }
     }
 
-    /// The reading of an answer for which no shard was asked, or none answered.
-    pub fn nothing_asked(&self) -> Option<Reading> {
+    /// Returns a failed reading if no shard was queried or none responded.
+    pub fn detect_total_failure(&self) -> Option<Reading> {
         let total = self.total_shards?;
         let clusters = self.missing_clusters();
         if total == 0 && !clusters.is_empty() {
-            return Some(Reading::could_not_ask(
+            return Some(Reading::failed(
                 "clusters_skipped",
-                "no cluster was asked",
+                "no cluster was queried",
                 clusters.join("; "),
-                "Look whether the remote clusters run and are connected, then ask again.",
+                "Check that the remote clusters are running and connected, then retry.",
             ));
         }
         if total == 0 {
@@ -46,7 +45,7 @@ impl<'a> Completeness<'a> {
         if self.successful == 0 {
             let mut reading = match self.failures().first().and_then(|failure| failure.get("reason")) {
                 Some(reason) => error::read(200, reason),
-                None => Reading::could_not_ask("shards_failed", "no shard answered", format!("0 of {total} shards"), error::LOOK_AT_SHARDS),
+                None => Reading::failed("shards_failed", "no shard responded", format!("0 of {total} shards"), error::CHECK_SHARDS_HINT),
             };
             reading.missing = self.missing();
             return Some(reading);
@@ -54,8 +53,8 @@ impl<'a> Completeness<'a> {
         None
     }
 
-    /// A count that is exact only if everything was counted.
-    pub fn floor(&self, total: Total) -> Total {
+    /// Downgrades an exact total to a lower bound if the search was incomplete.
+    pub fn adjust_total(&self, total: Total) -> Total {
         let complete = !self.timed_out && !self.terminated_early && self.missing().is_empty();
         match total {
             Total::Exact(count) if !complete => Total::AtLeast(count),
@@ -63,25 +62,25 @@ impl<'a> Completeness<'a> {
         }
     }
 
-    /// Says in the reading what is missing and what was cut off.
+    /// Records the missing and truncated parts in `reading`.
     pub fn annotate(&self, reading: &mut Reading) {
         reading.missing.extend(self.missing());
         if self.terminated_early {
-            let cut = "the search stopped early at terminate_after; counts are floors";
-            reading.truncated = Some(reading.truncated.as_ref().map_or_else(|| cut.to_owned(), |other| format!("{other}; {cut}")));
+            let note = "the search stopped early at terminate_after; counts are lower bounds";
+            reading.truncated = Some(reading.truncated.as_ref().map_or_else(|| note.to_owned(), |other| format!("{other}; {note}")));
         }
     }
 
     fn missing(&self) -> Vec<String> {
         let mut missing = Vec::new();
         if self.timed_out {
-            missing.push("the search ran out of time, so counts are floors".to_owned());
+            missing.push("the search timed out, so counts are lower bounds".to_owned());
         }
         if self.total_shards.is_none() {
-            missing.push("the answer does not say how many shards answered".to_owned());
+            missing.push("the response does not include shard counts".to_owned());
         }
         if let Some(total) = self.total_shards.filter(|total| *total > self.successful) {
-            let mut text = format!("{} of {total} shards did not answer", total - self.successful);
+            let mut text = format!("{} of {total} shards did not respond", total - self.successful);
             let mut reasons: Vec<String> = self.failures().iter().map(describe_failure).collect();
             reasons.dedup();
             if !reasons.is_empty() {
@@ -95,15 +94,15 @@ impl<'a> Completeness<'a> {
     }
 
     fn failures(&self) -> &'a [Json] {
-        self.answer.at(&["_shards", "failures"]).map_or(&[], Json::items)
+        self.response.at(&["_shards", "failures"]).map_or(&[], Json::items)
     }
 
-    /// Remote clusters that were skipped, failed or answered in part.
+    /// Describes remote clusters that were skipped, failed or returned partial results.
     pub fn missing_clusters(&self) -> Vec<String> {
-        let Some(clusters) = self.answer.get("_clusters") else { return Vec::new() };
+        let Some(clusters) = self.response.get("_clusters") else { return Vec::new() };
         let total = clusters.get("total").and_then(Json::count).unwrap_or(0);
         let mut missing = Vec::new();
-        for (key, what) in [("skipped", "skipped"), ("failed", "failed"), ("partial", "answered in part")] {
+        for (key, label) in [("skipped", "skipped"), ("failed", "failed"), ("partial", "returned partial results")] {
             let Some(count) = clusters.get(key).and_then(Json::count).filter(|count| *count > 0) else { continue };
             let named = clusters.get("details").map_or(&[] as &[_], Json::entries).iter();
             let names: Vec<&str> = named
@@ -111,7 +110,7 @@ impl<'a> Completeness<'a> {
                 .map(|(name, _)| if name.is_empty() || name == "(local)" { "local" } else { name.as_str() })
                 .collect();
             let names = if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) };
-            missing.push(format!("{count} of {total} clusters {what}{names}"));
+            missing.push(format!("{count} of {total} clusters {label}{names}"));
         }
         missing
     }

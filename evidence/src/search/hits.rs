@@ -1,19 +1,18 @@
-//! Documents, read as lines.
+//! Converts search hits to lines.
 
-use super::moment;
+use super::timestamp;
 use crate::json::Json;
 use crate::reading::{Line, Remark, Total};
 use crate::time::Micros;
 
-/// Where a document has its time.
-const TIMES: [&str; 2] = ["@timestamp", "timestamp"];
+const TIME_FIELDS: [&str; 2] = ["@timestamp", "timestamp"];
 
 /// `hits.total`: an object with its relation, a number, or absent.
 pub(super) fn total(hits: &Json) -> Total {
     let Some(total) = hits.get("total") else { return Total::Unknown };
     let count = total.count().or_else(|| total.get("value").and_then(Json::count));
     match (count, total.get("relation").and_then(Json::text)) {
-        // `-1` is how OpenSearch writes "not counted" as a number; it is no count.
+        // OpenSearch sends `-1` when it did not count.
         (None, _) => Total::Unknown,
         (Some(count), Some("gte")) => Total::AtLeast(count),
         (Some(count), _) => Total::Exact(count),
@@ -22,10 +21,11 @@ pub(super) fn total(hits: &Json) -> Total {
 
 /// The hits as lines, in the source's order.
 pub(super) fn lines(hits: &[Json]) -> Vec<Line> {
-    (1..).zip(hits).map(|(index, hit)| line(index, hit)).collect()
+    (1..).zip(hits).map(|(index, hit)| read_hit(index, hit)).collect()
 }
 
-/// A warning for every field whose value was too long for the index: a filter on it misses the line, or NOT lets it through.
+/// Warns about each field whose value was too long to index. Filters on such a field miss the
+/// document, and negated filters match it.
 pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
     let mut fields: Vec<(String, usize)> = Vec::new();
     for hit in hits.get("hits").map_or(&[] as &[_], Json::items) {
@@ -44,40 +44,43 @@ pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
     fields.into_iter().map(remark).collect()
 }
 
-fn line(index: u32, hit: &Json) -> Line {
+fn read_hit(index: u32, hit: &Json) -> Line {
     let source = hit.get("_source").or_else(|| hit.get("fields"));
     let text = |key: &str| hit.get(key).map_or_else(String::new, Json::plain);
     let mut fields = Vec::new();
     if let Some(source) = source {
         flatten(source, "", &mut fields);
     }
-    Line { index, at: time_of(hit, source), message: message_of(&mut fields), fields, origin: (text("_index"), text("_id")) }
+    Line { index, at: read_timestamp(hit, source), message: message_of(&mut fields), fields, origin: (text("_index"), text("_id")) }
 }
 
-/// Takes the message out of a document's fields. One without a message is told by all of them: `api Produce, total_ms 22.931`.
+/// Removes and returns the message field. If there is none, lists the fields instead:
+/// `api Produce, total_ms 22.931`.
 pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
-    let spoken = ["message", "log", "event.original"];
-    let place = spoken.into_iter().find_map(|key| fields.iter().position(|(name, _)| name == key));
-    match place {
-        Some(place) => fields.remove(place).1,
+    let message_fields = ["message", "log", "event.original"];
+    let index = message_fields.into_iter().find_map(|key| fields.iter().position(|(name, _)| name == key));
+    match index {
+        Some(index) => fields.remove(index).1,
         None => {
-            let says = |(name, value): &&(String, String)| !TIMES.contains(&name.as_str()) && !matches!(value.as_str(), "" | "null");
-            fields.iter().filter(says).map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
+            let is_informative =
+                |(name, value): &&(String, String)| !TIME_FIELDS.contains(&name.as_str()) && !matches!(value.as_str(), "" | "null");
+            fields.iter().filter(is_informative).map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
         }
     }
 }
 
-/// The line's time: its timestamp field, else a sort value that can only be a moment.
-fn time_of(hit: &Json, source: Option<&Json>) -> Option<Micros> {
-    let stamp = |json: &Json| TIMES.into_iter().find_map(|key| moment::read(json.get(key)?));
-    source.and_then(stamp).or_else(|| hit.get("fields").and_then(stamp)).or_else(|| {
+/// Uses the timestamp field, or else a sort value that looks like epoch milliseconds or
+/// nanoseconds.
+fn read_timestamp(hit: &Json, source: Option<&Json>) -> Option<Micros> {
+    let read_field = |json: &Json| TIME_FIELDS.into_iter().find_map(|key| timestamp::read(json.get(key)?));
+    source.and_then(read_field).or_else(|| hit.get("fields").and_then(read_field)).or_else(|| {
         let first = hit.get("sort")?.items().first()?;
         let digits = first.plain().bytes().filter(u8::is_ascii_digit).count();
-        matches!(digits, 13 | 19).then(|| moment::read(first))?
+        matches!(digits, 13 | 19).then(|| timestamp::read(first))?
     })
 }
 
-/// Objects become dotted names; lists stay together.
+/// Flattens objects into dotted names. Arrays are not expanded.
 fn flatten(json: &Json, path: &str, fields: &mut Vec<(String, String)>) {
     match json {
         Json::Object(entries) => {
@@ -86,7 +89,7 @@ fn flatten(json: &Json, path: &str, fields: &mut Vec<(String, String)>) {
                 flatten(value, &path, fields);
             }
         }
-        // One value in a list is how `fields` writes every value.
+        // `fields` wraps every value in an array.
         Json::List(items) if items.len() == 1 && !matches!(items.first(), Some(Json::Object(_))) => {
             fields.push((path.to_owned(), items.first().map_or_else(String::new, Json::plain)));
         }

@@ -1,15 +1,15 @@
-//! What is not a search: field capabilities, mappings, the list of indices, ES|QL, the root.
+//! Reads field capabilities, mappings, index lists, ES|QL results and cluster info.
 
 use super::completeness::Completeness;
-use super::{error, moment};
+use super::{error, timestamp};
 use crate::json::Json;
 use crate::number::Number;
 use crate::reading::{Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Remark, Table};
 
-/// One row a field and type.
-pub(super) fn field_caps(answer: &Json) -> Option<Reading> {
-    let Json::Object(fields) = answer.get("fields")? else { return None };
-    let indices = answer.get("indices");
+/// One row per field and type.
+pub(super) fn read_field_caps(response: &Json) -> Option<Reading> {
+    let Json::Object(fields) = response.get("fields")? else { return None };
+    let indices = response.get("indices");
     if indices.is_some_and(|indices| indices.items().is_empty()) {
         return Some(error::no_such_index("the pattern matches no index: the list of indices is empty"));
     }
@@ -24,27 +24,27 @@ pub(super) fn field_caps(answer: &Json) -> Option<Reading> {
             )));
         }
         for (name, caps) in types.entries() {
-            let within = caps.get("indices").or(indices).map_or(&[] as &[_], Json::items);
-            let within = within.iter().map(Json::plain).collect::<Vec<_>>().join(", ");
+            let index_names = caps.get("indices").or(indices).map_or(&[] as &[_], Json::items);
+            let index_names = index_names.iter().map(Json::plain).collect::<Vec<_>>().join(", ");
             let flag = |key: &str| Cell::Text(caps.get(key).map_or_else(String::new, Json::plain));
             rows.push(vec![
                 Cell::Text(field.clone()),
                 Cell::Text(name.clone()),
                 flag("searchable"),
                 flag("aggregatable"),
-                Cell::Text(within),
+                Cell::Text(index_names),
             ]);
         }
     }
-    let headline = if rows.is_empty() { Headline::new("no such field", "") } else { counted(fields.len(), "field", "fields") };
+    let headline = if rows.is_empty() { Headline::new("no such field", "") } else { format_count(fields.len(), "field", "fields") };
     let mut reading = Reading::of_facts(&["field", "type", "searchable", "aggregatable", "indices"], rows, headline);
     reading.remarks = remarks;
     Some(reading)
 }
 
-/// One row a field of an index, with the length above which a value is not indexed.
-pub(super) fn mapping(answer: &Json) -> Option<Reading> {
-    let Json::Object(indices) = answer else { return None };
+/// One row per index and field, including its `ignore_above` limit.
+pub(super) fn read_mapping(response: &Json) -> Option<Reading> {
+    let Json::Object(indices) = response else { return None };
     if indices.is_empty() {
         return Some(error::no_such_index("the pattern matches no index: the mapping is empty"));
     }
@@ -55,7 +55,7 @@ pub(super) fn mapping(answer: &Json) -> Option<Reading> {
             read_properties(index, properties, "", &mut rows);
         }
     }
-    let headline = if rows.is_empty() { Headline::new("no fields are mapped", "") } else { counted(rows.len(), "field", "fields") };
+    let headline = if rows.is_empty() { Headline::new("no fields are mapped", "") } else { format_count(rows.len(), "field", "fields") };
     Some(Reading::of_facts(&["index", "field", "type", "ignore above"], rows, headline))
 }
 
@@ -66,17 +66,17 @@ fn read_properties(index: &str, properties: &Json, path: &str, rows: &mut Vec<Ve
             let limit = field.get("ignore_above").and_then(Json::number).map_or(Cell::None, |limit| Cell::Number(limit.clone()));
             rows.push(vec![Cell::Text(index.to_owned()), Cell::Text(path.clone()), Cell::Text(kind.plain()), limit]);
         }
-        for below in ["properties", "fields"] {
-            if let Some(properties) = field.get(below) {
+        for child_key in ["properties", "fields"] {
+            if let Some(properties) = field.get(child_key) {
                 read_properties(index, properties, &path, rows);
             }
         }
     }
 }
 
-/// One row an index, with the columns that were asked for.
-pub(super) fn cat_indices(answer: &Json) -> Option<Reading> {
-    let Json::List(items) = answer else { return None };
+/// One row per index, with the requested columns.
+pub(super) fn read_cat_indices(response: &Json) -> Option<Reading> {
+    let Json::List(items) = response else { return None };
     let mut names: Vec<&str> = Vec::new();
     for item in items {
         let Json::Object(entries) = item else { return None };
@@ -92,24 +92,24 @@ pub(super) fn cat_indices(answer: &Json) -> Option<Reading> {
         Some(other) => Cell::Text(other.plain()),
     };
     let rows: Vec<Vec<Cell>> = items.iter().map(|item| names.iter().map(|name| cell(item.get(name))).collect()).collect();
-    let headline = if rows.is_empty() { Headline::new("no indices", "") } else { counted(rows.len(), "index", "indices") };
+    let headline = if rows.is_empty() { Headline::new("no indices", "") } else { format_count(rows.len(), "index", "indices") };
     Some(Reading::of_facts(&names, rows, headline))
 }
 
 /// ES|QL: columns with types, rows of values.
-pub(super) fn esql(answer: &Json) -> Option<Reading> {
-    let Json::List(described) = answer.get("columns")? else { return None };
-    let Json::List(values) = answer.get("values")? else { return None };
-    if answer.get("is_running").is_some_and(Json::is_true) && values.is_empty() {
-        return Some(Reading::could_not_ask(
+pub(super) fn read_esql(response: &Json) -> Option<Reading> {
+    let Json::List(column_specs) = response.get("columns")? else { return None };
+    let Json::List(values) = response.get("values")? else { return None };
+    if response.get("is_running").is_some_and(Json::is_true) && values.is_empty() {
+        return Some(Reading::failed(
             "still_running",
             "the query is still running",
             "is_running: true, no rows yet",
-            "Ask for its result again, or ask for less.",
+            "Retry, or use a smaller query.",
         ));
     }
     let mut columns = Vec::new();
-    for column in described {
+    for column in column_specs {
         let (name, kind) = (column.get("name")?.text()?, column.get("type").and_then(Json::text).unwrap_or_default());
         let role = if is_numeric(kind) { ColumnRole::Value } else { ColumnRole::Key };
         columns.push((Column { name: name.to_owned(), role }, kind));
@@ -117,7 +117,7 @@ pub(super) fn esql(answer: &Json) -> Option<Reading> {
     let cell = |(value, (_, kind)): (&Json, &(Column, &str))| match value {
         Json::Null => Cell::None,
         Json::Number(number) => Cell::Number(number.clone()),
-        value if kind.starts_with("date") => moment::read(value).map_or_else(|| Cell::Text(value.plain()), Cell::Time),
+        value if kind.starts_with("date") => timestamp::read(value).map_or_else(|| Cell::Text(value.plain()), Cell::Time),
         value => Cell::Text(value.plain()),
     };
     let mut rows = Vec::new();
@@ -129,10 +129,10 @@ pub(super) fn esql(answer: &Json) -> Option<Reading> {
         rows.push(row.iter().zip(&columns).map(cell).collect::<Vec<_>>());
     }
     let columns: Vec<Column> = columns.into_iter().map(|(column, _)| column).collect();
-    // A row that names something is a find, whatever numbers stand beside the name.
-    let named =
+    // A row with a non-null key is a value, even if all its numbers are zero.
+    let has_key =
         rows.iter().flat_map(|row| row.iter().zip(&columns)).any(|(cell, column)| column.role == ColumnRole::Key && *cell != Cell::None);
-    let outcome = if named { Outcome::Value } else { Outcome::of_cells(&columns, &rows) };
+    let outcome = if has_key { Outcome::Value } else { Outcome::of_cells(&columns, &rows) };
     let headline = match (columns.as_slice(), rows.as_slice()) {
         ([column], [row]) if outcome != Outcome::NoData => {
             let text = match row.as_slice() {
@@ -143,21 +143,21 @@ pub(super) fn esql(answer: &Json) -> Option<Reading> {
             };
             Headline::new(text, column.name.clone())
         }
-        (_, rows) if !rows.is_empty() => counted(rows.len(), "row", "rows"),
+        (_, rows) if !rows.is_empty() => format_count(rows.len(), "row", "rows"),
         _ => Headline::new("no rows", ""),
     };
-    let mut reading = Reading::understood(outcome, headline, Data::Table(Table { columns, rows, total: None }));
-    if answer.get("is_partial").is_some_and(Json::is_true) {
-        reading.missing.push("the source says that its answer is partial".to_owned());
+    let mut reading = Reading::succeeded(outcome, headline, Data::Table(Table { columns, rows, total: None }));
+    if response.get("is_partial").is_some_and(Json::is_true) {
+        reading.missing.push("the source reported a partial response".to_owned());
     }
-    reading.missing.extend(Completeness::of(answer).missing_clusters());
+    reading.missing.extend(Completeness::of(response).missing_clusters());
     Some(reading)
 }
 
 /// Name and version of the cluster.
-pub(super) fn root(answer: &Json) -> Option<Reading> {
-    let name = build_name(answer)?;
-    let text = |path: &[&str]| Cell::Text(answer.at(path).map_or_else(String::new, Json::plain));
+pub(super) fn read_root(response: &Json) -> Option<Reading> {
+    let name = read_version(response)?;
+    let text = |path: &[&str]| Cell::Text(response.at(path).map_or_else(String::new, Json::plain));
     let rows = vec![
         vec![Cell::Text("build".to_owned()), Cell::Text(name.clone())],
         vec![Cell::Text("cluster".to_owned()), text(&["cluster_name"])],
@@ -167,9 +167,9 @@ pub(super) fn root(answer: &Json) -> Option<Reading> {
 }
 
 /// `Elasticsearch 8.19.0` or `OpenSearch 2.19.6`.
-pub(super) fn build_name(answer: &Json) -> Option<String> {
-    let version = answer.at(&["version", "number"])?.text()?;
-    let opensearch = answer.at(&["version", "distribution"]).and_then(Json::text) == Some("opensearch");
+pub(super) fn read_version(response: &Json) -> Option<String> {
+    let version = response.at(&["version", "number"])?.text()?;
+    let opensearch = response.at(&["version", "distribution"]).and_then(Json::text) == Some("opensearch");
     Some(format!("{} {version}", if opensearch { "OpenSearch" } else { "Elasticsearch" }))
 }
 
@@ -191,6 +191,6 @@ fn is_numeric(kind: &str) -> bool {
     )
 }
 
-fn counted(count: usize, one: &str, many: &str) -> Headline {
-    Headline::new(count.to_string(), if count == 1 { one } else { many })
+fn format_count(count: usize, singular: &str, plural: &str) -> Headline {
+    Headline::new(count.to_string(), if count == 1 { singular } else { plural })
 }

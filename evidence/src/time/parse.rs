@@ -1,15 +1,16 @@
-//! How typed and pasted times are read. Text without a zone is UTC; `now` is always an argument.
+//! Parses user-entered times and durations. Times without a zone are UTC; `now` is always passed
+//! in.
 
 use super::{Micros, Window};
 use chrono::{DateTime, Datelike, Days, FixedOffset, Months, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike, Utc};
 
-/// Why a text is not a time, with an example of one that is.
+/// An invalid time, duration or window. Each message shows how to correct it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TimeError {
-    /// The text is no moment.
+    /// The text is not a valid timestamp.
     #[error("cannot read \"{0}\" as a time; write it like 2026-09-10 13:30, 2026-09-10T13:30:00Z, 1789047000 or now-3h")]
     Moment(String),
-    /// The text is no duration.
+    /// The text is not a valid duration.
     #[error("cannot read \"{0}\" as a duration; write whole seconds like 60, or 30s, 5m, 1h30m, 1d")]
     Duration(String),
     /// The window ends before it starts.
@@ -22,50 +23,52 @@ pub enum TimeError {
     },
 }
 
-/// Which edge of a window a rounded time stands for: `now/d` is the start of the day as a start, its last millisecond as an end.
+/// The rounding direction: `now/d` is midnight as a window start, and the day's last millisecond as
+/// a window end.
 #[derive(Clone, Copy, PartialEq)]
 enum Edge {
     Start,
     End,
 }
 
-/// Reads a moment.
+/// Parses a timestamp.
 ///
-/// Takes RFC 3339, `2026-09-10 13:30` or `10 Sep 2026 13:30` with or without seconds and zone, a date, seconds (9 to 11 digits),
-/// milliseconds (12 to 14), microseconds (15 to 17) or nanoseconds (18 or 19) since 1970, and `now`, `now-3h`, `-3h`, `now-1d/d`. Rounding
-/// goes down.
+/// Accepts RFC 3339; `2026-09-10 13:30` or `10 Sep 2026 13:30` with optional seconds and zone; a
+/// date; epoch seconds (9 to 11 digits), milliseconds (12 to 14), microseconds (15 to 17) or
+/// nanoseconds (18 or 19); and `now`, `now-3h`, `-3h` or `now-1d/d`, which rounds down.
 ///
 /// # Errors
 /// [`TimeError::Moment`] for anything else.
-pub fn parse_moment(text: &str, now: Micros) -> Result<Micros, TimeError> {
-    read_moment(text, now, Edge::Start).ok_or_else(|| TimeError::Moment(shorten(text)))
+pub fn parse_timestamp(text: &str, now: Micros) -> Result<Micros, TimeError> {
+    parse_edge(text, now, Edge::Start).ok_or_else(|| TimeError::Moment(shorten(text)))
 }
 
-/// Reads a window from its two ends. A rounded end such as `now/d` stands for the last millisecond of that day.
+/// Parses a window. A rounded end such as `now/d` is the last millisecond of that day.
 ///
 /// # Errors
-/// [`TimeError::Moment`] for an end that is no time, [`TimeError::Backwards`] if the end is before the start.
+/// [`TimeError::Moment`] if either time is invalid, [`TimeError::Backwards`] if the end is before
+/// the start.
 pub fn parse_window(from: &str, to: &str, now: Micros) -> Result<Window, TimeError> {
-    let start = parse_moment(from, now)?;
-    let end = read_moment(to, now, Edge::End).ok_or_else(|| TimeError::Moment(shorten(to)))?;
+    let start = parse_timestamp(from, now)?;
+    let end = parse_edge(to, now, Edge::End).ok_or_else(|| TimeError::Moment(shorten(to)))?;
     Window::new(start, end).ok_or_else(|| TimeError::Backwards { start: start.rfc3339(), end: end.rfc3339() })
 }
 
-/// Reads a duration in whole seconds, at least one: `60`, `60s`, `1m`, `1h30m`, `1d`, `1w`, `1y` (365 days).
+/// Parses a duration into seconds: `60`, `60s`, `1m`, `1h30m`, `1d`, `1w`, `1y` (365 days).
 ///
 /// # Errors
-/// [`TimeError::Duration`] for anything else, and for what is below a second or above 136 years.
+/// [`TimeError::Duration`] for other formats, and for durations under one second or over 136 years.
 pub fn parse_duration(text: &str) -> Result<u32, TimeError> {
-    let wrong = || TimeError::Duration(shorten(text));
+    let invalid = || TimeError::Duration(shorten(text));
     let mut rest = text.trim();
     if let Ok(secs) = rest.parse::<u32>() {
-        return if secs > 0 && !rest.starts_with('+') { Ok(secs) } else { Err(wrong()) };
+        return if secs > 0 && !rest.starts_with('+') { Ok(secs) } else { Err(invalid()) };
     }
     let mut secs = 0_u32;
     while !rest.is_empty() {
         // A unit without a number would turn 500ms into 500 minutes and a second.
-        let numbered = rest.starts_with(|char: char| char.is_ascii_digit());
-        let (count, unit, after) = split_unit(rest).filter(|_| numbered).ok_or_else(wrong)?;
+        let has_number = rest.starts_with(|char: char| char.is_ascii_digit());
+        let (count, unit, after) = split_unit(rest).filter(|_| has_number).ok_or_else(invalid)?;
         let unit_secs = match unit {
             's' => 1,
             'm' => 60,
@@ -73,16 +76,16 @@ pub fn parse_duration(text: &str) -> Result<u32, TimeError> {
             'd' => 86_400,
             'w' => 604_800,
             'y' => 31_536_000,
-            _ => return Err(wrong()),
+            _ => return Err(invalid()),
         };
-        let part = u32::try_from(count).ok().and_then(|count| count.checked_mul(unit_secs)).ok_or_else(wrong)?;
-        secs = secs.checked_add(part).ok_or_else(wrong)?;
+        let part = u32::try_from(count).ok().and_then(|count| count.checked_mul(unit_secs)).ok_or_else(invalid)?;
+        secs = secs.checked_add(part).ok_or_else(invalid)?;
         rest = after;
     }
-    if secs > 0 { Ok(secs) } else { Err(wrong()) }
+    if secs > 0 { Ok(secs) } else { Err(invalid()) }
 }
 
-/// Writes a duration the way [`parse_duration`] and Prometheus read it: `1h30m`.
+/// Formats a duration in the syntax of [`parse_duration`] and Prometheus: `1h30m`.
 pub fn duration_text(secs: u32) -> String {
     let mut text = String::new();
     let mut rest = secs;
@@ -99,12 +102,12 @@ pub fn duration_text(secs: u32) -> String {
 
 /// The smallest round step, in seconds, that covers the window with at most `max_points` points.
 ///
-/// Round means what people expect on an axis: 1, 2, 5, 10, 15, 20 or 30 seconds or minutes, 1, 2, 3, 6 or 12 hours, whole days.
-/// A `max_points` below 2 counts as 2.
+/// Round means what people expect on an axis: 1, 2, 5, 10, 15, 20 or 30 seconds or minutes, 1, 2,
+/// 3, 6 or 12 hours, whole days. A `max_points` below 2 counts as 2.
 pub fn default_step(window: Window, max_points: u32) -> u32 {
     const ROUND: [u32; 20] = [1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600, 900, 1_200, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400];
-    let gaps = i64::from(max_points.max(2)) - 1;
-    let exact = window.secs().saturating_add(gaps - 1) / gaps;
+    let intervals = i64::from(max_points.max(2)) - 1;
+    let exact = window.secs().saturating_add(intervals - 1) / intervals;
     if let Some(step) = ROUND.into_iter().find(|step| i64::from(*step) >= exact) {
         return step;
     }
@@ -112,7 +115,7 @@ pub fn default_step(window: Window, max_points: u32) -> u32 {
     u32::try_from(days.saturating_mul(86_400)).unwrap_or(u32::MAX)
 }
 
-fn read_moment(text: &str, now: Micros, edge: Edge) -> Option<Micros> {
+fn parse_edge(text: &str, now: Micros, edge: Edge) -> Option<Micros> {
     let text = text.trim();
     if text.len() > 64 {
         return None;
@@ -124,9 +127,9 @@ fn read_moment(text: &str, now: Micros, edge: Edge) -> Option<Micros> {
         return shift(now, text, edge);
     }
     if text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.') {
-        return read_epoch(text);
+        return parse_epoch(text);
     }
-    read_calendar(text)
+    parse_calendar(text)
 }
 
 /// Applies `-3h`, `+1d-2h`, `/d` and their combinations.
@@ -194,7 +197,7 @@ fn split_unit(text: &str) -> Option<(i64, char, &str)> {
     Some((count, unit, rest.get(unit.len_utf8()..)?))
 }
 
-fn read_epoch(text: &str) -> Option<Micros> {
+fn parse_epoch(text: &str) -> Option<Micros> {
     if let Some((secs, fraction)) = text.split_once('.') {
         let secs: i64 = (secs.len() >= 9 && secs.len() <= 11).then(|| secs.parse().ok())??;
         let micros: i64 = format!("{fraction:0<6}").get(..6)?.parse().ok()?;
@@ -211,23 +214,23 @@ fn read_epoch(text: &str) -> Option<Micros> {
 }
 
 /// A calendar time with or without a zone.
-fn read_calendar(text: &str) -> Option<Micros> {
+fn parse_calendar(text: &str) -> Option<Micros> {
     let (clock, offset) = split_zone(text)?;
     let naive =
-        read_day_time(clock).or_else(|| Some(NaiveDate::parse_from_str(clock.trim_end(), "%Y-%m-%d").ok()?.and_time(NaiveTime::MIN)))?;
+        parse_date_time(clock).or_else(|| Some(NaiveDate::parse_from_str(clock.trim_end(), "%Y-%m-%d").ok()?.and_time(NaiveTime::MIN)))?;
     Some(Micros(naive.checked_sub_offset(offset)?.and_utc().timestamp_micros()))
 }
 
-/// A day with its year and a time, as RFC 3339 or as the pages write it: `10 Sep 2026 13:30:00`.
-fn read_day_time(text: &str) -> Option<NaiveDateTime> {
+/// Parses a full date and time in RFC 3339 or in the UI's format, `10 Sep 2026 13:30:00`.
+fn parse_date_time(text: &str) -> Option<NaiveDateTime> {
     let text = text.trim();
     let spaced = text.replacen(['T', 't'], " ", 1);
-    let read = |text: &str, form: &str| NaiveDateTime::parse_from_str(text, form).ok();
-    let by_number = ["%Y-%m-%d %H:%M:%S%.f", "%Y-%m-%d %H:%M"].into_iter().find_map(|form| read(&spaced, form));
-    by_number.or_else(|| ["%d %b %Y %H:%M:%S", "%d %b %Y %H:%M"].into_iter().find_map(|form| read(text, form)))
+    let read = |text: &str, format: &str| NaiveDateTime::parse_from_str(text, format).ok();
+    let numeric = ["%Y-%m-%d %H:%M:%S%.f", "%Y-%m-%d %H:%M"].into_iter().find_map(|format| read(&spaced, format));
+    numeric.or_else(|| ["%d %b %Y %H:%M:%S", "%d %b %Y %H:%M"].into_iter().find_map(|format| read(text, format)))
 }
 
-/// Cuts `Z`, `UTC`, `+02:00` or `+0200` off the end; none of them is UTC.
+/// Splits off a trailing `Z`, `UTC`, `+02:00` or `+0200`. Defaults to UTC.
 fn split_zone(text: &str) -> Option<(&str, FixedOffset)> {
     let utc = FixedOffset::east_opt(0)?;
     for name in ["Z", "z", "UTC"] {

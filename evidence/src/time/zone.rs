@@ -1,48 +1,48 @@
-//! A zone beside UTC: how far its clocks are ahead, and since when.
+//! Time zones as lists of UTC offset transitions.
 
 use super::{Micros, written};
 use chrono::NaiveDateTime;
 use serde::{Deserialize, Serialize};
 
-/// A zone as one person reads times beside UTC. Storage and addresses never know it.
+/// A time zone for display and input. Storage and URLs always use UTC.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Zone {
-    /// Its name: `Europe/Berlin`.
+    /// For example `Europe/Berlin`.
     pub name: String,
-    /// From when on its clocks are so many minutes ahead of UTC, in the order of time. The first holds for all that was before.
+    /// Transitions in time order: start time and UTC offset in minutes. The first offset also
+    /// applies to all earlier times.
     pub offsets: Vec<(Micros, i32)>,
 }
 
-/// Why a local time is no moment.
+/// Why a local time cannot be converted to UTC.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LocalError {
-    /// The text is no time of day.
+    /// The text is not a valid time of day.
     #[error("cannot read \"{0}\" as a local time; write it like 15:18 local or 2026-09-10 15:18 local")]
     Text(String),
-    /// The clocks were put forward over it.
-    #[error("the clocks of {0} were put forward over that time; write it in UTC")]
+    /// The time does not exist, because the clocks moved forward.
+    #[error("that time does not exist in {0} because the clocks moved forward; write it in UTC")]
     Skipped(String),
-    /// The clocks were put back over it.
-    #[error("the clocks of {0} showed that time twice; write it in UTC, or name the offset, such as +02:00")]
+    /// The time is ambiguous, because the clocks moved back.
+    #[error("that time occurs twice in {0}; write it in UTC, or name the offset, such as +02:00")]
     Twice(String),
 }
 
 impl Zone {
-    /// UTC itself, for reading a time of day.
     pub fn utc() -> Self {
         Self::fixed(0)
     }
 
-    /// A clock that is always so many minutes ahead of UTC; its name says that.
+    /// A zone with a constant offset, named after that offset.
     pub fn fixed(offset_mins: i32) -> Self {
         let zone = Self { name: "UTC".to_owned(), offsets: vec![(Micros(i64::MIN), offset_mins)] };
         if offset_mins == 0 { zone } else { Self { name: zone.offset(Micros(0)), ..zone } }
     }
 
-    /// How far its clocks are ahead of UTC at a time, in minutes.
+    /// The UTC offset in effect at `at`.
     pub fn offset_mins(&self, at: Micros) -> i32 {
-        let known = self.offsets.iter().rev().find(|(since, _)| *since <= at).or(self.offsets.first());
-        known.map_or(0, |(_, mins)| *mins)
+        let transition = self.offsets.iter().rev().find(|(since, _)| *since <= at).or(self.offsets.first());
+        transition.map_or(0, |(_, mins)| *mins)
     }
 
     /// `+02:00`.
@@ -51,57 +51,57 @@ impl Zone {
         format!("{}{:02}:{:02}", if mins < 0 { '-' } else { '+' }, mins.abs() / 60, mins.abs() % 60)
     }
 
-    /// What its clocks show, as if that were UTC: only for writing it.
-    pub fn shown(&self, at: Micros) -> Micros {
+    /// Shifts a UTC timestamp to local wall-clock time. Use the result only for formatting.
+    pub fn to_local(&self, at: Micros) -> Micros {
         at.plus_secs(60 * i64::from(self.offset_mins(at)))
     }
 
     /// `10 Sep 2026 15:18:00 +02:00`.
     pub fn day_time(&self, at: Micros) -> String {
-        format!("{} {}", self.shown(at).day_time(), self.offset(at))
+        format!("{} {}", self.to_local(at).day_time(), self.offset(at))
     }
 
     /// `10 Sep 15:18 +02:00`.
     pub fn short(&self, at: Micros) -> String {
-        format!("{} {}", self.shown(at).short(), self.offset(at))
+        format!("{} {}", self.to_local(at).short(), self.offset(at))
     }
 
-    /// Reads what its clocks showed: `15:18`, or with a day in front. Without a day it is the last time that they showed it, up to `latest`;
-    /// without a year, `10 Sep 15:18`, it is the last such day up to then. An offset in the text goes before this zone, as the pages write
-    /// it beside UTC: `15:18 +02:00`.
+    /// Parses a local time such as `15:18` or `10 Sep 15:18`. A missing date or year resolves to
+    /// the last occurrence up to `latest`. An explicit offset, as in the UI's `15:18 +02:00`,
+    /// overrides this zone.
     ///
     /// # Errors
     /// See [`LocalError`].
     pub fn read(&self, text: &str, latest: Micros) -> Result<Micros, LocalError> {
         let text = text.trim();
-        let unread = || LocalError::Text(text.chars().take(40).collect());
-        let today = self.shown(latest).utc().ok_or_else(unread)?.date_naive();
-        let named = written::day(text, today, None).and_then(|(day, rest)| Some((day, written::after_day(rest)?)));
-        let clock = written::clock(named.map_or(text, |(_, rest)| rest));
-        // Those who ask put a day before a time that has none, and know no `3:18 PM`.
-        let (clock, rest) = clock.filter(|(clock, _)| !clock.halved).ok_or_else(unread)?;
-        // `09:00-10:00` is two times.
+        let invalid = || LocalError::Text(text.chars().take(40).collect());
+        let today = self.to_local(latest).utc().ok_or_else(invalid)?.date_naive();
+        let date = written::day(text, today, None).and_then(|(day, rest)| Some((day, written::after_day(rest)?)));
+        let clock = written::clock(date.map_or(text, |(_, rest)| rest));
+        // Reject `3:18 PM`: callers prepend a date to bare times and do not recognize that form.
+        let (clock, rest) = clock.filter(|(clock, _)| !clock.has_meridiem).ok_or_else(invalid)?;
+        // `09:00-10:00` is a range, not a time with an offset.
         let offset = rest.strip_prefix(' ').filter(|offset| offset.starts_with(['+', '-']));
         if let Some(mins) = offset.and_then(written::read_offset) {
-            return Self::fixed(mins).read(text.strip_suffix(rest).ok_or_else(unread)?, latest);
+            return Self::fixed(mins).read(text.strip_suffix(rest).ok_or_else(invalid)?, latest);
         }
         if !rest.is_empty() {
-            return Err(unread());
+            return Err(invalid());
         }
-        let at = self.moment(as_utc(named.map_or(today, |(day, _)| day).and_time(clock.time)))?;
-        if at <= latest || named.is_some() { Ok(at) } else { self.moment(as_utc(today.pred_opt().unwrap_or(today).and_time(clock.time))) }
+        let at = self.to_utc(as_utc(date.map_or(today, |(day, _)| day).and_time(clock.time)))?;
+        if at <= latest || date.is_some() { Ok(at) } else { self.to_utc(as_utc(today.pred_opt().unwrap_or(today).and_time(clock.time))) }
     }
 
-    /// When its clocks showed a time, which is written as if it were UTC: the reverse of [`Zone::shown`].
+    /// Converts local wall-clock time to UTC; the inverse of [`Zone::to_local`].
     ///
     /// # Errors
-    /// The clocks were put forward or back over it.
-    pub fn moment(&self, shown: Micros) -> Result<Micros, LocalError> {
-        let mut found: Vec<Micros> = self.offsets.iter().map(|(_, mins)| shown.plus_secs(-60 * i64::from(*mins))).collect();
-        found.retain(|at| self.shown(*at) == shown);
-        found.sort_unstable();
-        found.dedup();
-        match found.as_slice() {
+    /// Fails if an offset transition skips or repeats the time.
+    pub fn to_utc(&self, local: Micros) -> Result<Micros, LocalError> {
+        let mut candidates: Vec<Micros> = self.offsets.iter().map(|(_, mins)| local.plus_secs(-60 * i64::from(*mins))).collect();
+        candidates.retain(|at| self.to_local(*at) == local);
+        candidates.sort_unstable();
+        candidates.dedup();
+        match candidates.as_slice() {
             [at] => Ok(*at),
             [] => Err(LocalError::Skipped(self.name.clone())),
             _ => Err(LocalError::Twice(self.name.clone())),
@@ -109,6 +109,6 @@ impl Zone {
     }
 }
 
-fn as_utc(shown: NaiveDateTime) -> Micros {
-    Micros(shown.and_utc().timestamp_micros())
+fn as_utc(local: NaiveDateTime) -> Micros {
+    Micros(local.and_utc().timestamp_micros())
 }

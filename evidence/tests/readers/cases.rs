@@ -19,21 +19,25 @@ fn code(reading: &Reading) -> &str {
     reading.reason.as_ref().map_or("", |reason| &reason.code)
 }
 
-fn todo(reading: &Reading) -> &str {
+fn hint(reading: &Reading) -> &str {
     reading.reason.as_ref().map_or("", |reason| &reason.todo)
 }
 
 #[test]
-fn case_01_too_many_points_offers_a_coarser_step() {
-    // 252 days and some hours at a step of one second; 21,820,200 s / 10,999 = 1,983.8 s, and the next round step is one hour.
+fn too_many_points_suggests_a_larger_step() {
+    // 252 days and some hours at a step of one second; 21,820,200 s / 10,999 = 1,983.8 s, and the
+    // next round step is one hour.
     let mut reading = prometheus::read(Endpoint::QueryRange, 400, None, &load("prometheus3/too-many-points.json"));
     let window = Window { start: Micros::from_secs(1_767_225_600), end: Micros::from_secs(1_789_045_800) };
-    prometheus::advise(&mut reading, &Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 1, piece_secs: None }, window });
-    assert_eq!(todo(&reading), "Use a step of 1h (3600 s) or more: the whole window then has 6062 points a series.");
+    prometheus::apply_query_context(
+        &mut reading,
+        &Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 1, piece_secs: None }, window },
+    );
+    assert_eq!(hint(&reading), "Use a step of 1h (3600 s) or more: the whole window then has 6062 points per series.");
 }
 
 #[test]
-fn case_02_too_many_samples_is_no_empty_series() {
+fn too_many_samples_is_a_failure() {
     let reading = query(
         422,
         r#"{"status":"error","errorType":"execution","error":"query processing would load too many samples into memory in query execution"}"#,
@@ -42,13 +46,13 @@ fn case_02_too_many_samples_is_no_empty_series() {
 }
 
 #[test]
-fn case_04_a_time_out_under_status_400_is_a_time_out() {
+fn timeout_with_status_400_is_recognized() {
     let reading = query(400, r#"{"status":"error","errorType":"invalid_input","error":"timeout: the query took too long"}"#);
     assert_eq!(code(&reading), "timed_out");
 }
 
 #[test]
-fn case_04_words_within_the_quoted_query_do_not_classify() {
+fn quoted_query_text_does_not_affect_classification() {
     let reading = query(
         422,
         r#"{"status":"error","errorType":"422","error":"error when executing query=\"rate(timeout_total\" for (time=1): argList: unexpected token \"\""}"#,
@@ -57,7 +61,7 @@ fn case_04_words_within_the_quoted_query_do_not_classify() {
 }
 
 #[test]
-fn case_05_nan_and_infinities_are_values() {
+fn nan_and_infinities_are_values() {
     let reading = query(
         200,
         r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{},"values":[[1700000000,"NaN"],[1700000015,"+Inf"],[1700000030,"1e-7"]]}]}}"#,
@@ -68,7 +72,7 @@ fn case_05_nan_and_infinities_are_values() {
 }
 
 #[test]
-fn case_05_nan_and_infinities_are_left_out_of_the_extremes() {
+fn nan_and_infinities_are_excluded_from_extremes() {
     let reading = query(
         200,
         r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{},"values":[[1700000000,"NaN"],[1700000015,"+Inf"],[1700000030,"1e-7"]]}]}}"#,
@@ -78,14 +82,14 @@ fn case_05_nan_and_infinities_are_left_out_of_the_extremes() {
 }
 
 #[test]
-fn case_07_infos_are_hints() {
+fn infos_are_hints() {
     let reading = prometheus::read(Endpoint::Query, 200, None, &load("prometheus3/infos-rate-of-gauge.json"));
     assert!(!reading.partial());
     assert_eq!(reading.remarks[0].level, RemarkLevel::Info);
 }
 
 #[test]
-fn case_07_a_warning_about_a_store_makes_the_answer_partial() {
+fn store_warning_marks_the_response_partial() {
     let reading = query(
         200,
         r#"{"status":"success","data":{"resultType":"vector","result":[{"metric":{},"value":[1,"5"]}]},"warnings":["No StoreAPIs matched for this query"]}"#,
@@ -94,51 +98,51 @@ fn case_07_a_warning_about_a_store_makes_the_answer_partial() {
 }
 
 #[test]
-fn case_07_a_warning_of_promql_leaves_the_answer_whole() {
+fn promql_warning_leaves_the_response_complete() {
     let reading = prometheus::read(Endpoint::Query, 200, None, &load("prometheus3/warning-quantile-out-of-range.json"));
     assert!(!reading.partial());
 }
 
 #[test]
-fn case_08_an_empty_matrix_is_no_zero() {
+fn empty_matrix_is_no_data() {
     let reading = query(200, r#"{"status":"success","data":{"resultType":"matrix","result":[]}}"#);
     assert_eq!(reading.outcome, Outcome::NoData);
 }
 
 #[test]
-fn case_09_an_exporters_page_is_named() {
+fn exporter_page_is_recognized() {
     let page = b"<html><head><title>Node Exporter</title></head><body><a href=\"/metrics\">Metrics</a></body></html>";
     let reading = prometheus::read(Endpoint::Query, 200, Some("text/html"), page);
     assert_eq!(code(&reading), "exporter_page");
 }
 
 #[test]
-fn case_09_a_login_page_is_named() {
+fn login_page_is_recognized() {
     let page = b"<html><head><title>Sign in</title></head><form><input type=\"password\"></form></html>";
     assert_eq!(code(&prometheus::read(Endpoint::Query, 200, Some("text/html"), page)), "login_page");
 }
 
 #[test]
-fn case_09_a_proxys_error_is_named() {
+fn proxy_error_is_recognized() {
     let page = b"<html><head><title>502 Bad Gateway</title></head><body></body></html>";
     assert_eq!(code(&search::read(search::Endpoint::Search, 502, Some("text/html"), page)), "proxy_error");
 }
 
 #[test]
-fn case_11_the_labels_that_differ_are_named() {
+fn duplicate_series_hint_lists_differing_labels() {
     let reading = prometheus::read(Endpoint::Query, 422, None, &load("prometheus3/many-to-many.json"));
-    assert!(todo(&reading).starts_with("The two series differ in broker, pod."), "{}", todo(&reading));
+    assert!(hint(&reading).starts_with("The two series differ in broker, pod."), "{}", hint(&reading));
 }
 
 #[test]
-fn case_13_free_error_types_and_steps_in_the_message() {
+fn step_is_suggested_from_a_victoriametrics_error() {
     // 21,820,200 s / 29,999 = 727.4 s, and the next round step is 15 minutes.
     let reading = prometheus::read(Endpoint::QueryRange, 422, None, &load("victoriametrics/too-many-points.json"));
-    assert_eq!(todo(&reading), "Use a step of 15m (900 s) or more: the whole window then has 24245 points a series.");
+    assert_eq!(hint(&reading), "Use a step of 15m (900 s) or more: the whole window then has 24245 points per series.");
 }
 
 #[test]
-fn case_13_is_partial_is_shown() {
+fn is_partial_flag_is_reported() {
     let reading = query(
         200,
         r#"{"status":"success","isPartial":true,"data":{"resultType":"vector","result":[{"metric":{},"value":[1,"0"]}]},"stats":{"seriesFetched":"7"}}"#,
@@ -147,7 +151,7 @@ fn case_13_is_partial_is_shown() {
 }
 
 #[test]
-fn case_16_total_is_a_floor() {
+fn gte_total_is_a_lower_bound() {
     let reading = search(
         200,
         r#"{"took":9,"timed_out":false,"_shards":{"total":355,"successful":355,"skipped":331,"failed":0},"hits":{"total":{"value":10000,"relation":"gte"},"hits":[]}}"#,
@@ -156,7 +160,7 @@ fn case_16_total_is_a_floor() {
 }
 
 #[test]
-fn case_16_skipped_shards_are_not_missing() {
+fn skipped_shards_are_not_missing() {
     let reading = search(
         200,
         r#"{"_shards":{"total":355,"successful":355,"skipped":331,"failed":0},"hits":{"total":{"value":1,"relation":"eq"},"hits":[]}}"#,
@@ -165,73 +169,73 @@ fn case_16_skipped_shards_are_not_missing() {
 }
 
 #[test]
-fn case_17_total_as_a_number() {
+fn integer_total_is_exact() {
     let reading = search(200, r#"{"_shards":{"total":5,"successful":5,"failed":0},"hits":{"total":837,"max_score":0.0,"hits":[]}}"#);
     assert_eq!(reading.data, Data::Total(Total::Exact(837)));
 }
 
 #[test]
-fn case_17_an_absent_total_is_unknown_and_no_zero() {
+fn absent_total_is_unknown() {
     let reading =
         search(200, r#"{"_shards":{"total":1,"successful":1},"hits":{"hits":[{"_index":"a","_id":"1","_source":{"message":"x"}}]}}"#);
     assert!(matches!(reading.data, Data::Lines { total: Total::Unknown, .. }));
 }
 
 #[test]
-fn case_19_unallocated_shards_are_missing_though_none_failed() {
+fn unallocated_shards_are_reported_missing() {
     let reading =
         search(200, r#"{"_shards":{"total":10,"successful":7,"failed":0},"hits":{"total":{"value":4,"relation":"eq"},"hits":[]}}"#);
-    assert_eq!(reading.missing, ["3 of 10 shards did not answer"]);
+    assert_eq!(reading.missing, ["3 of 10 shards did not respond"]);
 }
 
 #[test]
-fn case_19_the_indices_of_failed_shards_are_named() {
+fn failed_shards_are_reported_with_their_index() {
     let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_partial_shards.json"));
     assert_eq!(
         reading.missing,
-        ["1 of 2 shards did not answer: texty (illegal_argument_exception: Fielddata is disabled on [api] in [texty])"]
+        ["1 of 2 shards did not respond: texty (illegal_argument_exception: Fielddata is disabled on [api] in [texty])"]
     );
 }
 
 #[test]
-fn case_19_a_count_without_all_shards_is_a_floor() {
+fn total_with_failed_shards_is_a_lower_bound() {
     let reading =
         search(200, r#"{"_shards":{"total":10,"successful":7,"failed":3},"hits":{"total":{"value":4,"relation":"eq"},"hits":[]}}"#);
     assert_eq!(reading.data, Data::Total(Total::AtLeast(4)));
 }
 
 #[test]
-fn case_20_fielddata_offers_the_keyword_field() {
+fn fielddata_error_suggests_the_keyword_field() {
     let reading = search::read(search::Endpoint::Search, 400, None, &load("search/es8/text_terms_agg_400.json"));
-    assert!(todo(&reading).starts_with("Use api.keyword if the mapping has it."), "{}", todo(&reading));
+    assert!(hint(&reading).starts_with("Use api.keyword if the mapping has it."), "{}", hint(&reading));
 }
 
 #[test]
-fn case_21_a_circuit_breaker_is_kept_as_a_finding() {
+fn permanent_circuit_breaker_advises_against_waiting() {
     let reading = search(
         429,
         r#"{"error":{"root_cause":[{"type":"circuit_breaking_exception","reason":"[parent] Data too large","bytes_wanted":1,"bytes_limit":1,"durability":"PERMANENT"}],"type":"circuit_breaking_exception","reason":"[parent] Data too large","durability":"PERMANENT"},"status":429}"#,
     );
     assert_eq!(code(&reading), "circuit_breaker");
-    assert!(todo(&reading).contains("waiting does not help"), "{}", todo(&reading));
+    assert!(hint(&reading).contains("waiting does not help"), "{}", hint(&reading));
 }
 
 #[test]
-fn case_22_a_plain_name_and_a_pattern_have_one_verdict() {
+fn missing_index_and_unmatched_pattern_fail_alike() {
     let name = search::read(search::Endpoint::Search, 404, None, &load("search/es9/search_missing_index_404.json"));
     let pattern = search::read(search::Endpoint::Search, 200, None, &load("search/es9/search_wildcard_no_index.json"));
     assert_eq!((code(&name), &name.headline), (code(&pattern), &pattern.headline));
 }
 
 #[test]
-fn case_24_a_partial_esql_answer_says_so() {
+fn partial_esql_response_is_reported() {
     let body = br#"{"is_running":false,"is_partial":true,"took":6,"columns":[{"name":"c","type":"long"}],"values":[],"_clusters":{"total":2,"successful":1,"skipped":1,"details":{"far":{"status":"skipped"}}}}"#;
     let reading = search::read(search::Endpoint::Esql, 200, None, body);
-    assert_eq!(reading.missing, ["the source says that its answer is partial", "1 of 2 clusters skipped (far)"]);
+    assert_eq!(reading.missing, ["the source reported a partial response", "1 of 2 clusters skipped (far)"]);
 }
 
 #[test]
-fn case_26_nanoseconds_keep_their_digits_and_their_time() {
+fn nanosecond_values_keep_their_precision() {
     let reading = search(
         200,
         r#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":1,"relation":"eq"},"hits":[{"_index":"a","_id":"1","_source":{"n":1667907553123456789},"sort":[1667907553123456789]}]}}"#,
@@ -242,7 +246,7 @@ fn case_26_nanoseconds_keep_their_digits_and_their_time() {
 }
 
 #[test]
-fn case_26_a_maximum_of_nanoseconds_is_not_in_the_year_52855856() {
+fn nanosecond_maximum_is_not_read_as_milliseconds() {
     let reading = search(
         200,
         r#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":1,"relation":"eq"},"hits":[]},"aggregations":{"last":{"value":1.66790755312345e18,"value_as_string":"+52855856-04-21T13:24:10"}}}"#,
@@ -251,7 +255,7 @@ fn case_26_a_maximum_of_nanoseconds_is_not_in_the_year_52855856() {
 }
 
 #[test]
-fn case_29_values_too_long_for_the_index_are_warned_of() {
+fn ignored_fields_produce_a_warning() {
     let reading = search(
         200,
         r#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":1,"relation":"eq"},"hits":[{"_index":"a","_id":"1","_ignored":["error.keyword"],"_source":{"error":"x"}}]}}"#,
@@ -260,7 +264,7 @@ fn case_29_values_too_long_for_the_index_are_warned_of() {
 }
 
 #[test]
-fn case_30_an_unknown_field_looks_like_a_zero_and_is_left_unproven() {
+fn zero_from_an_unknown_field_is_unproven() {
     let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_query_string_unknown_field.json"));
     assert_eq!(reading.to_json()["proven"], false);
 }

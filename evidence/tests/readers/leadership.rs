@@ -227,7 +227,7 @@ fn one_reading_names_the_brokers_that_are_down_and_those_that_lead_nothing() {
 }
 
 fn reading(query: &str, series: Vec<Series>) -> Reading {
-    let mut reading = Reading::understood(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series });
+    let mut reading = Reading::succeeded(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series });
     led_alone(&mut reading, query);
     reading
 }

@@ -1,6 +1,7 @@
-//! The readers, from outside: recorded answers, known traps, pasted text, requests, properties.
+//! Tests of the public API: recorded responses, known pitfalls, pasted text, requests and
+//! properties.
 //!
-//! Expected values come from the recorded answers themselves or were computed apart from this crate.
+//! Expected values come from the recordings or were computed independently of this crate.
 #![expect(
     clippy::panic,
     clippy::expect_used,
@@ -14,7 +15,6 @@ mod entries;
 mod kafka;
 mod leadership;
 mod listings;
-mod moments;
 mod paste;
 mod pieces;
 mod prometheus_samples;
@@ -28,4 +28,5 @@ mod search_samples;
 mod stalls;
 mod support;
 mod tables;
+mod timeline;
 mod times;

@@ -1,10 +1,10 @@
 use crate::support::{list, load};
-use evidence::prometheus::{Endpoint, advise, read};
+use evidence::prometheus::{Endpoint, apply_query_context, read};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 
-/// File, endpoint, status; outcome, code of the reason, headline with its unit.
+/// File, endpoint and status, then the expected outcome, reason code and headline.
 const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
     ("prometheus2/01-leadercount-baseline.json", Endpoint::Query, 200, Outcome::Value, "", "3 series, 63 to 145"),
     ("prometheus2/02-leadercount-one-down.json", Endpoint::Query, 200, Outcome::Value, "", "2 series, 141 to 154"),
@@ -101,7 +101,14 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
         "bad_parameter",
         "the window ends before it starts",
     ),
-    ("prometheus2/61-dup-match.json", Endpoint::Query, 422, Outcome::CouldNotAsk, "duplicate_series", "two series fit where one must"),
+    (
+        "prometheus2/61-dup-match.json",
+        Endpoint::Query,
+        422,
+        Outcome::CouldNotAsk,
+        "duplicate_series",
+        "multiple series match where only one is allowed",
+    ),
     (
         "prometheus2/62-dup-labelset.json",
         Endpoint::Query,
@@ -110,7 +117,7 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
         "duplicate_series",
         "two series end up with the same labels",
     ),
-    ("prometheus2/63-too-long-timeout.json", Endpoint::Query, 503, Outcome::CouldNotAsk, "timed_out", "the query ran out of time"),
+    ("prometheus2/63-too-long-timeout.json", Endpoint::Query, 503, Outcome::CouldNotAsk, "timed_out", "the query timed out"),
     ("prometheus2/64-query-post.json", Endpoint::Query, 200, Outcome::Value, "", "5 series, 0 to 1"),
     ("prometheus2/65-query-stats.json", Endpoint::Query, 200, Outcome::Value, "", "5 series, 0 to 1"),
     ("prometheus2/66-series.json", Endpoint::Series, 200, Outcome::Value, "", "4 series"),
@@ -120,7 +127,7 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
     ("prometheus2/71-label-values.json", Endpoint::LabelValues, 200, Outcome::Value, "", "5 label values"),
     ("prometheus2/72-metadata.json", Endpoint::Metadata, 200, Outcome::NoData, "", "no metadata; only metrics of live targets have any"),
     ("prometheus2/74-targets.json", Endpoint::Targets, 200, Outcome::Value, "", "4 of 5 targets up"),
-    ("prometheus2/75-not-found.json", Endpoint::Query, 404, Outcome::CouldNotAsk, "not_found", "there is nothing at this address"),
+    ("prometheus2/75-not-found.json", Endpoint::Query, 404, Outcome::CouldNotAsk, "not_found", "the URL was not found"),
     ("prometheus2/76-high-cardinality-count.json", Endpoint::Query, 200, Outcome::Value, "", "10 series, 24 to 144"),
     ("prometheus2/77-broker-log-end.json", Endpoint::Query, 200, Outcome::Value, "", "13 series, 0 to 101899"),
     ("prometheus2/78-subquery.json", Endpoint::Query, 200, Outcome::Value, "", "295"),
@@ -134,10 +141,17 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
     ("prometheus3/infos-rate-of-gauge.json", Endpoint::Query, 200, Outcome::Zero, "", "8 series, 0"),
     ("prometheus3/label-values.json", Endpoint::LabelValues, 200, Outcome::Value, "", "8 label values"),
     ("prometheus3/limit.json", Endpoint::Query, 200, Outcome::Value, "", "3 series, 756 to 864"),
-    ("prometheus3/many-to-many.json", Endpoint::Query, 422, Outcome::CouldNotAsk, "duplicate_series", "two series fit where one must"),
+    (
+        "prometheus3/many-to-many.json",
+        Endpoint::Query,
+        422,
+        Outcome::CouldNotAsk,
+        "duplicate_series",
+        "multiple series match where only one is allowed",
+    ),
     ("prometheus3/metadata.json", Endpoint::Metadata, 200, Outcome::NoData, "", "no metadata; only metrics of live targets have any"),
     ("prometheus3/nan-and-inf.json", Endpoint::Query, 200, Outcome::Value, "", "3 series, +Inf, -Inf, NaN"),
-    ("prometheus3/not-found.json", Endpoint::Query, 404, Outcome::CouldNotAsk, "not_found", "there is nothing at this address"),
+    ("prometheus3/not-found.json", Endpoint::Query, 404, Outcome::CouldNotAsk, "not_found", "the URL was not found"),
     ("prometheus3/range.json", Endpoint::QueryRange, 200, Outcome::Value, "", "8 series, 77 to 864"),
     ("prometheus3/ratio.json", Endpoint::Query, 200, Outcome::Value, "", "1.457612821594264"),
     ("prometheus3/scalar.json", Endpoint::Query, 200, Outcome::Value, "", "3"),
@@ -159,7 +173,14 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
     ("victoriametrics/empty.json", Endpoint::Query, 200, Outcome::NoData, "", "no series matched"),
     ("victoriametrics/instant.json", Endpoint::Query, 200, Outcome::Value, "", "8 series, 77 to 864"),
     ("victoriametrics/labels.json", Endpoint::Labels, 200, Outcome::NoData, "", "no label names"),
-    ("victoriametrics/many-to-many.json", Endpoint::Query, 422, Outcome::CouldNotAsk, "duplicate_series", "two series fit where one must"),
+    (
+        "victoriametrics/many-to-many.json",
+        Endpoint::Query,
+        422,
+        Outcome::CouldNotAsk,
+        "duplicate_series",
+        "multiple series match where only one is allowed",
+    ),
     ("victoriametrics/metadata.json", Endpoint::Metadata, 200, Outcome::NoData, "", "no metadata; only metrics of live targets have any"),
     ("victoriametrics/nan-row-missing.json", Endpoint::Query, 200, Outcome::NoData, "", "no series matched"),
     (
@@ -187,36 +208,36 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
         200,
         Outcome::CouldNotAsk,
         "not_prometheus",
-        "JSON, but not an answer of Prometheus to this question",
+        "the JSON is not a valid Prometheus response to this request",
     ),
 ];
 
-/// Functions drop the name of the metric from the answer.
+/// Functions drop the name of the metric from the response.
 #[test]
-fn a_rate_has_the_unit_that_its_query_says() {
+fn rate_unit_is_inferred_from_the_query() {
     let mut reading = read(Endpoint::QueryRange, 200, None, &load("prometheus2/27-produce-rate.json"));
     let text = "sum by (instance) (rate(kafka_network_requestmetrics_requests_total{request=\"Produce\"}[1m]))".to_owned();
     let window = Window { start: Micros(0), end: Micros(0) };
-    advise(&mut reading, &Query { ask: Ask::PromqlRange { text, step_secs: 15, piece_secs: None }, window });
+    apply_query_context(&mut reading, &Query { ask: Ask::PromqlRange { text, step_secs: 15, piece_secs: None }, window });
     assert_eq!(reading.headline.unit, "per second");
 }
 
 #[test]
-fn every_answer_reads_as_written_down() {
-    let mut wrong = Vec::new();
+fn samples_match_their_expected_readings() {
+    let mut mismatches = Vec::new();
     for (name, endpoint, status, outcome, code, headline) in EXPECTED {
         let reading = read(*endpoint, *status, None, &load(name));
-        let found = (reading.outcome, reading.reason.as_ref().map_or("", |reason| reason.code.as_str()), reading.headline.phrase());
-        if found != (*outcome, *code, (*headline).to_owned()) {
-            wrong.push(format!("{name}: expected {:?}, found {found:?}", (outcome, code, headline)));
+        let actual = (reading.outcome, reading.reason.as_ref().map_or("", |reason| reason.code.as_str()), reading.headline.phrase());
+        if actual != (*outcome, *code, (*headline).to_owned()) {
+            mismatches.push(format!("{name}: expected {:?}, found {actual:?}", (outcome, code, headline)));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 
 #[test]
-fn no_sample_is_left_out() {
+fn every_sample_has_an_expectation() {
     let files: Vec<String> = ["prometheus2", "prometheus3", "victoriametrics"].into_iter().flat_map(list).collect();
     let missing: Vec<&String> = files.iter().filter(|file| !EXPECTED.iter().any(|(name, ..)| name == file)).collect();
-    assert!(missing.is_empty(), "in no table: {missing:?}");
+    assert!(missing.is_empty(), "samples without an expectation: {missing:?}");
 }

@@ -1,16 +1,16 @@
-//! What holds for any input.
+//! Invariants that hold for arbitrary input.
 
 use crate::support::load;
 use evidence::entries::{entries, of_sentence};
 use evidence::kind::{Kind, read_any};
-use evidence::moments::read_moments;
 use evidence::paste::{KnownSource, read as read_paste};
 use evidence::prometheus;
 use evidence::promql;
 use evidence::query::SourceKind;
 use evidence::reading::{MAX_SUMMARY_BYTES, Outcome, Reading};
 use evidence::search;
-use evidence::time::{Micros, Zone, parse_duration, parse_moment};
+use evidence::time::{Micros, Zone, parse_duration, parse_timestamp};
+use evidence::timeline::parse_entries;
 use proptest::prelude::*;
 
 const PROMETHEUS: [prometheus::Endpoint; 8] = [
@@ -34,7 +34,7 @@ const SEARCH: [search::Endpoint; 7] = [
     search::Endpoint::Root,
 ];
 
-/// Answers of every shape, to be damaged.
+/// Responses of every shape, used as seeds for corruption.
 const SEEDS: [&str; 14] = [
     "prometheus3/infos-rate-of-gauge.json",
     "prometheus3/nan-and-inf.json",
@@ -52,15 +52,14 @@ const SEEDS: [&str; 14] = [
     "search/es8/esql_rows.json",
 ];
 
-fn read_everywhere(status: u16, body: &[u8]) -> Vec<Reading> {
+fn read_with_all_endpoints(status: u16, body: &[u8]) -> Vec<Reading> {
     let prometheus = PROMETHEUS.into_iter().map(|endpoint| prometheus::read(endpoint, status, None, body));
     let search = SEARCH.into_iter().map(|endpoint| search::read(endpoint, status, None, body));
     let guessed = [Kind::Prometheus, Kind::Search].into_iter().map(|kind| read_any(kind, status, None, body));
     prometheus.chain(search).chain(guessed).collect()
 }
 
-/// What every reading keeps, whatever it was made of.
-fn check(reading: &Reading) {
+fn assert_invariants(reading: &Reading) {
     assert_eq!(reading.reason.is_some(), reading.outcome == Outcome::CouldNotAsk);
     assert!(!reading.headline.text.is_empty());
     assert!(serde_json::to_vec(&reading.summary()).expect("a summary is JSON").len() <= MAX_SUMMARY_BYTES);
@@ -115,56 +114,56 @@ fn any_json() -> impl Strategy<Value = serde_json::Value> {
 proptest! {
     #[test]
     fn any_bytes_give_a_reading(body in prop::collection::vec(any::<u8>(), 0..300), status in 0_u16..700) {
-        read_everywhere(status, &body).iter().for_each(check);
+        read_with_all_endpoints(status, &body).iter().for_each(assert_invariants);
     }
 
     #[test]
     fn any_json_gives_a_reading(json in any_json(), status in prop::sample::select(vec![200_u16, 400, 404, 500])) {
-        read_everywhere(status, json.to_string().as_bytes()).iter().for_each(check);
+        read_with_all_endpoints(status, json.to_string().as_bytes()).iter().for_each(assert_invariants);
     }
 
     #[test]
-    fn a_damaged_answer_gives_a_reading(seed in prop::sample::select(SEEDS.to_vec()), at in any::<prop::sample::Index>(), byte in any::<u8>()) {
+    fn corrupted_response_gives_a_reading(seed in prop::sample::select(SEEDS.to_vec()), at in any::<prop::sample::Index>(), byte in any::<u8>()) {
         let mut body = load(seed);
         let at = at.index(body.len());
         body[at] = byte;
-        read_everywhere(200, &body).iter().for_each(check);
+        read_with_all_endpoints(200, &body).iter().for_each(assert_invariants);
     }
 
     #[test]
-    fn an_answer_that_is_cut_off_is_never_a_zero(seed in prop::sample::select(SEEDS.to_vec()), at in any::<prop::sample::Index>()) {
+    fn truncated_response_is_a_failure(seed in prop::sample::select(SEEDS.to_vec()), at in any::<prop::sample::Index>()) {
         let body = load(seed);
-        let cut = &body[..at.index(body.len())];
-        // A body that ends in a line break may lose that and still be whole.
-        prop_assume!(serde_json::from_slice::<serde_json::Value>(cut).is_err());
-        for reading in read_everywhere(200, cut) {
+        let truncated = &body[..at.index(body.len())];
+        // A body that loses only its trailing newline is still complete.
+        prop_assume!(serde_json::from_slice::<serde_json::Value>(truncated).is_err());
+        for reading in read_with_all_endpoints(200, truncated) {
             prop_assert_eq!(reading.outcome, Outcome::CouldNotAsk);
         }
     }
 
     #[test]
-    fn a_failing_status_is_never_a_zero(json in any_json(), status in 300_u16..600) {
-        for reading in read_everywhere(status, json.to_string().as_bytes()) {
+    fn error_status_is_a_failure(json in any_json(), status in 300_u16..600) {
+        for reading in read_with_all_endpoints(status, json.to_string().as_bytes()) {
             prop_assert_eq!(reading.outcome, Outcome::CouldNotAsk);
         }
     }
 
     #[test]
-    fn an_error_is_never_a_zero(kind in ".{0,20}", words in ".{0,80}", status in 100_u16..600) {
-        let prometheus = serde_json::json!({"status": "error", "errorType": kind, "error": words, "data": {"resultType": "vector", "result": [{"metric": {}, "value": [1, "0"]}]}});
+    fn error_body_is_a_failure(kind in ".{0,20}", message in ".{0,80}", status in 100_u16..600) {
+        let prometheus = serde_json::json!({"status": "error", "errorType": kind, "error": message, "data": {"resultType": "vector", "result": [{"metric": {}, "value": [1, "0"]}]}});
         prop_assert_eq!(prometheus::read(prometheus::Endpoint::Query, status, None, prometheus.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
-        let search = serde_json::json!({"error": {"type": kind, "reason": words}, "status": status, "_shards": {"total": 1, "successful": 1}, "hits": {"total": 0, "hits": []}});
+        let search = serde_json::json!({"error": {"type": kind, "reason": message}, "status": status, "_shards": {"total": 1, "successful": 1}, "hits": {"total": 0, "hits": []}});
         prop_assert_eq!(search::read(search::Endpoint::Search, status, None, search.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
     }
 
     #[test]
-    fn a_search_without_shards_is_never_a_zero(total in 0_u64..3, hits in 0_u64..2) {
+    fn search_without_successful_shards_is_a_failure(total in 0_u64..3, hits in 0_u64..2) {
         let body = serde_json::json!({"_shards": {"total": total, "successful": 0, "failed": total}, "hits": {"total": {"value": hits, "relation": "eq"}, "hits": []}});
         prop_assert_eq!(search::read(search::Endpoint::Search, 200, None, body.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
     }
 
     #[test]
-    fn any_text_can_be_pasted(text in "\\PC{0,200}", prefix in prop::sample::select(vec![
+    fn pasting_never_panics(text in "\\PC{0,200}", prefix in prop::sample::select(vec![
         "", "curl ", "http://a.example/explore?left=", "http://a.example/explore?panes=", "http://a.example/graph?g0.expr=up&g0.range_input=",
         "http://a.example/app/discover#/?_g=(time:(from:now-1h,to:now))&_a=(query:(language:kuery,query:'", "[{\"labels\":", "http://",
     ])) {
@@ -173,12 +172,12 @@ proptest! {
     }
 
     #[test]
-    fn any_text_can_be_a_time_or_a_query(text in "\\PC{0,80}", now in any::<i64>()) {
-        let _ = parse_moment(&text, Micros(now));
-        let _ = parse_moment(&format!("now{text}"), Micros(now));
+    fn time_and_query_parsers_never_panic(text in "\\PC{0,80}", now in any::<i64>()) {
+        let _ = parse_timestamp(&text, Micros(now));
+        let _ = parse_timestamp(&format!("now{text}"), Micros(now));
         let _ = parse_duration(&text);
         for text in [format!("13:18{text}"), format!("10 Sep {text}"), text.clone()] {
-            let _ = (read_moments(&text, None, &Zone::utc(), Micros(now)), Zone::utc().read(&text, Micros(now)));
+            let _ = (parse_entries(&text, None, &Zone::utc(), Micros(now)), Zone::utc().read(&text, Micros(now)));
             let _ = (entries(&text, Micros(now)), of_sentence(&text, Micros(now)));
         }
         let _ = (promql::check(&text), promql::metric_names(&text), promql::component(&text));
@@ -186,8 +185,8 @@ proptest! {
 }
 
 #[test]
-fn nesting_without_end_is_refused_and_does_not_exhaust_the_stack() {
+fn deep_nesting_does_not_overflow_the_stack() {
     for open in ["[", "{\"aggregations\":", "{\"a\":["] {
-        read_everywhere(200, open.repeat(200_000).as_bytes()).iter().for_each(check);
+        read_with_all_endpoints(200, open.repeat(200_000).as_bytes()).iter().for_each(assert_invariants);
     }
 }

@@ -1,4 +1,4 @@
-//! Summaries, sentences, failures on the way, saved answers.
+//! Summaries, text alternatives, transport failures and saved responses.
 
 use crate::support::load;
 use evidence::kind::{Kind, read_any};
@@ -14,7 +14,7 @@ fn code(reading: &Reading) -> &str {
 }
 
 #[test]
-fn the_sentence_of_a_matrix() {
+fn sentence_describes_a_matrix() {
     let reading = read(Endpoint::QueryRange, 200, None, &load("prometheus3/range.json"));
     assert_eq!(
         reading.sentence(),
@@ -23,41 +23,38 @@ fn the_sentence_of_a_matrix() {
 }
 
 #[test]
-fn the_sentence_names_a_second_label_where_one_is_not_enough() {
+fn sentence_adds_a_second_label_when_needed() {
     let sentence = read(Endpoint::QueryRange, 200, None, &load("prometheus2/33-purgatory.json")).sentence();
     assert!(sentence.contains("highest 25166 (instance=broker-3.example:7071, delayedOperation="), "{sentence}");
 }
 
 #[test]
-fn the_sentence_of_zeros() {
+fn sentence_describes_zeros() {
     let reading = read(Endpoint::Query, 200, None, &load("prometheus3/infos-rate-of-gauge.json"));
     assert_eq!(reading.sentence(), "8 series, one point each at 10 Sep 2026 13:30:00 UTC; all 0.");
 }
 
 #[test]
-fn the_sentence_of_lines() {
+fn sentence_describes_lines() {
     let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_two_hits.json"));
     assert_eq!(reading.sentence(), "2 of 10000 or more lines on 30 Nov 2026 from 00:00:00 to 00:00:00 UTC.");
 }
 
 #[test]
-fn the_sentence_says_what_is_missing() {
+fn sentence_reports_missing_parts() {
     let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_partial_shards.json"));
-    assert!(reading.sentence().contains("partial: 1 of 2 shards did not answer"), "{}", reading.sentence());
+    assert!(reading.sentence().contains("partial: 1 of 2 shards did not respond"), "{}", reading.sentence());
 }
 
 #[test]
-fn the_sentence_of_no_data_and_of_could_not_ask() {
+fn sentence_describes_no_data_and_failures() {
     assert_eq!(read(Endpoint::Query, 200, None, &load("prometheus3/empty-filtered.json")).sentence(), "No series matched.");
-    assert_eq!(
-        read(Endpoint::Query, 404, None, &load("prometheus3/not-found.json")).sentence(),
-        "Could not ask: there is nothing at this address."
-    );
+    assert_eq!(read(Endpoint::Query, 404, None, &load("prometheus3/not-found.json")).sentence(), "Could not ask: the URL was not found.");
 }
 
 #[test]
-fn a_summary_stays_within_its_limit_whatever_the_source_says() {
-    let mut reading = Reading::could_not_ask("x", "\u{1}".repeat(9_000), "\"".repeat(9_000), "ä".repeat(9_000));
+fn summary_stays_within_its_size_limit() {
+    let mut reading = Reading::failed("x", "\u{1}".repeat(9_000), "\"".repeat(9_000), "ä".repeat(9_000));
     reading.missing = vec!["\n".repeat(5_000); 40];
     reading.remarks = vec![Remark::warning("\u{1}".repeat(5_000)); 40];
     reading.truncated = Some("€".repeat(5_000));
@@ -67,7 +64,7 @@ fn a_summary_stays_within_its_limit_whatever_the_source_says() {
 }
 
 #[test]
-fn a_summary_says_how_many_reasons_are_not_shown() {
+fn summary_counts_omitted_missing_parts() {
     let mut reading = read(Endpoint::Query, 200, None, &load("prometheus3/ratio.json"));
     reading.missing = (1..=9).map(|n| format!("part {n}")).collect();
     assert_eq!(reading.summary().missing, ["part 1", "part 2", "part 3", "part 4", "part 5", "and 4 more"]);
@@ -88,7 +85,7 @@ fn native_histograms_are_counted_and_never_a_zero() {
 }
 
 #[test]
-fn the_name_comes_first_among_labels() {
+fn metric_name_precedes_labels() {
     let body =
         br#"{"status":"success","data":{"resultType":"vector","result":[{"metric":{"a":"1","__name__":"m","b":"2"},"value":[1,"1"]}]}}"#;
     let Data::Series { series } = read(Endpoint::Query, 200, None, body).data else { panic!("series expected") };
@@ -96,13 +93,13 @@ fn the_name_comes_first_among_labels() {
 }
 
 #[test]
-fn an_answer_of_another_product_is_not_read() {
+fn response_from_another_product_is_rejected() {
     let streams = br#"{"status":"success","data":{"resultType":"streams","result":[]}}"#;
     assert_eq!(code(&read(Endpoint::Query, 200, None, streams)), "not_prometheus");
 }
 
 #[test]
-fn bodies_that_are_no_answer() {
+fn invalid_bodies_are_classified() {
     for (status, body, expected) in [
         (200, "", "empty_body"),
         (502, "", "unavailable"),
@@ -123,13 +120,13 @@ fn bodies_that_are_no_answer() {
 }
 
 #[test]
-fn a_success_under_a_failing_status_is_no_answer() {
+fn success_body_with_error_status_is_a_failure() {
     let body = br#"{"status":"success","data":{"resultType":"vector","result":[{"metric":{},"value":[1,"0"]}]}}"#;
     assert_eq!(read(Endpoint::Query, 503, None, body).outcome, Outcome::CouldNotAsk);
 }
 
 #[test]
-fn every_reason_says_what_to_do() {
+fn every_transport_failure_has_a_hint() {
     for failure in [
         Failure::Refused,
         Failure::Dns("x".into()),
@@ -149,22 +146,22 @@ fn every_reason_says_what_to_do() {
 }
 
 #[test]
-fn limits_are_named_in_people_units() {
+fn size_limit_is_shown_in_mib() {
     assert_eq!(
         transport::reading("prom-a", &Failure::TooLarge { limit_bytes: 33_554_432 }).headline.text,
-        "the answer is larger than 32 MiB"
+        "the response is larger than 32 MiB"
     );
 }
 
 #[test]
-fn builds_are_named() {
-    assert_eq!(prometheus::build(&load("victoriametrics/buildinfo.json")).as_deref(), Some("Prometheus-compatible 2.24.0"));
-    assert_eq!(prometheus::build(&load("prometheus3/buildinfo.json")), None);
-    assert_eq!(search::build(&load("search/os2/root.json")).as_deref(), Some("OpenSearch 2.19.6"));
+fn reads_product_and_version() {
+    assert_eq!(prometheus::read_version(&load("victoriametrics/buildinfo.json")).as_deref(), Some("Prometheus-compatible 2.24.0"));
+    assert_eq!(prometheus::read_version(&load("prometheus3/buildinfo.json")), None);
+    assert_eq!(search::read_version(&load("search/os2/root.json")).as_deref(), Some("OpenSearch 2.19.6"));
 }
 
 #[test]
-fn saved_answers_find_their_reader() {
+fn endpoint_is_inferred_for_saved_responses() {
     for name in ["range", "series", "label-values", "buildinfo", "targets", "metadata", "scalar"] {
         let body = load(&format!("prometheus3/{name}.json"));
         assert_ne!(read_any(Kind::Prometheus, 200, None, &body).outcome, Outcome::CouldNotAsk, "{name}");
@@ -172,29 +169,29 @@ fn saved_answers_find_their_reader() {
 }
 
 #[test]
-fn an_unknown_kind_names_the_known_ones() {
+fn unknown_kind_error_lists_valid_kinds() {
     let error = "prom".parse::<Kind>().expect_err("no such kind");
     assert_eq!(error.to_string(), "unknown kind \"prom\"; the kinds are: prometheus, search");
 }
 
 #[test]
-fn the_json_of_a_reading_has_its_promised_fields() {
+fn json_output_has_the_documented_fields() {
     let json = read(Endpoint::Query, 200, None, &load("prometheus3/limit.json")).to_json();
     for field in ["outcome", "proven", "reason", "headline", "partial", "missing", "truncated", "warnings", "infos", "shape", "series"] {
         assert!(json.get(field).is_some(), "{field}");
     }
-    assert_eq!(json["truncated"], "3 series left by a limit");
+    assert_eq!(json["truncated"], "limited to 3 series");
 }
 
 #[test]
-fn a_reading_survives_the_wire() {
+fn reading_round_trips_through_json() {
     let reading = read(Endpoint::Query, 200, None, &load("prometheus3/nan-and-inf.json"));
     let text = serde_json::to_string(&reading).expect("JSON");
     assert_eq!(serde_json::from_str::<Reading>(&text).expect("a reading"), reading);
 }
 
 #[test]
-fn points_are_put_in_order() {
+fn points_are_sorted_by_time() {
     let point = |secs| Point { at: Micros::from_secs(secs), value: Number::count(1) };
     let series = Series::new(Vec::new(), vec![point(3), point(1), point(2)], 0);
     assert_eq!(series.points.iter().map(|point| point.at.secs()).collect::<Vec<_>>(), [1, 2, 3]);

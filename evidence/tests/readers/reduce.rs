@@ -1,4 +1,4 @@
-//! Fewer points, the same extremes, no line over a gap.
+//! Downsampling and summary statistics.
 
 use evidence::number::Number;
 use evidence::reading::{Outcome, Point, Series};
@@ -13,13 +13,13 @@ fn series(points: impl IntoIterator<Item = (i64, f64)>) -> Series {
 }
 
 #[test]
-fn few_points_stay_as_they_are() {
+fn short_series_is_unchanged() {
     let few = series([(0, 1.0), (60, 2.0), (120, 3.0)]);
     assert_eq!(reduce(&few, 100, Some(60)), std::slice::from_ref(&few.points));
 }
 
 #[test]
-fn any_width_will_do() {
+fn extreme_widths_are_accepted() {
     let few = series([(0, 1.0), (60, 2.0), (120, 3.0)]);
     for width in [0, 1, usize::MAX] {
         assert_eq!(reduce(&few, width, Some(60)).concat().len(), 3, "{width}");
@@ -34,19 +34,19 @@ fn a_gap_starts_a_new_segment() {
 }
 
 #[test]
-fn the_usual_distance_stands_in_for_the_step() {
+fn step_defaults_to_the_most_common_interval() {
     let gap = series([(0, 1.0), (15, 1.0), (30, 1.0), (300, 1.0)]);
     assert_eq!(reduce(&gap, 100, None).len(), 2);
 }
 
 #[test]
-fn a_late_scrape_is_no_gap() {
+fn late_scrape_is_not_a_gap() {
     let late = series([(0, 1.0), (60, 1.0), (149, 1.0)]);
     assert_eq!(reduce(&late, 100, Some(60)).len(), 1);
 }
 
 #[test]
-fn a_gap_between_points_that_are_dropped_is_kept() {
+fn gap_between_dropped_points_is_preserved() {
     // 200 points a minute apart, with an hour missing in the middle.
     let points = (0..200).map(|n| (n * 60 + if n >= 100 { 3_600 } else { 0 }, 1.0));
     assert_eq!(reduce(&series(points), 5, Some(60)).len(), 2);
@@ -66,7 +66,7 @@ proptest! {
     }
 }
 
-fn all(series: &[&[&str]]) -> Vec<Series> {
+fn parse_series(series: &[&[&str]]) -> Vec<Series> {
     let points = |values: &&[&str]| {
         let point = |(index, text): (usize, &&str)| Point {
             at: Micros::from_secs(i64::try_from(index).expect("few points")),
@@ -74,38 +74,39 @@ fn all(series: &[&[&str]]) -> Vec<Series> {
         };
         values.iter().enumerate().map(point).collect()
     };
-    let one = |values: &&[&str]| Series { labels: Vec::new(), outcome: Outcome::Value, points: points(values), histograms: 0 };
-    series.iter().map(one).collect()
+    let to_series = |values: &&[&str]| Series { labels: Vec::new(), outcome: Outcome::Value, points: points(values), histograms: 0 };
+    series.iter().map(to_series).collect()
 }
 
-/// The highest p99 of the experiment's minutes 17:40 to 17:49, in ms: sorted 55 60 71 81 120 299 344 354 366 368.
+/// The highest p99 per minute during a ten-minute experiment, in ms. Sorted: 55 60 71 81 120 299
+/// 344 354 366 368.
 #[test]
-fn the_spread_of_the_experiment() {
+fn spread_summarizes_a_level_shift() {
     let minutes = ["354", "366", "368", "344", "299", "120", "71", "60", "81", "55"];
-    let Spread { points, low, median, high, median_range } = spread(&all(&[&minutes])).unwrap();
+    let Spread { points, low, median, high, median_range } = spread(&parse_series(&[&minutes])).unwrap();
     assert_eq!((points, low, median, high), (10, 55.0, 209.5, 368.0));
-    // Ten minutes that fell in the middle of it know little of their median.
+    // The level drops halfway through, so the confidence interval is wide.
     assert!(median_range.is_some_and(|(low, high)| low < 120.0 && high > 344.0), "{median_range:?}");
 }
 
 #[test]
-fn the_range_of_a_median_is_narrow_where_values_are_and_follows_their_scale() {
-    let texts = |times: i32| (0..40).map(|at| ((100 + at % 5) * times).to_string()).collect::<Vec<_>>();
-    let range = |times| {
-        let texts = texts(times);
-        spread(&all(&[&texts.iter().map(String::as_str).collect::<Vec<_>>()])).unwrap().median_range.unwrap()
+fn median_interval_follows_dispersion_and_scale() {
+    let texts = |scale: i32| (0..40).map(|at| ((100 + at % 5) * scale).to_string()).collect::<Vec<_>>();
+    let range = |scale| {
+        let texts = texts(scale);
+        spread(&parse_series(&[&texts.iter().map(String::as_str).collect::<Vec<_>>()])).unwrap().median_range.unwrap()
     };
     let (low, high) = range(1);
     assert!((100.0..=102.0).contains(&low) && (102.0..=104.0).contains(&high), "{low} {high}");
     assert_eq!(range(7), (low * 7.0, high * 7.0));
-    assert_eq!(spread(&all(&[&["5"; 20]])).unwrap().median_range, Some((5.0, 5.0)));
-    assert_eq!(spread(&all(&[&["5"; 20], &["5"; 20]])).unwrap().median_range, None, "two series are not twice as much knowledge");
+    assert_eq!(spread(&parse_series(&[&["5"; 20]])).unwrap().median_range, Some((5.0, 5.0)));
+    assert_eq!(spread(&parse_series(&[&["5"; 20], &["5"; 20]])).unwrap().median_range, None, "concurrent series are not independent");
 }
 
 #[test]
-fn what_is_not_finite_is_no_number_of_a_spread() {
+fn spread_ignores_non_finite_values() {
     let expected = Spread { points: 3, low: 1.0, median: 2.0, high: 4.0, median_range: None };
-    assert_eq!(spread(&all(&[&["NaN", "4", "+Inf"], &["1", "2"]])), Some(expected));
-    assert_eq!(spread(&all(&[&["NaN"], &[]])), None);
+    assert_eq!(spread(&parse_series(&[&["NaN", "4", "+Inf"], &["1", "2"]])), Some(expected));
+    assert_eq!(spread(&parse_series(&[&["NaN"], &[]])), None);
     assert_eq!(spread(&[]), None);
 }

@@ -1,10 +1,10 @@
-//! What is really sent, and what people copy.
+//! Request construction, query validation, curl commands and links to source UIs.
 
 use evidence::dsl::{self, DslError};
 use evidence::paste::{self, Pasted};
 use evidence::promql;
 use evidence::query::{Ask, Query, SourceKind};
-use evidence::request::{Payload, curl, link_out};
+use evidence::request::{Payload, build_source_link, curl};
 use evidence::time::{Micros, Window};
 use serde_json::json;
 
@@ -19,7 +19,7 @@ fn query_dsl(text: &str, time_field: &str) -> Ask {
 }
 
 #[test]
-fn a_range_query_names_both_ends_and_the_step() {
+fn range_request_includes_start_end_and_step() {
     let ask = Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None };
     let (path, params) = promql::request(&ask, WINDOW).expect("PromQL");
     assert_eq!(path, "/api/v1/query_range");
@@ -28,7 +28,7 @@ fn a_range_query_names_both_ends_and_the_step() {
 }
 
 #[test]
-fn the_window_becomes_a_filter_beside_the_query() {
+fn window_is_added_as_a_filter() {
     let (path, body) =
         dsl::build_search(&query_dsl(r#"{"size":0,"query":{"term":{"api":"Produce"}}}"#, "@timestamp"), WINDOW).expect("valid");
     assert_eq!(path, "/kafka-*/_search");
@@ -36,13 +36,13 @@ fn the_window_becomes_a_filter_beside_the_query() {
 }
 
 #[test]
-fn a_body_without_a_time_field_is_sent_as_it_is() {
+fn body_without_a_time_field_is_sent_unchanged() {
     let (_, body) = dsl::build_search(&query_dsl(r#"{"size":0}"#, ""), WINDOW).expect("valid");
     assert_eq!(body, json!({"size": 0}));
 }
 
 #[test]
-fn the_step_of_a_date_histogram_is_read_where_it_is_a_fixed_length() {
+fn bucket_size_is_read_only_from_fixed_intervals() {
     let step = |histogram: &str| dsl::bucket_secs(&format!(r#"{{"size":0,"aggs":{{"t":{{"aggs":{{}},"date_histogram":{histogram}}}}}}}"#));
     assert_eq!(step(r#"{"field":"@timestamp","fixed_interval":"10m"}"#), Some(600));
     assert_eq!(step(r#"{"field":"@timestamp","calendar_interval":"1M"}"#), None);
@@ -65,13 +65,13 @@ fn esql_takes_the_window_as_a_filter() {
 }
 
 #[test]
-fn broken_json_is_named_with_its_place() {
+fn invalid_json_error_includes_its_position() {
     let error = dsl::check("{\n  \"size\": ,\n}").expect_err("not JSON");
     assert!(matches!(error, DslError::Syntax { line: 2, column: 11, .. }), "{error:?}");
 }
 
 #[test]
-fn names_that_are_no_index_are_refused() {
+fn invalid_index_names_are_rejected() {
     for index in ["", " ", "_cluster", "..", "_search"] {
         let ask = Ask::QueryDsl { index: index.into(), text: "{}".into(), time_field: String::new() };
         assert!(matches!(dsl::build_search(&ask, WINDOW), Err(DslError::Index(_))), "{index}");
@@ -79,20 +79,20 @@ fn names_that_are_no_index_are_refused() {
 }
 
 #[test]
-fn an_index_cannot_leave_its_place_in_the_path() {
+fn index_name_is_percent_encoded() {
     let ask = Ask::QueryDsl { index: "a/../_cluster?x#y".into(), text: "{}".into(), time_field: String::new() };
     assert_eq!(dsl::build_search(&ask, WINDOW).expect("encoded").0, "/a%2F..%2F_cluster%3Fx%23y/_search");
 }
 
 #[test]
-fn a_curl_line_holds_no_credentials_and_survives_quotes() {
+fn curl_command_omits_credentials_and_escapes_quotes() {
     let params = [("query".to_owned(), "up{job='a'}".to_owned())];
     let line = curl("https://user:secret@prom.example/p/", "GET", "/api/v1/query", Payload::Params(&params));
     assert_eq!(line, r"curl -sS -G 'https://prom.example/p/api/v1/query' --data-urlencode 'query=up{job='\''a'\''}'");
 }
 
 #[test]
-fn a_curl_line_with_a_body() {
+fn curl_command_includes_the_json_body() {
     let body = json!({"size": 0});
     let line = curl("http://search.example:9200", "POST", "/a/_search", Payload::Json(&body));
     assert_eq!(
@@ -102,35 +102,35 @@ fn a_curl_line_with_a_body() {
 }
 
 #[test]
-fn the_sources_own_page_has_the_same_window() {
+fn prometheus_link_preserves_the_window() {
     let window = Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
     let query = Query { ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None }, window };
     assert_eq!(
-        link_out(SourceKind::Prometheus, "http://prom.example:9090/", &query).as_deref(),
+        build_source_link(SourceKind::Prometheus, "http://prom.example:9090/", &query).as_deref(),
         Some(
             "http://prom.example:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=0&g0.range_input=3h&g0.end_input=2026-09-10+13%3A30%3A00&g0.step_input=60"
         )
     );
 }
 
-/// Read back by the reader of addresses that people paste, which was built on addresses that Kibana made.
+/// Round-trips through the paste parser, which is based on real Kibana URLs.
 #[test]
-fn the_lines_of_a_query_string_open_in_discover_with_the_same_window() {
+fn discover_link_preserves_query_and_window() {
     let window = Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
     let text = "level:ERROR AND message:\"it's (late)!\" & more";
     let ask = Ask::QueryString { index: "kafka-*".into(), text: text.into(), time_field: "@timestamp".into(), size: 20 };
-    let address = link_out(SourceKind::Search, "https://kibana.example/s/ops/", &Query { ask, window }).expect("an address");
-    let Pasted::Query { query, .. } = paste::read(&address, &[], Micros(0)) else { panic!("not read as a query: {address}") };
+    let url = build_source_link(SourceKind::Search, "https://kibana.example/s/ops/", &Query { ask, window }).expect("a URL");
+    let Pasted::Query { query, .. } = paste::read(&url, &[], Micros(0)) else { panic!("not read as a query: {url}") };
     assert_eq!((query.ask.text(), query.window), (text, window));
 }
 
 #[test]
-fn promql_is_checked() {
+fn valid_promql_is_accepted() {
     assert!(promql::check("sum by (pod) (rate(http_requests_total{job=~\"a|b\"}[5m])) > 0.5").is_ok());
 }
 
 #[test]
-fn the_queries_of_the_trade_are_valid() {
+fn common_kafka_queries_are_valid() {
     for text in [
         "histogram_quantile(0.75, sum by (pod, le) (rate(kafka_network_requestmetrics_localtimems_bucket{request=\"FetchFollower\"}[3m]))) > 10",
         "min by (pod, listener) (kafka_network_processor_idle_percent) < 0.2",
@@ -146,13 +146,13 @@ fn the_queries_of_the_trade_are_valid() {
 }
 
 #[test]
-fn an_open_bracket_is_named_with_its_place() {
+fn unclosed_bracket_error_includes_its_position() {
     let error = promql::check("sum(rate(up[5m])").expect_err("open");
     assert_eq!((error.message.as_str(), error.position), ("( is never closed", Some(3)));
 }
 
 #[test]
-fn brackets_in_text_and_comments_do_not_count() {
+fn brackets_in_strings_and_comments_are_ignored() {
     assert!(promql::check("up{job=\"a(\"} # (").is_ok());
 }
 
@@ -163,19 +163,19 @@ fn deep_nesting_is_refused() {
 }
 
 #[test]
-fn metrics_are_named_once_in_order() {
+fn metric_names_are_unique_and_ordered() {
     let text = "sum(b_total) / on(pod) a_total + rate(b_total[5m]) + {__name__=\"c\"}";
     assert_eq!(promql::metric_names(text), ["b_total", "a_total", "c"]);
 }
 
 #[test]
-fn a_choice_among_listed_metrics_names_them_and_a_pattern_names_none() {
+fn metric_names_are_listed_for_alternations_but_not_wildcards() {
     assert_eq!(promql::listed("{__name__=~\"up|a:b|up\",job=\"x\"}", "__name__"), ["up", "a:b"]);
     assert!(promql::listed("{__name__=~\"kafka_.*\"} + up", "__name__").is_empty());
 }
 
 #[test]
-fn the_component_is_what_all_matchers_agree_on() {
+fn component_requires_all_matchers_to_agree() {
     assert_eq!(promql::component("rate(a{pod=\"kafka-2\",topic=\"x\"}[5m]) / b{pod=\"kafka-2\"}").as_deref(), Some("kafka-2"));
     assert_eq!(promql::component("a{pod=\"kafka-1\"} / b{pod=\"kafka-2\"}"), None);
     assert_eq!(promql::component("a{pod=~\"kafka-.*\"}"), None);

@@ -22,9 +22,12 @@ fn aggregations(text: &str) -> Table {
 
 /// One cell as text, by row and column name.
 fn cell(table: &Table, row: usize, column: &str) -> String {
-    let place =
-        table.columns.iter().position(|one| one.name == column).unwrap_or_else(|| panic!("no column {column} in {:?}", table.columns));
-    match &table.rows[row][place] {
+    let index = table
+        .columns
+        .iter()
+        .position(|candidate| candidate.name == column)
+        .unwrap_or_else(|| panic!("no column {column} in {:?}", table.columns));
+    match &table.rows[row][index] {
         Cell::Number(number) => number.text().to_owned(),
         Cell::Text(text) => text.clone(),
         Cell::Time(at) => at.rfc3339(),
@@ -33,9 +36,9 @@ fn cell(table: &Table, row: usize, column: &str) -> String {
 }
 
 #[test]
-fn a_date_histogram_has_a_row_a_bucket() {
+fn date_histogram_has_one_row_per_bucket() {
     let table = table(read(Endpoint::Search, 200, None, &load("search/es8/search_aggs.json")));
-    // The row of the whole, nine buckets of time, three of api.
+    // One top-level row, nine time buckets and three API buckets.
     assert_eq!(table.rows.len(), 13);
     assert_eq!(cell(&table, 1, "per_minute"), "2026-11-30T00:00:00Z");
     assert_eq!(cell(&table, 1, "per_minute > count"), "1000");
@@ -56,7 +59,7 @@ fn the_table_keeps_the_total() {
 }
 
 #[test]
-fn top_terms_are_marked_as_cut_off() {
+fn top_terms_are_marked_truncated() {
     let reading = read(Endpoint::Search, 200, None, &load("search/es8/search_aggs.json"));
     assert_eq!(reading.truncated.as_deref(), Some("2400 documents of by_api are in buckets that are not shown"));
 }
@@ -68,7 +71,7 @@ fn typed_keys_lose_their_prefix() {
 }
 
 #[test]
-fn nested_buckets_repeat_the_keys_above_them() {
+fn nested_buckets_repeat_ancestor_keys() {
     let table = aggregations(
         r#"{"day":{"buckets":[{"key_as_string":"2026-09-10T00:00:00.000Z","key":1788998400000,"doc_count":9,"api":{"buckets":[{"key":"Produce","doc_count":7}]}}]}}"#,
     );
@@ -85,7 +88,7 @@ fn named_filters_are_keys() {
 }
 
 #[test]
-fn composite_keys_are_columns_and_say_that_more_may_follow() {
+fn composite_keys_become_columns_and_report_pagination() {
     let body = br#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":9,"relation":"eq"},"hits":[]},"aggregations":{"c":{"after_key":{"api":"B","broker":2},"buckets":[{"key":{"api":"A","broker":1},"doc_count":3}]}}}"#;
     let reading = read(Endpoint::Search, 200, None, body);
     assert_eq!(reading.truncated.as_deref(), Some(r#"more buckets of c may follow after {"api":"B","broker":2}"#));
@@ -94,9 +97,9 @@ fn composite_keys_are_columns_and_say_that_more_may_follow() {
 }
 
 #[test]
-fn top_hits_are_named() {
+fn top_hits_are_counted() {
     let table = aggregations(r#"{"t":{"buckets":[{"key":"a","doc_count":1,"last":{"hits":{"total":1,"hits":[{"_id":"1"}]}}}]}}"#);
-    assert_eq!(cell(&table, 0, "t > last > top hits"), "1 document, only in the raw answer");
+    assert_eq!(cell(&table, 0, "t > last > top hits"), "1 document, only in the raw response");
 }
 
 #[test]
@@ -107,7 +110,7 @@ fn stats_and_their_bounds_are_columns() {
 }
 
 #[test]
-fn booleans_are_words() {
+fn boolean_keys_become_text() {
     let table = aggregations(r#"{"b":{"buckets":[{"key":1,"key_as_string":"true","doc_count":4}]}}"#);
     assert_eq!(cell(&table, 0, "b"), "true");
 }
@@ -136,7 +139,7 @@ fn documents_are_lines() {
 }
 
 #[test]
-fn the_message_is_taken_out_of_the_fields() {
+fn message_is_extracted_from_the_fields() {
     let body = br#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":1,"relation":"eq"},"hits":[{"_index":"l","_id":"1","_source":{"@timestamp":"2026-09-10T13:30:00.123Z","log":{"level":"WARN"},"message":"slow request"}}]}}"#;
     let Data::Lines { lines, .. } = read(Endpoint::Search, 200, None, body).data else { panic!("lines expected") };
     assert_eq!(lines[0].message, "slow request");
@@ -151,33 +154,33 @@ fn a_mapping_shows_the_length_limit() {
 }
 
 #[test]
-fn a_field_of_two_types_is_warned_of() {
+fn conflicting_field_types_produce_a_warning() {
     let reading = read(Endpoint::FieldCaps, 200, None, &load("search/es8/field_caps_conflict.json"));
     assert!(reading.remarks[0].text.starts_with("total_ms has several types: float, long"), "{:?}", reading.remarks);
 }
 
 #[test]
-fn esql_dates_are_moments() {
+fn esql_dates_become_timestamps() {
     let table = table(read(Endpoint::Esql, 200, None, &load("search/es8/esql_rows.json")));
     assert_eq!(table.rows[0][0], Cell::Time(Micros(1_795_996_800_000_000)));
 }
 
 #[test]
-fn an_esql_count_of_nothing_is_a_zero() {
+fn esql_count_of_zero_is_a_zero() {
     let body = br#"{"columns":[{"name":"c","type":"long"}],"values":[[0]]}"#;
     assert_eq!(read(Endpoint::Esql, 200, None, body).outcome, Outcome::Zero);
 }
 
 #[test]
-fn a_count_of_zero_is_a_zero_and_one_without_an_index_is_not() {
+fn zero_count_requires_an_existing_index() {
     let zero = br#"{"count":0,"_shards":{"total":1,"successful":1,"skipped":0,"failed":0}}"#;
     assert_eq!(read(Endpoint::Count, 200, None, zero).outcome, Outcome::Zero);
-    let nowhere = br#"{"count":0,"_shards":{"total":0,"successful":0,"skipped":0,"failed":0}}"#;
-    assert_eq!(read(Endpoint::Count, 200, None, nowhere).outcome, Outcome::CouldNotAsk);
+    let no_index = br#"{"count":0,"_shards":{"total":0,"successful":0,"skipped":0,"failed":0}}"#;
+    assert_eq!(read(Endpoint::Count, 200, None, no_index).outcome, Outcome::CouldNotAsk);
 }
 
 #[test]
-fn field_caps_and_mappings_of_no_index_are_no_such_index() {
+fn empty_field_caps_and_mappings_report_no_such_index() {
     for (endpoint, body) in [(Endpoint::FieldCaps, r#"{"indices":[],"fields":{}}"#), (Endpoint::Mapping, "{}")] {
         let reading = read(endpoint, 200, None, body.as_bytes());
         assert_eq!(reading.reason.map(|reason| reason.code).as_deref(), Some("no_such_index"), "{body}");
@@ -191,13 +194,13 @@ fn an_unknown_field_is_no_data() {
 }
 
 #[test]
-fn all_shards_failed_gives_the_reason_of_the_shards() {
+fn all_shards_failed_reports_the_shard_error() {
     let body = br#"{"_shards":{"total":2,"successful":0,"failed":2,"failures":[{"index":"a","reason":{"type":"too_many_buckets_exception","reason":"x"}}]},"hits":{"total":{"value":0,"relation":"eq"},"hits":[]}}"#;
     assert_eq!(read(Endpoint::Search, 200, None, body).reason.map(|reason| reason.code).as_deref(), Some("too_many_buckets"));
 }
 
 #[test]
-fn an_early_end_makes_floors() {
+fn early_termination_makes_the_total_a_lower_bound() {
     let body = br#"{"terminated_early":true,"_shards":{"total":1,"successful":1},"hits":{"total":{"value":5,"relation":"eq"},"hits":[]}}"#;
     let reading = read(Endpoint::Search, 200, None, body);
     assert_eq!((reading.headline.phrase().as_str(), reading.truncated.is_some()), ("5 hits or more", true));

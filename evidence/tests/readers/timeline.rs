@@ -1,53 +1,53 @@
 //! Pasted lines of `HH:MM text`.
 
 use chrono::NaiveDate;
-use evidence::moments::{BadLine, PastedMoment, read_moments};
-use evidence::time::{Micros, Zone, parse_moment, read_offset, read_zone};
+use evidence::time::{Micros, Zone, parse_timestamp, read_offset, read_zone};
+use evidence::timeline::{BadLine, PastedEntry, parse_entries};
 
 fn at(text: &str) -> Micros {
-    parse_moment(text, Micros(0)).expect("a moment")
+    parse_timestamp(text, Micros(0)).expect("a valid timestamp")
 }
 
-/// Reads lines on 17 December 2026, the first of them on `day`; that may be empty.
-fn read(text: &str, day: &str, zone: &Zone) -> Result<Vec<PastedMoment>, Vec<BadLine>> {
+/// Parses `text` as of 17 December 2026. `day` is the date of the first line and may be empty.
+fn read(text: &str, day: &str, zone: &Zone) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
     let day: Option<NaiveDate> = (!day.is_empty()).then(|| day.parse().expect("a day"));
-    read_moments(text, day, zone, at("2026-12-17 12:00Z"))
+    parse_entries(text, day, zone, at("2026-12-17 12:00Z"))
 }
 
-/// When things happened by the clock of UTC, and what.
-fn told(text: &str, day: &str) -> Vec<(String, String)> {
-    let found = read(text, day, &Zone::utc()).unwrap_or_else(|bad| panic!("{bad:?}"));
-    found.into_iter().map(|moment| (moment.at.day_time(), moment.text)).collect()
+/// Returns the UTC time and text of each entry.
+fn parse_utc(text: &str, day: &str) -> Vec<(String, String)> {
+    let entries = read(text, day, &Zone::utc()).unwrap_or_else(|errors| panic!("{errors:?}"));
+    entries.into_iter().map(|entry| (entry.at.day_time(), entry.text)).collect()
 }
 
-/// Why the only line of a text is not read.
-fn why_not(line: &str) -> String {
-    let mut bad = read(line, "2026-09-10", &Zone::utc()).expect_err(line);
-    bad.remove(0).why
+/// Returns the error message for a single invalid line.
+fn parse_error(line: &str) -> String {
+    let mut errors = read(line, "2026-09-10", &Zone::utc()).expect_err(line);
+    errors.remove(0).why
 }
 
-/// Central Europe around 25 October 2026: at 03:00 summer time the clocks show 02:00 again.
+/// Central Europe around 25 October 2026, when clocks move back from 03:00 to 02:00.
 fn berlin() -> Zone {
     Zone { name: "Europe/Berlin".to_owned(), offsets: vec![(Micros(i64::MIN), 120), (at("2026-10-25 01:00Z"), 60)] }
 }
 
 #[test]
-fn forty_lines_over_midnight_are_right_in_one_go() {
+fn date_advances_at_midnight() {
     // One line every 20 minutes from 18:00 on: 18 before midnight, 22 after it.
     let lines: Vec<String> = (0..40).map(|number| format!("{:02}:{:02} entry {number}", (18 + number / 3) % 24, number % 3 * 20)).collect();
-    let found = read(&lines.join("\n"), "2026-09-10", &Zone::utc()).expect("forty lines");
+    let entries = read(&lines.join("\n"), "2026-09-10", &Zone::utc()).expect("forty lines");
     let first = at("2026-09-10 18:00Z");
     let expected: Vec<Micros> = (0..40).map(|number| first.plus_secs(1_200 * number)).collect();
-    assert_eq!(found.iter().map(|moment| moment.at).collect::<Vec<_>>(), expected);
-    assert_eq!(found[18].at, at("2026-09-11 00:00Z"));
-    assert_eq!(found[39].text, "entry 39");
+    assert_eq!(entries.iter().map(|entry| entry.at).collect::<Vec<_>>(), expected);
+    assert_eq!(entries[18].at, at("2026-09-11 00:00Z"));
+    assert_eq!(entries[39].text, "entry 39");
 }
 
 #[test]
-fn a_line_out_of_order_shifts_none_of_the_rest() {
+fn out_of_order_line_does_not_shift_later_lines() {
     let times = |text: &str| -> Vec<String> {
-        let found = read(text, "2026-09-10", &Zone::utc()).expect("lines");
-        found.iter().map(|moment| moment.at.short()).collect()
+        let entries = read(text, "2026-09-10", &Zone::utc()).expect("lines");
+        entries.iter().map(|entry| entry.at.short()).collect()
     };
     assert_eq!(times("13:20 a\n13:18 b\n13:25 c"), ["10 Sep 13:20", "10 Sep 13:18", "10 Sep 13:25"]);
     assert_eq!(times("23:58 a\n00:10 b\n23:59 c\n00:20 d"), ["10 Sep 23:58", "11 Sep 00:10", "10 Sep 23:59", "11 Sep 00:20"]);
@@ -56,17 +56,17 @@ fn a_line_out_of_order_shifts_none_of_the_rest() {
 }
 
 #[test]
-fn no_line_is_before_the_day_that_was_named() {
-    let found = read("00:40 deploy\n22:15 stall\n2026-09-12\n00:10 restart\n23:30 calm", "2026-09-10", &Zone::utc());
-    let times: Vec<String> = found.expect("lines").iter().map(|moment| moment.at.short()).collect();
+fn entries_never_precede_the_explicit_date() {
+    let entries = read("00:40 deploy\n22:15 stall\n2026-09-12\n00:10 restart\n23:30 calm", "2026-09-10", &Zone::utc());
+    let times: Vec<String> = entries.expect("lines").iter().map(|entry| entry.at.short()).collect();
     assert_eq!(times, ["10 Sep 00:40", "10 Sep 22:15", "12 Sep 00:10", "12 Sep 23:30"]);
 }
 
 #[test]
-fn spans_abouts_seconds_and_marks_of_lists_are_read() {
+fn parses_ranges_approximations_seconds_and_bullets() {
     let text = "13:18-15:49 Broker A blocks\nabout 16:40 more publishers\n- 17:41:14 consumers stopped\n[17:50] calm\n17:56: mitigated";
-    let found = read(text, "2026-09-10", &Zone::utc()).expect("lines");
-    let read: Vec<_> = found.iter().map(|moment| (moment.at, moment.until, moment.about, moment.seconds, moment.text.as_str())).collect();
+    let entries = read(text, "2026-09-10", &Zone::utc()).expect("lines");
+    let read: Vec<_> = entries.iter().map(|entry| (entry.at, entry.until, entry.about, entry.seconds, entry.text.as_str())).collect();
     assert_eq!(
         read,
         [
@@ -80,53 +80,53 @@ fn spans_abouts_seconds_and_marks_of_lists_are_read() {
 }
 
 #[test]
-fn a_day_alone_begins_that_day_and_a_span_may_end_on_the_next() {
+fn date_line_sets_the_date_and_ranges_cross_midnight() {
     let text = "23:50-00:10 restart\n2026-09-12\n08:06 deployed";
-    let found = read(text, "2026-09-10", &Zone::utc()).expect("lines");
-    assert_eq!(found[0].until, Some(at("2026-09-11 00:10Z")));
-    assert_eq!(found[1].at, at("2026-09-12 08:06Z"));
+    let entries = read(text, "2026-09-10", &Zone::utc()).expect("lines");
+    assert_eq!(entries[0].until, Some(at("2026-09-11 00:10Z")));
+    assert_eq!(entries[1].at, at("2026-09-12 08:06Z"));
 }
 
 #[test]
-fn a_clock_ahead_of_utc_is_turned_back() {
-    let found = read("01:30 seen", "2026-09-11", &Zone::fixed(120)).expect("a line");
-    assert_eq!(found[0].at, at("2026-09-10 23:30Z"));
+fn local_time_is_converted_to_utc() {
+    let entries = read("01:30 seen", "2026-09-11", &Zone::fixed(120)).expect("a line");
+    assert_eq!(entries[0].at, at("2026-09-10 23:30Z"));
 }
 
 #[test]
-fn the_clocks_of_a_named_zone_change_between_two_lines() {
+fn offset_can_change_between_lines() {
     let zone = read_zone(" Europe/Berlin ", |name| (name == "Europe/Berlin").then(berlin)).expect("a zone that is known");
-    let found = read("01:59 paged\n03:00 seen", "2026-10-25", &zone).expect("lines");
-    assert_eq!(found.iter().map(|moment| moment.at).collect::<Vec<_>>(), [at("2026-10-24 23:59Z"), at("2026-10-25 02:00Z")]);
-    let bad = read("02:30 which of the two?", "2026-10-25", &zone).expect_err("it was shown twice");
-    assert!(bad[0].why.contains("showed that time twice") && bad[0].why.contains("+02:00"), "{}", bad[0].why);
+    let entries = read("01:59 paged\n03:00 seen", "2026-10-25", &zone).expect("lines");
+    assert_eq!(entries.iter().map(|entry| entry.at).collect::<Vec<_>>(), [at("2026-10-24 23:59Z"), at("2026-10-25 02:00Z")]);
+    let errors = read("02:30 which of the two?", "2026-10-25", &zone).expect_err("the time is ambiguous");
+    assert!(errors[0].why.contains("occurs twice") && errors[0].why.contains("+02:00"), "{}", errors[0].why);
     assert_eq!(read_zone("+02:00", |_| None).map(|zone| zone.name), Some("+02:00".to_owned()));
     assert_eq!(read_zone("Mars/Base", |_| None), None);
 }
 
 #[test]
-fn a_line_may_begin_with_its_own_day() {
+fn line_can_start_with_a_date() {
     let lines = "10 Sep 13:18 blocked\n13:25 back\n[2026-09-11 08:06] deployed\n12.09.2026, 9:30: calm\n13 Sept:\n07:00 seen";
-    let own = |day: &str, text: &str| (day.to_owned(), text.to_owned());
+    let pair = |day: &str, text: &str| (day.to_owned(), text.to_owned());
     let expected = [
-        own("10 Sep 2026 13:18:00", "blocked"),
-        own("10 Sep 2026 13:25:00", "back"),
-        own("11 Sep 2026 08:06:00", "deployed"),
-        own("12 Sep 2026 09:30:00", "calm"),
-        own("13 Sep 2026 07:00:00", "seen"),
+        pair("10 Sep 2026 13:18:00", "blocked"),
+        pair("10 Sep 2026 13:25:00", "back"),
+        pair("11 Sep 2026 08:06:00", "deployed"),
+        pair("12 Sep 2026 09:30:00", "calm"),
+        pair("13 Sep 2026 07:00:00", "seen"),
     ];
-    assert_eq!(told(lines, ""), expected);
-    let turn = told("31 Dec 23:50 stalls\n1 Jan 00:10 restart", "2025-12-31");
-    assert_eq!(turn, [own("31 Dec 2025 23:50:00", "stalls"), own("1 Jan 2026 00:10:00", "restart")]);
-    let bad = read("13:18 when?", "", &Zone::utc()).expect_err("no day is known");
-    assert!(bad[0].why.contains("has no day"), "{}", bad[0].why);
+    assert_eq!(parse_utc(lines, ""), expected);
+    let new_year = parse_utc("31 Dec 23:50 stalls\n1 Jan 00:10 restart", "2025-12-31");
+    assert_eq!(new_year, [pair("31 Dec 2025 23:50:00", "stalls"), pair("1 Jan 2026 00:10:00", "restart")]);
+    let errors = read("13:18 when?", "", &Zone::utc()).expect_err("no day is known");
+    assert!(errors[0].why.contains("has no date"), "{}", errors[0].why);
 }
 
 #[test]
-fn a_line_may_name_its_own_clock() {
+fn line_can_specify_its_zone() {
     let lines = "02:30 +02:00 summer time\n02:30 +01:00 again\n02:45 UTC later\n04:00 seen\n04:10-04:20 +01:00 restart";
-    let found = read(lines, "2026-10-25", &berlin()).expect("lines");
-    let read: Vec<_> = found.iter().map(|moment| (moment.at, moment.zoned, moment.text.as_str())).collect();
+    let entries = read(lines, "2026-10-25", &berlin()).expect("lines");
+    let read: Vec<_> = entries.iter().map(|entry| (entry.at, entry.zoned, entry.text.as_str())).collect();
     let expected = [
         (at("2026-10-25 00:30Z"), true, "summer time"),
         (at("2026-10-25 01:30Z"), true, "again"),
@@ -135,11 +135,11 @@ fn a_line_may_name_its_own_clock() {
         (at("2026-10-25 03:10Z"), true, "restart"),
     ];
     assert_eq!(read, expected);
-    assert_eq!(found[4].until, Some(at("2026-10-25 03:20Z")));
+    assert_eq!(entries[4].until, Some(at("2026-10-25 03:20Z")));
 }
 
 #[test]
-fn what_follows_a_time_is_read_where_it_is_certain_and_else_is_text_or_refused() {
+fn time_suffix_is_parsed_only_when_unambiguous() {
     for (line, time, text) in [
         ("3:18 PM blocked", "15:18", "blocked"),
         ("12:05 a.m. blocked", "00:05", "blocked"),
@@ -157,56 +157,57 @@ fn what_follows_a_time_is_read_where_it_is_certain_and_else_is_text_or_refused()
         ("13:18 MSK restarts", "13:18", "MSK restarts"),
         ("13:18 -20% traffic", "13:18", "-20% traffic"),
     ] {
-        let found = told(line, "2026-09-10");
-        assert!(found[0].0.contains(&format!(" {time}:")) && found[0].1 == text, "{line}: {found:?}");
+        let entries = parse_utc(line, "2026-09-10");
+        assert!(entries[0].0.contains(&format!(" {time}:")) && entries[0].1 == text, "{line}: {entries:?}");
     }
-    for (line, todo) in [
+    for (line, hint) in [
         ("15:18 CET blocked", "write the offset instead, such as +02:00"),
         ("09:00 -10:00 restart", "write UTC-10:00, or to 10:00"),
-        ("3:18-3:49 PM blocked", "write it with both"),
+        ("3:18-3:49 PM blocked", "add it to both"),
         ("22:00-24:00 maintenance", "write 00:00"),
     ] {
-        assert!(why_not(line).contains(todo), "{line}: {}", why_not(line));
+        assert!(parse_error(line).contains(hint), "{line}: {}", parse_error(line));
     }
 }
 
 #[test]
-fn after_a_line_of_the_afternoon_a_time_without_its_half_is_not_guessed() {
-    let bad = read("3:18 PM blocked\n3:25 restarted\n15:49 calm", "2026-09-10", &Zone::utc()).expect_err("night or afternoon");
-    assert_eq!(bad.iter().map(|bad| bad.line).collect::<Vec<_>>(), [2]);
-    let bad = read("12:05 AM paged\n1:10 restarted\n12:10 calm", "2026-09-10", &Zone::utc()).expect_err("midnight or noon");
-    assert_eq!(bad.iter().map(|bad| bad.line).collect::<Vec<_>>(), [3]);
+fn ambiguous_time_after_an_am_pm_line_is_rejected() {
+    let errors = read("3:18 PM blocked\n3:25 restarted\n15:49 calm", "2026-09-10", &Zone::utc()).expect_err("night or afternoon");
+    assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [2]);
+    let errors = read("12:05 AM paged\n1:10 restarted\n12:10 calm", "2026-09-10", &Zone::utc()).expect_err("midnight or noon");
+    assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [3]);
 }
 
 #[test]
-fn days_without_a_year_that_lie_far_apart_are_of_one_year() {
-    let told = told("10 Jan 09:00 retention raised\n10 Sep 13:18 broker A blocks", "");
-    assert_eq!(told.iter().map(|(at, _)| at.as_str()).collect::<Vec<_>>(), ["10 Jan 2026 09:00:00", "10 Sep 2026 13:18:00"]);
+fn distant_dates_without_a_year_share_a_year() {
+    let entries = parse_utc("10 Jan 09:00 retention raised\n10 Sep 13:18 broker A blocks", "");
+    assert_eq!(entries.iter().map(|(at, _)| at.as_str()).collect::<Vec<_>>(), ["10 Jan 2026 09:00:00", "10 Sep 2026 13:18:00"]);
 }
 
 #[test]
-fn the_halves_of_the_day_of_a_span_may_stand_next_to_its_dash() {
-    let found = read("3:18 PM-3:49 PM blocked", "2026-09-10", &Zone::utc()).expect("a span");
-    assert_eq!((found[0].at, found[0].until), (at("2026-09-10 15:18Z"), Some(at("2026-09-10 15:49Z"))));
+fn am_pm_marker_can_touch_the_range_dash() {
+    let entries = read("3:18 PM-3:49 PM blocked", "2026-09-10", &Zone::utc()).expect("a span");
+    assert_eq!((entries[0].at, entries[0].until), (at("2026-09-10 15:18Z"), Some(at("2026-09-10 15:49Z"))));
 }
 
 #[test]
-fn a_clock_ahead_of_the_pages_own_may_show_tomorrow() {
+fn zone_ahead_of_the_default_can_be_on_the_next_day() {
     let now = at("2026-09-10 22:30Z");
-    let found = read_moments("10 Sep 23:50 CEST blocks\n11 Sep 00:20 CEST restarted", None, &Zone::utc(), now).expect("both");
-    assert_eq!(found[1].at, at("2026-09-10 22:20Z"));
+    let entries = parse_entries("10 Sep 23:50 CEST blocks\n11 Sep 00:20 CEST restarted", None, &Zone::utc(), now).expect("both");
+    assert_eq!(entries[1].at, at("2026-09-10 22:20Z"));
 }
 
 #[test]
-fn every_line_that_cannot_be_read_is_named_and_nothing_is_taken() {
-    let bad = read("13:18 fine\nlater it broke\n25:00 no hour\n14:00\n14:05 CET zone", "2026-09-10", &Zone::utc()).expect_err("bad lines");
-    assert_eq!(bad.iter().map(|bad| bad.line).collect::<Vec<_>>(), [2, 3, 4, 5]);
-    assert!(bad[0].why.contains("does not begin with a time"), "{}", bad[0].why);
-    assert!(bad[2].why.contains("not what"), "{}", bad[2].why);
+fn all_invalid_lines_are_reported() {
+    let errors =
+        read("13:18 fine\nlater it broke\n25:00 no hour\n14:00\n14:05 CET zone", "2026-09-10", &Zone::utc()).expect_err("bad lines");
+    assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [2, 3, 4, 5]);
+    assert!(errors[0].why.contains("does not begin with a time"), "{}", errors[0].why);
+    assert!(errors[2].why.contains("no description"), "{}", errors[2].why);
 }
 
 #[test]
-fn offsets_are_read_as_people_write_them() {
+fn parses_common_offset_formats() {
     let read = ["", "UTC", "Z", "+2", "+02:00", "-0530", "UTC+1", "+15", "CEST"].map(read_offset);
     assert_eq!(read, [Some(0), Some(0), Some(0), Some(120), Some(120), Some(-330), Some(60), None, None]);
 }

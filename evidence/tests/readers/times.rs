@@ -1,13 +1,13 @@
 //! Typed and pasted times. 2026-09-10T13:30:00Z is 1,789,047,000 s after 1970, a Thursday.
 
 use evidence::time::{
-    LocalError, Micros, TimeError, Window, Zone, default_step, duration_text, parse_duration, parse_moment, parse_window,
+    LocalError, Micros, TimeError, Window, Zone, default_step, duration_text, parse_duration, parse_timestamp, parse_window,
 };
 
 const NOW: Micros = Micros(1_789_047_000_000_000);
 
-fn moment(text: &str) -> String {
-    parse_moment(text, NOW).map_or_else(|error| error.to_string(), Micros::rfc3339)
+fn parse(text: &str) -> String {
+    parse_timestamp(text, NOW).map_or_else(|error| error.to_string(), Micros::rfc3339)
 }
 
 #[test]
@@ -22,17 +22,17 @@ fn calendar_times_without_a_zone_are_utc() {
         "10 Sep 2026 13:30",
         "10 Sep 2026 13:30:00 UTC",
     ] {
-        assert_eq!(moment(text), "2026-09-10T13:30:00Z", "{text}");
+        assert_eq!(parse(text), "2026-09-10T13:30:00Z", "{text}");
     }
 }
 
 #[test]
-fn a_month_with_a_t_is_a_month() {
-    assert_eq!(moment("1 Oct 2026 13:30"), "2026-10-01T13:30:00Z");
+fn t_in_a_month_name_is_not_a_separator() {
+    assert_eq!(parse("1 Oct 2026 13:30"), "2026-10-01T13:30:00Z");
 }
 
 #[test]
-fn a_day_without_a_year_is_the_last_one_that_is_not_in_the_future() {
+fn date_without_a_year_is_its_latest_occurrence() {
     let read = |text: &str| Zone::utc().read(text, NOW).map(Micros::rfc3339);
     assert_eq!(read("9 Sep 18:20"), Ok("2026-09-09T18:20:00Z".into()));
     assert_eq!(read("10 Sep 18:20:05"), Ok("2026-09-10T18:20:05Z".into()), "later today is not a year ago");
@@ -42,7 +42,7 @@ fn a_day_without_a_year_is_the_last_one_that_is_not_in_the_future() {
 }
 
 #[test]
-fn a_field_for_one_time_takes_neither_a_span_nor_half_a_day() {
+fn local_time_rejects_ranges_and_am_pm() {
     for text in ["09:00-10:00", "3:18 PM"] {
         assert_eq!(Zone::utc().read(text, NOW), Err(LocalError::Text(text.into())));
     }
@@ -51,29 +51,29 @@ fn a_field_for_one_time_takes_neither_a_span_nor_half_a_day() {
 #[test]
 fn zones_are_applied() {
     for text in ["2026-09-10T15:30:00+02:00", "2026-09-10 15:30 +0200", "2026-09-10T08:30:00-05:00"] {
-        assert_eq!(moment(text), "2026-09-10T13:30:00Z", "{text}");
+        assert_eq!(parse(text), "2026-09-10T13:30:00Z", "{text}");
     }
 }
 
 #[test]
-fn a_date_is_its_midnight() {
-    assert_eq!(moment("2026-09-10"), "2026-09-10T00:00:00Z");
+fn bare_date_means_midnight() {
+    assert_eq!(parse("2026-09-10"), "2026-09-10T00:00:00Z");
 }
 
 #[test]
-fn digits_are_read_by_their_number() {
+fn epoch_unit_is_inferred_from_digit_count() {
     for text in ["1789047000", "1789047000000", "1789047000000000", "1789047000000000000"] {
-        assert_eq!(moment(text), "2026-09-10T13:30:00Z", "{text}");
+        assert_eq!(parse(text), "2026-09-10T13:30:00Z", "{text}");
     }
 }
 
 #[test]
 fn seconds_may_have_a_fraction() {
-    assert_eq!(moment("1789047000.25"), "2026-09-10T13:30:00.250Z");
+    assert_eq!(parse("1789047000.25"), "2026-09-10T13:30:00.250Z");
 }
 
 #[test]
-fn now_moves_and_rounds() {
+fn relative_times_shift_and_round() {
     for (text, expected) in [
         ("now", "2026-09-10T13:30:00Z"),
         ("now-3h", "2026-09-10T10:30:00Z"),
@@ -84,7 +84,7 @@ fn now_moves_and_rounds() {
         ("now+90s", "2026-09-10T13:31:30Z"),
         ("now-1d+2h", "2026-09-09T15:30:00Z"),
     ] {
-        assert_eq!(moment(text), expected, "{text}");
+        assert_eq!(parse(text), expected, "{text}");
     }
 }
 
@@ -95,48 +95,48 @@ fn a_rounded_end_is_the_last_millisecond() {
 }
 
 #[test]
-fn years_far_away_are_times() {
-    assert_eq!(moment("1999-12-31 23:59"), "1999-12-31T23:59:00Z");
-    assert_eq!(moment("9999-01-01"), "9999-01-01T00:00:00Z");
+fn distant_years_are_accepted() {
+    assert_eq!(parse("1999-12-31 23:59"), "1999-12-31T23:59:00Z");
+    assert_eq!(parse("9999-01-01"), "9999-01-01T00:00:00Z");
 }
 
 #[test]
-fn anything_else_is_refused_with_an_example() {
+fn invalid_times_are_rejected_with_an_example() {
     for text in ["", "yesterday", "20260910", "now-", "now-3x", "2026-13-01", "2026-09-10 25:00", "13:30", "now/", "2026-09-10T13:30:00+2"]
     {
-        assert!(matches!(parse_moment(text, NOW), Err(TimeError::Moment(_))), "{text}: {}", moment(text));
+        assert!(matches!(parse_timestamp(text, NOW), Err(TimeError::Moment(_))), "{text}: {}", parse(text));
     }
-    assert!(moment("yesterday").contains("write it like 2026-09-10 13:30"));
+    assert!(parse("yesterday").contains("write it like 2026-09-10 13:30"));
 }
 
 #[test]
-fn a_window_that_runs_backwards_is_refused() {
+fn reversed_window_is_rejected() {
     assert!(matches!(parse_window("now", "now-1h", NOW), Err(TimeError::Backwards { .. })));
 }
 
 #[test]
-fn durations() {
+fn parses_durations() {
     for (text, secs) in [("60", 60), ("60s", 60), ("1m", 60), ("1h30m", 5_400), ("1d", 86_400), ("2w", 1_209_600)] {
         assert_eq!(parse_duration(text), Ok(secs), "{text}");
     }
 }
 
 #[test]
-fn durations_that_are_none() {
+fn invalid_durations_are_rejected() {
     for text in ["", "0", "0s", "-5", "1.5h", "500ms", "5x", "99999999999", "+5"] {
         assert!(parse_duration(text).is_err(), "{text}");
     }
 }
 
 #[test]
-fn durations_are_written_as_prometheus_reads_them() {
+fn durations_are_formatted_in_prometheus_syntax() {
     assert_eq!([duration_text(5_400), duration_text(90), duration_text(86_400)], ["1h30m", "1m30s", "1d"]);
 }
 
 #[test]
 fn steps_are_round_and_cover_the_window() {
     let window = |secs: i64| Window { start: NOW, end: NOW.plus_secs(secs) };
-    // Three hours over 249 gaps are 43.4 s; 100 days over 249 gaps are 9.6 h.
+    // Three hours over 249 intervals is 43.4 s; 100 days over 249 intervals is 9.6 h.
     assert_eq!(default_step(window(10_800), 250), 60);
     assert_eq!(default_step(window(8_640_000), 250), 43_200);
     assert_eq!(default_step(window(0), 250), 1);
@@ -144,7 +144,7 @@ fn steps_are_round_and_cover_the_window() {
 }
 
 #[test]
-fn a_step_of_days_is_whole_days() {
+fn steps_above_one_day_are_whole_days() {
     let window = Window { start: NOW, end: NOW.plus_secs(86_400 * 1_000) };
     assert_eq!(default_step(window, 251), 4 * 86_400);
 }
