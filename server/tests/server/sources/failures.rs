@@ -25,7 +25,7 @@ async fn a_dead_port_refused_the_connection() {
 async fn a_host_without_address_is_told_by_name_resolution() {
     // A label may have 63 characters, so this name fails without any name server.
     let answer = Room::prometheus(&format!("http://{}.example:9090", "a".repeat(64)), "").answer().await;
-    assert_eq!(reason(&answer).what, "the host name of metrics is not known");
+    assert_eq!(reason(&answer).what, "the host name of metrics could not be resolved");
 }
 
 #[tokio::test]
@@ -40,7 +40,7 @@ async fn a_source_that_hangs_ends_at_the_time_limit() {
     let mut gate = Gate::start(ONE_SERIES).await;
     let answer = Room::prometheus(&gate.url, "timeout_secs = 1").answer().await;
     assert_eq!(gate.next_query().await, "up");
-    assert_eq!(reason(&answer).what, "metrics did not answer within 1 s");
+    assert_eq!(reason(&answer).what, "metrics did not respond within 1 s");
 }
 
 #[tokio::test]
@@ -63,7 +63,7 @@ async fn a_web_page_with_status_200_is_no_answer() {
     let stub = Stub::start(|_| answer(StatusCode::OK, "text/html", "<html><title>Grafana</title><p>hello</html>")).await;
     let room = Room::prometheus(&stub.url, "");
     let answer = room.answer().await;
-    assert_eq!(reason(&answer).what, "the answer is a web page, not Prometheus's");
+    assert_eq!(reason(&answer).what, "the response is a web page, not the Prometheus API");
     assert_eq!(room.body(&answer.raw.unwrap()).await, b"<html><title>Grafana</title><p>hello</html>");
 }
 
@@ -78,7 +78,7 @@ async fn a_redirect_is_told_and_not_followed() {
     })
     .await;
     let answer = Room::prometheus(&stub.url, "").answer().await;
-    assert_eq!(reason(&answer).what, "metrics redirects to localhost/login, where we do not follow");
+    assert_eq!(reason(&answer).what, "metrics redirects to localhost/login; the redirect was not followed");
     assert_eq!(elsewhere.arrived().len(), 0);
 }
 
@@ -97,7 +97,7 @@ async fn an_answer_of_50_mb_is_given_up_at_the_limit_and_its_beginning_kept() {
     .await;
     let room = Room::prometheus(&stub.url, "");
     let answer = room.answer().await;
-    assert_eq!(reason(&answer).what, "the answer is larger than 32 MiB");
+    assert_eq!(reason(&answer).what, "the response is larger than 32 MiB");
     let raw = answer.raw.unwrap();
     assert_eq!((raw.cut, raw.size_bytes), (true, 65_536));
     assert!(taken.load(Ordering::SeqCst) < PIECES, "all of it was taken");
@@ -108,7 +108,7 @@ async fn an_answer_that_ends_in_the_middle_is_told_as_closed() {
     let url = serve_bytes(b"HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: 900\r\n\r\n{\"status\":\"succ").await;
     let room = Room::prometheus(&url, "");
     let answer = room.answer().await;
-    assert_eq!(reason(&answer).what, "metrics closed the connection before its answer was complete");
+    assert_eq!(reason(&answer).what, "metrics closed the connection before the response was complete");
     assert_eq!(room.body(&answer.raw.unwrap()).await, b"{\"status\":\"succ");
 }
 

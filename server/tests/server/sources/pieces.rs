@@ -44,7 +44,7 @@ async fn a_piece_that_fails_leaves_what_came_before_and_says_so() {
     .await;
     let answer = Room::prometheus(&stub.url, "").answer_to("metrics", in_two()).await;
     assert_eq!(answer.summary.outcome, Outcome::Value);
-    assert_eq!(answer.summary.missing, ["not answered from 10 Sep 2026 14:31:00 to 16:00:00 UTC, 1 of 2 pieces"]);
+    assert_eq!(answer.summary.missing, ["no response for 10 Sep 2026 14:31:00 to 16:00:00 UTC, 1 of 2 pieces"]);
     assert!(answer.summary.remarks[0].text.starts_with("piece 2 of 2 was not answered: "), "{:?}", answer.summary.remarks);
 }
 
@@ -60,7 +60,7 @@ async fn the_pieces_together_keep_to_the_limit_of_one_answer() {
     let padding = " ".repeat(700_000);
     let stub = Stub::start(move |arrived| json(one_point(arrived) + &padding)).await;
     let answer = Room::prometheus(&stub.url, "max_body_mib = 1").answer_to("metrics", in_two()).await;
-    assert_eq!(answer.summary.remarks[0].text, "piece 2 of 2 was not answered: the answer is larger than 1 MiB");
+    assert_eq!(answer.summary.remarks[0].text, "piece 2 of 2 was not answered: the response is larger than 1 MiB");
 }
 
 #[test]
