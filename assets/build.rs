@@ -10,10 +10,10 @@ use std::process::Command;
 const ASSETS_BUILT: &str = "INQUEST_ASSETS_BUILT";
 
 /// What the assets are built from.
-const ASSET_SOURCES: [&str; 5] = ["app/src", "ledger/src", "style", "web/src", "Cargo.lock"];
+const ASSET_SOURCES: [&str; 7] = ["api/src", "evidence/src", "app/src", "ledger/src", "style", "web/src", "Cargo.lock"];
 
 fn main() {
-    println!("cargo::rerun-if-changed=../migrations");
+    println!("cargo::rerun-if-changed=build.rs");
     // With debug assertions, `rust-embed` reads the assets from disk at run time.
     if env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some() {
         return;

@@ -7,8 +7,8 @@ use super::records::{
     UploadToken,
 };
 use async_trait::async_trait;
-use axum::http::{HeaderMap, header};
 use evidence::time::{Micros, Window, Zone};
+use http::{HeaderMap, header};
 use ledger::actor::{Names, Via};
 use ledger::command::{Command, Made};
 use ledger::event::{Effect, Role};

@@ -1,9 +1,7 @@
 //! What a server function answers when it does not do what was asked.
 
 use ledger::refusal::{Refusal, RefusalKind};
-use leptos::prelude::{FromServerFnError, ServerFnErrorErr};
 use serde::{Deserialize, Serialize};
-use server_fn::codec::JsonEncoding;
 
 /// The one error type of the interface. Nothing typed is lost with it: forms keep their fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
@@ -60,10 +58,11 @@ impl From<Refusal> for ApiError {
     }
 }
 
-impl FromServerFnError for ApiError {
-    type Encoder = JsonEncoding;
+#[cfg(feature = "server_fn")]
+impl server_fn::error::FromServerFnError for ApiError {
+    type Encoder = server_fn::codec::JsonEncoding;
 
-    fn from_server_fn_error(error: ServerFnErrorErr) -> Self {
+    fn from_server_fn_error(error: server_fn::error::ServerFnErrorErr) -> Self {
         Self::Unreached { detail: error.to_string() }
     }
 }

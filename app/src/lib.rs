@@ -6,17 +6,18 @@
 #![recursion_limit = "512"] // A page is one nested type; so are the futures that render it.
 
 pub mod api;
-#[cfg(feature = "ssr")]
-pub mod charts;
+mod compat;
 pub mod format;
 pub mod glue;
 pub mod live;
 pub mod pages;
 pub mod panels;
-pub mod plan;
 #[cfg(feature = "ssr")]
 pub mod shell;
 pub mod ui;
+
+#[doc(hidden)]
+pub use compat::root::*;
 
 use leptos::prelude::*;
 use leptos_meta::provide_meta_context;

@@ -9,7 +9,7 @@ mod wire;
 
 pub use past::{Log, Move, Past};
 
-use crate::api::records::SourceCard;
+use api::records::SourceCard;
 use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::apply::Touched;

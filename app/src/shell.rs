@@ -1,8 +1,8 @@
 //! The document around the interface, and its content security policy.
 
 use crate::App;
-use crate::api::backend::cookie_named;
 use crate::pages::late::Parts;
+use api::backend::cookie_named;
 use leptos::config::LeptosOptions;
 use leptos::nonce::use_nonce;
 use leptos::prelude::*;

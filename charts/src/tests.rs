@@ -489,7 +489,7 @@ fn the_first_eight_colours_differ_for_readers_who_see_no_red_or_no_green() {
         let [x, y, z] = times(XYZ, times(eye, linear)).map(|part| if part > 0.008_856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 });
         [116.0 * y - 16.0, 500.0 * (x - y), 200.0 * (y - z)]
     };
-    let tokens = include_str!("../../../style/tokens.css");
+    let tokens = include_str!("../../style/tokens.css");
     for theme in [0, 1] {
         let colours: Vec<&str> = (1..=8)
             .map(|number| tokens.split(&format!("--series-{number}: light-dark(")).nth(1).unwrap()[..16].split(", ").nth(theme).unwrap())

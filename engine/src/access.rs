@@ -2,9 +2,9 @@
 
 use super::backend::signed_in;
 use super::{Engine, failed};
-use app::api::backend::Session;
-use app::api::error::ApiError;
-use app::api::records::{Me, SourceCard};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{Me, SourceCard};
 use evidence::paste::KnownSource;
 use ledger::actor::{Actor, Names};
 use ledger::id::{ActorId, LedgerId, Slug};

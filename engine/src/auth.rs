@@ -12,9 +12,6 @@ mod token;
 
 pub use error::AuthError;
 
-use crate::store::People;
-use crate::store::links::{Guest, UploadRow};
-use crate::store::people::{Person, SessionRow};
 use evidence::time::Micros;
 use ledger::actor::{Actor, Name, Names, Nature, Via};
 use ledger::event::Role;
@@ -22,6 +19,9 @@ use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use password::Passwords;
 use slowdown::SlowDown;
 use std::sync::Arc;
+use store::People;
+use store::links::{Guest, UploadRow};
+use store::people::{Person, SessionRow};
 use uuid::Uuid;
 
 const HOUR_US: i64 = 3_600_000_000;

@@ -1,11 +1,10 @@
 //! What the interface needs, answered by the engine. Every method authorises first.
 
 use super::{Engine, failed};
-use crate::sources::HealthState;
 use crate::zones::zone;
-use app::api::backend::{Backend, Room, Session};
-use app::api::error::ApiError;
-use app::api::records::{
+use api::backend::{Backend, Room, Session};
+use api::error::ApiError;
+use api::records::{
     ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, LogEnd, MapTaken,
     Me, PasteRead, QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, SourceCard, TakeForm, TakeMapForm,
     TakeOverForm, Timed, UploadToken, Waiting,
@@ -21,6 +20,7 @@ use ledger::may::{Act, may};
 use ledger::ratings::Ratings;
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
+use sources::HealthState;
 use std::sync::Arc;
 
 /// The longest an upload token is good: an incident may take weeks, and its pipelines should tell of every deploy.
@@ -312,7 +312,7 @@ impl Backend for Engine {
     }
 
     async fn demo_people(&self) -> Vec<DemoPerson> {
-        if self.demo { crate::demo::people() } else { Vec::new() }
+        if self.demo { self.demo_users() } else { Vec::new() }
     }
 }
 
@@ -343,7 +343,7 @@ impl Engine {
             let own = self.sources.line_up(source).into_iter().filter(|waiting| waiting.ledger == *ledger);
             let own = own.filter_map(|waiting| {
                 let evidence = waiting.evidence.parse().ok()?;
-                let crate::sources::Waiting { stream, since, place, .. } = waiting;
+                let sources::Waiting { stream, since, place, .. } = waiting;
                 Some(Waiting { slug: slug.clone(), evidence, stream, since, place, unsaved: false })
             });
             own.chain(self.0.runs.unsaved(ledger, slug, source)).collect()
@@ -366,7 +366,7 @@ impl Engine {
     }
 }
 
-fn health_of(health: &crate::sources::Health) -> Health {
+fn health_of(health: &sources::Health) -> Health {
     match &health.state {
         HealthState::Unknown => Health::Unknown,
         HealthState::Answers { millis } => {

@@ -6,11 +6,10 @@ use super::picks::query_of;
 use super::redact::is_gone;
 use super::results::{raw_of, reading_of, step_of};
 use super::{Engine, failed, leadership};
-use crate::bodies::Bodies;
 use crate::drawing::{Drawings, Size};
-use app::api::error::ApiError;
-use app::api::records::LeadershipAsk;
-use app::charts::{Asked, EffectChart, Noted, Side, chart_json, distribution_json, effect_json, on_clock, with_noted};
+use api::error::ApiError;
+use api::records::LeadershipAsk;
+use charts::{Asked, EffectChart, Noted, Side, chart_json, distribution_json, effect_json, on_clock, with_noted};
 use evidence::entries::{Entry, Overview, scan_entries};
 use evidence::kafka::{self, Distribution, KnownBrokers, Listing, LoggedRequest, logged_requests};
 use evidence::promql;
@@ -23,6 +22,7 @@ use ledger::post_mortem::{Charts, Document, charts_of};
 use ledger::rules::{Verdict, moved, verdict_of};
 use ledger::state::{Evidence, State, What};
 use std::sync::Arc;
+use store::bodies::Bodies;
 
 impl Engine {
     /// The ECharts option of a thing's chart as JSON, with what was noted on it unless it is to stand `alone`; `Missing` where there is

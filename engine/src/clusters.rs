@@ -3,11 +3,11 @@
 use super::Engine;
 use super::picks::query_of;
 use super::taking::{refuse_failed_lookup, refused};
-use crate::sources::LookupScope;
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::promql;
 use ledger::id::EvidenceId;
 use ledger::state::State;
+use sources::LookupScope;
 use std::collections::BTreeSet;
 
 /// Labels that tell clusters apart where one Prometheus has several.

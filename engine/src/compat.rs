@@ -1,7 +1,7 @@
 //! Items of earlier releases that Inquest itself no longer uses.
 
-use crate::engine::{Engine, failed};
-use app::api::error::ApiError;
+use crate::{Engine, failed};
+use api::error::ApiError;
 use futures::TryStreamExt;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;

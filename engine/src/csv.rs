@@ -3,8 +3,7 @@
 use super::charts::{Understood, read, understood};
 use super::results::reading_of;
 use super::{Engine, failed};
-use crate::chunks::{read_chunk, stream_blocking};
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::entries::scan_entries;
 use evidence::kafka::stages_table;
 use evidence::reading::{Cell, Data, Line, Series, Table};
@@ -13,6 +12,7 @@ use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, State, What};
 use std::io::{self, Seek};
+use store::chunks::{read_chunk, stream_blocking};
 use tempfile::SpooledTempFile;
 
 /// A compressed file above this size waits for its reader on disk.

@@ -176,7 +176,7 @@ fn draw(engine: &mut Option<Engine>, job: &Job) -> Result<Arc<str>, NotDrawn> {
 
 fn load() -> Result<Engine, NotDrawn> {
     let failed = |error: rquickjs::Error| NotDrawn::Failed(error.to_string());
-    let code = crate::http::drawing_code()
+    let code = assets::chart_script()
         .ok_or_else(|| NotDrawn::Failed("this build holds no drawing code; build it with `cargo xtask build`".to_owned()))?;
     let runtime = Runtime::new().map_err(failed)?;
     runtime.set_memory_limit(MEMORY);

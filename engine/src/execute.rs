@@ -2,8 +2,7 @@
 
 use super::rooms::{Folded, Room};
 use super::{Engine, failed};
-use crate::store::{Appended, LedgerKind};
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::actor::{Actor, Nature, Via};
 use ledger::command::{Command, Made, NewIncident, SystemCommand};
@@ -14,6 +13,7 @@ use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
+use store::{Appended, LedgerKind};
 
 /// How often a command is decided anew when somebody else wrote in between.
 const ATTEMPTS: u32 = 5;
@@ -88,7 +88,7 @@ impl Engine {
     /// Makes an empty incident ledger; false if the address is taken.
     pub async fn create(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, ApiError> {
         let created = self.store.create_ledger(ledger, LedgerKind::Incident, slug, self.clock.now()).await.map_err(failed)?;
-        Ok(created == crate::store::Created::Yes)
+        Ok(created == store::Created::Yes)
     }
 
     /// Writes what the server itself has to say: an answer, the end of a run. Never refused, but the store may fail.

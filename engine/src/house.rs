@@ -1,13 +1,13 @@
 //! What belongs to no incident, and the housekeeping at start.
 
 use super::{Engine, failed};
-use crate::bodies::{named_by, taken_out};
-use crate::house::note;
-use app::api::error::ApiError;
+use crate::system_ledger::note;
+use api::error::ApiError;
 use ledger::apply::Content;
 use ledger::house::HouseEvent;
 use ledger::record::decode;
 use std::collections::HashSet;
+use store::bodies::{named_by, taken_out};
 
 impl Engine {
     /// Records that the server came up, with the digest of its configuration.

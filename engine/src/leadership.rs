@@ -30,9 +30,8 @@ use super::charts::read;
 use super::clusters::of_others;
 use super::picks::{query_of, series_of, words_of};
 use super::results::step_of;
-use crate::bodies::Bodies;
-use app::api::error::ApiError;
-use app::api::records::{Choice, LeadershipAsk, LeadershipPage, Sheet};
+use api::error::ApiError;
+use api::records::{Choice, LeadershipAsk, LeadershipPage, Sheet};
 use evidence::kafka::{
     Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest, origin_of, stalls, worst_per_broker,
 };
@@ -44,6 +43,7 @@ use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::state::{Evidence, State, What};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use store::bodies::Bodies;
 
 /// Pasted texts that are looked at for the output of a tool, newest first.
 const PASTES: usize = 20;

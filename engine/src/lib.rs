@@ -4,15 +4,19 @@
 //! Query path: the same for `AskQuery`, which mints the evidence id; then the source's lane, the fetch, the reading, and `QueryAnswered`.
 
 mod access;
+pub mod auth;
 mod backend;
 mod charts;
 mod clusters;
+mod compat;
 pub mod csv;
+pub mod drawing;
 mod effects;
 mod entries;
 mod execute;
 mod feeds;
 mod house;
+pub mod ids;
 mod leadership;
 mod links;
 mod listing;
@@ -26,8 +30,10 @@ mod results;
 mod rooms;
 mod runs;
 mod search;
+pub mod system_ledger;
 mod taking;
 mod watch;
+mod zones;
 
 pub use charts::draw_all;
 pub use effects::{compared, series_of};
@@ -37,16 +43,17 @@ pub use results::raw_of;
 pub use rooms::{Room, Tail};
 
 use crate::auth::Auth;
-use crate::bodies::Bodies;
-use crate::clock::Clock;
 use crate::drawing::Drawings;
-use crate::sources::Sources;
-use crate::store::Ledgers;
-use app::api::error::ApiError;
-use app::api::records::ResultView;
+use api::error::ApiError;
+use api::records::DemoPerson;
+use api::records::ResultView;
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
-use std::sync::Arc;
+use sources::Sources;
+use sources::clock::Clock;
+use std::sync::{Arc, OnceLock};
+use store::Ledgers;
+use store::bodies::Bodies;
 
 /// Everything a request can reach. Cheap to clone.
 #[derive(Clone)]
@@ -79,6 +86,7 @@ struct Inner {
     runs: runs::Runs,
     watches: watch::Watches,
     drawings: Drawings,
+    demo_users: OnceLock<Vec<DemoPerson>>,
     results: parsing::ParseCache<Slug, ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
     summaries: listing::Summaries,
@@ -103,11 +111,21 @@ impl Engine {
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
             drawings: Drawings::default(),
+            demo_users: OnceLock::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
             summaries: listing::Summaries::default(),
             leadership: leadership::Views::default(),
         }))
+    }
+
+    /// Sets the users that visitors may act as in demo mode. Only the first call has an effect.
+    pub fn set_demo_users(&self, users: Vec<DemoPerson>) {
+        self.0.demo_users.get_or_init(|| users);
+    }
+
+    fn demo_users(&self) -> Vec<DemoPerson> {
+        self.0.demo_users.get().cloned().unwrap_or_default()
     }
 
     /// The ledger at an address; `Missing` if there is none.
@@ -132,5 +150,5 @@ pub fn failed(error: impl std::error::Error) -> ApiError {
         source = cause.source();
     }
     tracing::error!(reference, causes, "request failed");
-    if crate::store::is_disk_full(&error) { ApiError::disk_full() } else { ApiError::Failed { reference } }
+    if store::is_disk_full(&error) { ApiError::disk_full() } else { ApiError::Failed { reference } }
 }

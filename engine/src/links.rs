@@ -3,15 +3,15 @@
 use super::backend::{refused, signed_in};
 use super::{Engine, failed};
 use crate::auth::AuthError;
-use crate::store::links::LinkRow;
-use app::api::backend::Session;
-use app::api::error::ApiError;
-use app::api::records::{ActiveLink, JoinLink};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{ActiveLink, JoinLink};
 use ledger::actor::{Actor, Nature, Via};
 use ledger::command::Command;
 use ledger::event::Role;
 use ledger::id::{LedgerId, Slug};
 use ledger::may::{Act, may};
+use store::links::LinkRow;
 
 const MAX_LINK_HOURS: u32 = 7 * 24;
 const JOIN_FAILED: &str = "could not join";

@@ -1,9 +1,8 @@
 //! A small summary of every incident, so that listing them does not load their states.
 
 use super::{Engine, failed};
-use crate::store::{LedgerKind, LedgerRow};
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use ledger::id::{AnyId, LedgerId};
 use ledger::state::State;
 use ledger::view::row::{IncidentRow, incident_row};
@@ -11,6 +10,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::mem::discriminant;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use store::{LedgerKind, LedgerRow};
 
 /// An incident as of one event. Any later event, including a redaction, outdates it.
 pub(super) struct Summary {

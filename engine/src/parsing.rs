@@ -1,8 +1,7 @@
 //! Bounds the memory spent on stored bodies: few are parsed at a time, and the small results are cached.
 
 use super::failed;
-use crate::bodies::Bodies;
-use app::api::error::ApiError;
+use api::error::ApiError;
 use ledger::event::BodyRef;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
@@ -11,6 +10,7 @@ use moka::policy::EvictionPolicy;
 use serde::Serialize;
 use std::hash::Hash;
 use std::sync::Arc;
+use store::bodies::Bodies;
 use tokio::sync::Semaphore;
 
 /// Larger bodies have their own queue, so that they do not delay ordinary query results.

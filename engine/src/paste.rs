@@ -2,8 +2,8 @@
 
 use super::{Engine, failed};
 use crate::zones;
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use evidence::paste::{Context, Pasted, SearchDefaults, read_with};
 use evidence::query::SourceKind;
 

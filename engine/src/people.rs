@@ -3,7 +3,7 @@
 use super::backend::refused;
 use super::{Engine, failed};
 use crate::auth::SignIn;
-use app::api::error::ApiError;
+use api::error::ApiError;
 
 impl Engine {
     /// Checks a password and begins a session; answers the cookie's value.
@@ -18,7 +18,7 @@ impl Engine {
 
     /// Only in the demo: begins a session as one of its people.
     pub(super) async fn become_demo_person(&self, person: &str) -> Result<String, ApiError> {
-        let known = self.demo && crate::demo::people().iter().any(|one| one.actor.0 == person);
+        let known = self.demo && self.demo_users().iter().any(|one| one.actor.0 == person);
         if !known {
             return Err(ApiError::Missing);
         }

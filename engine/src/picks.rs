@@ -1,7 +1,7 @@
 //! Choosing among the evidence of an incident: what pages that are made of evidence share.
 
 use super::results::reading_of;
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Outcome, Series};
 use ledger::id::EvidenceId;

@@ -7,9 +7,8 @@ mod take;
 use super::clusters::of_others;
 use super::leadership::{Stalled, dumps_near, stalls_in};
 use super::picks::{unreadable, words_of};
-use crate::bodies::Bodies;
-use app::api::error::ApiError;
-use app::api::records::{Choice, QueueMapAsk, QueueMapPage};
+use api::error::ApiError;
+use api::records::{Choice, QueueMapAsk, QueueMapPage};
 use clients::may_be_client_latency;
 use evidence::kafka::{Check, QueueMap, Stall, queue_map, stalls_sentence};
 use evidence::time::{Micros, Window};
@@ -20,6 +19,7 @@ use ledger::view::chip::{Chips, chip};
 use loader::{Candidate, Loaded, Loader, Pair};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use store::bodies::Bodies;
 
 const PAGE: &str = "queue map";
 /// The most results offered as client latency.

@@ -10,10 +10,8 @@ pub(super) use purge::PurgeStatus;
 
 use super::execute::{check_command_id, crowded, too_large};
 use super::{Engine, failed, raw_of};
-use crate::bundle::read_all;
-use crate::store::Appended;
-use app::api::error::ApiError;
-use app::api::records::{RedactForm, Redacted};
+use api::error::ApiError;
+use api::records::{RedactForm, Redacted};
 use ledger::actor::Actor;
 use ledger::event::{Event, Rewritten};
 use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId};
@@ -25,6 +23,8 @@ use regex::{Captures, Regex};
 use std::borrow::Cow;
 use std::collections::HashSet;
 use std::sync::LazyLock;
+use store::Appended;
+use store::bundle::read_all;
 
 /// The shortest text that can be taken out: a shorter one stands in too many words.
 const SHORTEST: usize = 4;

@@ -4,10 +4,9 @@ use super::charts::{Understood, understood};
 use super::parsing::parse_body;
 use super::redact::is_gone;
 use super::{Engine, failed};
-use crate::sources::read_answer;
-use app::api::error::ApiError;
-use app::api::records::{Holds, ResultView, SeriesRow};
-use app::charts::{has_chart, telling_names};
+use api::error::ApiError;
+use api::records::{Holds, ResultView, SeriesRow};
+use charts::{has_chart, telling_names};
 use evidence::dsl::bucket_secs;
 use evidence::kafka::{led_alone, requests_sentence, stages_table};
 use evidence::number::Number;
@@ -17,6 +16,7 @@ use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::state::{Evidence, Progress, State, What};
+use sources::read_answer;
 use std::collections::BTreeSet;
 
 /// Rows of a table that a page shows; the whole is behind "raw".

@@ -4,7 +4,7 @@
 //! so that a write by the command line or another process is seen.
 
 use super::{Engine, failed};
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::apply::{Entry, apply};
 use ledger::id::{ActorId, LedgerId};

@@ -3,10 +3,9 @@
 use super::execute::Executed;
 use super::feeds::TakeOver;
 use super::{Engine, failed};
-use crate::sources::{AskRequest, Asked, NotSent, SourceCard};
-use app::api::error::ApiError;
-use app::api::records::{Offer, RunForm, RunStarted, Waiting};
-use app::plan::{Step, plan};
+use api::error::ApiError;
+use api::plan::{Step, plan};
+use api::records::{Offer, RunForm, RunStarted, Waiting};
 use evidence::query::{Ask, Query, SourceKind};
 use evidence::time::Micros;
 use ledger::actor::Actor;
@@ -16,6 +15,7 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, Strea
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{Evidence, Progress, State, What};
+use sources::{AskRequest, Asked, NotSent, SourceCard};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

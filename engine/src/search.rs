@@ -2,9 +2,9 @@
 
 use super::backend::signed_in;
 use super::{Engine, failed};
-use app::api::backend::Session;
-use app::api::error::ApiError;
-use app::api::records::{Hit, Hits};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{Hit, Hits};
 use ledger::actor::Actor;
 use ledger::id::{AnyId, Slug};
 use ledger::may::{Act, may};

@@ -1,10 +1,10 @@
 //! The house ledger: what belongs to no incident. Written by the server and by the command line alike.
 
-use crate::store::{Appended, LedgerKind, Ledgers, StoreError};
 use evidence::time::Micros;
 use ledger::house::HouseEvent;
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::record::{Envelope, TooLarge, seal};
+use store::{Appended, LedgerKind, Ledgers, StoreError};
 
 /// The address of the house ledger. No incident can have it: theirs hold no underscore.
 const SLUG: &str = "_house";

@@ -1,12 +1,12 @@
 //! Shared steps of the pages that query a source for Kafka metrics.
 
 use super::Engine;
-use crate::sources::LookupScope;
-use app::api::error::ApiError;
-use app::api::records::RunForm;
+use api::error::ApiError;
+use api::records::RunForm;
 use evidence::reading::Reason;
 use ledger::id::StreamKey;
 use ledger::refusal::{Refusal, RefusalKind};
+use sources::LookupScope;
 
 /// Metric names are looked up this far before the window, so that an exporter that has stopped is still found.
 const NAME_LOOK_BACK_SECS: i64 = 86_400;

@@ -4,14 +4,14 @@
 //! headline and no bytes: what has to be cited is run, and is evidence of its own.
 
 use super::{Engine, failed};
-use crate::sources::{AskRequest, Asked};
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::query::Query;
 use evidence::time::{Micros, Window};
 use ledger::command::SystemCommand;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{State, What};
+use sources::{AskRequest, Asked};
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -86,7 +86,7 @@ impl Engine {
         match self.store.list_ledgers().await {
             // A room that is loaded says by itself what it watches.
             Ok(rows) => {
-                for row in rows.into_iter().filter(|row| row.kind == crate::store::LedgerKind::Incident) {
+                for row in rows.into_iter().filter(|row| row.kind == store::LedgerKind::Incident) {
                     if let Err(error) = self.state(&row.ledger).await {
                         tracing::warn!(ledger = %row.ledger, %error, "the watch of an incident could not be looked at");
                     }

@@ -3,11 +3,11 @@
 //!
 //! The recorded queries are deterministic; when they were asked and how long that took is not, and stands beside each answer.
 
-use server::clock::Clock;
-use server::config::Config;
 use server::demo;
-use server::sources::Sources;
-use server::sources::recording::record;
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::Config;
+use sources::recording::record;
 use std::error::Error;
 use std::path::Path;
 

@@ -8,21 +8,21 @@ mod tell;
 pub use story::{Entry, Place, Script, Unclear};
 pub use tell::{Told, ToldBody, Untold, command_id};
 
-use crate::auth::NewPerson;
-use crate::bodies::KnownBody;
-use crate::clock::Clock;
-use crate::config::SourceConfig;
-use crate::engine::Engine;
-use crate::sources::Sources;
-use crate::sources::recording::{Recording, RecordingError};
-use crate::store::{Appended, LedgerKind};
-use app::api::records::DemoPerson;
+use api::records::DemoPerson;
+use engine::Engine;
+use engine::auth::NewPerson;
 use evidence::query::Query;
 use evidence::time::Micros;
 use futures::future::try_join_all;
 use ledger::command::Command;
 use ledger::id::{ActorId, LedgerId, Slug};
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::SourceConfig;
+use sources::recording::{Recording, RecordingError};
 use std::sync::{Arc, OnceLock};
+use store::bodies::KnownBody;
+use store::{Appended, LedgerKind};
 
 /// The scripts; entries of one time are told in this order.
 const SCRIPTS: [Script; 6] = [
@@ -77,16 +77,16 @@ pub enum DemoError {
     Untold(#[from] Untold),
     /// The recorded sources cannot be set up.
     #[error(transparent)]
-    Config(#[from] crate::config::ConfigError),
+    Config(#[from] sources::config::ConfigError),
     /// The accounts of its people cannot be kept.
     #[error(transparent)]
-    Auth(#[from] crate::auth::AuthError),
+    Auth(#[from] engine::auth::AuthError),
     /// Its bodies cannot be kept.
     #[error(transparent)]
-    Body(#[from] crate::bodies::BodyError),
+    Body(#[from] store::bodies::BodyError),
     /// Its events cannot be kept.
     #[error(transparent)]
-    Store(#[from] crate::store::StoreError),
+    Store(#[from] store::StoreError),
     /// Something else stands where the incident belongs.
     #[error("the address {0} is taken by another incident; use another data folder")]
     Taken(Slug),
@@ -170,6 +170,7 @@ pub fn told() -> Result<Told, DemoError> {
 /// # Errors
 /// What went wrong, in words.
 pub async fn prepare(engine: &Engine) -> Result<(), String> {
+    engine.set_demo_users(people());
     make(engine).await.map_err(|error| error.to_string())
 }
 
@@ -217,7 +218,7 @@ fn read(script: Script) -> Result<Vec<Entry>, DemoError> {
 }
 
 fn sources_of(recording: &Arc<Recording>) -> Vec<SourceConfig> {
-    let source = |recorded: &crate::sources::recording::RecordedSource| SourceConfig::recorded(recording, &recorded.name);
+    let source = |recorded: &sources::recording::RecordedSource| SourceConfig::recorded(recording, &recorded.name);
     let mut sources: Vec<SourceConfig> = recording.sources().iter().filter_map(source).collect();
     for stressed in sources.iter_mut().filter(|source| source.name == STRESSED.0) {
         stressed.policy.stressed = true;

@@ -1,20 +1,10 @@
-//! The only place with I/O: store, sources, sign-in, routes, command line.
+//! The `inquest` program: HTTP routes, the command line and the demo, on top of the engine.
 
-pub mod auth;
-pub mod bodies;
-pub mod bundle;
-mod chunks;
 pub mod cli;
-pub mod clock;
 mod compat;
-pub mod config;
 pub mod demo;
-pub mod drawing;
-pub mod engine;
-pub mod house;
 pub mod http;
-pub mod ids;
 pub mod serve;
-pub mod sources;
-pub mod store;
-mod zones;
+
+#[doc(hidden)]
+pub use compat::*;

@@ -1,18 +1,18 @@
 //! From options to a running server, and to its orderly end.
 
-use crate::auth::Auth;
-use crate::bodies::{Bodies, FileBodies};
-use crate::clock::Clock;
-use crate::config::{Config, ConfigError};
-use crate::engine::{Engine, Parts};
 use crate::http::{build_id, router};
-use crate::sources::Sources;
-use crate::store::{DataFolder, Ledgers, SqliteStore, StoreError};
+use engine::auth::Auth;
+use engine::{Engine, Parts};
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::{Config, ConfigError};
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
+use store::bodies::{Bodies, FileBodies};
+use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use tokio::net::TcpListener;
 
 /// How long running queries may go on after SIGTERM.

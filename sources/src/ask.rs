@@ -5,7 +5,6 @@ use super::lane::{Entry, MAX_WAITING, NoPlace};
 use super::reading::{read_answer, summarise};
 use super::recording::RecordedSource;
 use super::{Inner, NotSent, Target, health, pieces, policy, request};
-use crate::bodies::{Bodies, BodyError};
 use crate::config::Reach;
 use evidence::query::Query;
 use evidence::reading::{Reading, Reason, Remark, Summary};
@@ -14,6 +13,7 @@ use evidence::transport::{self, Failure};
 use ledger::event::{BodyRef, Replayed};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
+use store::bodies::{Bodies, BodyError};
 use tokio_util::sync::CancellationToken;
 
 /// What is asked, and for whom.

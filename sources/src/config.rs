@@ -8,7 +8,7 @@ mod secret;
 
 pub use secret::Secret;
 
-use crate::sources::recording::{Recording, RecordingError};
+use crate::recording::{Recording, RecordingError};
 use evidence::query::SourceKind;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;

@@ -5,6 +5,8 @@
 //! stressed source none. Whatever goes wrong becomes an answer that says so in words; nothing here is retried.
 
 mod ask;
+pub mod clock;
+pub mod config;
 mod fetch;
 mod health;
 mod help;
@@ -24,7 +26,6 @@ pub use policy::{NotSent, Offer};
 pub use reading::read_answer;
 pub use request::RequestShown;
 
-use crate::bodies::Bodies;
 use crate::clock::Clock;
 use crate::config::{ConfigError, Reach, SourceConfig};
 use evidence::paste::KnownSource;
@@ -40,6 +41,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
+use store::bodies::Bodies;
 use tokio_util::sync::CancellationToken;
 
 /// How often the health of each source is looked at.

@@ -3,11 +3,11 @@
 use super::ask::{AskRequest, Kept, keep, micros_since, nothing_to_send, read_elsewhere};
 use super::fetch::Fetched;
 use super::{Target, request};
-use crate::bodies::{Bodies, BodyError};
 use evidence::query::Query;
 use evidence::reading::{Outcome, Remark, Summary};
 use evidence::transport::{self, Failure};
 use std::time::Instant;
+use store::bodies::{Bodies, BodyError};
 
 /// Asks piece by piece, one after the other, and keeps the answers behind each other in one body, a line end between them.
 ///

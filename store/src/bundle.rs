@@ -7,7 +7,7 @@ mod streaming;
 pub(crate) use streaming::stream_bundle;
 
 use crate::bodies::{Bodies, BodyError, KnownBody, named_by, taken_out};
-use crate::store::{Appended, Created, LedgerKind, Ledgers, StoreError};
+use crate::{Appended, Created, LedgerKind, Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use evidence::time::Micros;

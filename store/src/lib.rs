@@ -4,6 +4,9 @@
 //! command wrote once. So every append is one transaction that names the last seq it knows and the command it carries out.
 //! SQL lives in this folder and nowhere else.
 
+pub mod bodies;
+pub mod bundle;
+pub mod chunks;
 mod error;
 mod folder;
 pub mod links;

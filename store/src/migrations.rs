@@ -7,17 +7,17 @@ use sqlx::migrate::{Migration, MigrationType, Migrator};
 type Script = (i64, &'static str, &'static str);
 
 const SQLITE: [Script; 4] = [
-    (1, "ledgers", include_str!("../../../migrations/sqlite/0001_ledgers.sql")),
-    (2, "people", include_str!("../../../migrations/sqlite/0002_people.sql")),
-    (3, "redaction_and_search", include_str!("../../../migrations/sqlite/0003_redaction_and_search.sql")),
-    (4, "disabled_accounts", include_str!("../../../migrations/sqlite/0004_disabled_accounts.sql")),
+    (1, "ledgers", include_str!("../../migrations/sqlite/0001_ledgers.sql")),
+    (2, "people", include_str!("../../migrations/sqlite/0002_people.sql")),
+    (3, "redaction_and_search", include_str!("../../migrations/sqlite/0003_redaction_and_search.sql")),
+    (4, "disabled_accounts", include_str!("../../migrations/sqlite/0004_disabled_accounts.sql")),
 ];
 
 const POSTGRES: [Script; 4] = [
-    (1, "ledgers", include_str!("../../../migrations/postgres/0001_ledgers.sql")),
-    (2, "people", include_str!("../../../migrations/postgres/0002_people.sql")),
-    (3, "redaction_and_search", include_str!("../../../migrations/postgres/0003_redaction_and_search.sql")),
-    (4, "disabled_accounts", include_str!("../../../migrations/postgres/0004_disabled_accounts.sql")),
+    (1, "ledgers", include_str!("../../migrations/postgres/0001_ledgers.sql")),
+    (2, "people", include_str!("../../migrations/postgres/0002_people.sql")),
+    (3, "redaction_and_search", include_str!("../../migrations/postgres/0003_redaction_and_search.sql")),
+    (4, "disabled_accounts", include_str!("../../migrations/postgres/0004_disabled_accounts.sql")),
 ];
 
 pub(super) fn sqlite() -> Migrator {

@@ -86,7 +86,7 @@ macro_rules! bind_event {
     ($query:expr, $record:expr) => {
         $query
             .bind(&$record.ledger.0)
-            .bind($crate::store::rows::to_column($record.seq)?)
+            .bind($crate::rows::to_column($record.seq)?)
             .bind($record.at.0)
             .bind($record.wall.0)
             .bind(&$record.actor.0)

@@ -6,11 +6,8 @@ use crate::{none, text, tracked};
 fn sql_stands_in_the_store_only() {
     let sources =
         tracked().into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "rs") && !path.starts_with("tests"));
-    let elsewhere = sources.filter(|path| !path.starts_with("server/src/store") && !path.starts_with("server/tests"));
-    none(
-        "SQL outside server/src/store",
-        elsewhere.filter(|path| text(path).contains("sqlx::")).map(|path| path.display().to_string()).collect(),
-    );
+    let elsewhere = sources.filter(|path| !path.starts_with("store") && !path.starts_with("server/tests"));
+    none("SQL outside store", elsewhere.filter(|path| text(path).contains("sqlx::")).map(|path| path.display().to_string()).collect());
 }
 
 #[test]

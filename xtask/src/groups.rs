@@ -11,10 +11,6 @@ use crate::wasm;
 use crate::web::{self, Profile};
 use crate::workspace::Workspace;
 
-/// What the server is made of. Its tests and its program are built by one selection of packages: another selection gives the crates below
-/// other features, and all of them would be compiled a second time.
-const PRODUCT: [&str; 8] = ["--package", "evidence", "--package", "ledger", "--package", "app", "--package", "server"];
-
 /// One group of checks, which can be run alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Group {
@@ -96,7 +92,7 @@ impl Group {
             ),
             Self::Unit => {
                 let next = "fix the tests named above; run one again with `cargo xtask unit NAME`";
-                step::run(workspace.cargo().arg("test").args(PRODUCT), next)?;
+                step::run(workspace.cargo().arg("test"), next)?;
                 cargo(&["test", "--package", "xtask"], next)?;
                 // The lab's other tests start its servers; they belong to its own group.
                 cargo(&["test", "--package", "lab", "--lib"], next)
@@ -164,12 +160,12 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
 
 /// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full suite.
 pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
-    step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(PRODUCT).args(arguments), "fix the tests named above")
+    step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(arguments), "fix the tests named above")
 }
 
 /// Builds the server and tells `command` where it is.
 fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, Failure> {
-    step::run(workspace.cargo().arg("build").args(PRODUCT), step::FIX_BUILD)?;
+    step::run(workspace.cargo().arg("build"), step::FIX_BUILD)?;
     command.env("INQUEST_BIN", workspace.target.join("debug").join("inquest"));
     Ok(command)
 }

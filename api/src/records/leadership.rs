@@ -1,6 +1,6 @@
 //! The leadership page: what it is asked to show, and what it shows.
 
-use crate::api::error::ApiError;
+use crate::error::ApiError;
 use evidence::reading::Table;
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, StreamKey};

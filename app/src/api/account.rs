@@ -5,8 +5,8 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::door::{clear_cookie, cookie, door, go_on, invalid, set_cookie, set_zone};
-use super::error::ApiError;
-use super::records::ActiveLink;
+use api::error::ApiError;
+use api::records::ActiveLink;
 use ledger::id::Slug;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;

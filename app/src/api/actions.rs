@@ -4,7 +4,7 @@
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
 use super::codec::Text;
-use super::error::ApiError;
+use api::error::ApiError;
 use evidence::time::Window;
 use ledger::command::Made;
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
@@ -14,7 +14,7 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use super::door::{act, direction_word, door, filled, id, invalid, moment, now};
 #[cfg(feature = "ssr")]
-use super::records::EffectForm;
+use api::records::EffectForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
 

@@ -1,7 +1,7 @@
 //! What every server function does first, and what forms are read with; on the server only.
 
-use super::backend::{Backend, Session, cookie_named};
-use super::error::ApiError;
+use api::backend::{Backend, Session, cookie_named};
+use api::error::ApiError;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;

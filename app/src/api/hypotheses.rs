@@ -3,7 +3,7 @@
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
-use super::error::ApiError;
+use api::error::ApiError;
 use ledger::command::Made;
 use ledger::event::{Observed, Rating, Relation};
 use ledger::id::{CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};

@@ -4,8 +4,8 @@
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
 use super::codec::Text;
-use super::error::ApiError;
-use super::records::{LeadershipAsk, LeadershipPage, Page, RunStarted};
+use api::error::ApiError;
+use api::records::{LeadershipAsk, LeadershipPage, Page, RunStarted};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -38,5 +38,5 @@ pub async fn take_leadership(
     #[server(default)] to: String,
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::door::door().await?;
-    backend.take_leadership(&session, &slug, command_id, super::records::TakeForm { stream, what, topics, group, only, from, to }).await
+    backend.take_leadership(&session, &slug, command_id, api::records::TakeForm { stream, what, topics, group, only, from, to }).await
 }

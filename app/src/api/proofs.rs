@@ -2,7 +2,7 @@
 
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
-use super::error::ApiError;
+use api::error::ApiError;
 use ledger::command::Made;
 use ledger::event::Score;
 use ledger::id::{CommandId, ContradictionId, EvidenceId, PredictionId, Slug, StreamKey};

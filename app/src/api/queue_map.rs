@@ -4,8 +4,8 @@
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
 use super::codec::Text;
-use super::error::ApiError;
-use super::records::{MapTaken, Page, QueueMapAsk, QueueMapPage};
+use api::error::ApiError;
+use api::records::{MapTaken, Page, QueueMapAsk, QueueMapPage};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -38,6 +38,6 @@ pub async fn take_queue_map(
     #[server(default)] requests: Vec<String>,
 ) -> Result<MapTaken, ApiError> {
     let (backend, session) = super::door::door().await?;
-    let form = super::records::TakeMapForm { stream, from, to, healthy_from, healthy_to, only, requests };
+    let form = api::records::TakeMapForm { stream, from, to, healthy_from, healthy_to, only, requests };
     backend.take_queue_map(&session, &slug, command_id, form).await
 }

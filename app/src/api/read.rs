@@ -3,8 +3,8 @@
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
 use super::codec::Text;
-use super::error::ApiError;
-use super::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, PasteRead, ResultView};
+use api::error::ApiError;
+use api::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, PasteRead, ResultView};
 use evidence::time::Micros;
 use ledger::event::Profile;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};

@@ -2,15 +2,15 @@
 
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
-use super::error::ApiError;
-use super::records::Redacted;
+use api::error::ApiError;
+use api::records::Redacted;
 use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use super::door::{door, id};
 #[cfg(feature = "ssr")]
-use super::records::RedactForm;
+use api::records::RedactForm;
 
 /// Says what holds a text. POST, since an address is written into logs; it writes nothing.
 #[server(prefix = "/rpc", endpoint = "look-for-text")]

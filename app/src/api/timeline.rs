@@ -4,8 +4,8 @@
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
 use super::codec::Text;
-use super::error::ApiError;
-use super::records::{Page, Timed};
+use api::error::ApiError;
+use api::records::{Page, Timed};
 use evidence::time::Micros;
 use ledger::command::Made;
 use ledger::event::{Milestone, MomentKind, Precision};
@@ -17,7 +17,7 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use super::door::{act, door, evidence_lines, filled, on_own_days, pasted_moments, typed_moment};
 #[cfg(feature = "ssr")]
-use super::records::TakeOverForm;
+use api::records::TakeOverForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, MomentCommand, NewMoment};
 

@@ -4,8 +4,8 @@
 
 #[cfg(feature = "ssr")]
 use super::door::door;
-use super::error::ApiError;
-use super::records::UploadToken;
+use api::error::ApiError;
+use api::records::UploadToken;
 use ledger::id::{Slug, StreamKey};
 use leptos::prelude::*;
 

@@ -5,8 +5,8 @@
 #![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
-use super::error::ApiError;
-use super::records::{JoinLink, RunStarted};
+use api::error::ApiError;
+use api::records::{JoinLink, RunStarted};
 use ledger::command::Made;
 use ledger::event::{Amendment, IncidentState, Milestone, MomentKind, Precision, QuestionEnd, Role};
 use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, ParagraphId, QuestionId, Slug, StreamKey};
@@ -20,7 +20,7 @@ use super::door::{
     stream_name, typed_moment,
 };
 #[cfg(feature = "ssr")]
-use super::records::RunForm;
+use api::records::RunForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, NewIncident, NewMoment, NewStream};
 #[cfg(feature = "ssr")]

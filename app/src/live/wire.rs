@@ -2,8 +2,8 @@
 
 use super::{Connection, HEARTBEAT_INTERVAL, Live, RoomState};
 use crate::api::codec::from_json;
-use crate::api::records::SourceCard;
 use crate::glue;
+use api::records::SourceCard;
 use ledger::actor::Names;
 use ledger::apply::{Content, Entry, Touched, apply};
 use ledger::event::Event;

@@ -1,7 +1,6 @@
 //! All hypotheses: what would refute each, the matrix, the retractions.
 
 use crate::api::read;
-use crate::api::records::Hypotheses;
 use crate::live::live_view;
 use crate::panels::contradictions::ContradictionList;
 use crate::panels::desk::Desk;
@@ -12,6 +11,7 @@ use crate::panels::predictions::PredictionList;
 use crate::panels::retractions::RetractionTable;
 use crate::ui::asof::fetched_time;
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
+use api::records::Hypotheses;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;

@@ -1,7 +1,6 @@
 //! The list of incidents.
 
 use crate::api::read;
-use crate::api::records::{IncidentPage, Incidents};
 use crate::format::{age, state_class, state_word};
 use crate::live::Live;
 use crate::panels::clock::PageClock;
@@ -11,6 +10,7 @@ use crate::ui::frame::page_error;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
 use crate::ui::time::{provide_clock, use_clock};
+use api::records::{IncidentPage, Incidents};
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::view::chip::Chips;

@@ -1,9 +1,7 @@
 //! Leadership: who leads how much, beside who stalls. The server makes the sheets of evidence on record; looking asks no source.
 
-use crate::api::error::ApiError;
 use crate::api::leadership::{TakeLeadership, leadership};
 use crate::api::proofs::NoteContradiction;
-use crate::api::records::{Choice, LeadershipAsk, LeadershipPage, Missed, NOTHING, Page, RunStarted, Sheet, SheetChart};
 use crate::api::write::{AddMoment, RecordFinding};
 use crate::live::Live;
 use crate::panels::count::grouped_len;
@@ -17,6 +15,8 @@ use crate::ui::error::FormError;
 use crate::ui::form::CommandForm;
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::sending::Sending;
+use api::error::ApiError;
+use api::records::{Choice, LeadershipAsk, LeadershipPage, Missed, NOTHING, Page, RunStarted, Sheet, SheetChart};
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
 use ledger::state::{Progress, State, What};

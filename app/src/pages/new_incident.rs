@@ -1,9 +1,7 @@
 //! A new incident: a title is enough; a pasted alert fills the rest.
 
 use super::incidents::PlainTop;
-use crate::api::error::ApiError;
 use crate::api::read;
-use crate::api::records::{Incidents, PasteRead, SourceCard};
 use crate::api::write::OpenIncident;
 use crate::panels::first_query;
 use crate::ui::error::FormError;
@@ -12,6 +10,8 @@ use crate::ui::form::{command_id, form_error};
 use crate::ui::frame::page_error;
 use crate::ui::sending::Sending;
 use crate::ui::time::provide_clock;
+use api::error::ApiError;
+use api::records::{Incidents, PasteRead, SourceCard};
 use leptos::either::Either;
 use leptos::html;
 use leptos::prelude::*;

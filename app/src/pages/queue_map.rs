@@ -1,8 +1,6 @@
 //! The queue map: the path of a request on one broker, an incident window against a healthy one of the same work.
 
-use crate::api::error::ApiError;
 use crate::api::queue_map::{TakeQueueMap, queue_map};
-use crate::api::records::{MapTaken, NOTHING, Page, QueueMapAsk, QueueMapPage};
 use crate::panels::desk::Desk;
 use crate::panels::queue_map::map_view;
 use crate::panels::readings::{TakeReading, choice_field, follow_evidence, options_of, part, select_field};
@@ -11,6 +9,8 @@ use crate::ui::chip::{Chip, chip_list};
 use crate::ui::form::CommandForm;
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::sending::Sending;
+use api::error::ApiError;
+use api::records::{MapTaken, NOTHING, Page, QueueMapAsk, QueueMapPage};
 use evidence::kafka::{EXPORTER_RULES, MORE_REQUESTS, REQUESTS};
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::prelude::*;

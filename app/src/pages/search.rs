@@ -3,7 +3,6 @@
 use super::incidents::PlainTop;
 use crate::api::hypotheses::NoteHunch;
 use crate::api::read;
-use crate::api::records::{Hit, Hits, Incidents};
 use crate::live::Live;
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandForm, CommandSeed};
@@ -11,6 +10,7 @@ use crate::ui::frame::page_error;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf, provide_clock};
+use api::records::{Hit, Hits, Incidents};
 use ledger::id::{AnyId, Slug};
 use ledger::view::chip::Standing;
 use leptos::either::Either;
@@ -47,7 +47,7 @@ pub fn SearchPage() -> impl IntoView {
 }
 
 #[component]
-fn Found(list: Incidents, hits: Result<Hits, crate::api::error::ApiError>, text: String, into: Option<Slug>) -> impl IntoView {
+fn Found(list: Incidents, hits: Result<Hits, api::error::ApiError>, text: String, into: Option<Slug>) -> impl IntoView {
     provide_clock(list.now);
     provide_context(CommandSeed(list.command_seed.clone()));
     let list = StoredValue::new(list);

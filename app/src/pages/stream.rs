@@ -1,8 +1,6 @@
 //! A stream's page: its questions, the query runner with what came back, its findings file.
 
-use crate::api::error::ApiError;
 use crate::api::read;
-use crate::api::records::{Page, PasteRead};
 use crate::live::live_view;
 use crate::panels::cell::Cell;
 use crate::panels::desk::Desk;
@@ -21,6 +19,8 @@ use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
+use api::error::ApiError;
+use api::records::{Page, PasteRead};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::parts::Sign;
@@ -174,7 +174,7 @@ fn asked_view(question: Memo<Option<QuestionId>>, page: Memo<StreamPage>, desk: 
 /// The runner with the fields of the address, of the pasted text, or of an empty form.
 fn runner(
     context: PageContext,
-    source: Memo<crate::api::records::SourceCard>,
+    source: Memo<api::records::SourceCard>,
     page: Memo<StreamPage>,
     question: Memo<Option<QuestionId>>,
     query: Memo<ParamsMap>,

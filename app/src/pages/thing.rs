@@ -1,8 +1,6 @@
 //! The permanent page of any id: `/i/<slug>/E-17`.
 
-use crate::api::error::ApiError;
 use crate::api::read;
-use crate::api::records::Page;
 use crate::live::{Live, live_view};
 use crate::panels::actions::action_page;
 use crate::panels::contradictions::contradiction_page;
@@ -17,6 +15,8 @@ use crate::panels::result::{AnswerMap, Answers, read_answers};
 use crate::panels::things::{finding_page, moment_page, paragraph_page, question_page, retraction_page};
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
+use api::error::ApiError;
+use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{AnyId, Slug, StreamKey};
 use ledger::view::chip::Chips;

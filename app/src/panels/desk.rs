@@ -1,7 +1,7 @@
 //! What the panels around evidence share: whose stream it is, what the reader may do here, what ids open into.
 
-use crate::api::records::SourceCard;
 use crate::ui::frame::PageContext;
+use api::records::SourceCard;
 use ledger::actor::Via;
 use ledger::event::Role;
 use ledger::id::{ActorId, StreamKey};

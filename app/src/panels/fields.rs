@@ -1,6 +1,6 @@
 //! The fields of the query form: what stands in the address of the page, in a form, and in a recorded query, is the same few texts.
 
-use crate::plan::{IN_PIECES, INSTANT};
+use api::plan::{IN_PIECES, INSTANT};
 use evidence::query::{Ask, Query, SourceKind};
 use evidence::time::{Micros, Window};
 use ledger::id::QuestionId;

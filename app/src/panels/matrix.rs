@@ -3,7 +3,6 @@
 use super::desk::Desk;
 use super::hypotheses::state_view;
 use super::matrix_sums::{Rounded, arithmetic_view, disputes_view};
-use crate::api::error::ApiError;
 use crate::api::hypotheses::RateEvidence;
 use crate::api::read;
 use crate::live::{Live, RoomState, live_view_of};
@@ -13,6 +12,7 @@ use crate::ui::form::{CommandForm, CommandSeed, command_id, form_error};
 use crate::ui::frame::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::sending::Sending;
+use api::error::ApiError;
 use ledger::apply::Touched;
 use ledger::command::Made;
 use ledger::event::Rating;

@@ -3,7 +3,7 @@
 use super::desk::Desk;
 use super::fields::{Draft, Fields};
 use super::prepared_query::PreparedQuery;
-use crate::api::records::Offer;
+use api::records::Offer;
 use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
 use evidence::time::duration_text;

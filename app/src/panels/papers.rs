@@ -222,7 +222,7 @@ fn Version(row: VersionRow, writes: Memo<bool>) -> impl IntoView {
     let sign = Sending::to::<Sign>();
     let version = row.version;
     let slug = use_context::<Slug>();
-    let changes = RwSignal::new(None::<Result<Vec<Difference>, crate::api::error::ApiError>>);
+    let changes = RwSignal::new(None::<Result<Vec<Difference>, api::error::ApiError>>);
     let compare = move |_| {
         let Some(slug) = slug.clone() else { return };
         leptos::task::spawn_local(async move { changes.set(Some(changed_since(slug, version).await)) });
@@ -253,7 +253,7 @@ fn Version(row: VersionRow, writes: Memo<bool>) -> impl IntoView {
     }
 }
 
-fn differences_view(found: Result<Vec<Difference>, crate::api::error::ApiError>) -> AnyView {
+fn differences_view(found: Result<Vec<Difference>, api::error::ApiError>) -> AnyView {
     let no_chips = Signal::stored(Chips::default());
     match found {
         Err(error) => view! { <FormError error/> }.into_any(),

@@ -3,11 +3,11 @@
 use super::desk::Desk;
 use super::fields::{Draft, Fields};
 use crate::api::read::ReadPaste;
-use crate::api::records::{PasteRead, SourceCard};
 use crate::api::write::AddMaterial;
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandForm, form_error};
 use crate::ui::sending::Sending;
+use api::records::{PasteRead, SourceCard};
 use evidence::query::Query;
 use ledger::id::Slug;
 use leptos::prelude::*;

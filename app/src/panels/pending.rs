@@ -2,12 +2,12 @@
 
 use super::count::ordinal;
 use super::desk::Desk;
-use crate::api::records::Waiting;
 use crate::api::write::CancelQuery;
 use crate::format::countdown;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
 use crate::ui::time::use_clock;
+use api::records::Waiting;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;

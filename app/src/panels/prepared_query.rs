@@ -1,10 +1,10 @@
 //! A query that is ready to run: a recorded one, or one that was offered.
 
 use super::fields::Fields;
-use crate::api::records::RunStarted;
 use crate::api::write::RunQuery;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
+use api::records::RunStarted;
 use ledger::id::{QuestionId, StreamKey};
 use leptos::prelude::*;
 

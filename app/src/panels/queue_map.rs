@@ -3,9 +3,9 @@
 mod checks;
 mod finding;
 
-use crate::api::records::QueueMapPage;
 use crate::panels::desk::Desk;
 use crate::ui::ladder;
+use api::records::QueueMapPage;
 use checks::checks_view;
 use evidence::kafka::{Agreement, BrokerSamples, Neighbour, Peer, Qualifier, QueueMap, RequestRow, Stage, StageCell, State, Tag, Verdict};
 use leptos::prelude::*;

@@ -1,7 +1,5 @@
 //! What pages that are made of evidence share: the choice of it, following what is new, and asking for what is not there yet.
 
-use crate::api::error::ApiError;
-use crate::api::records::{Choice, Page};
 use crate::api::write::AskQuestion;
 use crate::live::Live;
 use crate::panels::desk::Desk;
@@ -9,6 +7,8 @@ use crate::ui::field::stream_options;
 use crate::ui::form::CommandForm;
 use crate::ui::frame::PageContext;
 use crate::ui::sending::Sending;
+use api::error::ApiError;
+use api::records::{Choice, Page};
 use evidence::time::{Micros, Window};
 use ledger::state::{Progress, State, What};
 use leptos::prelude::*;

@@ -1,11 +1,11 @@
 //! Taking something out of the record: first find where it appears, then take it out with a reason.
 
-use crate::api::records::Redacted;
 use crate::api::redaction::{LookForText, Redact};
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandForm, Telling};
 use crate::ui::frame::PageContext;
 use crate::ui::sending::Sending;
+use api::records::Redacted;
 use ledger::id::Slug;
 use leptos::html;
 use leptos::prelude::*;
@@ -57,7 +57,7 @@ pub fn RedactionForm(
     }
 }
 
-fn found_view(found: Result<Redacted, crate::api::error::ApiError>, words: &'static str) -> AnyView {
+fn found_view(found: Result<Redacted, api::error::ApiError>, words: &'static str) -> AnyView {
     match found {
         Err(error) => view! { <FormError error/> }.into_any(),
         Ok(found) => {

@@ -3,9 +3,7 @@
 use super::count::{grouped, grouped_len};
 use super::desk::Desk;
 use super::lines::LinesView;
-use crate::api::error::ApiError;
 use crate::api::read;
-use crate::api::records::{Holds, ResultView, SeriesRow};
 use crate::api::write::AddMoment;
 use crate::glue;
 use crate::live::Live;
@@ -13,6 +11,8 @@ use crate::ui::error::ErrorPanel;
 use crate::ui::field::CopyField;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
+use api::error::ApiError;
+use api::records::{Holds, ResultView, SeriesRow};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use futures::future::join_all;
 use ledger::command::Made;

@@ -1,7 +1,6 @@
 //! What takes the incident elsewhere: a text for the chat, and a link that lets somebody in.
 
 use crate::api::account::{ListJoinLinks, RevokeJoinLink};
-use crate::api::records::{ActiveLink, JoinLink};
 use crate::api::write::MakeJoinLink;
 use crate::format::role_word;
 use crate::live::Live;
@@ -11,6 +10,7 @@ use crate::ui::form::form_error;
 use crate::ui::frame::PageContext;
 use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
+use api::records::{ActiveLink, JoinLink};
 use leptos::html;
 use leptos::prelude::*;
 

@@ -1,8 +1,8 @@
 //! The source of a stream: how it answers, what its limits are, who waits.
 
-use crate::api::records::{Health, SourceCard};
 use crate::format::millis;
 use crate::ui::time::{Age, Form, TimeOf};
+use api::records::{Health, SourceCard};
 use leptos::either::EitherOf3;
 use leptos::prelude::*;
 

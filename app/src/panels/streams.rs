@@ -1,6 +1,5 @@
 //! The streams: who owns each source, how it answers, what it was asked, what runs.
 
-use crate::api::records::{Health, SourceCard};
 use crate::api::write::{AskQuestion, OpenStream, OwnStream};
 use crate::format::{count, millis};
 use crate::panels::question_row::QuestionLine;
@@ -10,6 +9,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::frame::PageContext;
 use crate::ui::sending::Sending;
 use crate::ui::time::Age;
+use api::records::{Health, SourceCard};
 use evidence::query::SourceKind;
 use ledger::id::StreamKey;
 use ledger::view::chip::Chips;

@@ -2,14 +2,14 @@
 
 use super::desk::Desk;
 use super::moments::kind_field;
-use crate::api::error::ApiError;
-use crate::api::records::{Timed, TimedRow};
 use crate::api::timeline::{TakeOver, timed};
 use crate::ui::chip::Chip;
 use crate::ui::error::ErrorPanel;
 use crate::ui::field::use_hydrated;
 use crate::ui::form::{CommandForm, times_carried_out};
 use crate::ui::sending::Sending;
+use api::error::ApiError;
+use api::records::{Timed, TimedRow};
 use ledger::id::{EvidenceId, Slug};
 use leptos::html;
 use leptos::prelude::*;

@@ -4,8 +4,8 @@
 //! exists once for each kind of answer. Before the browser's code has loaded, the form is a plain one and sends itself.
 
 use crate::api::codec::from_json;
-use crate::api::error::ApiError;
 use crate::live::{Live, Past};
+use api::error::ApiError;
 use ledger::command::Made;
 use ledger::id::AnyId;
 use leptos::ev::SubmitEvent;

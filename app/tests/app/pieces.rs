@@ -1,6 +1,6 @@
 //! The pieces that pages are made of, as the server renders them.
 
-use app::api::error::ApiError;
+use api::error::ApiError;
 use app::ui::chip::Chip;
 use app::ui::error::FormError;
 use app::ui::form::command_id;

@@ -1,14 +1,14 @@
 //! The pages served from a fixed incident: what a reader gets before the browser's code has loaded.
 
 use super::incident::{NOW, WINDOW, state};
-use app::App;
-use app::api::backend::{Backend, Room, Session};
-use app::api::error::ApiError;
-use app::api::records::{
+use api::backend::{Backend, Room, Session};
+use api::error::ApiError;
+use api::records::{
     AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Holds, Incidents, JoinLink, LeadershipAsk, LeadershipPage, LogEnd, MapTaken, Me,
     PasteRead, QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, SeriesRow, SourceCard, TakeForm,
     TakeMapForm, TakeOverForm, Timed, UploadToken,
 };
+use app::App;
 use app::shell::shell;
 use axum::Router;
 use axum::body::{Body, to_bytes};

@@ -1,7 +1,7 @@
 //! Why somebody was not let in.
 
-use crate::store::StoreError;
 use ledger::id::ActorId;
+use store::StoreError;
 
 /// Why an account, a session or a link was refused.
 #[derive(Debug, thiserror::Error)]

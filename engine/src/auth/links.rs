@@ -1,9 +1,9 @@
 //! The lifetime of join links. A link is active until it expires, is revoked, or its issuer loses access.
 
 use super::{Auth, AuthError, token};
-use crate::store::links::LinkRow;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId};
+use store::links::LinkRow;
 
 impl Auth {
     /// Limits `expires_at` to the end of the issuer's own access.

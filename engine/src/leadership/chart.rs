@@ -4,23 +4,18 @@ use super::super::results::step_of;
 use super::chosen::{Chosen, parse_id};
 use super::ranked::RankedRow;
 use super::{Loader, is_close};
-use crate::bodies::Bodies;
-use app::api::error::ApiError;
-use app::api::records::LeadershipAsk;
-use app::charts::{Asked, Mark, RankingRow, chart_json, distribution_json, ranking_json};
+use api::error::ApiError;
+use api::records::LeadershipAsk;
+use charts::{Asked, Mark, RankingRow, chart_json, distribution_json, ranking_json};
 use evidence::kafka::{Totals, scrapes, scrapes_sentence};
 use evidence::reading::Data;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
 use ledger::state::State;
+use store::bodies::Bodies;
 
 /// Who leads beside who stalls, as the page has it: for documents.
-pub(in crate::engine) async fn ranking_option(
-    bodies: &dyn Bodies,
-    ledger: &LedgerId,
-    state: &State,
-    ask: LeadershipAsk,
-) -> Result<String, ApiError> {
+pub(crate) async fn ranking_option(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, ask: LeadershipAsk) -> Result<String, ApiError> {
     let loader = Loader::new(bodies, ledger, state);
     let id = parse_id(&ask.of)?.ok_or(ApiError::Missing)?;
     let reading = loader.load_reading(id).await.ok_or(ApiError::Missing)?;

@@ -5,7 +5,7 @@ use super::fallback::are_paired;
 use super::kinds::{Provenance, counts_all};
 use super::reading::Snapshot;
 use super::{CLOSE_SECS, Loader};
-use app::api::records::Sheet;
+use api::records::Sheet;
 use evidence::kafka::{Difference, Totals, called};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::EvidenceId;

@@ -3,7 +3,6 @@
 use super::super::charts::read;
 use super::PASTES;
 use super::kinds::is_text;
-use crate::bodies::Bodies;
 use evidence::kafka::called;
 use evidence::time::Micros;
 use ledger::event::Material;
@@ -11,6 +10,7 @@ use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::state::{Evidence, State, What};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use store::bodies::Bodies;
 
 /// Dumps that were filed further away than this are of another stall. Many are filed hours after they were taken.
 const NEAR_SECS: u64 = 12 * 3_600;
@@ -18,13 +18,7 @@ const NEAR_SECS: u64 = 12 * 3_600;
 const THREAD: &str = "java.lang.Thread.State:";
 
 /// The thread dumps among pasted texts and files that were recorded around a time, oldest first; of one broker only, if one is given.
-pub(in crate::engine) async fn dumps_near(
-    bodies: &dyn Bodies,
-    ledger: &LedgerId,
-    state: &State,
-    at: Micros,
-    broker: Option<&str>,
-) -> Vec<EvidenceId> {
+pub(crate) async fn dumps_near(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, at: Micros, broker: Option<&str>) -> Vec<EvidenceId> {
     let may_be = |record: &&Arc<Evidence>| {
         let is_near = record.recorded.at.0.abs_diff(at.0) <= NEAR_SECS * 1_000_000;
         is_near

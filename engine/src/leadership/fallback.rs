@@ -5,7 +5,7 @@ use super::chosen::unreadable;
 use super::kinds::counts_all;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, origin_of};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;

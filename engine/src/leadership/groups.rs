@@ -6,7 +6,7 @@ use super::chosen::unreadable;
 use super::kinds::names_groups;
 use super::reading::Topics;
 use super::{Loader, PASTES};
-use app::api::error::ApiError;
+use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, What};

@@ -2,7 +2,7 @@
 
 use super::chosen::Chosen;
 use super::ranked::{Ranked, RankedRow};
-use app::api::records::NOTHING;
+use api::records::NOTHING;
 use evidence::kafka::{Condition, Shortfall, Stall};
 use evidence::time::Micros;
 use ledger::event::MomentKind;

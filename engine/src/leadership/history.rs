@@ -1,7 +1,7 @@
 //! Leaders per broker over time.
 
 use super::reading::LeadershipReading;
-use app::charts::{BrokerChart, Mark, broker_json};
+use charts::{BrokerChart, Mark, broker_json};
 use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Totals, stalls_sentence};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};

@@ -7,7 +7,7 @@ use super::history::History;
 use super::ranked::{Ranked, RankedRow};
 use super::reading::Snapshot;
 use super::{Loader, Replicas, Stalled};
-use app::api::records::{Sheet, SheetChart};
+use api::records::{Sheet, SheetChart};
 use evidence::kafka::{Broker, Condition, Distribution, Judgement, Totals, moved, scrapes, scrapes_sentence, stalls_sentence, steps};
 use evidence::number::Number;
 use evidence::query::Ask;

@@ -5,10 +5,9 @@ use super::super::clusters::only_series;
 use super::super::runs::source_of;
 use super::super::taking::{promql_run, refused};
 use crate::ids;
-use crate::sources::LookupScope;
-use app::api::error::ApiError;
-use app::api::records::{RunStarted, TakeForm};
-use app::plan::{INSTANT, Step, plan};
+use api::error::ApiError;
+use api::plan::{INSTANT, Step, plan};
+use api::records::{RunStarted, TakeForm};
 use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
 use evidence::time::Window;
@@ -16,6 +15,7 @@ use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::state::State;
+use sources::LookupScope;
 
 impl Engine {
     /// Queues the queries for a reading and returns the preferred one. Only the stream's owner may.

@@ -2,21 +2,21 @@
 //! output of Kafka's tools.
 
 use super::*;
-use crate::bodies::FileBodies;
-use crate::sources::read_answer;
-use app::api::records::{Missed, NOTHING};
+use api::records::{Missed, NOTHING};
 use evidence::reading::Cell;
 use ledger::event::{BodyRef, Material, MomentKind, Occurred, Precision, Told};
 use ledger::id::{ActionId, ActorId, MomentId, StreamKey};
 use ledger::state::{Action, Answered, Done, Moment, Progress, Run, Stamp};
 use serde_json::{Value, json};
+use sources::read_answer;
+use store::bodies::FileBodies;
 use tempfile::TempDir;
 
 /// 10 September 2026, 13:00 UTC; readings over time have a sample every five minutes from then on.
 const START: Micros = Micros(1_789_045_200_000_000);
 const STEP: i64 = 300;
-const BEFORE: &str = include_str!("../../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
-const AFTER: &str = include_str!("../../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
+const BEFORE: &str = include_str!("../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
+const AFTER: &str = include_str!("../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
 
 struct Room {
     state: State,

@@ -7,8 +7,8 @@ use super::super::Engine;
 use super::super::csv::{file_of, of_table};
 use super::chosen::Chosen;
 use super::{Loader, page};
-use app::api::error::ApiError;
-use app::api::records::{LeadershipAsk, LeadershipPage, Sheet};
+use api::error::ApiError;
+use api::records::{LeadershipAsk, LeadershipPage, Sheet};
 use evidence::time::Micros;
 use ledger::id::LedgerId;
 use ledger::state::State;
@@ -109,12 +109,7 @@ impl Views {
 
 impl Engine {
     /// The leadership page of a state.
-    pub(in crate::engine) async fn leadership_page(
-        &self,
-        ledger: &LedgerId,
-        state: &State,
-        ask: LeadershipAsk,
-    ) -> Result<LeadershipPage, ApiError> {
+    pub(crate) async fn leadership_page(&self, ledger: &LedgerId, state: &State, ask: LeadershipAsk) -> Result<LeadershipPage, ApiError> {
         let begun = self.0.leadership.generation();
         let (page, view) = page(self.bodies.as_ref(), ledger, state, ask, self.clock.now()).await?;
         if let Some(view) = view {

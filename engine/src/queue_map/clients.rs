@@ -2,12 +2,12 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use crate::engine::charts::{Held, read};
-use crate::engine::effects::within;
-use crate::engine::picks::{named, query_of, unreadable};
-use crate::engine::results::reading_of;
-use app::api::error::ApiError;
-use app::api::records::QueueMapAsk;
+use crate::charts::{Held, read};
+use crate::effects::within;
+use crate::picks::{named, query_of, unreadable};
+use crate::results::reading_of;
+use api::error::ApiError;
+use api::records::QueueMapAsk;
 use evidence::kafka::{ClientLatency, RequestQueryKind};
 use evidence::query::Ask;
 use evidence::reading::{Cell, ColumnRole, Data, Point, Series, Table};

@@ -1,13 +1,12 @@
 //! Selects and loads the two windows that the queue map compares.
 
 use super::PAGE;
-use crate::bodies::Bodies;
-use crate::engine::charts::read;
-use crate::engine::clusters::of_others;
-use crate::engine::picks::{named, query_of, series_of, unreadable};
-use crate::engine::results::reading_of;
-use app::api::error::ApiError;
-use app::api::records::{NOTHING, QueueMapAsk};
+use crate::charts::read;
+use crate::clusters::of_others;
+use crate::picks::{named, query_of, series_of, unreadable};
+use crate::results::reading_of;
+use api::error::ApiError;
+use api::records::{NOTHING, QueueMapAsk};
 use evidence::kafka::{RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
 use evidence::query::Ask;
 use evidence::reading::{Data, Outcome};
@@ -17,6 +16,7 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::rules::turns;
 use ledger::state::{Evidence, Progress, State, What};
 use std::cmp::Reverse;
+use store::bodies::Bodies;
 
 pub(super) struct Loader<'a> {
     pub(super) bodies: &'a dyn Bodies,

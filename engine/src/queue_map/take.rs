@@ -1,13 +1,12 @@
 //! Runs the queries of a queue map reading.
 
-use crate::engine::Engine;
-use crate::engine::clusters::only_series;
-use crate::engine::runs::{Asking, source_of};
-use crate::engine::taking::{promql_run, refused};
+use crate::Engine;
+use crate::clusters::only_series;
 use crate::ids;
-use crate::sources::LookupScope;
-use app::api::error::ApiError;
-use app::api::records::{MapTaken, RunStarted, TakeMapForm};
+use crate::runs::{Asking, source_of};
+use crate::taking::{promql_run, refused};
+use api::error::ApiError;
+use api::records::{MapTaken, RunStarted, TakeMapForm};
 use evidence::kafka::{REQUESTS, RequestSelection};
 use evidence::query::Query;
 use evidence::time::Window;
@@ -15,6 +14,7 @@ use ledger::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::state::State;
+use sources::LookupScope;
 
 impl Engine {
     /// Queues a query for each window, and one that lists the scrapes around the incident. Only the stream's owner may do this.

@@ -1,12 +1,12 @@
 //! The page, made of evidence that is written here: which window counts as healthy, and what stands beside the answer.
 
 use super::*;
-use crate::bodies::FileBodies;
-use crate::sources::read_answer;
 use evidence::query::{Ask, Query};
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::{Event, Material};
+use sources::read_answer;
 use std::collections::BTreeMap;
+use store::bodies::FileBodies;
 use tempfile::TempDir;
 
 /// 10 September 2026, 00:00 UTC.

@@ -1,8 +1,8 @@
 //! Erases redacted content from the database files. Another program's read transaction or a full disk can delay this.
 
-use crate::engine::Engine;
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use crate::Engine;
+use api::backend::Session;
+use api::error::ApiError;
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
@@ -18,7 +18,7 @@ const CAUSE: &str = "another program is reading the database, or the disk is ful
 const REMEDY: &str = "Inquest keeps retrying and erases the text as soon as it can.";
 
 #[derive(Default)]
-pub(in crate::engine) struct PurgeStatus {
+pub(crate) struct PurgeStatus {
     pending: AtomicBool,
     /// Held during a purge, so that an earlier success cannot overwrite a later failure.
     running: Mutex<()>,

@@ -1,8 +1,8 @@
 //! An incident's slug is derived from its first title, so redacting that title also changes the slug.
 
 use super::invalid;
-use crate::engine::{Engine, failed};
-use app::api::error::ApiError;
+use crate::{Engine, failed};
+use api::error::ApiError;
 use ledger::apply::Content;
 use ledger::event::Event;
 use ledger::id::{LedgerId, Slug, slug_of};

@@ -1,13 +1,13 @@
 //! Coming in: accounts, sessions, join links, upload tokens.
 
 use crate::support::{START, empty_ledger};
+use engine::auth::{Auth, AuthError, NewPerson, SignIn};
 use evidence::time::Micros;
 use ledger::actor::{Actor, Name, Nature, Via};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
-use server::auth::{Auth, AuthError, NewPerson, SignIn};
-use server::store::{DataFolder, SqliteStore};
 use std::fs;
+use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
 const PASSWORD: &str = "correct horse battery";

@@ -1,20 +1,18 @@
 //! The engine in trouble: a store that fails, a server that went away in mid-query, bodies that take their time.
 
-use app::api::backend::{Backend, Session};
-use app::api::error::ApiError;
-use app::api::records::{LeadershipAsk, Me, RedactForm, RunForm, RunStarted, TakeOverForm};
+use api::backend::{Backend, Session};
+use api::error::ApiError;
+use api::records::{LeadershipAsk, Me, RedactForm, RunForm, RunStarted, TakeOverForm};
+use engine::auth::Auth;
+use engine::{Engine, Parts, raw_of};
 use ledger::actor::{Actor, Name, Nature, Via};
 use ledger::command::{Command, Made, NewIncident, NewStream};
 use ledger::event::{Material, MomentKind, QueryEnd};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::state::{Progress, What};
-use server::auth::Auth;
-use server::bodies::FileBodies;
-use server::clock::Clock;
-use server::config::Config;
-use server::engine::{Engine, Parts, raw_of};
-use server::sources::Sources;
-use server::store::{DataFolder, SqliteStore};
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::Config;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor, SqliteConnection};
 use std::fs::{self, File, OpenOptions};
@@ -23,6 +21,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command as Program;
 use std::sync::Arc;
 use std::time::Duration;
+use store::bodies::FileBodies;
+use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
 /// Far longer than anything here takes.

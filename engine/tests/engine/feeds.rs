@@ -2,25 +2,25 @@
 
 use super::room::{START, parse};
 use super::stub::{Stub, answer, json};
-use app::api::error::ApiError;
-use app::api::records::{RunForm, TakeOverForm};
+use api::error::ApiError;
+use api::records::{RunForm, TakeOverForm};
 use axum::http::StatusCode;
+use engine::auth::Auth;
+use engine::ids;
+use engine::{Engine, Parts};
 use evidence::time::{Micros, parse_moment};
 use ledger::actor::{Actor, Nature, Via};
 use ledger::command::{Command, NewIncident, NewStream};
 use ledger::event::{Material, MomentKind};
 use ledger::id::{AnyId, EvidenceId, LedgerId, MomentId};
-use server::auth::Auth;
-use server::bodies::FileBodies;
-use server::clock::Clock;
-use server::engine::{Engine, Parts};
-use server::ids;
-use server::sources::Sources;
-use server::store::{DataFolder, SqliteStore};
+use sources::Sources;
+use sources::clock::Clock;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use store::bodies::FileBodies;
+use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
 /// An incident of one person, whose stream `logs` asks a search engine.

@@ -3,12 +3,12 @@
 use super::DONE;
 use super::problem::Problem;
 use super::read::read_input;
-use crate::bodies::DEFAULT_LIMIT_BYTES;
 use clap::Args;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, Url};
 use std::path::PathBuf;
 use std::time::Duration;
+use store::bodies::DEFAULT_LIMIT_BYTES;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// For a whole file over a slow line.

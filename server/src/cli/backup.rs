@@ -2,11 +2,11 @@
 
 use super::DONE;
 use super::problem::Problem;
-use crate::store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use clap::Args;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use tar::{Builder, Header};
 use tempfile::NamedTempFile;
 

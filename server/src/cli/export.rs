@@ -2,13 +2,10 @@
 
 use super::DONE;
 use super::problem::Problem;
-use crate::bodies::{Bodies, FileBodies};
-use crate::bundle::{load_outline, read_all, stream_bundle};
-use crate::drawing::Drawings;
-use crate::engine::draw_all;
 use crate::http::export::{Format, document, written};
-use crate::store::{DataFolder, Ledgers, SqliteStore};
 use clap::Args;
+use engine::draw_all;
+use engine::drawing::Drawings;
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::apply::fold;
 use ledger::event::Profile;
@@ -19,6 +16,9 @@ use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
 use std::sync::Arc;
+use store::bodies::{Bodies, FileBodies};
+use store::bundle::{load_outline, read_all, stream_bundle};
+use store::{DataFolder, Ledgers, SqliteStore};
 
 const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 

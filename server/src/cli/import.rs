@@ -3,13 +3,13 @@
 use super::DONE;
 use super::problem::Problem;
 use super::verify::read_bundle;
-use crate::bodies::FileBodies;
-use crate::bundle::{self, BundleError};
-use crate::clock::Clock;
-use crate::store::{DataFolder, Ledgers, SqliteStore};
 use clap::Args;
 use ledger::id::Slug;
+use sources::clock::Clock;
 use std::path::PathBuf;
+use store::bodies::FileBodies;
+use store::bundle::{self, BundleError};
+use store::{DataFolder, Ledgers, SqliteStore};
 
 const MAX_SLUG_LENGTH: usize = 200;
 

@@ -10,7 +10,7 @@ pub(super) struct Logs {
     /// How log lines are written
     #[arg(long, value_enum, default_value_t = Format::Text, value_name = "FORMAT")]
     log_format: Format,
-    /// What is logged: error, warn, info, debug, or parts such as info,server::sources=debug
+    /// What is logged: error, warn, info, debug, or parts such as info,sources=debug
     #[arg(long, default_value = "info", value_name = "FILTER", env = "INQUEST_LOG")]
     log: EnvFilter,
 }

@@ -1,8 +1,8 @@
 //! What is told when a command fails.
 
-use crate::store::{StoreError, is_disk_full};
 use std::error::Error;
 use std::fmt;
+use store::{StoreError, is_disk_full};
 
 /// A failure in the words of the command line.
 #[derive(Debug)]

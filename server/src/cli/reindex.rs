@@ -2,9 +2,9 @@
 
 use super::DONE;
 use super::problem::Problem;
-use crate::store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use clap::Args;
 use std::path::PathBuf;
+use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 
 /// Make the texts of all incidents searchable anew.
 ///

@@ -2,10 +2,10 @@
 
 use super::problem::Problem;
 use super::{ANSWER_IS_NO, DONE};
-use crate::clock::Clock;
-use crate::config::Config;
-use crate::sources::{HealthState, SourceCard, Sources};
 use clap::{Args, Subcommand};
+use sources::clock::Clock;
+use sources::config::Config;
+use sources::{HealthState, SourceCard, Sources};
 use std::path::PathBuf;
 
 /// Look at the configured sources.

@@ -3,15 +3,15 @@
 use super::DONE;
 use super::problem::Problem;
 use super::read::read_input;
-use crate::auth::{Auth, AuthError, NewPerson};
-use crate::clock::Clock;
-use crate::house::note;
-use crate::store::{DataFolder, Ledgers, People, SqliteStore};
 use clap::{Args, Subcommand};
+use engine::auth::{Auth, AuthError, NewPerson};
+use engine::system_ledger::note;
 use ledger::house::HouseEvent;
 use ledger::id::ActorId;
+use sources::clock::Clock;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
+use store::{DataFolder, Ledgers, People, SqliteStore};
 
 /// Manage accounts. Changes apply at once, also while a server is running.
 #[derive(Args)]

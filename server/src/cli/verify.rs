@@ -2,9 +2,6 @@
 
 use super::problem::Problem;
 use super::{ANSWER_IS_NO, DONE};
-use crate::bodies::{Bodies, BodyError, FileBodies, named_by, taken_out};
-use crate::bundle::{Bundle, wrongs};
-use crate::store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use clap::Args;
 use ledger::apply::Content;
 use ledger::event::{BodyRef, Event};
@@ -12,6 +9,9 @@ use ledger::id::{BodyId, LedgerId, Slug};
 use ledger::record::{Chain, Record, decode};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use store::bodies::{Bodies, BodyError, FileBodies, named_by, taken_out};
+use store::bundle::{Bundle, wrongs};
+use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 
 /// Records read at a time: a ledger need not be in memory as a whole.
 const PAGE: u32 = 500;

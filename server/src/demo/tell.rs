@@ -4,10 +4,7 @@
 //! evidence, and the answers are those of the recording. A demo has no secrets that guessing could give away.
 
 use super::story::{Entry, Place};
-use crate::engine::{compared, series_of};
-use crate::sources::Sources;
-use crate::sources::read_answer;
-use crate::sources::recording::Recording;
+use engine::{compared, series_of};
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::Micros;
@@ -22,6 +19,9 @@ use ledger::record::{Envelope, GENESIS, Record, TooLarge, decode, seal};
 use ledger::refusal::Refusal;
 use ledger::state::{State, What};
 use sha2::{Digest, Sha256};
+use sources::Sources;
+use sources::read_answer;
+use sources::recording::Recording;
 
 /// A story as a ledger.
 #[derive(Debug)]
@@ -173,7 +173,7 @@ impl Telling<'_> {
             return Ok(Vec::new());
         };
         let recorded = self.recording.find(&run.source, &run.query).ok_or(Untold::NotRecorded { place })?;
-        let max_series = crate::config::Policy::default().max_series;
+        let max_series = sources::config::Policy::default().max_series;
         let reading = read_answer(&run.query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
         Ok(series_of(reading.data))
     }
@@ -184,7 +184,7 @@ impl Telling<'_> {
         let recorded = recording.find(source, query).ok_or(Untold::NotRecorded { place })?;
         let known = recording.sources().iter().find(|known| known.name == source);
         let source_build = known.map_or_else(String::new, |known| known.build.clone());
-        let max_series = crate::config::Policy::default().max_series;
+        let max_series = sources::config::Policy::default().max_series;
         let reading = read_answer(query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
         let answer = SystemCommand::RecordAnswer {
             evidence,

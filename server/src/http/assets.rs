@@ -1,20 +1,14 @@
 //! The browser's code, embedded. Its address holds the build, so it may be kept for ever.
 
-use crate::engine::Engine;
 use app::pages::late::Parts;
+use assets::{EmbeddedFile, Site};
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use rust_embed::{Embed, EmbeddedFile};
+use engine::Engine;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// What `cargo xtask` left in web/dist: scripts, wasm, styles, each also compressed.
-#[derive(Embed)]
-#[folder = "../web/dist"]
-#[allow_missing = true]
-struct Site;
 
 /// Names the build: a digest over names and contents of all assets, 16 hex digits.
 pub fn build_id() -> String {
@@ -28,11 +22,6 @@ pub fn build_id() -> String {
         }
     }
     digest.finalize().iter().take(8).map(|byte| format!("{byte:02x}")).collect()
-}
-
-/// What draws charts on the server; see `web/src/drawing.js`. None in a build without the browser's code.
-pub fn drawing_code() -> Option<Vec<u8>> {
-    Site::get("drawing.js").map(|file| file.data.into_owned())
 }
 
 /// The files of the parts that pages fetch when they are first shown, by address. None in a build without the browser's code.

@@ -1,17 +1,17 @@
 //! Bodies of evidence and what is drawn from them, under their incident's address after the incident's check.
 
 use super::AppState;
-use crate::drawing::{Size, as_file, as_picture, framed};
-use crate::engine::{is_gone, raw_of};
-use app::api::backend::Session;
-use app::api::error::ApiError;
-use app::api::records::LeadershipAsk;
-use app::charts::{as_small, on_clock};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::LeadershipAsk;
 use axum::Extension;
 use axum::body::{Body, Bytes};
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use charts::{as_small, on_clock};
+use engine::drawing::{Size, as_file, as_picture, framed};
+use engine::{is_gone, raw_of};
 use evidence::time::{Micros, Window};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
@@ -33,8 +33,8 @@ pub async fn raw(
         let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
         let record = room.evidence.get(&id).ok_or(ApiError::Missing)?;
         let raw = raw_of(record).filter(|raw| !is_gone(&room, &raw.body)).ok_or(ApiError::Missing)?;
-        let mut chunks = state.engine.bodies.stream(&ledger, &raw.body).await.map_err(crate::engine::failed)?;
-        let first = chunks.try_next().await.map_err(crate::engine::failed)?.unwrap_or_default();
+        let mut chunks = state.engine.bodies.stream(&ledger, &raw.body).await.map_err(engine::failed)?;
+        let first = chunks.try_next().await.map_err(engine::failed)?.unwrap_or_default();
         let media_type = picture_type(&raw.media_type, &first).unwrap_or("text/plain; charset=utf-8");
         Ok::<_, ApiError>((media_type, stream_download(stream::iter([Ok(first)]).chain(chunks))))
     };
@@ -270,7 +270,7 @@ async fn drawn_as(state: &AppState, option: String, size: Size, file: Option<(St
 
 /// The status has been sent by the time a chunk fails, so the error is logged and the transfer is aborted.
 pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(chunks: impl Stream<Item = io::Result<Chunk>> + Send + 'static) -> Body {
-    Body::from_stream(chunks.map_err(crate::engine::failed))
+    Body::from_stream(chunks.map_err(engine::failed))
 }
 
 /// Rows as a file of a name.

@@ -2,20 +2,20 @@
 
 use super::AppState;
 use super::evidence::{answer, stream_download};
-use crate::bundle::{load_outline, stream_bundle};
-use crate::drawing::{as_file, captioned};
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
+use engine::drawing::{as_file, captioned};
 use ledger::event::Profile;
 use ledger::id::Slug;
 use ledger::post_mortem::{Charts, Document, Imprint, chart_file, drawings_of, for_profile, html, markdown, post_mortem};
 use ledger::state::State as Incident;
 use serde::Deserialize;
+use store::bundle::{load_outline, stream_bundle};
 
 /// The style of the HTML file: it holds all it needs.
 const STYLE: &str = concat!(include_str!("../../../style/tokens.css"), include_str!("../../../style/export.css"));
@@ -136,9 +136,9 @@ async fn file(
         if format == Format::Json {
             let open = incident.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
             let outline = load_outline(state.engine.store.as_ref(), state.engine.bodies.as_ref(), &ledger, &slug, open).await;
-            return Ok(stream_download(stream_bundle(outline.map_err(crate::engine::failed)?, state.engine.bodies.clone())));
+            return Ok(stream_download(stream_bundle(outline.map_err(engine::failed)?, state.engine.bodies.clone())));
         }
-        let head = state.engine.store.head(&ledger).await.map_err(crate::engine::failed)?;
+        let head = state.engine.store.head(&ledger).await.map_err(engine::failed)?;
         let document = document(&incident, profile).ok_or(ApiError::Missing)?;
         let charts = if format.has_charts() { state.engine.drawings(&ledger, &incident, &document).await } else { Charts::new() };
         written(format, &document, &exporter, &hex::encode(head.hash), &charts).map(Body::from).ok_or(ApiError::Missing)

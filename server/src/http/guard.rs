@@ -1,7 +1,7 @@
 //! Who is asking, and whether the request comes from our own pages.
 
 use super::{AppState, evidence::answer};
-use app::api::backend::{Session, cookie_named};
+use api::backend::{Session, cookie_named};
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};

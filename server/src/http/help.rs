@@ -1,9 +1,8 @@
 //! Completion for the query editor: what a stream's source knows of metrics, labels and fields.
 
 use super::{AppState, evidence::answer};
-use crate::sources::HelpAsk;
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
@@ -11,6 +10,7 @@ use axum::{Extension, Json};
 use ledger::id::{Slug, StreamKey};
 use ledger::may::{Act, may};
 use serde::Deserialize;
+use sources::HelpAsk;
 
 /// What completion is about.
 #[derive(Deserialize)]

@@ -4,12 +4,12 @@
 //! A request that resumed on a thread last used by another would read that request's signals and be disposed along with it.
 
 use super::evidence::answer;
-use crate::engine::failed;
 use any_spawner::{CustomExecutor, Executor};
 use axum::Router;
 use axum::extract::Request;
 use axum::middleware::{self, Next};
 use axum::response::Response;
+use engine::failed;
 use futures::FutureExt;
 use futures::future::{BoxFuture, LocalBoxFuture};
 use leptos::prelude::Owner;

@@ -1,15 +1,15 @@
 //! Live delivery: the state once, then every event after it, in order, without gaps.
 
 use super::{AppState, evidence::answer, guard::session_token};
-use crate::engine::{Engine, Room};
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use app::live::HEARTBEAT_INTERVAL;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::response::sse::{Event, KeepAlive, Sse};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
+use engine::{Engine, Room};
 use futures::Stream;
 use ledger::actor::Names;
 use ledger::id::Slug;

@@ -1,13 +1,13 @@
 //! The whole log of an incident in chunks, for looking back: every reader gets every event, as on the live stream.
 
 use super::{AppState, evidence::answer};
-use crate::engine::failed;
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
+use engine::failed;
 use ledger::apply::Entry;
 use ledger::history::redactions;
 use ledger::id::Slug;

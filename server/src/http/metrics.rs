@@ -68,7 +68,7 @@ pub async fn healthy() -> &'static str {
 
 /// The store is reachable and has space for a write.
 pub async fn ready(State(state): State<AppState>) -> Response {
-    match state.engine.store.check_ready().await.map_err(crate::engine::failed) {
+    match state.engine.store.check_ready().await.map_err(engine::failed) {
         Ok(()) => "ready\n".into_response(),
         Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("not ready: {error}\n")).into_response(),
     }

@@ -13,17 +13,19 @@ mod status;
 mod timeline;
 mod upload;
 
-pub use assets::{build_id, drawing_code};
+#[doc(hidden)]
+pub use crate::compat::http::*;
+pub use assets::build_id;
 
-use crate::engine::Engine;
+use api::backend::Backend;
 use app::App;
-use app::api::backend::Backend;
 use app::shell::shell;
 use axum::extract::{FromRef, Request};
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use axum::routing::{get, put};
 use axum::{Router, middleware};
+use engine::Engine;
 use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
 use leptos_axum::{LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context};

@@ -1,7 +1,7 @@
 //! The HTTP status of a server function's error. Leptos answers 500 for every one; programs and proxies are told more.
 
 use super::evidence::status_of;
-use app::api::error::ApiError;
+use api::error::ApiError;
 use axum::body::{Body, to_bytes};
 use axum::extract::Request;
 use axum::http::StatusCode;

@@ -2,13 +2,13 @@
 
 use super::AppState;
 use super::evidence::{answer, csv_file, svg};
-use crate::drawing::captioned;
-use crate::engine::csv::{file_of, text};
-use app::api::backend::Session;
-use app::api::error::ApiError;
+use api::backend::Session;
+use api::error::ApiError;
 use axum::Extension;
 use axum::extract::{Path, Query, State};
 use axum::response::Response;
+use engine::csv::{file_of, text};
+use engine::drawing::captioned;
 use ledger::id::Slug;
 use ledger::timeline::Said;
 use ledger::view::timeline::{TimelineAsk, TimelineRow, drawn_alone, entries};

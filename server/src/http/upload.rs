@@ -1,15 +1,15 @@
 //! Files from machines without a browser, and pictures from the clipboard: the bytes become evidence of a stream.
 
 use super::{AppState, evidence::answer, guard::bearer_token};
-use crate::engine::{failed, is_gone, raw_of};
-use app::api::backend::Session;
-use app::api::error::ApiError;
-use app::api::records::TakeOverForm;
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::TakeOverForm;
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use engine::{failed, is_gone, raw_of};
 use evidence::capture_time;
 use evidence::time::{TimeError, parse_moment};
 use futures::StreamExt;
@@ -122,7 +122,7 @@ async fn take(
     may(&room, &actor, Act::Write(&command(None)))?;
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or("application/octet-stream");
     let (raw, sha256) = keep(state, &ledger, media_type, body).await?;
-    let command_id = about.command_id.unwrap_or_else(crate::ids::command);
+    let command_id = about.command_id.unwrap_or_else(engine::ids::command);
     // Alertmanager posts again until it hears a yes, and every few hours while nothing changed: one record is enough.
     let known = match about.timeline {
         Some(Timeline::Alerts) => recorded_as(state, &ledger, stream, (&raw, &sha256)).await?,
@@ -146,7 +146,7 @@ async fn take(
         channel: String::new(),
         stream: stream.clone(),
     };
-    let next = crate::ids::following(&command_id, "timeline");
+    let next = engine::ids::following(&command_id, "timeline");
     // The file is kept in any case; whoever sent it hears what became of its times.
     let told = match state.engine.take_over(&actor, &ledger, &next, &form).await {
         Ok(made) => made.hint.unwrap_or_default(),

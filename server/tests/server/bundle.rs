@@ -6,10 +6,10 @@ use ledger::id::Slug;
 use ledger::post_mortem::post_mortem;
 use ledger::record::decode;
 use ledger::state::State;
-use server::bodies::{Bodies, FileBodies, KnownBody};
-use server::bundle::{Bundle, BundleError, bundle, import, read_all, wrongs};
 use server::demo;
-use server::store::{DataFolder, LedgerKind, Ledgers, SqliteStore};
+use store::bodies::{Bodies, FileBodies, KnownBody};
+use store::bundle::{Bundle, BundleError, bundle, import, read_all, wrongs};
+use store::{DataFolder, LedgerKind, Ledgers, SqliteStore};
 use tempfile::TempDir;
 
 const NOW: Micros = Micros(1_789_200_000_000_000);

@@ -1,7 +1,9 @@
 //! The demo incident holds together: it keeps the product's own rules, and its figures are those of the account.
 
-use app::api::backend::{Backend, Session};
-use app::api::records::Me;
+use api::backend::{Backend, Session};
+use api::records::Me;
+use engine::auth::Auth;
+use engine::{Engine, Parts};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::time::{Micros, Window};
@@ -13,14 +15,12 @@ use ledger::record::{decode, verify};
 use ledger::rules::{Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of};
 use ledger::state::{Answered, Evidence, Finding, Progress, Run, State, What};
 use ledger::view::action::{ActionPage, action_page};
-use server::auth::Auth;
-use server::bodies::FileBodies;
-use server::clock::Clock;
 use server::demo::{self, Told};
-use server::engine::{Engine, Parts};
-use server::sources::{AskRequest, Asked, Sources, read_answer};
-use server::store::{DataFolder, SqliteStore};
+use sources::clock::Clock;
+use sources::{AskRequest, Asked, Sources, read_answer};
 use std::sync::{Arc, LazyLock};
+use store::bodies::FileBodies;
+use store::{DataFolder, SqliteStore};
 use tokio_util::sync::CancellationToken;
 
 static TOLD: LazyLock<Told> = LazyLock::new(|| demo::told().unwrap());
@@ -468,7 +468,7 @@ async fn every_body_that_the_incident_names_is_kept() {
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
     for (_, _, event) in events() {
-        if let Some(raw) = server::bodies::named_by(&event) {
+        if let Some(raw) = store::bodies::named_by(&event) {
             engine.bodies.check(&demo::ledger(), raw).await.unwrap();
         }
     }

@@ -1,7 +1,7 @@
 //! The shape of the file, and the checks that its shape cannot say.
 
 use super::{Auth, ConfigError, Live, Policy, Reach, Secret, SourceConfig};
-use crate::sources::recording::Recording;
+use crate::recording::Recording;
 use evidence::query::SourceKind;
 use reqwest::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, PROXY_AUTHORIZATION};
 use serde::Deserialize;

@@ -1,7 +1,7 @@
 //! Making a recording: real sources are asked, and their answers written down.
 
 use super::{FORMAT, Line, RecordedAnswer, RecordedSource};
-use crate::sources::{NotSent, Sources};
+use crate::{NotSent, Sources};
 use evidence::query::Query;
 use evidence::reading::{Outcome, Reason};
 use std::path::{Path, PathBuf};

@@ -6,7 +6,7 @@ use axum::Router;
 use axum::http::{Method, StatusCode};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
-use server::sources::read_answer;
+use sources::read_answer;
 use tower_http::compression::CompressionLayer;
 
 #[tokio::test]

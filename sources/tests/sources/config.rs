@@ -2,7 +2,7 @@
 
 use super::room::{ONE_SERIES, Room, parse, range};
 use super::stub::Stub;
-use server::config::{Policy, Reach};
+use sources::config::{Policy, Reach};
 
 const SOURCE: &str = "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:9090\"\n";
 

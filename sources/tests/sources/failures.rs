@@ -5,7 +5,7 @@ use super::stub::{Gate, Stub, answer, dead_address, json, pieces, serve_bytes};
 use axum::body::Bytes;
 use axum::http::{StatusCode, header};
 use evidence::reading::{Outcome, Reason};
-use server::sources::Answer;
+use sources::Answer;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 

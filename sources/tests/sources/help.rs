@@ -4,7 +4,7 @@ use super::room::{ONE_SERIES, Room, START, request};
 use super::stub::{Arrived, Gate, Stub, json};
 use axum::http::header;
 use axum::response::Response;
-use server::sources::{HealthState, HelpAsk, HelpItem};
+use sources::{HealthState, HelpAsk, HelpItem};
 use tokio_util::sync::CancellationToken;
 
 const NAMES: &str = r#"{"status":"success","data":["kafka_up","up"]}"#;

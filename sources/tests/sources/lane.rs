@@ -6,11 +6,11 @@ use async_trait::async_trait;
 use evidence::reading::Outcome;
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
-use server::bodies::{Bodies, BodyError, BodyFacts, BodyWriter, KnownBody};
-use server::sources::{AskRequest, Asked};
+use sources::{AskRequest, Asked};
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
+use store::bodies::{Bodies, BodyError, BodyFacts, BodyWriter, KnownBody};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 

@@ -4,7 +4,7 @@ use super::room::{ONE_SERIES, Room, START, range, request};
 use super::stub::Stub;
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
-use server::sources::{Asked, NotSent, Offer};
+use sources::{Asked, NotSent, Offer};
 
 const NOWHERE: &str = "http://127.0.0.1:9";
 

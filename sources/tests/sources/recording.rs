@@ -3,10 +3,10 @@
 use super::room::{ONE_SERIES, Room, START, range};
 use super::stub::{Stub, json};
 use evidence::reading::Outcome;
-use server::clock::Clock;
-use server::config::SourceConfig;
-use server::sources::recording::{Recording, RecordingError, record};
-use server::sources::{HelpAsk, Sources};
+use sources::clock::Clock;
+use sources::config::SourceConfig;
+use sources::recording::{Recording, RecordingError, record};
+use sources::{HelpAsk, Sources};
 use std::sync::Arc;
 
 /// A room in which a recording of `sum(up)` and `max(kafka_lag)` stands for `metrics`.

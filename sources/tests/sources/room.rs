@@ -4,12 +4,12 @@ use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 use ledger::event::BodyRef;
 use ledger::id::LedgerId;
-use server::bodies::{Bodies, FileBodies};
-use server::clock::Clock;
-use server::config::Config;
-use server::sources::{Answer, AskRequest, Asked, Sources};
+use sources::clock::Clock;
+use sources::config::Config;
+use sources::{Answer, AskRequest, Asked, Sources};
 use std::path::Path;
 use std::sync::Arc;
+use store::bodies::{Bodies, FileBodies};
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
@@ -77,7 +77,7 @@ impl Room {
     }
 }
 
-pub fn parse(config: &str) -> Result<Config, server::config::ConfigError> {
+pub fn parse(config: &str) -> Result<Config, sources::config::ConfigError> {
     Config::parse(config, Path::new("inquest.toml"), &|name| (name == "TOKEN").then(|| "s3cret".to_owned()))
 }
 

@@ -2,12 +2,12 @@
 
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
-use server::bodies::{Bodies, BodyError, FileBodies};
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use store::bodies::{Bodies, BodyError, FileBodies};
 use tempfile::TempDir;
 
 const LEDGER: &str = "00000000-0000-7000-8000-000000000001";

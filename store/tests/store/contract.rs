@@ -1,19 +1,19 @@
 //! The contract of the store: every method, on SQLite and on a real Postgres.
 
-use crate::support::postgres::Postgres;
-use crate::support::records::records_after;
+use crate::postgres::Postgres;
+use crate::records::records_after;
 use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
 use futures::future::{BoxFuture, join_all};
 use ledger::event::{Event, Rewritten};
 use ledger::id::{ActorId, CommandId, LedgerId, ParagraphId, Slug};
 use ledger::record::{Envelope, GENESIS, Record, body_sha256, redact, seal, verify};
-use server::store::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore, SqliteStore, StoreError};
 use sqlx::postgres::PgConnectOptions;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor};
 use std::sync::Arc;
 use std::time::Duration;
+use store::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore, SqliteStore, StoreError};
 use tempfile::TempDir;
 
 /// Where one case keeps its data.

@@ -3,16 +3,16 @@
 //! The test runs itself again as a process that writes bodies and records and prints each seq once it is acknowledged, kills it
 //! at a moment of its own choice, and looks at what is on disk. `INQUEST_KILL_ROUNDS` sets how often (50 unless set).
 
+use crate::records::records_after;
 use crate::support::empty_ledger;
-use crate::support::records::records_after;
 use ledger::id::{CommandId, Slug};
 use ledger::record::verify;
-use server::bodies::{Bodies, FileBodies};
-use server::store::{Appended, DataFolder, Ledgers, SqliteStore};
 use std::collections::HashSet;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use store::bodies::{Bodies, FileBodies};
+use store::{Appended, DataFolder, Ledgers, SqliteStore};
 
 /// Names the folder to write to, for the process that writes.
 const FOLDER: &str = "INQUEST_KILL_FOLDER";

@@ -5,7 +5,7 @@ use evidence::time::Micros;
 use ledger::house::HouseEvent;
 use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::record::{Envelope, Record, seal};
-use server::store::Head;
+use store::Head;
 
 /// As many sealed records as are asked for, which continue a ledger after `head`.
 pub fn records_after(head: Head, ledger: &LedgerId, command: &str, count: u64) -> Vec<Record> {

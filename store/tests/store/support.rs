@@ -1,11 +1,8 @@
 //! What several tests of the server need.
 
-pub mod postgres;
-pub mod records;
-
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
-use server::store::{Created, LedgerKind, Ledgers};
+use store::{Created, LedgerKind, Ledgers};
 
 /// 10 September 2026, 11:55 UTC.
 pub const START: Micros = Micros(1_789_041_300_000_000);

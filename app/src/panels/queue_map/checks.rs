@@ -1,12 +1,12 @@
 //! What to check next: the questions that separate the explanations a map leaves, each filed with one key.
 
-use crate::api::records::QueueMapPage;
 use crate::api::write::AskQuestion;
 use crate::panels::desk::Desk;
 use crate::ui::chip::{Chip, chip_list};
 use crate::ui::field::stream_options_with;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
+use api::records::QueueMapPage;
 use evidence::kafka::{Check, Separating};
 use ledger::command::Made;
 use ledger::id::StreamKey;

@@ -1,12 +1,12 @@
 //! Records the map's result as a finding, which can then be pinned to the post-mortem.
 
-use crate::api::records::QueueMapPage;
 use crate::api::write::RecordFinding;
 use crate::live::Live;
 use crate::panels::desk::Desk;
 use crate::panels::small::PinForm;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
+use api::records::QueueMapPage;
 use evidence::kafka::{Conclusion, QueueMap};
 use leptos::prelude::*;
 

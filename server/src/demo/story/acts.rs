@@ -3,7 +3,7 @@
 use super::body::{field, query, quoted, text};
 use super::header::{Options, moment};
 use super::{Attached, Entry, Pictures, Place, Teller};
-use crate::engine::compared;
+use engine::compared;
 use evidence::query::Ask;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;

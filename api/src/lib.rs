@@ -1,0 +1,7 @@
+//! The contract between the engine and its clients: request and response types, errors and the `Backend` trait.
+
+#[cfg(feature = "backend")]
+pub mod backend;
+pub mod error;
+pub mod plan;
+pub mod records;

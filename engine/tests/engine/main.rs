@@ -1,0 +1,16 @@
+//! Tests of the engine on a real store.
+
+#![expect(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "test helpers fail by panicking")]
+
+mod auth;
+mod commands;
+mod feeds;
+mod request_path;
+#[expect(dead_code, reason = "shared with the tests of `sources`")]
+#[path = "../../../sources/tests/sources/room.rs"]
+mod room;
+#[expect(dead_code, reason = "shared with the tests of `sources`")]
+#[path = "../../../sources/tests/sources/stub.rs"]
+mod stub;
+#[path = "../../../store/tests/store/support.rs"]
+mod support;

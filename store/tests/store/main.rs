@@ -1,0 +1,10 @@
+//! Tests of the event store and the blob store.
+
+#![expect(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, reason = "test helpers fail by panicking")]
+
+mod bodies;
+mod contract;
+mod kill;
+mod postgres;
+mod records;
+mod support;
