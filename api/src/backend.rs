@@ -151,6 +151,10 @@ pub trait Backend: Send + Sync + 'static {
     async fn join_with_account(&self, _session: &Session, _secret: &str) -> Result<Slug, ApiError> {
         Err(ApiError::Missing)
     }
+    /// Creates the first account with the secret of the setup link. Returns the session cookie.
+    async fn create_admin(&self, _secret: &str, _name: &str, _password: &str) -> Result<String, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.
     fn uses_https(&self) -> bool {
         false

@@ -51,6 +51,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/search") view={Lazy::<late::Search>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/sign-in") view=SignInPage ssr=SsrMode::Async/>
                 <Route path=path!("/join/:secret") view={Lazy::<late::Join>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/setup/:secret") view={Lazy::<late::Setup>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug") view=WarRoomPage ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/s/:stream") view={Lazy::<late::Stream>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/hypotheses") view={Lazy::<late::Hypotheses>::new()} ssr=SsrMode::Async/>

@@ -10,6 +10,7 @@ pub mod new_incident;
 pub mod post_mortem;
 pub mod queue_map;
 pub mod search;
+mod setup;
 pub mod sign_in;
 pub mod stream;
 pub mod thing;

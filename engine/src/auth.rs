@@ -138,6 +138,10 @@ impl Auth {
         Ok(self.people.list_names().await?)
     }
 
+    pub(crate) async fn has_accounts(&self) -> Result<bool, AuthError> {
+        Ok(!self.people.list_people().await?.is_empty())
+    }
+
     /// Opens a session for a name and its password. After a few wrong passwords the answer takes longer, up to five seconds.
     pub async fn sign_in(&self, name: &str, password: &str, now: Micros) -> Result<SignIn, AuthError> {
         let name = name.trim();

@@ -289,6 +289,10 @@ impl Backend for Engine {
         self.sign_in_person(name, password).await
     }
 
+    async fn create_admin(&self, secret: &str, name: &str, password: &str) -> Result<String, ApiError> {
+        self.redeem_setup_link(secret, name, password).await
+    }
+
     async fn sign_out(&self, cookie: &str) {
         if let Err(error) = self.auth.end_session(cookie).await {
             tracing::warn!(%error, "a session could not be ended");

@@ -30,6 +30,7 @@ mod results;
 mod rooms;
 mod runs;
 mod search;
+mod setup;
 pub mod system_ledger;
 mod taking;
 mod watch;
@@ -86,6 +87,7 @@ struct Inner {
     runs: runs::Runs,
     watches: watch::Watches,
     drawings: Drawings,
+    setup_link: setup::SetupLink,
     demo_users: OnceLock<Vec<DemoPerson>>,
     results: parsing::ParseCache<Slug, ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
@@ -111,6 +113,7 @@ impl Engine {
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
             drawings: Drawings::default(),
+            setup_link: setup::SetupLink::default(),
             demo_users: OnceLock::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),

@@ -6,7 +6,7 @@ use engine::{Engine, Parts};
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::{Config, ConfigError};
-use std::io;
+use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -69,12 +69,17 @@ pub enum ServeError {
 /// # Errors
 /// If it can't start, with what to do about it.
 pub async fn run(options: Options) -> Result<(), ServeError> {
+    run_with_default_config(options, "").await
+}
+
+/// Like [`run`], with the TOML text to use when `options` names no configuration file.
+pub(crate) async fn run_with_default_config(options: Options, default_config: &str) -> Result<(), ServeError> {
     if options.demo && !options.listen.ip().is_loopback() {
         return Err(ServeError::DemoInPublic(options.listen));
     }
     let config = match &options.config {
         Some(file) => Config::load(file)?,
-        None => Config::parse("", "the built-in configuration".as_ref(), &|_| None)?,
+        None => Config::parse(default_config, "the command line".as_ref(), &|_| None)?,
     };
     let folder = DataFolder::create(&options.data)?;
     let store = Arc::new(SqliteStore::open(&folder).await?);
@@ -117,6 +122,15 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
     }
     // People and tests read this line: the address with the port that was really taken.
     println!("listening on http://{address}, data in {}", options.data.display());
+    match engine.create_setup_link().await {
+        // A script may close the pipe after the first line, which would make `println!` panic.
+        Ok(Some(link)) => drop(writeln!(io::stdout(), "Create the administrator account (the link works once): {link}")),
+        Ok(None) => {}
+        Err(error) => tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`"),
+    }
+    if assets::chart_script().is_none() {
+        tracing::warn!("this build has no web assets, so pages have no styles or charts; run `cargo xtask site`");
+    }
     tracing::info!(%address, data = %options.data.display(), "listening");
 
     let prober = tokio::spawn(engine.sources.clone().keep_probing());

@@ -1,7 +1,5 @@
 //! Coming in and going: sessions by password, by join link, and in the demo by picking who one is.
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
-
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::door::{clear_cookie, cookie, door, go_on, invalid, set_cookie, set_zone};
@@ -17,6 +15,15 @@ pub async fn sign_in(name: String, password: String, #[server(default)] next: St
     let (backend, _) = door().await?;
     set_cookie(&backend.sign_in(&name, &password).await?)?;
     go_on(&next);
+    Ok(())
+}
+
+/// Creates the first administrator and signs them in.
+#[server(prefix = "/rpc", endpoint = "create-admin")]
+pub async fn create_admin(secret: String, name: String, password: String) -> Result<(), ApiError> {
+    let (backend, _) = door().await?;
+    set_cookie(&backend.create_admin(&secret, &name, &password).await?)?;
+    go_on("/");
     Ok(())
 }
 

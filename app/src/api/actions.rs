@@ -1,6 +1,5 @@
 //! What concerns actions. Forms as in [`write`](super::write).
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
 use super::codec::Text;

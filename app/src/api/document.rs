@@ -1,7 +1,5 @@
 //! Writes that shape the post-mortem and what comes after it, and the end of a pass. Forms as in [`write`](super::write).
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
-
 use api::error::ApiError;
 use ledger::command::Made;
 use ledger::event::{Part, Profile};

@@ -1,7 +1,5 @@
 //! Writes that concern what proves a claim: controls that can't be run, predictions, contradictions. Forms as in [`write`](super::write).
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
-
 use api::error::ApiError;
 use ledger::command::Made;
 use ledger::event::Score;

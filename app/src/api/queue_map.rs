@@ -1,6 +1,5 @@
 //! The queue map and its readings.
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
 use super::codec::Text;

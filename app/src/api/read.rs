@@ -1,7 +1,5 @@
 //! Reads: GET, so that they can be looked at and cached by nobody but the reader.
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
-
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, PasteRead, ResultView};

@@ -1,7 +1,5 @@
 //! Taking something out of the record. Forms as in [`write`](super::write).
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
-
 use api::error::ApiError;
 use api::records::Redacted;
 use ledger::id::{CommandId, Slug};

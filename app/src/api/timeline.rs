@@ -1,7 +1,6 @@
 //! The timeline: its page, and moments added by the line.
 
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 
 use super::codec::Text;
 use api::error::ApiError;

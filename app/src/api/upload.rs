@@ -1,7 +1,5 @@
 //! Upload tokens: with one, a machine without a browser adds files to one stream.
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
-
 #[cfg(feature = "ssr")]
 use super::door::door;
 use api::error::ApiError;

@@ -2,7 +2,6 @@
 //!
 //! Texts stay as typed. Times may be typed absolute in UTC or relative to now; they are made absolute here.
 
-#![expect(missing_docs, reason = "of each function the macro makes a struct whose fields are the arguments")]
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
 use api::error::ApiError;

@@ -12,6 +12,7 @@ use super::new_incident::NewIncidentPage;
 use super::post_mortem::PostMortemPageView;
 use super::queue_map::QueueMapPageView;
 use super::search::SearchPage;
+use super::setup::SetupPage;
 use super::stream::StreamPageView;
 use super::thing::ThingPageView;
 use super::timeline::TimelinePageView;
@@ -25,7 +26,7 @@ use wasm_split_helpers::{SplitLoaderError, wasm_split};
 /// For each page its route, the part of the code that it is in, and names for the functions that make and fetch it.
 macro_rules! late {
     ($($route:ident: $page:ident in $part:ident, $make:ident, $fetch:ident;)*) => {$(
-        #[doc = concat!("[`", stringify!($page), "`], fetched when it is needed.")]
+        #[doc = concat!("`", stringify!($page), "`, fetched when it is needed.")]
         pub struct $route;
 
         #[wasm_split($part, fallible, preload($fetch))]
@@ -68,6 +69,7 @@ late! {
     NewIncident: NewIncidentPage in doors, new_incident_page, fetch_new_incident;
     Search: SearchPage in doors, search_page, fetch_search;
     Join: JoinPage in doors, join_page, fetch_join;
+    Setup: SetupPage in doors, setup_page, fetch_setup;
 }
 
 /// The router takes clicks before it has a page, and shows the next one only after the first: until then links are the browser's.
@@ -106,7 +108,7 @@ impl Parts {
     /// What the page at an address needs beside the code of the war room: its browser fetches all of it at once.
     pub fn of(&self, path: &str) -> &[String] {
         let part = match path.split('/').skip(1).collect::<Vec<_>>().as_slice() {
-            ["" | "new" | "search"] | ["join", _] => "doors",
+            ["" | "new" | "search"] | ["join" | "setup", _] => "doors",
             ["i", _, "timeline" | "leadership" | "queue-map"] => "pictures",
             ["i", _, "post-mortem" | "brief"] => "papers",
             ["i", _, _] | ["i", _, "s", _] => "desk",

@@ -36,13 +36,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
     arguments.logs.start();
     let Arguments { listen, data, config, .. } = arguments;
     match data {
-        Some(data) => serve(Options { listen, data, config, demo: true }).await,
+        Some(data) => serve(Options { listen, data, config, demo: true }, "").await,
         None => {
             let folder = tempfile::Builder::new()
                 .prefix("inquest-demo-")
                 .tempdir()
                 .map_err(|error| Problem::new("could not create a throw-away folder for the demo", &error, "Name a folder with --data."))?;
-            serve(Options { listen, data: folder.path().to_owned(), config, demo: true }).await
+            serve(Options { listen, data: folder.path().to_owned(), config, demo: true }, "").await
         }
     }
 }

@@ -11,7 +11,7 @@ pub(super) struct Logs {
     #[arg(long, value_enum, default_value_t = Format::Text, value_name = "FORMAT")]
     log_format: Format,
     /// What is logged: error, warn, info, debug, or parts such as info,sources=debug
-    #[arg(long, default_value = "info", value_name = "FILTER", env = "INQUEST_LOG")]
+    #[arg(long, default_value = "info", value_name = "FILTER", env = "INQUEST_LOG", value_parser = parse_filter)]
     log: EnvFilter,
 }
 

@@ -39,7 +39,7 @@ pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, ne
 
 /// Pages that only somebody signed in can see. Their data routes answer 401 by themselves.
 fn is_page(path: &str) -> bool {
-    let open = path.starts_with("/sign-in") || path.starts_with("/join/") || path.starts_with("/rpc/");
+    let open = path.starts_with("/sign-in") || path.starts_with("/join/") || path.starts_with("/setup/") || path.starts_with("/rpc/");
     let data = matches!(path.split('/').collect::<Vec<_>>().as_slice(), ["", "i", _, "state" | "live" | "log"])
         || path.ends_with("/raw")
         || path.ends_with("/chart.json")

@@ -1,0 +1,46 @@
+//! Creates the first administrator through a one-time link.
+
+use crate::auth::{AuthError, NewPerson};
+use crate::backend::refused;
+use crate::{Engine, failed, ids, system_ledger};
+use api::error::ApiError;
+use ledger::house::HouseEvent;
+use sha2::{Digest, Sha256};
+use tokio::sync::Mutex;
+
+const ACTION: &str = "create the administrator";
+
+/// The hash of the setup link's secret. It is kept in memory only, so a restart invalidates the link.
+#[derive(Default)]
+pub(crate) struct SetupLink(Mutex<Option<[u8; 32]>>);
+
+impl Engine {
+    /// Returns the URL that creates the first administrator, or `None` if an account exists.
+    pub async fn create_setup_link(&self) -> Result<Option<String>, AuthError> {
+        if self.auth.has_accounts().await? {
+            return Ok(None);
+        }
+        let secret = hex::encode(ids::nonce()?);
+        *self.0.setup_link.0.lock().await = Some(Sha256::digest(&secret).into());
+        Ok(Some(format!("{}/setup/{secret}", self.public_url)))
+    }
+
+    /// Creates the administrator and returns their session cookie. The link survives a rejected name or password.
+    pub(crate) async fn redeem_setup_link(&self, secret: &str, name: &str, password: &str) -> Result<String, ApiError> {
+        // Held until the account exists, so that concurrent requests cannot both succeed.
+        let expected = self.0.setup_link.0.lock().await;
+        if *expected != Some(Sha256::digest(secret).into()) || self.auth.has_accounts().await.map_err(failed)? {
+            return Err(
+                refused(ACTION, "this setup link is no longer valid", "Sign in, or use the link that the server printed last.").into()
+            );
+        }
+        let now = self.clock.now();
+        let created = self.auth.add_person(NewPerson { name, admin: true, agent: false }, password, now).await;
+        let actor = created.map_err(|error| match error {
+            AuthError::Store(_) | AuthError::Random(_) => failed(error),
+            _ => refused(ACTION, &error.to_string(), "Correct it and try again.").into(),
+        })?;
+        system_ledger::note(self.store.as_ref(), now, &HouseEvent::PersonAdded { actor: actor.clone() }).await.map_err(failed)?;
+        self.auth.session_for(&actor, now).await.map_err(failed)
+    }
+}
