@@ -34,3 +34,34 @@ impl Logs {
         }
     }
 }
+
+/// Log targets of release 0.1.0 and the targets that replace them.
+const MOVED_TARGETS: [(&str, &str); 10] = [
+    ("server=", "engine="),
+    ("server=", "sources="),
+    ("server=", "store="),
+    ("server::auth", "engine::auth"),
+    ("server::bodies", "store"),
+    ("server::bundle", "store::bundle"),
+    ("server::drawing", "engine::drawing"),
+    ("server::engine", "engine"),
+    ("server::sources", "sources"),
+    ("server::store", "store"),
+];
+
+fn parse_filter(text: &str) -> Result<EnvFilter, tracing_subscriber::filter::ParseError> {
+    let mut directives = vec![text.to_owned()];
+    for (old, new) in MOVED_TARGETS {
+        directives.extend(text.split(',').filter_map(|directive| Some(format!("{new}{}", directive.strip_prefix(old)?))));
+    }
+    directives.join(",").parse()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_released_target_selects_the_crate_that_it_moved_to() {
+        let filter = super::parse_filter("warn,server::sources=debug").unwrap().to_string();
+        assert!(filter.split(',').any(|directive| directive == "sources=debug"), "{filter}");
+    }
+}
