@@ -1,4 +1,4 @@
-//! What the interface needs of the server. The server implements it; `app` stays free of stores and sockets.
+//! The server operations that clients call, as a trait so that clients depend on no I/O.
 
 use super::error::ApiError;
 use super::records::{
@@ -17,14 +17,14 @@ use ledger::ratings::Ratings;
 use ledger::state::State;
 use std::sync::Arc;
 
-/// Who makes the request, as the session layer found. Never made of anything the request says about itself.
+/// The caller, as authenticated by the session layer. Never trust identity claimed in a request.
 #[derive(Clone, Debug)]
 pub struct Session {
-    /// Who, if anybody.
+    /// `None` if not signed in.
     pub me: Option<Me>,
-    /// The incident a link guest is bound to.
+    /// The only incident that a guest may access.
     pub only: Option<Slug>,
-    /// The zone that they see beside UTC, by its name.
+    /// The name of the time zone shown next to UTC.
     pub zone: Option<String>,
 }
 
@@ -35,7 +35,6 @@ impl Session {
     }
 }
 
-/// The value of one cookie of a request.
 pub fn cookie_named<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     let all = headers.get_all(header::COOKIE).into_iter().filter_map(|value| value.to_str().ok());
     all.flat_map(|value| value.split(';'))
@@ -44,47 +43,41 @@ pub fn cookie_named<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
         .map(|(_, value)| value)
 }
 
-/// An incident at one seq, for a reader who may read it.
+/// An incident at one sequence number, loaded for an authorized reader.
 #[derive(Clone)]
 pub struct Room {
-    /// The frame of its pages.
     pub frame: Frame,
-    /// The state; as it was if a time was asked for.
+    /// The state at the requested time.
     pub state: Arc<State>,
-    /// The state as it is, whatever was asked for.
+    /// The current state, regardless of the requested time.
     pub now: Arc<State>,
-    /// Who is called what.
     pub names: Arc<Names>,
 }
 
-/// The server, as the interface sees it. Every method authorises by the session it is given.
+/// Server operations. Each method authorizes against the session it is given.
 #[async_trait]
 pub trait Backend: Send + Sync + 'static {
-    /// A zone by its name, with the changes of its clocks around a time.
+    /// Looks up a time zone, including its offset transitions near `around`.
     fn zone(&self, name: &str, around: Micros) -> Option<Zone>;
-    /// The server's clock.
     fn now(&self) -> Micros;
-    /// The list of incidents.
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError>;
-    /// An incident for reading, as it is or as it was believed at a time.
+    /// Loads an incident's current state, or its state as of `at`.
     async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<Room, ApiError>;
-    /// Opens an incident and answers its address.
+    /// Opens a new incident.
     async fn open(&self, session: &Session, command_id: CommandId, command: Command) -> Result<Slug, ApiError>;
-    /// Carries a command out: state, `may`, `decide`, append; again on a conflict.
+    /// Authorizes and executes a command, retrying on a write conflict.
     async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<Made, ApiError>;
-    /// The state after an event, for comparing.
     async fn state_after(&self, session: &Session, slug: &Slug, seq: u64) -> Result<State, ApiError>;
-    /// Searches all incidents that this reader may see.
+    /// Searches all incidents visible to the caller.
     async fn search(&self, session: &Session, text: &str) -> Result<Hits, ApiError>;
-    /// Says what a redaction would take out.
+    /// Previews a redaction.
     async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<Redacted, ApiError>;
-    /// Takes something out of the record.
     async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<Redacted, ApiError>;
-    /// Puts a query in its source's line.
+    /// Queues a query.
     async fn run(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RunForm) -> Result<RunStarted, ApiError>;
-    /// Reads what an action is to change.
+    /// Parses the expected effect of an action.
     async fn effect(&self, session: &Session, slug: &Slug, form: EffectForm) -> Result<Effect, ApiError>;
-    /// Compares the metric of an action before and after, by what the two answers hold.
+    /// Compares an action's metric between the results from before and after it.
     async fn measure(
         &self,
         session: &Session,
@@ -93,31 +86,31 @@ pub trait Backend: Send + Sync + 'static {
         action: ActionId,
         windows: (EvidenceId, EvidenceId),
     ) -> Result<Made, ApiError>;
-    /// How an answer moved from one window to another, in words.
+    /// Summarizes the change in a result between two windows.
     async fn moved(&self, session: &Session, slug: &Slug, evidence: EvidenceId, windows: (Window, Window)) -> Result<String, ApiError>;
-    /// Stops a query that waits or runs.
+    /// Cancels a queued or running query.
     async fn cancel(&self, session: &Session, slug: &Slug, command_id: CommandId, evidence: EvidenceId) -> Result<(), ApiError>;
-    /// Reads a pasted text; asks nothing.
+    /// Parses pasted text without contacting a source.
     async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<PasteRead, ApiError>;
-    /// The ratings that this reader may see.
+    /// Returns the ratings visible to the caller.
     async fn ratings(&self, session: &Session, slug: &Slug) -> Result<Ratings, ApiError>;
-    /// What an evidence's answer holds.
     async fn result(&self, session: &Session, slug: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError>;
-    /// What of an evidence has a time; with these words in it.
+    /// Lists the timestamped entries in a piece of evidence that contain `words`.
     async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, words: &str) -> Result<Timed, ApiError>;
-    /// Puts entries of an evidence on the timeline.
+    /// Imports entries from evidence into the timeline.
     async fn take_over(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeOverForm) -> Result<Made, ApiError>;
-    /// Asks a query again that feeds the timeline, up to now, and puts there what is new; answers once that is done.
+    /// Reruns a timeline feed's query up to now and waits until its new entries are imported.
     async fn feed_timeline(&self, session: &Session, slug: &Slug, command_id: CommandId, first: EvidenceId) -> Result<Made, ApiError>;
-    /// Who leads how much, by the evidence that a state holds.
+    /// Analyzes partition leadership from the evidence in `state`.
     async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipAsk) -> Result<LeadershipPage, ApiError>;
-    /// Where requests spend their time, by the evidence that a state holds.
+    /// Analyzes where requests spend their time from the evidence in `state`.
     async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapAsk) -> Result<QueueMapPage, ApiError>;
-    /// Puts the queries for a queue map in the line of a stream's source.
+    /// Queues the queries for a queue map.
     async fn take_queue_map(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeMapForm) -> Result<MapTaken, ApiError>;
-    /// Puts the query for a reading of leadership in the line of a stream's source.
+    /// Queues a partition leadership query.
     async fn take_leadership(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeForm) -> Result<RunStarted, ApiError>;
-    /// Adds material with bytes (a paste, a picture) in one act.
+    /// Stores an attachment, such as pasted text or an image, and executes the command that adds
+    /// it.
     async fn add_bytes(
         &self,
         session: &Session,
@@ -127,7 +120,7 @@ pub trait Backend: Send + Sync + 'static {
         media_type: &str,
         bytes: &[u8],
     ) -> Result<Made, ApiError>;
-    /// Makes a join link.
+    /// Creates a join link that expires after `hours`.
     async fn join_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError>;
     /// Lists an incident's active join links, newest first.
     async fn list_join_links(&self, _session: &Session, _slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
@@ -137,15 +130,14 @@ pub trait Backend: Send + Sync + 'static {
     async fn revoke_join_link(&self, _session: &Session, _slug: &Slug, _link: &str) -> Result<(), ApiError> {
         Err(ApiError::Missing)
     }
-    /// Makes an upload token for a stream, good for so many hours.
+    /// Creates an upload token that expires after `hours`.
     async fn upload_token(&self, session: &Session, slug: &Slug, stream: &StreamKey, hours: u32) -> Result<UploadToken, ApiError>;
-    /// Revokes all upload tokens of a stream; answers how many were still good.
+    /// Revokes a stream's upload tokens and returns how many were still valid.
     async fn end_upload_tokens(&self, session: &Session, slug: &Slug, stream: &StreamKey) -> Result<u64, ApiError>;
-    /// Signs in with a name and a password; answers the cookie's value.
+    /// Returns the session cookie's value.
     async fn sign_in(&self, name: &str, password: &str) -> Result<String, ApiError>;
-    /// Ends the session of this cookie value.
     async fn sign_out(&self, cookie: &str);
-    /// Comes in by a join link under a name; answers the cookie's value and the incident.
+    /// Joins as a guest. Returns the session cookie's value and the incident's slug.
     async fn join(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError>;
     /// Follows a join link without giving up the caller's account. Returns the incident.
     async fn join_with_account(&self, _session: &Session, _secret: &str) -> Result<Slug, ApiError> {
@@ -159,8 +151,8 @@ pub trait Backend: Send + Sync + 'static {
     fn uses_https(&self) -> bool {
         false
     }
-    /// Only in the demo: becomes somebody; answers the cookie's value.
+    /// Demo only: switches user and returns the session cookie's value.
     async fn become_person(&self, person: &str) -> Result<String, ApiError>;
-    /// Only in the demo: who one may be.
+    /// Demo only: lists the users a visitor can switch to.
     async fn demo_people(&self) -> Vec<DemoPerson>;
 }

@@ -1,34 +1,29 @@
-//! What a server function answers when it does not do what was asked.
+//! The error type of all API calls.
 
 use ledger::refusal::{Refusal, RefusalKind};
 use serde::{Deserialize, Serialize};
 
-/// The one error type of the interface. Nothing typed is lost with it: forms keep their fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(tag = "error", rename_all = "snake_case")]
 pub enum ApiError {
-    /// Nobody is signed in.
     #[error("nobody is signed in")]
     SignIn,
-    /// The incident is not there, or not for this reader: the same answer.
+    /// Not found or not accessible. The two cases are deliberately indistinguishable.
     #[error("there is no such page for you")]
     Missing,
-    /// The command was refused; nothing was written.
+    /// The command was refused and nothing was written.
     #[error("{}: {}", .refusal.what, .refusal.why)]
     Refused {
-        /// Why, and what to do.
         refusal: Refusal,
     },
-    /// The server failed. The details are in its log under the reference.
+    /// An internal error. `reference` identifies the log line with the details.
     #[error("the server could not do it (reference {reference})")]
     Failed {
-        /// Finds the log line.
         reference: String,
     },
-    /// The server was not reached, or what it said was not understood.
+    /// The server was unreachable or its response could not be decoded.
     #[error("the server was not reached: {detail}")]
     Unreached {
-        /// The browser's words.
         detail: String,
     },
 }
@@ -40,7 +35,7 @@ impl ApiError {
         Refusal::new(RefusalKind::ReadOnly, "could not save", "the server's disk is full", hint).into()
     }
 
-    /// What to do next, in one sentence.
+    /// A suggested next step for the user.
     pub fn todo(&self) -> String {
         match self {
             Self::SignIn => "Sign in and try again; what you typed is kept.".to_owned(),

@@ -1,4 +1,5 @@
-//! The contract between the engine and its clients: request and response types, errors and the `Backend` trait.
+//! The contract between the engine and its clients: request and response types, errors and the
+//! `Backend` trait.
 
 #[cfg(feature = "backend")]
 pub mod backend;

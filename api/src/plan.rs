@@ -1,59 +1,53 @@
-//! What a query form will really ask: the absolute window, the step and the number of points, before anything is sent.
+//! Resolves a query form to an absolute window, a step and a point count.
 //!
-//! Pure: the server uses the same code when it makes a typed window absolute, so the sentence in the form is what runs.
+//! The browser's preview and the server share this code, so the preview matches the query sent.
 
 use evidence::time::{Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_moment, parse_window};
 
-/// How many points a range query aims at when no step is named.
+/// The target point count of a range query without an explicit step.
 pub const USUAL_POINTS: u32 = 250;
 
-/// The word in the step field that asks for one point at the end of the window.
+/// The value of the step field that selects an instant query.
 pub const INSTANT: &str = "instant";
 
-/// Stands in the step field between the step and the length of the pieces the window is asked in: `60 s in pieces of 2h`.
+/// Separates the step from the piece length in the step field: `60 s in pieces of 2h`.
 pub const IN_PIECES: &str = " in pieces of ";
 
-/// What a query form will ask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// The absolute window.
     pub window: Window,
-    /// How the window is cut into points.
     pub step: Step,
 }
 
-/// How a window is cut into points.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A point every so many seconds.
     Every {
-        /// Seconds between points.
         secs: u32,
-        /// Nobody named it: it was chosen.
+        /// Whether the step was chosen automatically.
         chosen: bool,
-        /// Asked in consecutive pieces of at most so many seconds.
+        /// Splits the window into consecutive requests of at most this length.
         piece_secs: Option<u32>,
     },
-    /// One point, at the end of the window.
+    /// One point at the end of the window.
     Instant,
-    /// The language has no steps.
+    /// The query language has no step.
     None,
 }
 
-/// The step for a window when none is named, in seconds: round, and within the source's limit of points.
+/// Picks a round step, in seconds, that stays within the source's point limit.
 pub fn chosen_step(window: Window, max_points: u32) -> u32 {
     default_step(window, USUAL_POINTS.min(max_points))
 }
 
-/// Reads the fields of a query form. An empty end is now, an empty start an hour before `now`.
+/// Parses a query form. `from` defaults to an hour ago and `to` to now.
 ///
 /// # Errors
-/// [`TimeError`] for a time or a step that can't be read; its words say how to write one.
+/// [`TimeError`] if a time or the step is invalid.
 pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_points: u32) -> Result<Plan, TimeError> {
     let filled = |text: &str, usual: &'static str| if text.trim().is_empty() { usual.to_owned() } else { text.to_owned() };
     let (from, to) = (filled(from, "now-1h"), filled(to, "now"));
     if language == "promql" && step.trim() == INSTANT {
-        // Only the end is asked for; a start that is later, or can't be read, is no reason to refuse.
+        // An instant query uses only the end, so an invalid or later start is tolerated.
         let end = parse_moment(&to, now)?;
         let start = parse_moment(&from, now).map_or(end, |start| start.min(end));
         return Ok(Plan { window: Window { start, end }, step: Step::Instant });
@@ -62,7 +56,7 @@ pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_p
     let step = match (language, step.trim()) {
         ("promql", "") => Step::Every { secs: chosen_step(window, max_points), chosen: true, piece_secs: None },
         ("promql", text) => {
-            // People write "60 s" as often as "60s".
+            // Accept both "60 s" and "60s".
             let secs = |text: &str| parse_duration(&text.replace(' ', ""));
             let (step, piece) = text.split_once(IN_PIECES).map_or((text, None), |(step, piece)| (step, Some(piece)));
             Step::Every { secs: secs(step)?, chosen: false, piece_secs: piece.map(secs).transpose()? }
@@ -73,7 +67,7 @@ pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_p
 }
 
 impl Plan {
-    /// Points in each series; none where the language has no steps.
+    /// Points per series, or `None` if the language has no step.
     pub fn points(&self) -> Option<i64> {
         match self.step {
             Step::Every { secs, .. } => Some(self.window.secs() / i64::from(secs.max(1)) + 1),
@@ -82,7 +76,7 @@ impl Plan {
         }
     }
 
-    /// `10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s, 181 points`.
+    /// For example, `10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s, 181 points`.
     pub fn sentence(&self) -> String {
         let window = self.window.text();
         match (self.step, self.points()) {

@@ -1,4 +1,4 @@
-//! What crosses between server and browser beside the ledger's own views.
+//! Request and response types, in addition to the views defined in `ledger`.
 
 mod found;
 mod leadership;
@@ -29,69 +29,58 @@ use ledger::view::row::IncidentRow;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Who is looking.
+/// The signed-in user.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Me {
-    /// Their id and door.
     pub actor: Actor,
-    /// Their name.
     pub name: Name,
 }
 
-/// Everything an incident page needs beside its own view.
+/// The data shared by all pages of an incident.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Frame {
-    /// The incident's address.
     pub slug: Slug,
-    /// Who is looking.
     pub me: Me,
-    /// The head of every page.
     pub header: Header,
-    /// The streams, for the tabs: address and name.
+    /// The key and name of each stream.
     pub streams: Vec<(StreamKey, String)>,
-    /// The seq this page was made at; live events follow after it.
+    /// The sequence number at render time. Live updates resume after it.
     pub seq: u64,
-    /// The time it shows, if that is not now.
+    /// Set when the page shows a past state.
     pub as_of: Option<AsOf>,
-    /// Where the log ends now.
     pub log: LogEnd,
-    /// Grows into the command ids of this page's forms; made by the server, so that both sides render the same.
+    /// The seed for the command IDs of forms, shared so that server and browser render the same
+    /// IDs.
     pub command_seed: String,
-    /// The server's clock when the page was made.
+    /// The server's time at render.
     pub now: Micros,
-    /// The zone that the reader sees beside UTC.
+    /// The time zone shown next to UTC.
     pub zone: Option<Zone>,
-    /// The sources its streams ask, with their health.
+    /// The sources used by the incident's streams.
     pub sources: Vec<SourceCard>,
-    /// The build of server and browser code; a difference asks for a reload.
+    /// The server's build ID. The browser prompts for a reload if its own differs.
     pub build: String,
-    /// Only in the demo: who one may be.
+    /// The users a demo visitor can switch to; empty outside the demo.
     pub demo: Vec<DemoPerson>,
 }
 
-/// A page: its frame and its view.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Page<V> {
-    /// The frame.
     pub frame: Frame,
-    /// The view.
     pub view: V,
 }
 
-/// The list of incidents.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Incidents {
-    /// Who is looking.
     pub me: Me,
     /// Newest first.
     pub rows: Vec<(Slug, IncidentRow)>,
-    /// What a new incident can be wired to.
+    /// The sources available to a new incident.
     pub sources: Vec<SourceCard>,
     /// As in [`Frame`].
     pub command_seed: String,
-    /// The server's clock.
     pub now: Micros,
-    /// Only in the demo: who one may be.
+    /// As in [`Frame`].
     pub demo: Vec<DemoPerson>,
 }
 
@@ -108,162 +97,138 @@ pub struct IncidentPage {
     pub open: usize,
 }
 
-/// Somebody a visitor of the demo may be.
+/// A user that a demo visitor can switch to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DemoPerson {
-    /// Whom.
     pub actor: ActorId,
-    /// The name.
     pub name: String,
-    /// What they do in the demo incident, in words.
+    /// A description of their role in the demo incident.
     pub does: String,
 }
 
 /// A configured source, without secrets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SourceCard {
-    /// Its name in the configuration.
     pub name: String,
-    /// What it is.
     pub kind: SourceKind,
-    /// The product it says it is, with its version, once known.
+    /// Product and version, once known.
     pub build: Option<String>,
-    /// A recording answers in its place.
+    /// Whether responses are replayed from a recording.
     pub recording: bool,
-    /// The index a search asks if none is named.
+    /// The default index for searches.
     pub index: String,
-    /// The date field a window is applied to.
+    /// The date field that time windows filter on.
     pub time_field: String,
-    /// The limits in words, one each: name and value with unit.
+    /// The limits as label and formatted value.
     pub policy: Vec<(String, String)>,
-    /// The most points a series may have.
+    /// The limit on points per series.
     pub max_points: u32,
-    /// How it answers.
     pub health: Health,
-    /// Who waits and who runs, in order.
+    /// Running and queued queries, in order.
     pub line: Vec<Waiting>,
 }
 
-/// How a source answers.
+/// The result of a source's latest health check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Health {
-    /// Nobody has asked it yet.
+    /// Not checked yet.
     Unknown,
-    /// It answers.
+    /// Healthy.
     Answers {
-        /// After so many milliseconds.
+        /// The response time.
         millis: u32,
-        /// When that was seen.
         at: Micros,
-        /// Its clock against ours, milliseconds, if it told one.
+        /// How far the source's clock is ahead of the server's, if known.
         skew_millis: Option<i64>,
     },
-    /// It does not.
     Fails {
-        /// Why, and what to do.
         reason: Reason,
-        /// Since when.
         since: Micros,
     },
 }
 
-/// The page of all hypotheses as one reader sees it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Hypotheses {
-    /// What all readers see.
     pub page: HypothesesPage,
-    /// The matrix of the ratings this reader may see.
+    /// Contains only the ratings visible to the reader.
     pub matrix: Matrix,
 }
 
-/// A query in a source's line.
+/// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waiting {
-    /// The incident it belongs to.
     pub slug: Slug,
-    /// Which.
     pub evidence: EvidenceId,
-    /// The stream that asks.
     pub stream: StreamKey,
-    /// Since when.
     pub since: Micros,
-    /// Its place among those that wait, from 1; 0: it runs.
+    /// The 1-based queue position, or 0 if running.
     pub place: u32,
-    /// Its answer is here and could not be written yet; the server keeps trying.
+    /// The response arrived but could not be saved yet. The server keeps retrying.
     pub unsaved: bool,
 }
 
-/// A query as a form sends it: relative input is made absolute by the server, which shows what it will run.
+/// The raw fields of a query form. The server resolves relative times.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunForm {
-    /// The stream that asks.
     pub stream: StreamKey,
     /// `promql`, `dsl`, `lucene` or `esql`.
     pub language: String,
-    /// The text.
     pub text: String,
-    /// From: absolute UTC or relative (`-3h`).
+    /// Absolute UTC or relative (`-3h`).
     pub from: String,
-    /// To: absolute UTC or relative (`now`).
+    /// Absolute UTC or relative (`now`).
     pub to: String,
-    /// Seconds between points, or a duration such as `1m`; empty: chosen; `instant`: one point at the end.
+    /// Seconds, a duration such as `1m`, `instant`, or empty for automatic.
     pub step: String,
-    /// The date field the window is applied to; empty: the source's; `-`: none, the body speaks for itself.
+    /// The date field to filter on. Empty uses the source's default and `-` disables the filter.
     pub time_field: String,
-    /// Index; empty: the source's.
+    /// Empty uses the source's default.
     pub index: String,
-    /// Lines to bring, for a query string.
+    /// The number of documents to fetch for a query string.
     pub size: String,
-    /// For which question.
     pub question: Option<QuestionId>,
-    /// The record it repeats.
     pub rerun_of: Option<EvidenceId>,
-    /// The absence it is to prove.
+    /// The zero or no-data result that this query is a control for.
     pub control_of: Option<EvidenceId>,
-    /// What is expected of it.
     pub expects: Option<Expecting>,
 }
 
-/// What an action is to change, as typed.
+/// The raw form fields describing an action's expected effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EffectForm {
-    /// The stream that asks.
     pub stream: StreamKey,
-    /// The metric in PromQL.
+    /// A PromQL expression.
     pub metric: String,
-    /// Where it is expected to move.
     pub direction: Direction,
-    /// The length of the window before, minutes; empty: 10.
+    /// The length of the window before the action. Defaults to 10.
     pub before_mins: String,
-    /// How long after the action the window after begins, minutes; empty: 0.
+    /// The delay between the action and the second window. Defaults to 0.
     pub settle_mins: String,
-    /// The length of the window after, minutes; empty: 10.
+    /// The length of the second window. Defaults to 10.
     pub after_mins: String,
 }
 
-/// What became of a run.
+/// The outcome of submitting a query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "snake_case")]
 pub enum RunStarted {
-    /// It is in line; the answer comes with the live events.
+    /// Queued. The result arrives as a live update.
     InLine {
-        /// What it will be.
         evidence: EvidenceId,
-        /// What is really asked.
+        /// The query with its window resolved.
         query: Query,
     },
-    /// It was not sent. It is kept as a try.
+    /// Rejected before sending, and recorded as an attempt.
     NotSent {
-        /// Why, and what to do.
         reason: Reason,
-        /// What would pass, best first.
+        /// Acceptable alternatives, best first.
         offers: Vec<Offer>,
     },
 }
 
 impl RunStarted {
-    /// What the form that started it says.
+    /// The status message for the form.
     pub fn message(&self) -> String {
         match self {
             Self::InLine { evidence, .. } => format!("In line as {evidence}."),
@@ -272,140 +237,113 @@ impl RunStarted {
     }
 }
 
-/// A query that would pass.
+/// An alternative to a rejected query that is within the source's limits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Offer {
-    /// What is different, in words.
+    /// Describes how it differs from the rejected query.
     pub words: String,
-    /// The query.
     pub query: Query,
 }
 
-/// What a pasted text was read as.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PasteRead {
-    /// A query for one of the streams: ready to be run.
     Query {
-        /// The configured source it belongs to, if its address says so.
+        /// The configured source that matches the pasted URL.
         source: Option<String>,
-        /// The stream whose source it belongs to, if one does.
+        /// A stream that uses that source.
         stream: Option<StreamKey>,
-        /// The query, absolute.
         query: Box<Query>,
-        /// What was made absolute or left out.
+        /// Explains which parts were resolved or dropped.
         notes: Vec<String>,
     },
-    /// An alert: title, onset, labels, and a first query if it names one.
     Alert {
-        /// What is failing.
         title: String,
-        /// When it began.
         onset: Option<Micros>,
-        /// Its labels.
         labels: BTreeMap<String, String>,
-        /// The source of the query, if known.
         source: Option<String>,
-        /// The stream of the incident that asks it, if one does.
+        /// A stream that uses the query's source.
         stream: Option<StreamKey>,
-        /// The query it fired on.
+        /// The query that triggered the alert.
         query: Option<Box<Query>>,
     },
-    /// An address that can't be asked here.
+    /// A URL that cannot be run as a query.
     Link {
-        /// The address.
         url: String,
-        /// Why.
         why: String,
     },
-    /// Plain text.
     Text,
 }
 
-/// What an answer holds, cut to what a page shows.
+/// A query result or attachment, truncated for display.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ResultView {
-    /// Which evidence.
     pub evidence: EvidenceId,
-    /// What it holds.
     pub holds: Holds,
-    /// What a pasted text that is understood says; empty where the record has the sentence.
+    /// A summary of recognized pasted text. Empty if the evidence has its own summary.
     pub sentence: String,
-    /// The first part of the raw answer.
+    /// The beginning of the raw response.
     pub raw_head: String,
-    /// Size of the raw answer in bytes.
     pub raw_bytes: u64,
-    /// A copyable curl of the very request, secrets left out.
+    /// The request as a curl command, without secrets.
     pub curl: Option<String>,
-    /// The same query in the source's own pages.
+    /// A link to the query in the source's own UI.
     pub link_out: Option<String>,
-    /// sha256 of the raw answer in hex, while it is there.
+    /// The hex SHA-256 of the raw response, unless it was redacted.
     pub sha256: Option<String>,
 }
 
-/// The shapes a page can show.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Holds {
-    /// Nothing to draw.
     Nothing,
-    /// It was taken out of the record.
+    /// Redacted.
     TakenOut,
-    /// Series: the chart is drawn from the chart address; this is the table under it.
+    /// The table shown under a time series chart. The chart is loaded separately.
     Series {
-        /// One row a series: labels, points, lowest, highest, last; numbers in the source's text.
         rows: Vec<SeriesRow>,
-        /// How many there are in all.
+        /// The number of series before truncation.
         total: u64,
-        /// More than one point somewhere: a chart helps.
+        /// Whether a chart is available.
         chart: bool,
-        /// Of few series over time: the values side by side, at some of the times.
+        /// Values side by side at sampled timestamps, if there are only a few series.
         by_time: Option<Table>,
-        /// How many times there are in all.
+        /// The number of timestamps before sampling.
         times: u64,
     },
-    /// A table.
     Table {
-        /// Its first rows.
         table: Table,
-        /// Rows in all.
+        /// The number of rows before truncation.
         total: u64,
-        /// Whether a chart can be drawn of it.
+        /// Whether a chart is available.
         chart: bool,
     },
-    /// Documents.
+    /// Log lines or search hits.
     Lines {
-        /// The lines.
         lines: Vec<Line>,
-        /// How many match.
         total: Total,
-        /// Their times name their zone; else they are read as UTC, and may be of another clock.
+        /// Whether timestamps include a time zone. If not, UTC is assumed.
         zoned: bool,
     },
-    /// Plain text: a file, a paste.
     Text,
-    /// A picture, at this address.
+    /// An image and its URL.
     Picture {
-        /// Where.
         address: String,
     },
 }
 
-/// A series in the table.
+/// Statistics of one series. Numbers keep the source's formatting.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SeriesRow {
-    /// Its labels as PromQL writes them.
+    /// The labels in PromQL notation.
     pub name: String,
-    /// Its points.
     pub points: u64,
-    /// The lowest finite value.
     pub lowest: String,
-    /// The highest finite value.
     pub highest: String,
-    /// The last value, whatever it is.
+    /// May be NaN or infinite.
     pub last: String,
-    /// Samples that are NaN or infinite; not in lowest and highest.
+    /// The number of NaN or infinite samples, which `lowest` and `highest` ignore.
     pub odd: u64,
-    /// Spans without samples inside the window.
+    /// The number of intervals without samples.
     pub gaps: u64,
 }

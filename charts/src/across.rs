@@ -1,39 +1,35 @@
-//! What lies across a chart of time: stretches in which nothing at all was sampled, and moments that cite the evidence.
+//! Overlays for time charts: intervals without samples, and timeline annotations.
 //!
-//! They are put into the finished option: charming's areas know one look for all of them.
+//! These edit the serialized option, because charming cannot style mark areas individually.
 
 use super::{MAX_SERIES, Micros, Series, Window};
 use ledger::id::AnyId;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// Crosses of one series at most.
+/// Per series.
 const CROSSES: usize = 50;
 
-/// How long the axis of time usually is, in pixels.
+/// The typical length of the time axis.
 const AXIS: i64 = 750;
 
-/// How wide a character of a label is, in pixels.
 const CHARACTER: usize = 7;
 
-/// A moment that cites the evidence of a chart.
+/// A timeline item that cites the chart's evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Noted {
-    /// Which.
     pub id: AnyId,
-    /// When it happened, or began.
     pub at: Micros,
-    /// When it ended, if it is a span.
+    /// The end, if the item is a time span.
     pub until: Option<Micros>,
-    /// The series it was noted on, by its name in the chart; empty: none.
+    /// The display name of the annotated series; may be empty.
     pub series: String,
 }
 
-/// Hatches the stretches of the window in which no series has a sample: whoever should have told was not asked, or did not answer. One
-/// series that ends while others go on is a gap of that series, and no such stretch.
+/// Hatches the intervals in which no series has a sample. A gap in only some series is not hatched.
 pub(super) fn hatch_silence(option: &mut Value, series: &[Series], window: Window, step_secs: Option<u32>) {
     let Some(step_us) = step_secs.map(|secs| i64::from(secs) * 1_000_000) else { return };
-    // Before the first sample and after the last one as well: both ends of the window were asked for.
+    // Sentinels, so that gaps at either end of the window are found too.
     let mut times = vec![window.start.0 - step_us, window.end.0 + step_us];
     times.extend(series.iter().flat_map(|one| &one.points).map(|point| point.at.0));
     times.sort_unstable();
@@ -46,7 +42,7 @@ pub(super) fn hatch_silence(option: &mut Value, series: &[Series], window: Windo
     hatch(option, areas.collect());
 }
 
-/// Hatches stretches of time that have a name.
+/// Hatches and labels each interval.
 pub(super) fn hatch(option: &mut Value, stretches: Vec<(&str, Window)>) {
     let area = |(name, window): (&str, Window)| {
         let look = json!({ "color": "hatch" });
@@ -56,7 +52,7 @@ pub(super) fn hatch(option: &mut Value, stretches: Vec<(&str, Window)>) {
     push(option, "markArea", json!({ "silent": true }), stretches.into_iter().map(area).collect());
 }
 
-/// Marks where a series has samples that are no number to draw: a cross in its colour at the first of each run.
+/// Draws a cross at the start of each run of NaN or infinite samples.
 pub(super) fn mark_not_finite(option: &mut Value, series: &[Series]) {
     let is_finite = |one: &Series, place: usize| one.points.get(place).is_some_and(|point| point.value.value().is_finite());
     for (index, one) in series.iter().enumerate().take(MAX_SERIES) {
@@ -74,8 +70,8 @@ pub(super) fn mark_not_finite(option: &mut Value, series: &[Series]) {
     }
 }
 
-/// Draws moments into the option of a chart of time: a line each, a band for a span, and a ring around the sample that one was noted on.
-/// Below the chart it says how many more there are. Any other chart stays as it is.
+/// Adds annotations to a time chart: a line for an instant, a band for a span and a ring around an
+/// annotated sample. The caption mentions the `further` omitted ones. Other charts are unchanged.
 pub fn with_noted(option: String, noted: &[Noted], further: usize) -> String {
     if noted.is_empty() {
         return option;
@@ -112,9 +108,9 @@ pub fn with_noted(option: String, noted: &[Noted], further: usize) -> String {
     value.to_string()
 }
 
-/// What is written above the marks, by their ids. Ids that would run into each other stand together above the first of them.
+/// Lays out annotation labels. Overlapping labels are merged into the first one.
 fn labels(noted: &[Noted], min: i64, max: i64) -> BTreeMap<AnyId, String> {
-    // Pixels from the start of the axis; a span has its label above its middle.
+    // Pixels from the start of the axis. A span is labelled at its midpoint.
     let place = |noted: &Noted| {
         let [from, until] = [noted.at, noted.until.unwrap_or(noted.at)].map(|at| at.millis().max(min).min(max));
         usize::try_from(((from + until) / 2 - min) * AXIS / (max - min).max(1)).unwrap_or(0)
@@ -136,7 +132,7 @@ fn labels(noted: &[Noted], min: i64, max: i64) -> BTreeMap<AnyId, String> {
     labels.into_iter().map(|(_, id, ids)| (id, ids)).collect()
 }
 
-/// Rings the sample that a moment was noted on, if the chart draws it.
+/// Circles the annotated sample, if the chart includes it.
 fn ring(option: &mut Value, noted: &Noted) {
     let Some(all) = option.get("series").and_then(Value::as_array) else { return };
     let is_named = |one: &&Value| one.get("name").and_then(Value::as_str) == Some(noted.series.as_str());
@@ -151,7 +147,7 @@ fn ring(option: &mut Value, noted: &Noted) {
     push_on(option, index, "markPoint", json!({ "silent": true }), vec![mark]);
 }
 
-/// Shows a part of a chart of time, or more than it has: several charts are compared on one clock.
+/// Overrides the range of the time axis, so that several charts can be aligned.
 pub fn on_clock(option: String, clock: Option<Window>) -> String {
     let Some(clock) = clock else { return option };
     let Ok(mut value) = serde_json::from_str::<Value>(&option) else { return option };
@@ -164,7 +160,7 @@ pub fn on_clock(option: String, clock: Option<Window>) -> String {
     value.to_string()
 }
 
-/// Hangs marks on the first series, beside those it has.
+/// Appends marks to the first series.
 pub(super) fn push(option: &mut Value, kind: &str, look: Value, marks: Vec<Value>) {
     push_on(option, 0, kind, look, marks);
 }

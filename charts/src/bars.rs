@@ -1,4 +1,4 @@
-//! Rows and single points as bars, and tables over time.
+//! Charts of tables and instant vectors.
 
 use super::lines::point;
 use super::{Asked, LeftOut, MAX_BARS, asked_for, axis, base, bottom_axis, colour, left_axis, telling_names, when};
@@ -9,13 +9,13 @@ use charming::series::{Bar, Line};
 use evidence::reading::{Cell, ColumnRole, Series, Table};
 use evidence::time::{Micros, Window};
 
-/// The most characters of a bar's name.
+/// In characters.
 const MAX_NAME: usize = 40;
 
-/// What a chart draws of a table: the column of the keys, that of the numbers, and whether those count rows.
+/// Returns the key column, the plotted column, and whether the latter is a row count.
 ///
-/// Only a table with one key column and one column that counts or measures has one picture; anything wider gets none. Where rows are
-/// counted and measured, the measured column is drawn.
+/// A table needs exactly one key column and one value or count column. A value column takes
+/// precedence over counts.
 pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
     let places = |role: ColumnRole| -> Vec<usize> {
         table.columns.iter().enumerate().filter(|(_, column)| column.role == role).map(|(place, _)| place).collect()
@@ -30,7 +30,7 @@ pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
     (table.rows.len() > 1).then_some((key, drawn, counts_rows))
 }
 
-/// A chart of a table: over the window that was asked for if its keys are times, else a bar a row.
+/// Plots a table over time if its keys are timestamps, otherwise as one bar per row.
 pub(super) fn table_chart(table: &Table, asked: &Asked<'_>) -> Option<Chart> {
     let (key, drawn, counts_rows) = drawn_columns(table)?;
     let name = &table.columns.get(drawn)?.name;
@@ -44,7 +44,7 @@ pub(super) fn table_chart(table: &Table, asked: &Asked<'_>) -> Option<Chart> {
     Some(time_chart(&title, counts_rows, &rows, asked.query.window, asked.step_secs))
 }
 
-/// Several series of one point each, as bars in the source's order; none if no point is a number to draw.
+/// Plots one bar per series, in source order. `None` if no value is finite.
 pub(super) fn instant_chart(series: &[Series], asked: &Asked<'_>) -> Option<Chart> {
     let value = |one: &Series| one.points.first().map(|point| point.value.value());
     series
@@ -54,7 +54,8 @@ pub(super) fn instant_chart(series: &[Series], asked: &Asked<'_>) -> Option<Char
         .then(|| bar_chart(asked.unit, &when(asked.query), telling_names(series).into_iter().zip(series.iter().map(value)).collect()))
 }
 
-/// A bar a name. A row without a value keeps its place and has no bar. What the numbers are and of when stands below; both may be empty.
+/// A row without a value keeps its label but has no bar. `title` and `at` form the caption and may
+/// be empty.
 fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
     let drawn = rows.get(..MAX_BARS).unwrap_or(&rows);
     let not_finite = not_finite(drawn.iter().map(|row| row.1));
@@ -69,10 +70,10 @@ fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
         .series(Bar::new().name(title).item_style(ItemStyle::new().color(colour(0))).data(data))
 }
 
-/// Rows over time: counts as bars, since each stands for its whole bucket; measured values as a line.
+/// Plots counts as bars, since each covers a whole bucket, and other values as a line.
 ///
-/// A stretch without rows stays blank and is not hatched: the source was asked, and found nothing there. The first bucket may begin before
-/// the window, and a bar is drawn around its time, so the axis is as long as both need.
+/// Intervals without rows are not hatched, because the query succeeded and matched nothing. The
+/// axis extends beyond the window as needed to show whole bars.
 fn time_chart(title: &str, counts_rows: bool, rows: &[(Micros, Option<f64>)], window: Window, step_secs: Option<u32>) -> Chart {
     let left_out = LeftOut { not_finite: not_finite(rows.iter().map(|row| row.1)), unmarked: true, ..LeftOut::default() };
     let data: Vec<DataPoint> = rows.iter().map(|(at, value)| point(*at, value.filter(|value| value.is_finite()))).collect();

@@ -1,4 +1,4 @@
-//! A metric before and after an action, on one clock.
+//! A metric before and after an action, on a shared time axis.
 
 use super::across::{hatch_silence, mark_not_finite, push};
 use super::lines::{dash_line, legend, line};
@@ -10,39 +10,32 @@ use evidence::time::{Micros, Window};
 use ledger::event::Direction;
 use serde_json::{Value, json};
 
-/// One window of the metric.
 pub struct Side<'a> {
-    /// What was asked for.
     pub window: Window,
-    /// What came.
     pub series: &'a [Series],
 }
 
-/// What the chart of an effect shows.
 pub struct EffectChart<'a> {
-    /// Until the action.
     pub before: Side<'a>,
-    /// From when it has settled.
+    /// Starts after the settling time.
     pub after: Side<'a>,
-    /// When the action was done.
+    /// When the action was performed.
     pub done: Micros,
-    /// The least and the greatest value before: what moves between them is noise. None with several series, each of which has its own.
+    /// The minimum and maximum before the action. `None` for multiple series.
     pub noise: Option<(f64, f64)>,
-    /// Where it was predicted to move.
     pub expected: Option<Direction>,
-    /// The unit of the metric; may be empty.
+    /// May be empty.
     pub unit: &'a str,
-    /// The step that was asked for.
     pub step_secs: Option<u32>,
-    /// The query leaves out what does not match: silence is no gap then.
+    /// Whether the query filters samples, in which case missing samples are not hatched.
     pub leaves_out: bool,
-    /// The sentence for people who can't see it.
+    /// The text alternative for screen readers.
     pub description: &'a str,
 }
 
-/// Draws both windows over the time between them, the range of the values before as a band, and the action as a line.
+/// Plots both windows, with the earlier value range as a band and the action as a line.
 ///
-/// The ECharts option as JSON; none where neither window has a number.
+/// Returns the ECharts option as JSON, or `None` if no value is finite.
 pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
     let (before, after) = (&effect.before, &effect.after);
     let all = || before.series.iter().chain(after.series);
@@ -66,7 +59,7 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
         chart = chart.legend(legend(60));
     }
     let names = telling_names(all());
-    // The name of each line, and whose colour and dash it has: of several series each keeps its own from one window to the other.
+    // The name and style index of each line. Multiple series keep their styles across both windows.
     let looks = names.iter().enumerate().map(|(place, name)| match (is_one, place < before.series.len()) {
         (false, _) => (name.as_str(), names.iter().position(|other| other == name).unwrap_or(place)),
         (true, true) => ("before", 2),
@@ -91,11 +84,11 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
     Some(option.to_string())
 }
 
-/// With more lines than this a small chart has no bands: they would cover each other.
+/// More bands than this would hide each other.
 const BANDED: usize = 3;
 
-/// Makes a chart of time one of several small ones: its legend and the words below it have no room there. The range of each line in the
-/// window before an action becomes a band in its colour.
+/// Shrinks a time chart by removing its legend and caption. Shades each line's value range within
+/// `before`.
 pub fn as_small(option: String, before: Option<Window>) -> String {
     let Ok(mut value) = serde_json::from_str::<Value>(&option) else { return option };
     let lines = value.get("series").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
@@ -119,7 +112,7 @@ pub fn as_small(option: String, before: Option<Window>) -> String {
     value.to_string()
 }
 
-/// The range of a line within a window; none where it has no number there.
+/// A line's value range within a window, or `None` if it has no values there.
 fn band(line: &Value, window: Window) -> Option<Value> {
     let inside = |at: i64| window.start.millis() <= at && at <= window.end.millis();
     let samples = line.get("data")?.as_array()?.iter().filter(|sample| sample.get(0).and_then(Value::as_i64).is_some_and(inside));
@@ -129,7 +122,7 @@ fn band(line: &Value, window: Window) -> Option<Value> {
     (low <= high).then(|| json!([{ "yAxis": low, "itemStyle": look }, { "yAxis": high }]))
 }
 
-/// The range before, and the time that the action was given to settle.
+/// The mark areas for the noise band and the settling time.
 fn areas(effect: &EffectChart<'_>, greatest: f64) -> Vec<Value> {
     let area = |axis: &str, [from, to]: [Value; 2], (name, position): (&str, Value), opacity: f64| {
         let label = json!({ "show": true, "color": "var(--ink-2)", "position": position });
@@ -137,7 +130,8 @@ fn areas(effect: &EffectChart<'_>, greatest: f64) -> Vec<Value> {
         json!([{ "name": name, axis: from, "itemStyle": look, "label": label }, { axis: to }])
     };
     let noise = effect.noise.map(|(low, high)| {
-        // Outside the band at its left end, where no line can run, on the side with more room.
+        // Put the label outside the band's left end, clear of any line, on the side with more
+        // space.
         let position = if greatest - high >= low { json!([4, -16]) } else { json!([4, "100%"]) };
         area("yAxis", [json!(low), json!(high)], ("range before", position), 0.25)
     });

@@ -1,4 +1,4 @@
-//! Partitions led per broker, beside what each would lead if all led the same number.
+//! Partitions led per broker, compared with an even distribution.
 
 use super::{LeftOut, axis, base, bottom_axis, colour, finished, mark_line};
 use charming::datatype::{CompositeValue, DataPoint};
@@ -6,14 +6,14 @@ use charming::element::{AxisType, ItemStyle, Label, LabelPosition, LineStyle, Li
 use charming::series::Bar;
 use evidence::kafka::{Broker, Distribution, Totals};
 
-/// One bar per broker, with a dashed line at the even share if the total is known. Returns the ECharts option as JSON, or `None`
-/// without brokers.
+/// One bar per broker, with a dashed line at the even share if the total is known. Returns the
+/// ECharts option as JSON, or `None` without brokers.
 pub fn distribution_json(distribution: &Distribution) -> Option<String> {
     let leadership = Some(distribution.counts()).filter(|counts| !counts.brokers.is_empty())?;
     let names: Vec<String> = leadership.brokers.iter().map(Broker::name).collect();
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let led = |broker: &Broker| DataPoint::from(CompositeValue::from(broker.led.map(|led| led as f64)));
-    // The axis runs downwards, so the line ends among the numbers below: its name stands where it starts.
+    // The axis is inverted, so a label at the line's end would overlap the tick labels.
     let above = Label::new().position(LabelPosition::Start);
     let dashed = LineStyle::new().color("var(--ink-2)").type_(LineStyleType::Dashed);
     let mut bars =

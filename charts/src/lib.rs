@@ -1,7 +1,7 @@
-//! Charts: pure functions from what a source said to an ECharts option, made with charming.
+//! Pure functions that turn query results into ECharts options.
 //!
-//! A chart never shows what is not there: a gap stays a gap, NaN and infinities are left out and counted below the axis, and so is
-//! whatever found no room. Colours are names of the style sheet, so one option serves both themes and the printer.
+//! Charts never invent data: gaps are not interpolated, and the caption counts non-finite values
+//! and omitted series. Colours are CSS variables, so one option works in both themes and in print.
 
 mod across;
 mod bars;
@@ -31,19 +31,17 @@ use evidence::time::{Micros, Window};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// The most series a chart draws.
 pub const MAX_SERIES: usize = 200;
 
-/// The most points of all series together: more would not be smooth.
+/// Across all series. More points make interaction sluggish.
 const POINTS: usize = 40_000;
 
-/// The most bars a chart draws.
 pub const MAX_BARS: usize = 20;
 
-/// The width a chart is reduced for, in pixels.
+/// The chart width assumed for downsampling, in pixels.
 const WIDTH: usize = 900;
 
-/// The colours of the style sheet. With the six dashes of lines they tell 30 series apart; the table has them all.
+/// Combined with six dash patterns, these distinguish 30 series.
 const COLOURS: [&str; 10] = [
     "var(--series-1)",
     "var(--series-2)",
@@ -56,10 +54,10 @@ const COLOURS: [&str; 10] = [
     "var(--series-9)",
     "var(--series-10)",
 ];
-/// Of different metrics at most so many are drawn in one chart: more have no scale in common.
+/// More distinct metrics than this are unlikely to share a scale.
 const METRICS: usize = 3;
 
-/// Whether drawing helps to read an answer.
+/// Whether the result is worth plotting.
 pub fn has_chart(data: &Data) -> bool {
     match data {
         Data::Series { series } => (series.len() > 1 || series.iter().any(|one| one.points.len() > 1)) && !is_mixed(series),
@@ -68,25 +66,23 @@ pub fn has_chart(data: &Data) -> bool {
     }
 }
 
-/// What a chart of an answer is drawn by, beside the data.
 #[derive(Clone, Copy)]
 pub struct Asked<'a> {
-    /// What was asked.
     pub query: &'a Query,
-    /// The step that was asked for: what lies further apart is a gap.
+    /// Samples further apart than this are separated by a gap.
     pub step_secs: Option<u32>,
-    /// The end of the window that was not answered.
+    /// The trailing part of the window for which the source did not respond.
     pub unanswered: Option<Window>,
-    /// The part of the window that is looked at: it has as many points as the whole would have.
+    /// The zoomed range, which gets the full point budget.
     pub near: Option<Window>,
-    /// The unit of the numbers; may be empty.
+    /// May be empty.
     pub unit: &'a str,
-    /// The sentence for people who can't see the chart.
+    /// The text alternative for screen readers.
     pub description: &'a str,
 }
 
-/// The ECharts option of an answer as JSON; none where drawing does not help. Its field `thinned` is there where a part of the window would
-/// show more.
+/// Returns the ECharts option as JSON, or `None` if the result is not worth plotting. The extra
+/// field `thinned` is set if zooming in would reveal more points.
 pub fn chart_json(data: &Data, asked: &Asked<'_>) -> Option<String> {
     let chart = match data {
         Data::Series { .. } if !has_chart(data) => None,
@@ -116,8 +112,8 @@ pub fn chart_json(data: &Data, asked: &Asked<'_>) -> Option<String> {
     Some(option.to_string())
 }
 
-/// The option of a chart as JSON. charming has no field for the sentence, for the plain colour of an axis' line, and for labels that give way
-/// to each other: these are put into it.
+/// Serializes a chart with the settings that charming lacks: the ARIA description, the axis line
+/// colour and hiding of overlapping labels.
 fn finished(chart: &Chart, description: &str) -> Option<String> {
     completed(chart, description).map(|option| option.to_string())
 }
@@ -135,7 +131,7 @@ fn completed(chart: &Chart, description: &str) -> Option<Value> {
         };
         for axis in axes.iter_mut().filter_map(Value::as_object_mut) {
             axis.insert("axisLine".to_owned(), json!({ "lineStyle": { "color": "var(--rule-2)" } }));
-            // Times would run into each other on a narrow screen.
+            // Time labels would overlap on narrow screens.
             if let Some(label) = axis.get_mut("axisLabel").and_then(Value::as_object_mut) {
                 label.insert("hideOverlap".to_owned(), json!(true));
             }
@@ -144,7 +140,7 @@ fn completed(chart: &Chart, description: &str) -> Option<Value> {
     Some(option)
 }
 
-/// Series of many metrics, as an expression over names finds them.
+/// Whether the series belong to too many different metrics.
 fn is_mixed(series: &[Series]) -> bool {
     let mut names: Vec<&str> = Vec::new();
     series.iter().filter_map(|one| one.label("__name__")).any(|name| {
@@ -155,22 +151,20 @@ fn is_mixed(series: &[Series]) -> bool {
     })
 }
 
-/// Several series of one point each: an instant answer.
 fn is_instant(series: &[Series]) -> bool {
     series.len() > 1 && series.iter().all(|one| one.points.len() <= 1)
 }
 
-/// What every chart shares: its paper, no motion, a tooltip.
+/// The settings shared by all charts.
 fn paper() -> Chart {
     Chart::new().animation(false).tooltip(Tooltip::new().trigger(Trigger::Axis))
 }
 
-/// The paper of a chart with one field.
+/// A chart with a single grid.
 fn base() -> Chart {
     paper().grid(Grid::new().left(8).right(24).top(32).bottom(28).contain_label(true))
 }
 
-/// An axis in the colours of the page.
 fn axis(name: &str) -> Axis {
     Axis::new()
         .name(name)
@@ -179,18 +173,17 @@ fn axis(name: &str) -> Axis {
         .split_line(SplitLine::new().line_style(LineStyle::new().color("var(--rule)")))
 }
 
-/// The axis of values on the left: its name begins there, or a long one would be cut.
+/// The title is left-aligned so that a long one is not clipped.
 fn left_axis(name: &str) -> Axis {
     axis(name).name_text_style(TextStyle::new().color("var(--ink-2)").align("left")).type_(AxisType::Value)
 }
 
-/// What was asked for: the window, and the step where there is one.
 fn asked_for(window: Window, step_secs: Option<u32>) -> String {
     let step = step_secs.map_or_else(String::new, |secs| format!(", a point every {secs} s"));
     format!("{}{step}", window.text())
 }
 
-/// When the numbers of an answer are of; empty where the query says so itself.
+/// Describes the time a result covers. Empty if the query has its own time filter.
 fn when(query: &Query) -> String {
     match &query.ask {
         Ask::PromqlInstant { .. } => format!("{} UTC", query.window.end.day_time()),
@@ -199,26 +192,26 @@ fn when(query: &Query) -> String {
     }
 }
 
-/// The axis below a chart: its name says what was left out.
+/// The title of this axis serves as the chart's caption.
 fn bottom_axis(name: &str, left_out: &LeftOut) -> Axis {
     axis(&left_out.below(name)).name_location(NameLocation::Middle).name_gap(28)
 }
 
-/// What a chart does not show.
+/// Data that a chart does not show.
 #[derive(Default)]
 struct LeftOut {
-    /// Samples that are NaN or infinite.
+    /// The number of NaN or infinite samples.
     not_finite: usize,
-    /// These have no mark in the chart.
+    /// Whether those samples lack a marker in the chart.
     unmarked: bool,
-    /// Series, rows or bars beyond the limit.
+    /// The number of items beyond the limit.
     further: usize,
-    /// What those are called.
+    /// The plural noun for those items.
     of: &'static str,
 }
 
 impl LeftOut {
-    /// The name of the axis, with what is not drawn after it.
+    /// Appends the omissions to an axis title.
     fn below(&self, name: &str) -> String {
         let mut parts = Vec::new();
         match (self.not_finite, self.unmarked) {
@@ -239,19 +232,18 @@ impl LeftOut {
     }
 }
 
-/// A line across a chart at a place of its lower axis, with its name at the end.
+/// A labelled vertical line.
 fn mark_line(name: &str, at: impl Into<CompositeValue>, stroke: LineStyle) -> MarkLine {
     let label = Label::new().show(true).formatter(name).color("var(--ink-2)");
     let data = MarkLineData::new().name(name).x_axis(at).label(label);
     MarkLine::new().silent(true).symbol(vec![Symbol::None]).line_style(stroke.width(1.5)).data(vec![MarkLineVariant::Simple(data)])
 }
 
-/// The colour of the n-th series.
 fn colour(index: usize) -> &'static str {
     COLOURS.get(index % COLOURS.len()).copied().unwrap_or("var(--series-1)")
 }
 
-/// What tells the series apart, one name each: the labels that are not the same everywhere.
+/// Names each series by the values of the labels that differ between the series.
 pub fn telling_names<'a>(series: impl IntoIterator<Item = &'a Series> + Clone) -> Vec<String> {
     let differs = |key: &str| {
         let mut values = series.clone().into_iter().map(|one| one.label(key));

@@ -1,4 +1,4 @@
-//! Series over time.
+//! Time series line charts.
 
 use super::{Asked, COLOURS, LeftOut, MAX_SERIES, POINTS, WIDTH, asked_for, base, bottom_axis, colour, left_axis, telling_names};
 use charming::Chart;
@@ -12,19 +12,18 @@ use evidence::reduce::{Segment, reduce, reduce_near, within};
 use evidence::time::{Micros, Window};
 use serde_json::{Value, json};
 
-/// The dashes of lines, in pixels drawn and left out; the first is solid. Six neighbours each have their own, so that they are told apart in
-/// grey too.
+/// Dash patterns in pixels, starting with solid. They keep lines distinguishable in greyscale.
 const DASHES: [&[u8]; 6] = [&[], &[7, 3], &[2, 3], &[10, 3, 2, 3], &[15, 4], &[10, 3, 2, 3, 2, 3]];
 
-/// Ten colours and six dashes, each in turn, repeat after so many lines. With more there are neither dashes nor a legend, which would only
-/// slow zooming down: the cursor and the table name each line.
+/// Combinations of colour and dash repeat after this many lines. Larger charts omit dashes and the
+/// legend, which would only slow down zooming.
 const MAX_TOLD_APART: usize = 30;
 
-/// With more points than this lines are one pixel wide: browsers paint those several times as fast.
+/// Above this count, lines are one pixel wide, which browsers paint several times faster.
 const MANY_POINTS: usize = 5_000;
 
-/// Lines over the window, at most two points a pixel, [`MAX_SERIES`] lines and 40,000 points, in the source's order. The unit stands above
-/// the value axis. Looked at more closely, there are half as many points again for what is out of sight.
+/// Plots up to [`MAX_SERIES`] lines in source order, with at most two points per pixel and 40,000
+/// in total. A zoomed chart adds up to 50% for the points outside the visible range.
 pub(super) fn series_chart(series: &[Series], asked: &Asked<'_>) -> Chart {
     let Asked { query, step_secs, near, unit, .. } = *asked;
     let window = query.window;
@@ -50,14 +49,14 @@ pub(super) fn series_chart(series: &[Series], asked: &Asked<'_>) -> Chart {
     chart.color(COLOURS.to_vec())
 }
 
-/// The names of the lines above a chart, from so many pixels on: the unit stands before them.
+/// `left` reserves space for the unit, in pixels.
 pub(super) fn legend(left: i32) -> Legend {
     let names = Legend::new().type_(LegendType::Scroll).top(0).right(0).left(left).text_style(TextStyle::new().color("var(--ink-2)"));
-    // Room for each dash, and no ring that would cover it.
+    // Wide enough for a dash pattern, and without a symbol that would cover it.
     names.item_width(36).item_style(ItemStyle::new().opacity(0))
 }
 
-/// Gives each line its dash, of which charming knows too few.
+/// Edits the serialized option, because charming has too few dash patterns.
 pub(super) fn dash(option: &mut Value) {
     let Some(lines) = option.get_mut("series").and_then(Value::as_array_mut).filter(|lines| lines.len() <= MAX_TOLD_APART) else { return };
     for (index, line) in lines.iter_mut().enumerate() {
@@ -65,7 +64,6 @@ pub(super) fn dash(option: &mut Value) {
     }
 }
 
-/// Gives a line the dash of the n-th series.
 pub(super) fn dash_line(line: &mut Value, index: usize) {
     let Some(dash) = DASHES.get(index % DASHES.len()).filter(|dash| !dash.is_empty()) else { return };
     if let Some(look) = line.get_mut("lineStyle").and_then(Value::as_object_mut) {
@@ -73,8 +71,8 @@ pub(super) fn dash_line(line: &mut Value, index: usize) {
     }
 }
 
-/// Whether numbers lie so close together that an axis from zero would show a flat line. Otherwise it begins at zero: a fall by half must
-/// look like one.
+/// Whether a zero-based axis would show a flat line. All other charts start at zero to preserve
+/// proportions.
 fn hardly_varies(series: &[Series]) -> bool {
     let values = series.iter().flat_map(|one| &one.points).map(|point| point.value.value()).filter(|value| value.is_finite());
     let range = values.fold(None, |range: Option<(f64, f64)>, value| {
@@ -84,12 +82,12 @@ fn hardly_varies(series: &[Series]) -> bool {
     range.is_some_and(|(low, high)| low > 0.7 * high)
 }
 
-/// How many pixels each line has: with many lines fewer, so that they stay smooth together.
+/// The downsampling width per line, reduced as needed to stay within the point budget.
 fn width_of(drawn: &[Series]) -> usize {
     WIDTH.min(POINTS / (2 * drawn.len().max(1)))
 }
 
-/// The seconds of which a chart keeps the lowest and the highest value; none where it draws every point of what is looked at.
+/// The length of a min/max downsampling bucket, or `None` if every visible point is plotted.
 pub(super) fn thinned_secs(series: &[Series], near: Option<Window>) -> Option<i64> {
     let drawn = series.get(..MAX_SERIES).unwrap_or(series);
     let width = width_of(drawn);
@@ -101,13 +99,13 @@ pub(super) fn thinned_secs(series: &[Series], near: Option<Window>) -> Option<i6
     drawn.iter().filter_map(stretch_secs).max()
 }
 
-/// One series as a line, at most two points a pixel of `width`.
+/// Plots a series with at most two points per pixel of `width`.
 pub(super) fn line(name: &str, series: &Series, (width, step_secs): (usize, Option<u32>), stroke: LineStyle, colour: &str) -> Line {
     line_of(name, &reduce(series, width, step_secs), stroke, colour)
 }
 
 fn line_of(name: &str, segments: &[Segment], stroke: LineStyle, colour: &str) -> Line {
-    // A line needs two points: one that stands alone is shown as a dot, or it would not be seen at all.
+    // An isolated point is invisible without a symbol.
     let alone = segments.iter().any(|segment| segment.len() == 1);
     Line::new()
         .name(name)
@@ -119,7 +117,7 @@ fn line_of(name: &str, segments: &[Segment], stroke: LineStyle, colour: &str) ->
         .data(data_of(segments))
 }
 
-/// The points in order. A gap, a NaN and an infinity become a point without a value, over which no line is drawn.
+/// Gaps and non-finite samples become null points, which break the line.
 fn data_of(segments: &[Segment]) -> Vec<DataPoint> {
     let mut data = Vec::new();
     for segment in segments {
@@ -134,7 +132,6 @@ fn data_of(segments: &[Segment]) -> Vec<DataPoint> {
     data
 }
 
-/// A point at a time; without a value it is a gap.
 pub(super) fn point(at: Micros, value: Option<f64>) -> DataPoint {
     DataPoint::from(CompositeValue::Array(vec![CompositeValue::from(at.millis()), CompositeValue::from(value)]))
 }

@@ -1,4 +1,4 @@
-//! Partitions led beside a signal of stalls, and one broker's share over time.
+//! Broker rankings, and one broker's leader count over time.
 
 use super::across::push;
 use super::lines::point;
@@ -14,31 +14,28 @@ use evidence::time::{Micros, Window};
 use ledger::id::AnyId;
 use serde_json::{Value, json};
 
-/// A broker in both rankings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RankingRow {
-    /// Its name, and its state in a word where that is not the healthy one.
+    /// The broker's name, followed by its state if unhealthy.
     pub name: String,
-    /// Partitions led; none: it has no number.
+    /// The number of partitions led, if known.
     pub led: Option<u64>,
-    /// The signal; none: it has no number.
+    /// The stall signal, if known.
     pub value: Option<f64>,
-    /// Its state by the signals, as a colour of the style sheet; none where it is healthy or not known. The name says it too.
+    /// A CSS colour for an unhealthy state.
     pub paint: Option<&'static str>,
 }
 
-/// Something that happened, as a line across a chart.
+/// An event drawn as a vertical line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// What.
     pub id: AnyId,
-    /// When.
     pub at: Micros,
 }
 
-/// Two charts of bars side by side with one list of brokers: what each leads, with the balanced line, and the signal.
+/// Plots leader counts and a stall signal as two bar charts that share the broker axis.
 ///
-/// The ECharts option as JSON; none without brokers.
+/// Returns the ECharts option as JSON, or `None` without brokers.
 pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, description: &str) -> Option<String> {
     if rows.is_empty() {
         return None;
@@ -46,7 +43,7 @@ pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, de
     let names: Vec<String> = rows.iter().map(|row| row.name.clone()).collect();
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let led = rows.iter().map(|row| painted(row, row.led.map(|led| led as f64), 0));
-    // Labels of bars are read at a glance; the exact text stands in the evidence.
+    // Rounded for legibility. The evidence keeps the exact values.
     let values = rows.iter().map(|row| painted(row, row.value.map(|value| (value * 100.0).round() / 100.0), 1));
     let bar = |name: &str, place: usize| {
         let label = Label::new().show(true).position(LabelPosition::Right).color("var(--ink-2)");
@@ -77,37 +74,33 @@ fn painted(row: &RankingRow, value: Option<f64>, place: usize) -> DataPoint {
     DataPoint::Item(DataPointItem::new(CompositeValue::from(value)).item_style(style))
 }
 
-/// One broker over time.
 pub struct BrokerChart<'a> {
-    /// The times of the reading.
     pub times: &'a [Micros],
-    /// What it led at each; none: it did not report.
+    /// The leader count at each time, or `None` if the broker did not report.
     pub led: &'a [Option<u64>],
     /// The even share at each; NaN where the total is unknown.
     pub balanced: &'a [f64],
-    /// The end of the scale, the same for all brokers.
+    /// The axis maximum, shared by all brokers.
     pub most: u64,
-    /// When nobody reported, although the source was asked: each from one reading, or an end of the window, to the next.
+    /// Intervals in which no broker reported, bounded by samples or by the ends of the window.
     pub silent: &'a [Window],
-    /// When it stalled.
     pub stalls: &'a [Stall],
-    /// What happened meanwhile.
     pub marks: &'a [Mark],
-    /// The sentence for people who can't see it.
+    /// The text alternative for screen readers.
     pub description: &'a str,
 }
 
-/// A line that has gaps where the broker did not report, hatched where nobody did, shaded where it stalled, the balanced line dashed, and what
-/// happened as lines across.
+/// Plots a broker's leader count against the even share. Stalls are shaded, and intervals in which
+/// no broker reported are hatched.
 ///
-/// The ECharts option as JSON; none without times.
+/// Returns the ECharts option as JSON, or `None` without samples.
 pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
     let (first, last) = (*broker.times.first()?, *broker.times.last()?);
     let course = Window {
         start: broker.silent.iter().map(|gap| gap.start).fold(first, Micros::min),
         end: broker.silent.iter().map(|gap| gap.end).fold(last, Micros::max),
     };
-    // Lines end where a gap begins: a point without a value stands just before the reading after it.
+    // Break the line with a null point just before the first sample after a gap.
     let gap_before = |at: Micros| broker.silent.iter().any(|gap| gap.end == at).then(|| point(Micros(at.0 - 1_000), None));
     let drawn = |(at, value): (&Micros, Option<f64>)| gap_before(*at).into_iter().chain([point(*at, value)]).collect::<Vec<_>>();
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
@@ -149,7 +142,8 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
     Some(option.to_string())
 }
 
-/// A stall as an area: blocked is darker than elevated, so that they differ in grey as well. One sample is as wide as can be seen.
+/// Blocked is darker than elevated, so that they differ in greyscale. The area is padded to keep a
+/// single sample visible.
 fn shaded(stall: &Stall, course: Window) -> Value {
     let (colour, opacity) = match stall.judgement {
         Judgement::Blocked => ("var(--stop-fill)", 0.45),
@@ -161,13 +155,13 @@ fn shaded(stall: &Stall, course: Window) -> Value {
     json!([{ "xAxis": start, "itemStyle": { "color": colour, "opacity": opacity } }, { "xAxis": end }])
 }
 
-/// The next number with two digits and zeros, so that the axis ends at a round one.
+/// Rounds up to two significant digits.
 fn scale_end(most: u64) -> u64 {
     let unit = 10_u64.pow(most.max(1).ilog10().saturating_sub(1));
     most.max(1).div_ceil(unit).saturating_mul(unit)
 }
 
-/// A thin line for each, without its name: the small chart has no room for it, the text beside has.
+/// The lines are unlabelled for lack of space. The text next to the chart lists them.
 fn lines_across(marks: &[Mark]) -> MarkLine {
     let line = |mark: &Mark| MarkLineVariant::Simple(MarkLineData::new().name(mark.id.to_string()).x_axis(mark.at.millis()));
     MarkLine::new()

@@ -61,7 +61,6 @@ fn what_varies_much_is_drawn_from_zero_and_many_metrics_have_no_chart() {
     let scale = |values: [&str; 2]| {
         option(&Data::Series { series: vec![series("a", &[(0, values[0]), (60, values[1])])] })["yAxis"]["scale"].clone()
     };
-    // The experiment: 11,400 to 36,300 requests a second.
     assert_eq!(scale(["11400", "36300"]), false);
     assert_eq!(scale(["354", "368"]), true);
     let metric = |number: usize| {
@@ -128,7 +127,7 @@ fn many_long_series_keep_their_extremes_and_say_how_much_is_drawn() {
     let drawn: Vec<&Vec<Value>> = (0..200).map(|index| option["series"][index]["data"].as_array().unwrap()).collect();
     assert!(drawn.iter().all(|data| data.len() <= 200 && data.iter().any(|point| point[1] == 9.0)));
     assert_eq!(option["series"][0]["lineStyle"]["width"], 1.0, "wider lines are slow to paint");
-    // 1,999 s in 99 stretches; both ends stand for themselves.
+    // 1,999 s in 99 buckets, plus the first and last points.
     let name = option["xAxis"]["name"].as_str().unwrap();
     assert!(name.ends_with("lowest and highest of each 20 s drawn"), "{name}");
 }
@@ -167,7 +166,7 @@ fn counts_over_time_are_bars_and_a_missing_count_is_no_zero() {
     assert_eq!((&drawn["type"], &drawn["data"][1]), (&json!("bar"), &json!([1_789_045_260_000_i64, null])));
 }
 
-/// Errors by ten minutes, the first bucket so many seconds after 13:00.
+/// Error counts in ten-minute buckets, starting `first` seconds after 13:00.
 fn errors(first: i64) -> Value {
     let columns = [("per_ten_minutes", ColumnRole::Key), ("count", ColumnRole::Count)];
     let row = |after: i64| vec![Cell::Time(START.plus_secs(after)), Cell::Number(Number::count(3))];
@@ -237,7 +236,6 @@ fn effect<'a>(before: Side<'a>, after: Side<'a>) -> EffectChart<'a> {
     }
 }
 
-/// Produce requests of the experiment: two minutes before the stop, two after four minutes to settle.
 #[test]
 fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
     let (before, after) = ([series("a", &[(0, "11870"), (60, "11400")])], [series("a", &[(300, "35900"), (360, "36300")])]);
@@ -528,7 +526,7 @@ fn marks_too_close_for_their_labels_share_one() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     let noted =
         |id: &str, minute: i64| Noted { id: id.parse().unwrap(), at: START.plus_secs(minute * 60), until: None, series: String::new() };
-    // Three hours are some 750 pixels: the first two marks stand 20 apart, less than an id is wide.
+    // Three hours span about 750 pixels, so the first two marks are 20 apart: less than a label.
     let marks = [noted("M-24", 65), noted("M-14", 60), noted("A-1", 120)];
     let drawn: Value = serde_json::from_str(&with_noted(option(&over_time).to_string(), &marks, 5)).unwrap();
     let labels: Vec<&Value> = (0..3).map(|mark| &drawn["series"][0]["markLine"]["data"][mark]["label"]).collect();

@@ -1,4 +1,4 @@
-//! Asking for evidence: wait in the lane, send, keep the raw answer, read it.
+//! Query execution: queue, send, store the raw response and summarize it.
 
 use super::fetch::Fetched;
 use super::lane::{Entry, MAX_WAITING, NoPlace};
@@ -16,56 +16,47 @@ use std::time::Instant;
 use store::bodies::{Bodies, BodyError};
 use tokio_util::sync::CancellationToken;
 
-/// What is asked, and for whom.
 #[derive(Clone, Debug)]
 pub struct AskRequest {
-    /// The source's name.
     pub source: String,
-    /// The query.
     pub query: Query,
-    /// The incident that keeps the answer.
+    /// The incident that stores the response.
     pub ledger: LedgerId,
-    /// The id it will have there: `E-17`.
+    /// The ID reserved for the result, such as `E-17`.
     pub evidence: String,
-    /// The stream that asks; streams take turns.
+    /// The queue serves streams round-robin.
     pub stream: StreamKey,
-    /// Who asks, for the log.
+    /// The requesting user, for logging.
     pub who: ActorId,
 }
 
-/// How asking ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Asked {
-    /// With an answer, which may say that nothing was learnt.
+    /// The query ran. Its summary may still report a failure.
     Answered(Box<Answer>),
-    /// Somebody stopped it, while it waited or ran.
     Cancelled,
-    /// The server stopped while it waited or ran.
     ServerStopped,
-    /// It was not sent.
+    /// The query was not sent.
     Refused(Reason),
 }
 
-/// What a source said.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
-    /// What it says.
     pub summary: Summary,
-    /// The raw answer, durable on disk; marked as cut if it did not come whole. `None` if no byte came.
+    /// The durably stored response, marked `cut` if incomplete. `None` if nothing was received.
     pub raw: Option<BodyRef>,
-    /// When the request left.
+    /// When the request was sent.
     pub executed_at: Micros,
-    /// From sending to the last byte, in microseconds; of a recorded answer, as the source took when it was recorded.
+    /// The time from sending to the last byte. A replay reports the original duration.
     pub took_us: i64,
-    /// The HTTP status, if there was one.
     pub status: Option<u16>,
-    /// Product and version of the source, if known.
+    /// The source's product and version, if known.
     pub source_build: Option<String>,
-    /// Present when a recording answered.
+    /// Set if the response came from a recording.
     pub replayed: Option<Replayed>,
 }
 
-/// A raw answer for a recording.
+/// A response captured for a recording.
 pub(super) struct RawAnswer {
     pub source: RecordedSource,
     pub executed_at: Micros,
@@ -76,9 +67,8 @@ pub(super) struct RawAnswer {
     pub reading: Reading,
 }
 
-/// Asks a source for evidence.
 pub(super) async fn ask(target: &Target, inner: &Inner, request: AskRequest, bodies: &dyn Bodies, cancel: CancellationToken) -> Asked {
-    // Checked again: this is the one place that nothing gets past.
+    // Check again, so that no caller can bypass the policy.
     if let Err(refused) = policy::check(&target.config, &request.query) {
         return Asked::Refused(refused.reason);
     }
@@ -170,16 +160,15 @@ async fn run(target: &Target, inner: &Inner, request: &AskRequest, bodies: &dyn 
     answer
 }
 
-/// An answer of which as much as may be is on disk.
 pub(super) struct Kept {
     fetched: Fetched,
     raw: Option<BodyRef>,
     took_us: i64,
-    /// Why not all pieces were answered.
+    /// Explains why a split query is incomplete.
     pub remark: Option<Remark>,
 }
 
-/// Asks a real source; the bytes go to disk while they come.
+/// Streams a live response to disk as it arrives.
 async fn fetch_and_keep(target: &Target, request: &AskRequest, bodies: &dyn Bodies, started: Instant) -> Result<Kept, BodyError> {
     let (Some(fetcher), Some(message)) = (&target.fetcher, request::build(target.config.kind, &request.query)) else {
         return Ok(Kept { fetched: nothing_to_send(), raw: None, took_us: 0, remark: None });
@@ -198,7 +187,8 @@ async fn fetch_and_keep(target: &Target, request: &AskRequest, bodies: &dyn Bodi
         let raw = Some(writer.finish(false).await?.0);
         return Ok(Kept { fetched, raw, took_us, remark: None });
     }
-    // Of an answer that did not come whole the first part is kept, in a body of its own: this one may be as large as the limit.
+    // Store only the start of an incomplete response. The partial blob may be as large as the
+    // limit.
     drop(writer);
     keep(fetched, request, bodies, took_us).await
 }
@@ -208,7 +198,7 @@ pub(super) fn nothing_to_send() -> Fetched {
     Fetched { status: None, media_type: String::new(), date: None, body: Vec::new(), failure }
 }
 
-/// Keeps what came, marked as cut if it is not whole.
+/// Stores a buffered response, marked `cut` if incomplete.
 pub(super) async fn keep(fetched: Fetched, request: &AskRequest, bodies: &dyn Bodies, took_us: i64) -> Result<Kept, BodyError> {
     let cut = fetched.failure.is_some();
     if cut && fetched.body.is_empty() {
@@ -220,7 +210,7 @@ pub(super) async fn keep(fetched: Fetched, request: &AskRequest, bodies: &dyn Bo
     Ok(Kept { fetched, raw, took_us, remark: None })
 }
 
-/// Reads on a thread where seconds hold up nobody, and gives back what was read.
+/// Parses on a blocking thread, because large responses take seconds.
 pub(super) async fn read_elsewhere(target: &Target, request: &AskRequest, query: &Query, fetched: Fetched) -> (Summary, Fetched) {
     if let Some(failure) = &fetched.failure {
         return (transport::reading(&target.config.name, failure).summary(), fetched);
@@ -247,7 +237,7 @@ pub(super) fn micros_since(started: Instant) -> i64 {
     i64::try_from(started.elapsed().as_micros()).unwrap_or(i64::MAX)
 }
 
-/// Asks a real source for a recording: nothing is kept here.
+/// Queries a live source without storing the response.
 pub(super) async fn ask_for_recording(target: &Target, inner: &Inner, query: &Query) -> Result<RawAnswer, NotSent> {
     policy::check(&target.config, query)?;
     if query.pieces().len() > 1 {
@@ -261,7 +251,7 @@ pub(super) async fn ask_for_recording(target: &Target, inner: &Inner, query: &Qu
         Some(build) => Some(build),
         None => health::probe(target, &inner.clock).await.build,
     };
-    // The lane's order is for people who wait; one caller that asks one after the other needs a permit only.
+    // Recording is sequential, so it needs a permit but no queue position.
     let Some(_ticket) = target.lane.try_enter() else {
         let what = format!("{} is busy with other queries", target.config.name);
         return Err(NotSent::new("busy", what, "", "Record when nobody else asks it."));

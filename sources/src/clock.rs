@@ -1,33 +1,32 @@
-//! The one place that reads the clock. Everything else is handed a time.
+//! The only module that reads the system time.
 
 use evidence::time::Micros;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Tells the time: the system's, or one that a test or a story sets.
+/// The system clock, or a manual one for tests and the demo.
 #[derive(Clone, Debug)]
 pub struct Clock(Option<Arc<AtomicI64>>);
 
 impl Clock {
-    /// The system's clock.
     pub fn system() -> Self {
         Self(None)
     }
 
-    /// A clock that stands still until it is set.
+    /// A clock that changes only through [`Clock::set`].
     pub fn fixed(at: Micros) -> Self {
         Self(Some(Arc::new(AtomicI64::new(at.0))))
     }
 
-    /// Sets a fixed clock; the system's clock cannot be set and stays as it is.
+    /// Has no effect on the system clock.
     pub fn set(&self, at: Micros) {
         if let Some(fixed) = &self.0 {
             fixed.store(at.0, Ordering::SeqCst);
         }
     }
 
-    /// Microseconds since 1970 in UTC. A system clock before 1970 reads as 1970.
+    /// Times before the Unix epoch are clamped to it.
     pub fn now(&self) -> Micros {
         match &self.0 {
             Some(fixed) => Micros(fixed.load(Ordering::SeqCst)),

@@ -1,7 +1,6 @@
-//! The configuration file: which sources there are, how they are reached, and what protects them.
+//! The configuration file, documented in `docs/configuration.md`.
 //!
-//! Secrets never stand in the file: it names environment variables, which are read once, here. So the file can be shown, kept under
-//! version control and hashed for the record.
+//! The file refers to secrets by environment variable, so it is safe to display, commit and hash.
 
 mod file;
 mod secret;
@@ -17,94 +16,78 @@ use std::sync::Arc;
 use std::time::Duration;
 use url::Url;
 
-/// Everything that is configured.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// The address at which people reach this server, for links that leave it.
+    /// The server's external URL, used in generated links.
     pub public_url: Option<Url>,
-    /// The sources, in the file's order.
+    /// In file order.
     pub sources: Vec<SourceConfig>,
-    /// sha256 of the file, in hex. The file holds no secrets, so neither does this.
+    /// The hex SHA-256 of the file.
     pub digest: String,
 }
 
-/// One source.
 #[derive(Clone, Debug)]
 pub struct SourceConfig {
-    /// Its name: unique, shown to people, kept in the record.
+    /// Unique. Shown to users and stored in events.
     pub name: String,
-    /// What it is.
     pub kind: SourceKind,
-    /// How it is reached.
     pub reach: Reach,
-    /// The addresses at which people see it in a browser: pasted addresses are recognised by them, links out lead to the first.
+    /// URLs of the source's web UIs, used to recognize pasted links. Outgoing links use the first.
     pub ui_urls: Vec<Url>,
-    /// The index a search asks if none is named; may be empty.
+    /// The default index for searches; may be empty.
     pub index: String,
-    /// The date field a window is applied to.
+    /// The date field that time windows filter on.
     pub time_field: String,
-    /// Whether PromQL is checked before it is sent; off for sources that know more than Prometheus does.
+    /// Whether to validate PromQL before sending. Disable it for extended dialects.
     pub check_syntax: bool,
-    /// What protects it.
     pub policy: Policy,
 }
 
-/// How a source is reached.
 #[derive(Clone, Debug)]
 pub enum Reach {
-    /// Over HTTP.
     Live(Live),
-    /// Not at all: recorded answers stand for it.
     Recorded(Arc<Recording>),
 }
 
-/// A source that is really asked.
 #[derive(Clone, Debug)]
 pub struct Live {
-    /// The base address, without credentials.
+    /// The base URL, without credentials.
     pub url: Url,
-    /// How this server shows who it is.
     pub auth: Auth,
-    /// Certificates in PEM that are trusted instead of the system's.
+    /// Certificates to trust instead of the system's.
     pub ca_pem: Option<Vec<u8>>,
-    /// Headers that every request carries, such as the tenant of Mimir, Cortex or Loki. None of them is a secret.
+    /// Non-secret headers sent with every request, such as a Mimir tenant ID.
     pub headers: BTreeMap<String, String>,
 }
 
-/// How this server shows a source who it is. Every variant with a secret keeps the name of its environment variable, which may be shown.
 #[derive(Clone, Debug)]
 pub enum Auth {
-    /// Not at all.
     None,
-    /// User and password.
     Basic {
-        /// The user.
         user: String,
-        /// The password.
         password: Secret,
     },
-    /// A bearer token.
     Bearer(Secret),
-    /// An API key of Elasticsearch, as it is given out: encoded.
+    /// An Elasticsearch API key in its encoded form.
     ApiKey(Secret),
 }
 
-/// What protects a source. Enforced in one place, for everybody alike.
+/// Limits that protect a source from overload. They apply to all users.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Policy {
-    /// Queries that may run at once.
+    /// The maximum number of concurrent queries.
     pub permits: usize,
-    /// From sending to the last byte.
+    /// Measured from sending to the last byte.
     pub timeout: Duration,
-    /// The longest window of one query, in hours; `None`: any.
+    /// `None` means unlimited.
     pub max_window_hours: Option<u32>,
-    /// The most points of one series in one query.
+    /// Per series and request.
     pub max_points: u32,
-    /// The most series that are read for pictures and tables; the raw answer keeps all.
+    /// Applies to charts and tables. The raw response keeps all series.
     pub max_series: usize,
-    /// The largest decoded answer, in MiB.
+    /// Applies to the decompressed response.
     pub max_body_mib: u64,
-    /// One query at a time, and nothing that no person asked for.
+    /// Allows one query at a time and no background requests.
     pub stressed: bool,
 }
 
@@ -123,12 +106,11 @@ impl Default for Policy {
 }
 
 impl Policy {
-    /// The largest decoded answer, in bytes.
     pub fn max_body_bytes(&self) -> u64 {
         self.max_body_mib.saturating_mul(1_048_576)
     }
 
-    /// The limits in words, one each: name and value with its unit.
+    /// Formats each limit as a label and a value.
     pub fn in_words(&self) -> Vec<(String, String)> {
         let mut words = vec![
             ("queries at once".to_owned(), self.permits.to_string()),
@@ -146,7 +128,7 @@ impl Policy {
 }
 
 impl SourceConfig {
-    /// A source for which recorded answers stand, with the usual limits.
+    /// Configures a source that replays a recording, with the default limits.
     pub fn recorded(recording: &Arc<Recording>, name: &str) -> Option<Self> {
         let recorded = recording.sources().iter().find(|source| source.name == name)?;
         Some(Self {
@@ -162,78 +144,62 @@ impl SourceConfig {
     }
 }
 
-/// A key of the file that cannot stand as it is.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
-    /// The file, or one that it names, cannot be read.
+    /// The configuration file, or a file it refers to, cannot be read.
     #[error("could not read {path}; check the path and the rights on it", path = path.display())]
     Unreadable {
-        /// Which file.
         path: PathBuf,
-        /// What the system said.
         #[source]
         source: std::io::Error,
     },
-    /// It is not TOML, or holds a key that does not belong there.
+    /// Invalid TOML or an unknown key.
     #[error("{file}: {message}")]
     Syntax {
-        /// The file's name.
         file: String,
-        /// Where and what, with what is allowed.
         message: String,
     },
-    /// A value that is not allowed.
+    /// An invalid value.
     #[error("{file} line {line}, {source_name}: {key} {why}")]
     Value {
-        /// The file's name.
         file: String,
-        /// The line at which the source begins, from 1.
+        /// The 1-based line on which the source's table starts.
         line: usize,
-        /// `source "metrics"`, or the table that holds the key.
+        /// For example, `source "metrics"` or `[server]`.
         source_name: String,
-        /// The key.
         key: &'static str,
-        /// What is wrong with it, and what is allowed.
         why: String,
     },
-    /// A recording cannot be read.
     #[error("{file} line {line}, source \"{source_name}\": the recording cannot be read")]
     Recording {
-        /// The file's name.
         file: String,
-        /// The line at which the source begins, from 1.
         line: usize,
-        /// The source.
         source_name: String,
-        /// Why.
         #[source]
         source: RecordingError,
     },
-    /// The HTTP client for a source cannot be made.
     #[error("source \"{name}\": no HTTP client for it; check ca_file and the system's certificates")]
     Client {
-        /// The source.
         name: String,
-        /// The library's words.
         #[source]
         source: reqwest::Error,
     },
 }
 
 impl Config {
-    /// Reads a configuration file. Secrets come from this process' environment, other files from beside the file.
+    /// Loads a configuration file. Paths in it are relative to its directory.
     ///
     /// # Errors
-    /// [`ConfigError`] with file, line, key and what is allowed.
+    /// [`ConfigError`] with the location and cause.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let text = std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
         Self::parse(&text, path, &read_environment)
     }
 
-    /// Reads the text of a configuration file that stands at `path`, with `environment` in place of this process'.
+    /// Parses `text` as if it were the file at `path`, looking up secrets in `environment`.
     ///
     /// # Errors
-    /// As [`Config::load`].
+    /// See [`Config::load`].
     pub fn parse(text: &str, path: &Path, environment: &dyn Fn(&str) -> Option<String>) -> Result<Self, ConfigError> {
         let (public_url, sources) = file::read(text, path, environment)?;
         Ok(Self { public_url, sources, digest: hex::encode(Sha256::digest(text)) })

@@ -1,7 +1,7 @@
-//! One request over HTTP: sent, answered, and read to its end or to its limit.
+//! The HTTP client for sources.
 //!
-//! What is hard here: an answer may be endless, may stop in the middle, may come from somebody else. No redirect is followed, no proxy
-//! of the system is used, decoded bytes are counted as they come, and every failure on the way has its words.
+//! Responses may be unbounded, truncated or from the wrong server. The client therefore ignores
+//! redirects and system proxies, limits the decompressed size and classifies every failure.
 
 use crate::config::{Auth, ConfigError, Live, Policy, SourceConfig};
 use axum::body::Bytes;
@@ -14,52 +14,46 @@ use std::io;
 use std::time::{Duration, SystemTime};
 use url::Url;
 
-/// How long a connection may take to come about.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How much is kept of an answer that did not come whole, in bytes.
+/// How much of an incomplete response is retained.
 pub(super) const KEPT_OF_CUT: usize = 65_536;
 
-/// What is asked: a path below the source's base address, and what it carries.
+/// Paths are relative to the source's base URL.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Request {
-    /// Names and values in the address.
     Get { path: String, params: Vec<(String, String)> },
-    /// Names and values in a form.
     PostForm { path: String, params: Vec<(String, String)> },
-    /// A JSON body.
     PostJson { path: String, body: Value },
 }
 
-/// What came back.
 #[derive(Debug)]
 pub(super) struct Fetched {
-    /// The HTTP status, if an answer began.
+    /// `None` if no response arrived.
     pub status: Option<u16>,
     pub media_type: String,
-    /// The source's own clock, if it told it.
+    /// The `Date` header.
     pub date: Option<SystemTime>,
-    /// The decoded answer; at most the first 64 KiB of it if it failed.
+    /// Decompressed, and truncated to 64 KiB after a failure.
     pub body: Vec<u8>,
-    /// Why it is not whole.
     pub failure: Option<Failure>,
 }
 
-/// An answer whose head has come.
+/// A response whose body is still being read.
 pub(super) struct Opened<'a> {
     fetcher: &'a Fetcher,
-    /// Present while there may be more to read.
+    /// `None` once there is nothing left to read.
     response: Option<Response>,
     fetched: Fetched,
 }
 
 impl Opened<'_> {
-    /// The media type of an answer that has begun; `None` if there is nothing to read.
+    /// `None` if there is no body to read.
     pub fn media_type(&self) -> Option<&str> {
         self.response.as_ref().map(|_| self.fetched.media_type.as_str())
     }
 
-    /// Reads on, and returns what came; `None` at the end, or at a failure.
+    /// Returns `None` at the end of the body or on failure.
     pub async fn next_chunk(&mut self) -> Option<Bytes> {
         let response = self.response.as_mut()?;
         let limit_bytes = self.fetcher.max_body_bytes;
@@ -74,12 +68,11 @@ impl Opened<'_> {
             Ok(None) => {}
             Err(error) => self.fetched.failure = Some(self.fetcher.classify(&error)),
         }
-        // Dropping it closes the connection of an answer that has more.
+        // Dropping the response closes the connection if data remains.
         self.response = None;
         None
     }
 
-    /// What came, once all was read.
     pub fn finish(mut self) -> Fetched {
         if self.fetched.failure.is_some() {
             self.fetched.body.truncate(KEPT_OF_CUT);
@@ -100,7 +93,6 @@ pub(super) struct Fetcher {
 }
 
 impl Fetcher {
-    /// A client of its own for a source: its certificates, its limits.
     pub fn new(config: &SourceConfig, live: &Live) -> Result<Self, ConfigError> {
         let wrong = |source| ConfigError::Client { name: config.name.clone(), source };
         let mut builder = Client::builder()
@@ -111,10 +103,10 @@ impl Fetcher {
         if let Some(pem) = &live.ca_pem {
             builder = builder.tls_certs_only(Certificate::from_pem_bundle(pem).map_err(wrong)?);
         } else if live.url.scheme() == "http" {
-            // Without encryption no certificate is needed, and a machine without any must still do.
+            // Plain HTTP must work on hosts without root certificates.
             builder = builder.tls_certs_only([]);
         }
-        // The configuration has checked them.
+        // Headers were validated when the configuration was loaded.
         let header =
             |(name, value): (&String, &String)| Some((HeaderName::from_bytes(name.as_bytes()).ok()?, HeaderValue::from_str(value).ok()?));
         builder = builder.default_headers(live.headers.iter().filter_map(header).collect());
@@ -128,7 +120,7 @@ impl Fetcher {
         })
     }
 
-    /// Sends a request and waits for the head of its answer. A failure is in the result.
+    /// Sends a request and waits for the response headers. Failures are reported by `finish`.
     pub async fn open(&self, request: &Request) -> Opened<'_> {
         let mut fetched = Fetched { status: None, media_type: String::new(), date: None, body: Vec::new(), failure: None };
         let response = match self.send(request).await {
@@ -149,7 +141,7 @@ impl Fetcher {
         Opened { fetcher: self, response: Some(response), fetched }
     }
 
-    /// Sends a request and reads its answer, for what is not kept.
+    /// Sends a request and buffers the response.
     pub async fn fetch(&self, request: &Request) -> Fetched {
         let mut opened = self.open(request).await;
         while opened.next_chunk().await.is_some() {}
@@ -159,7 +151,7 @@ impl Fetcher {
     async fn send(&self, request: &Request) -> Result<Response, reqwest::Error> {
         let response = self.build(request).send().await?;
         match request {
-            // Some proxies and old servers take the queries of Prometheus in the address only.
+            // Some proxies and old servers accept Prometheus queries only by GET.
             Request::PostForm { path, params } if response.status().as_u16() == 405 => {
                 self.build(&Request::Get { path: path.clone(), params: params.clone() }).send().await
             }
@@ -194,20 +186,20 @@ impl Fetcher {
                     value.set_sensitive(true);
                     builder.header(AUTHORIZATION, value)
                 }
-                // Such a key never passes the configuration; without it the source says that it wants one.
+                // The configuration rejects such keys. Without one, the source reports the error.
                 Err(_) => builder,
             },
         }
     }
 
-    /// A path below the base address. Paths here are already encoded, which [`Url::set_path`] leaves as it is.
+    /// `path` is already percent-encoded, which [`Url::set_path`] preserves.
     fn address(&self, path: &str) -> Url {
         let mut url = self.base.clone();
         url.set_path(&format!("{}{path}", self.base.path().trim_end_matches('/')));
         url
     }
 
-    /// Where a redirect leads: host and path, without what may hold a token.
+    /// Returns only the host and path, because the query may contain a token.
     fn target_of(&self, response: &Response) -> String {
         let location = text_of(response.headers(), LOCATION.as_str());
         match response.url().join(&location) {
@@ -241,7 +233,7 @@ fn is_refusal(cause: &(dyn Error + 'static)) -> bool {
     cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
 }
 
-/// What the library says, outermost first, without the address.
+/// Joins the error's causes, outermost first, without the URL.
 fn words_of(error: &reqwest::Error) -> String {
     let mut words: Vec<String> = Vec::new();
     for cause in std::iter::successors(error.source(), |cause| (*cause).source()) {

@@ -1,4 +1,4 @@
-//! Whether a source answers, what it is, and how its clock goes.
+//! Health checks: reachability, version and clock skew.
 
 use super::Target;
 use super::fetch::{Fetched, Request};
@@ -11,47 +11,39 @@ use evidence::{prometheus, search, transport};
 use serde::{Deserialize, Serialize};
 use std::time::{Instant, UNIX_EPOCH};
 
-/// What is known of a source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Health {
-    /// Whether it answers.
     pub state: HealthState,
-    /// Product and version, as it last said.
+    /// The last reported product and version.
     pub build: Option<String>,
-    /// Its clock against ours, in milliseconds: positive if it is ahead. Sources tell whole seconds.
+    /// Positive if the source's clock is ahead. Accurate to about a second.
     pub clock_skew_ms: Option<i64>,
-    /// When it was last asked.
     pub checked_at: Option<Micros>,
 }
 
-/// Whether a source answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "snake_case")]
 pub enum HealthState {
-    /// Nobody has asked it yet.
+    /// Not checked yet.
     Unknown,
-    /// It does.
+    /// Healthy, with the response time.
     Answers {
-        /// After so many milliseconds.
         millis: u32,
     },
-    /// It does not.
     Fails {
-        /// Why, and what to do.
         reason: Reason,
-        /// Since when this has been seen.
+        /// The first of the consecutive failed checks.
         since: Micros,
     },
 }
 
 impl Health {
-    /// Nothing is known yet.
     pub(super) fn unknown() -> Self {
         Self { state: HealthState::Unknown, build: None, clock_skew_ms: None, checked_at: None }
     }
 }
 
-/// Asks a source what it is, if its lane has room; else, and for a stressed source always, what was last known stays.
+/// Checks a source's health. Returns the previous result if the source is busy or stressed.
 pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     if let Reach::Recorded(recording) = &target.config.reach {
         let recorded = recording.sources().iter().find(|source| source.name == target.config.name);
@@ -68,7 +60,6 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     let started = Instant::now();
     let mut fetched = fetcher.fetch(&Request::Get { path: path.to_owned(), params: Vec::new() }).await;
     if target.config.kind == SourceKind::Prometheus && fetched.status == Some(404) {
-        // Some that speak this API do not tell their version; whether they answer can still be seen.
         let params = vec![("query".to_owned(), "1".to_owned())];
         fetched = fetcher.fetch(&Request::Get { path: "/api/v1/query".to_owned(), params }).await;
     }

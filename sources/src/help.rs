@@ -1,4 +1,4 @@
-//! Names for completion: metrics, labels, fields. Asked of the source at most once a minute, and never before evidence.
+//! Autocompletion of metric, label and field names. Results are cached, and queries take priority.
 
 use super::Target;
 use super::fetch::Request;
@@ -10,59 +10,49 @@ use evidence::time::{Micros, Window};
 use evidence::{prometheus, promql, search, transport};
 use serde::{Deserialize, Serialize};
 
-/// How long an answer is taken from memory, in seconds.
 const FRESH_SECS: i64 = 60;
 
-/// The most names that are handed on: nobody reads more, and a large server has hundreds of thousands.
+/// Large servers have hundreds of thousands of names.
 const MAX_ITEMS: usize = 10_000;
 
-/// How many different answers are kept in memory for one source.
+/// Cache entries per source.
 const MAX_CACHED: usize = 64;
 
-/// What completion needs to know.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "about", rename_all = "snake_case")]
 pub enum HelpAsk {
-    /// The names of all metrics.
     MetricNames,
-    /// Those of Kafka: on a large server they lie beyond the most names that are handed on.
+    /// Kafka metrics only, which a truncated list of all metrics may miss.
     KafkaNames,
-    /// The label names of a metric.
     LabelNames {
-        /// Which; empty: any.
+        /// Empty matches any metric.
         metric: String,
     },
-    /// The values of a label.
     LabelValues {
-        /// Which label.
         label: String,
-        /// Of which metric; empty: any.
+        /// Empty matches any metric.
         metric: String,
-        /// Matchers that its series have to fit, see [`evidence::promql::are_matchers`]; may be empty.
+        /// Label matchers, see [`evidence::promql::are_matchers`]; may be empty.
         series: String,
     },
-    /// Types and descriptions of metrics.
+    /// Metric types and descriptions.
     Metadata,
-    /// The fields of the source's index.
+    /// The fields of the source's default index.
     Fields,
 }
 
-/// One name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HelpItem {
-    /// The name as it is written in a query.
     pub name: String,
-    /// Its type, and what it is; may be empty.
+    /// Type and description; may be empty.
     pub detail: String,
 }
 
-/// An answer in memory.
 pub(super) struct Cached {
     at: Micros,
     items: Vec<HelpItem>,
 }
 
-/// Answers from memory, else from the source.
 pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result<Vec<HelpItem>, Reason> {
     let request = request_of(target, &ask)?;
     if let Reach::Recorded(_) = &target.config.reach {
@@ -80,7 +70,7 @@ pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result
         return Err(reason("stressed", format!("{name} is stressed; nothing is asked of it for completion"), "Write the query by hand."));
     };
     let Some(_ticket) = target.lane.try_enter() else {
-        // Old names are better than none while evidence has the source to itself.
+        // Serve stale names while queries use all permits.
         let busy = || reason("busy", format!("{name} is busy with queries"), "Write the query by hand, or wait.");
         return known.map(|(_, items)| items).ok_or_else(busy);
     };
@@ -148,7 +138,7 @@ fn request_of(target: &Target, ask: &HelpAsk) -> Result<Request, Reason> {
     Ok(Request::Get { path, params })
 }
 
-/// The path of the fields of an index. The name of the index is checked and encoded as for a search, whose path ends differently.
+/// Reuses the search path, so that the index name is validated and encoded the same way.
 fn field_caps_path(index: &str) -> Result<String, Reason> {
     let any = Ask::QueryString { index: index.to_owned(), text: "*".to_owned(), time_field: String::new(), size: 0 };
     let (path, _) = evidence::dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) })
@@ -156,7 +146,7 @@ fn field_caps_path(index: &str) -> Result<String, Reason> {
     Ok(format!("{}_field_caps", path.trim_end_matches("_search")))
 }
 
-/// Whether this can be the name of a metric or a label; other text must not get into the path.
+/// Whether `text` is a valid metric or label name, and therefore safe in a URL path.
 fn is_name(text: &str) -> bool {
     text.len() <= 256
         && text.starts_with(|char: char| char.is_ascii_alphabetic() || matches!(char, '_' | ':'))
@@ -174,14 +164,15 @@ fn read(ask: &HelpAsk, status: u16, media_type: &str, body: &[u8]) -> Reading {
 }
 
 fn items_of(ask: &HelpAsk, data: Data) -> Vec<HelpItem> {
-    // Old servers name all metrics, whichever were asked for.
+    // Old servers ignore the matcher and return all metrics.
     let is_asked_for = |name: &String| *ask != HelpAsk::KafkaNames || name.to_ascii_lowercase().contains("kafka");
     match data {
         Data::Names { names } => {
             names.into_iter().filter(is_asked_for).take(MAX_ITEMS).map(|name| HelpItem { name, detail: String::new() }).collect()
         }
         Data::Table(table) => {
-            // Metadata: metric, type, unit, help. Fields: field, type and what it can be used for.
+            // Metadata columns are metric, type, unit and help. Field columns start with name and
+            // type.
             let details: &[usize] = if *ask == HelpAsk::Metadata { &[1, 3] } else { &[1] };
             let text = |row: &[Cell], index: usize| match row.get(index) {
                 Some(Cell::Text(text)) => text.clone(),
@@ -197,7 +188,7 @@ fn items_of(ask: &HelpAsk, data: Data) -> Vec<HelpItem> {
     }
 }
 
-/// A recording knows the names that its queries use, and no others.
+/// Lists the metric names used by a recording's queries.
 pub(super) fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
     let Reach::Recorded(recording) = &target.config.reach else { return Vec::new() };
     if !matches!(ask, HelpAsk::MetricNames | HelpAsk::KafkaNames) {

@@ -1,7 +1,7 @@
-//! The lane of one source: how many of its queries run at once, and who is next.
+//! A fair queue that limits the concurrent queries of one source.
 //!
-//! First in, first out within a stream, and round-robin over streams: next is the stream that was served longest ago. A place in the
-//! lane is a [`Ticket`]; dropping it, also by a panic or a cancelled task, gives the place back. So no permit can be lost.
+//! It is FIFO within a stream and round-robin across streams. Dropping a [`Ticket`] releases its
+//! slot, so panics and cancellation cannot leak permits.
 
 use super::Waiting;
 use evidence::time::Micros;
@@ -10,16 +10,14 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{oneshot, watch};
 
-/// The most that may wait; above it a query is refused.
 pub(super) const MAX_WAITING: usize = 64;
 
-/// How many streams' turns are remembered.
+/// The number of streams whose last turn is tracked.
 const MAX_TURNS: usize = 256;
 
-/// Who asks: streams of two incidents may have one name.
+/// Stream keys are unique only within an incident.
 type Asker = (LedgerId, StreamKey);
 
-/// A query in the lane.
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub ledger: LedgerId,
@@ -28,20 +26,18 @@ pub(super) struct Entry {
     pub since: Micros,
 }
 
-/// Why a query gets no place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NoPlace {
-    /// As many wait as may.
     Full,
-    /// The server is stopping.
+    /// The server is shutting down.
     Closed,
 }
 
 pub(super) struct Lane {
     permits: usize,
-    /// Held only for a few steps in memory, never while anything is awaited.
+    /// Never held across an await.
     state: Mutex<State>,
-    /// How many places are taken, waiting and running.
+    /// The number of queued and running requests.
     taken: watch::Sender<usize>,
 }
 
@@ -61,7 +57,7 @@ struct Waiter {
     start: oneshot::Sender<()>,
 }
 
-/// When each stream was last served, as a count of turns.
+/// The turn number at which each stream was last served.
 #[derive(Clone, Default)]
 struct Turns {
     count: u64,
@@ -69,9 +65,9 @@ struct Turns {
 }
 
 impl Turns {
-    /// The place in the list of the one whose turn it is.
+    /// Returns the index of the entry whose stream was served least recently.
     fn next<'a>(&self, waiting: impl Iterator<Item = &'a Entry>) -> Option<usize> {
-        // Of those with the same turn `min_by_key` takes the first, which came first.
+        // On a tie, `min_by_key` returns the earliest arrival.
         let turn = |entry: &Entry| self.last.get(&(entry.ledger.clone(), entry.stream.clone())).copied().unwrap_or(0);
         waiting.enumerate().min_by_key(|(_, entry)| turn(entry)).map(|(index, _)| index)
     }
@@ -91,13 +87,12 @@ impl Lane {
         Arc::new(Self { permits, state: Mutex::default(), taken: watch::Sender::new(0) })
     }
 
-    /// Takes a place at the end of the line.
     pub fn enter(self: &Arc<Self>, entry: Entry) -> Result<Ticket, NoPlace> {
         let mut state = self.lock();
         if state.closed {
             return Err(NoPlace::Closed);
         }
-        // With a permit free nobody waits, so the bound is only for those who would.
+        // The limit applies only to requests that would have to wait.
         if state.running.len() >= self.permits && state.waiting.len() >= MAX_WAITING {
             return Err(NoPlace::Full);
         }
@@ -108,7 +103,7 @@ impl Lane {
         Ok(Ticket { lane: self.clone(), id, started })
     }
 
-    /// A permit for completion or a health check, if one is free and nobody waits: these never stand before evidence.
+    /// Takes a permit only if one is free and no query is waiting.
     pub fn try_enter(self: &Arc<Self>) -> Option<Ticket> {
         let mut state = self.lock();
         if state.closed || state.running.len() >= self.permits || !state.waiting.is_empty() {
@@ -121,7 +116,7 @@ impl Lane {
         Some(Ticket { lane: self.clone(), id, started })
     }
 
-    /// Those who run, then those who wait in the order in which they will start if nobody else comes.
+    /// Lists running queries, then queued ones in their expected starting order.
     pub fn line_up(&self) -> Vec<Waiting> {
         let state = self.lock();
         let shown = |entry: &Entry, place: u32| Waiting {
@@ -144,32 +139,32 @@ impl Lane {
         line
     }
 
-    /// Takes no more; those who are in the lane stay.
+    /// Rejects new requests. Existing ones continue.
     pub fn close(&self) {
         self.lock().closed = true;
     }
 
-    /// Waits until nobody is in the lane.
+    /// Waits until no request is queued or running.
     pub async fn empty(&self) {
-        // It fails only when the sender is gone, which lives as long as the lane.
+        // Cannot fail, because `self` owns the sender.
         let _ = self.taken.subscribe().wait_for(|taken| *taken == 0).await;
     }
 
-    /// Starts whoever may start, and tells how many are in the lane.
+    /// Starts queued requests while permits are free, and publishes the new count.
     fn settle(&self, state: &mut State) {
         while state.running.len() < self.permits {
             let Some(next) = state.turns.next(state.waiting.iter().map(|waiter| &waiter.entry)) else { break };
             let waiter = state.waiting.remove(next);
             state.turns.serve(&waiter.entry);
             state.running.push((waiter.id, Some(waiter.entry)));
-            // A ticket that was dropped meanwhile gives its place back itself.
+            // A dropped ticket releases its own slot.
             let _ = waiter.start.send(());
         }
         self.taken.send_replace(state.running.len() + state.waiting.len());
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        // Nothing in here can be left half done by a panic elsewhere.
+        // A panic cannot leave the state inconsistent.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -181,7 +176,7 @@ impl State {
     }
 }
 
-/// A place in the lane, waiting or running, until it is dropped.
+/// Holds a queue position or a permit until dropped.
 pub(super) struct Ticket {
     lane: Arc<Lane>,
     id: u64,
@@ -189,9 +184,9 @@ pub(super) struct Ticket {
 }
 
 impl Ticket {
-    /// Waits until it is this one's turn.
+    /// Waits for a permit.
     pub async fn turn(&mut self) {
-        // The sender goes only when it has sent: the lane lives as long as this ticket.
+        // The ticket keeps the queue alive, so the sender is dropped only after sending.
         let _ = (&mut self.started).await;
     }
 }

@@ -1,8 +1,8 @@
-//! The sources: everything that is asked of a Prometheus, a search engine or a recording passes here, and only here.
+//! All requests to Prometheus, search engines and recordings.
 //!
-//! Only configured sources are reached; nobody supplies an address. Three classes of requests exist: an *ask* makes evidence and waits in
-//! the source's lane; *help* (names for completion) and a *probe* (health) use a permit only if one is free at once, and on a
-//! stressed source none. Whatever goes wrong becomes an answer that says so in words; nothing here is retried.
+//! Only configured sources are contacted; users never supply a URL. Queries wait in a per-source
+//! queue. Autocompletion and health checks run only when a permit is free, and never on a stressed
+//! source. Failures become results with an explanation and are not retried.
 
 mod ask;
 pub mod clock;
@@ -44,10 +44,9 @@ use std::time::Duration;
 use store::bodies::Bodies;
 use tokio_util::sync::CancellationToken;
 
-/// How often the health of each source is looked at.
 const PROBE_EVERY: Duration = Duration::from_secs(30);
 
-/// How long what is stopped may take to end.
+/// The grace period for cancelled queries during shutdown.
 const STOP_WITHIN: Duration = Duration::from_secs(2);
 
 /// All configured sources. Cheap to clone.
@@ -57,14 +56,14 @@ pub struct Sources(Arc<Inner>);
 struct Inner {
     targets: Vec<Target>,
     clock: Clock,
-    /// Cancelled when the server stops and can wait no longer.
+    /// Cancelled when the shutdown deadline passes.
     stopping: CancellationToken,
 }
 
-/// One source with what belongs to it.
+/// A source's configuration and runtime state.
 struct Target {
     config: SourceConfig,
-    /// Absent for a recording.
+    /// `None` for a recording.
     fetcher: Option<Fetcher>,
     lane: Arc<Lane>,
     health: Mutex<Health>,
@@ -86,59 +85,50 @@ impl Target {
     }
 }
 
-/// A source as it may be shown: nothing in here is secret.
+/// A description of a source, without secrets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SourceCard {
-    /// Its name.
     pub name: String,
-    /// What it is.
     pub kind: SourceKind,
-    /// The languages it takes, as people say them.
+    /// Display names of the supported query languages.
     pub languages: Vec<String>,
-    /// Recorded answers stand for it.
+    /// Whether responses are replayed from a recording.
     pub recording: bool,
-    /// The index a search asks if none is named; may be empty.
+    /// The default index for searches; may be empty.
     pub index: String,
-    /// The date field a window is applied to; empty for Prometheus.
+    /// The date field that time windows filter on; empty for Prometheus.
     pub time_field: String,
-    /// Its base address; empty for a recording.
+    /// The base URL; empty for a recording.
     pub address: String,
-    /// The addresses at which people see it in a browser.
     pub ui_addresses: Vec<String>,
-    /// The limits in words, one each: name and value with its unit.
+    /// The limits as label and formatted value.
     pub policy: Vec<(String, String)>,
-    /// The most points of one series in one query.
     pub max_points: u32,
-    /// The most series that are read for pictures and tables.
     pub max_series: usize,
-    /// Whether it answers, and what it is.
     pub health: Health,
 }
 
-/// A query in a source's lane.
+/// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waiting {
-    /// The incident it belongs to: people see only the lines of their own.
+    /// Users see only the queries of their own incident.
     pub ledger: LedgerId,
-    /// The evidence it will be.
+    /// The ID reserved for the result.
     pub evidence: String,
-    /// The stream that asks.
     pub stream: StreamKey,
-    /// Since when it is in the lane.
     pub since: Micros,
-    /// It is being answered.
     pub running: bool,
-    /// Its place among those that wait, from 1; 0: it runs.
+    /// The 1-based queue position, or 0 if running.
     pub place: u32,
 }
 
 impl Sources {
-    /// Makes a client and a lane for each source. Nothing is asked yet.
+    /// Creates a client and a queue for each source, without connecting.
     ///
     /// # Errors
-    /// [`ConfigError::Client`] if certificates cannot be used.
+    /// [`ConfigError::Client`] if the certificates are unusable.
     pub fn new(config: &[SourceConfig], clock: Clock) -> Result<Self, ConfigError> {
-        // It fails only if one is installed already, which then serves as well.
+        // Fails only if a provider is already installed, which is fine.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let target = |config: &SourceConfig| {
             let fetcher = match &config.reach {
@@ -152,12 +142,12 @@ impl Sources {
         Ok(Self(Arc::new(Inner { targets, clock, stopping: CancellationToken::new() })))
     }
 
-    /// All sources in the configuration's order.
+    /// Describes all sources, in configuration order.
     pub fn cards(&self) -> Vec<SourceCard> {
         self.0.targets.iter().map(card).collect()
     }
 
-    /// What pasted text is compared with.
+    /// The base URLs that pasted links are matched against.
     pub fn known(&self) -> Vec<KnownSource> {
         self.0
             .targets
@@ -171,15 +161,16 @@ impl Sources {
             .collect()
     }
 
-    /// Checks a query without sending it.
+    /// Validates a query without sending it.
     ///
     /// # Errors
-    /// [`NotSent`]: an unknown source, another language, a syntax error, or a limit of the source with what would pass.
+    /// [`NotSent`] for an unknown source, a wrong language, a syntax error or an exceeded limit.
     pub fn check(&self, source: &str, query: &Query) -> Result<(), NotSent> {
         policy::check(&self.target(source)?.config, query)
     }
 
-    /// Asks a source, and keeps its answer in `bodies`. Waits in the lane first; dropping the future gives the place up.
+    /// Queues and runs a query, storing the response in `bodies`. Dropping the future frees its
+    /// slot.
     pub async fn ask(&self, request: AskRequest, bodies: &dyn Bodies, cancel: CancellationToken) -> Asked {
         match self.target(&request.source) {
             Ok(target) => ask::ask(target, &self.0, request, bodies, cancel).await,
@@ -187,26 +178,25 @@ impl Sources {
         }
     }
 
-    /// Whether a source is protected, so that it is asked as seldom as possible.
     pub fn is_stressed(&self, source: &str) -> bool {
         self.target(source).is_ok_and(|target| target.config.policy.stressed)
     }
 
-    /// Who runs and who waits at a source, in order; nobody at an unknown one.
+    /// Lists running and queued queries in order. Empty for an unknown source.
     pub fn line_up(&self, source: &str) -> Vec<Waiting> {
         self.target(source).map_or_else(|_| Vec::new(), |target| target.lane.line_up())
     }
 
-    /// Names for completion; taken from memory for 60 s.
+    /// Lists names for autocompletion, cached for 60 s.
     ///
     /// # Errors
-    /// Why there are none, and what to do.
+    /// If the request is invalid, or the source is busy, stressed or failing.
     pub async fn help(&self, source: &str, ask: HelpAsk) -> Result<Vec<HelpItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
         help::help(target, &self.0.clock, ask).await
     }
 
-    /// Asks a source whether it answers, unless its lane is full or it is stressed: then what was last known is returned.
+    /// Checks a source's health. Returns the previous result if the source is busy or stressed.
     pub async fn probe(&self, source: &str) -> Health {
         match self.target(source) {
             Ok(target) => health::probe(target, &self.0.clock).await,
@@ -217,12 +207,12 @@ impl Sources {
         }
     }
 
-    /// What is known of a source without asking it.
+    /// The result of the latest health check.
     pub fn health(&self, source: &str) -> Health {
         self.target(source).map_or_else(|_| Health::unknown(), Target::health)
     }
 
-    /// Looks at the health of all sources now and every 30 s, until [`drain`](Self::drain). To be spawned once.
+    /// Checks all sources every 30 s until [`drain`](Self::drain). Spawn this once.
     pub async fn keep_probing(self) {
         let mut ticks = tokio::time::interval(PROBE_EVERY);
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -235,12 +225,13 @@ impl Sources {
         }
     }
 
-    /// The request of a query as people copy it; `None` for recordings, unknown sources and queries that do not pass the checks.
+    /// `None` for recordings, unknown sources and invalid queries.
     pub fn request_of(&self, source: &str, query: &Query) -> Option<RequestShown> {
         request::show(&self.target(source).ok()?.config, query)
     }
 
-    /// Takes no more, waits for what is in the lanes, and after `deadline` stops it: each ends as [`Asked::ServerStopped`].
+    /// Rejects new queries and waits for pending ones. After `deadline`, they end with
+    /// [`Asked::ServerStopped`].
     pub async fn drain(&self, deadline: Duration) {
         for target in &self.0.targets {
             target.lane.close();
@@ -253,7 +244,6 @@ impl Sources {
         }
     }
 
-    /// Asks a real source and hands its raw answer over, for a recording.
     async fn ask_for_recording(&self, source: &str, query: &Query) -> Result<ask::RawAnswer, NotSent> {
         ask::ask_for_recording(self.target(source)?, &self.0, query).await
     }

@@ -1,4 +1,5 @@
-//! Label lookups that prepare a query. A person asked for them, so unlike completion they wait in the queue and run on a stressed source.
+//! Label lookups that prepare a query. A person asked for them, so unlike completion they wait in
+//! the queue and run on a stressed source.
 
 use super::fetch::Request;
 use super::help::{HelpAsk, reason, reason_of, recorded};
@@ -12,7 +13,6 @@ use ledger::id::{LedgerId, StreamKey};
 
 const NAME_LABEL: &str = "__name__";
 
-/// Who looks up labels, where, and among which series.
 #[derive(Clone, Copy)]
 pub(crate) struct LookupScope<'a> {
     pub ledger: &'a LedgerId,
@@ -49,14 +49,16 @@ impl Sources {
         let separator = if scope.matchers.is_empty() { "" } else { "," };
         let selector = format!("{{__name__=~\"(?i:.*kafka.*)\"{separator}{}}}", scope.matchers);
         let names = match self.fetch_values(target, scope, NAME_LABEL, vec![selector]).await {
-            // Some services, such as Google's managed Prometheus, do not match metric names by regex.
+            // Some services, such as Google's managed Prometheus, do not match metric names by
+            // regex.
             Err(error) if error.is_rejected => self.fetch_values(target, scope, NAME_LABEL, Vec::new()).await,
             names => names,
         };
         Ok(names.map_err(|error| *error.reason)?.into_iter().filter(|name| name.to_ascii_lowercase().contains("kafka")).collect())
     }
 
-    /// Lists the values of a label on these metrics. Empty if the source does not support the lookup.
+    /// Lists the values of a label on these metrics. Empty if the source does not support the
+    /// lookup.
     pub(crate) async fn list_label_values(&self, scope: LookupScope<'_>, label: &str, metrics: &[String]) -> Result<Vec<String>, Reason> {
         let target = self.target(scope.source).map_err(|refused| refused.reason)?;
         let selectors = metrics.iter().map(|metric| format!("{metric}{{{}}}", scope.matchers)).collect();

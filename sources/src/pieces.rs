@@ -1,4 +1,4 @@
-//! A query that is asked in pieces: several requests, one record.
+//! Range queries that are split into several requests and stored as one result.
 
 use super::ask::{AskRequest, Kept, keep, micros_since, nothing_to_send, read_elsewhere};
 use super::fetch::Fetched;
@@ -9,9 +9,9 @@ use evidence::transport::{self, Failure};
 use std::time::Instant;
 use store::bodies::{Bodies, BodyError};
 
-/// Asks piece by piece, one after the other, and keeps the answers behind each other in one body, a line end between them.
+/// Fetches the pieces in order and stores their responses in one blob, separated by newlines.
 ///
-/// The first piece that is not answered ends it: what came before is kept, and the remark says why there is no more.
+/// Stops at the first failure, keeping the earlier pieces and adding a warning.
 pub(super) async fn fetch_and_keep(
     target: &Target,
     request: &AskRequest,

@@ -1,4 +1,5 @@
-//! What is checked before a query is sent. Nothing is ever changed silently: a query passes as it is, or is refused with offers.
+//! Query validation. A query is never modified silently: it passes or is rejected with
+//! alternatives.
 
 use crate::config::SourceConfig;
 use evidence::dsl::{self, DslError};
@@ -8,35 +9,31 @@ use evidence::reading::Reason;
 use evidence::time::{Window, default_step, duration_text};
 use serde::{Deserialize, Serialize};
 
-/// The longest text of a query, in bytes.
 const MAX_TEXT_BYTES: usize = 65_536;
 
-/// A query that was not sent, and is no evidence.
+/// A query rejected before sending. It does not become evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotSent {
-    /// Why, and what to do.
     pub reason: Reason,
-    /// What would pass, best first.
+    /// Acceptable alternatives, best first.
     pub offers: Vec<Offer>,
 }
 
-/// A query that would pass.
+/// An alternative to a rejected query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Offer {
-    /// What is different, in words.
+    /// Describes how it differs from the rejected query.
     pub words: String,
-    /// The query.
     pub query: Query,
 }
 
 impl NotSent {
-    /// A refusal without offers. `what` is a short phrase, `detail` may be empty.
     pub(super) fn new(code: &str, what: impl Into<String>, detail: impl Into<String>, todo: impl Into<String>) -> Self {
         Self { reason: Reason { code: code.into(), what: what.into(), detail: detail.into(), todo: todo.into() }, offers: Vec::new() }
     }
 }
 
-/// Checks language, size, syntax and limits, in this order.
+/// Checks language, size, syntax and limits, in that order.
 pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
     let (ask, window) = (&query.ask, query.window);
     if ask.source_kind() != source.kind {
@@ -66,7 +63,7 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent>
         let what = format!("the query would be asked in more than {MAX_PIECES} pieces");
         return Err(NotSent::new("too_many_pieces", what, "", "Choose longer pieces, a coarser step or a shorter window."));
     }
-    // What is sent has to fit, so a query in pieces is checked by its longest, which is the first.
+    // Limits apply per request, and the first piece is the longest.
     let sent = pieces.first().map_or(window, |piece| piece.window);
     if let Some(hours) = source.policy.max_window_hours
         && sent.secs() > i64::from(hours) * 3_600
@@ -79,7 +76,7 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent>
     check_points(source, query, sent)
 }
 
-/// A search without a time field goes through all there is; a source with limits is not asked that.
+/// A search without a time field scans all data, which a source with limits does not allow.
 fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
     let mut within = query.clone();
     let (Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } | Ask::Esql { time_field, .. }) = &mut within.ask else {
@@ -117,7 +114,7 @@ fn check_syntax(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
     }
 }
 
-/// `sent` is the longest window that goes out in one request.
+/// `sent` is the longest window of a single request.
 fn check_points(source: &SourceConfig, query: &Query, sent: Window) -> Result<(), NotSent> {
     let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return Ok(()) };
     let (window, max_points, step_secs) = (query.window, source.policy.max_points, *step_secs);
@@ -139,7 +136,7 @@ fn check_points(source: &SourceConfig, query: &Query, sent: Window) -> Result<()
     Err(refusal)
 }
 
-/// The longest window, in seconds, that one request may ask for.
+/// The longest allowed window of a single request, in seconds.
 fn longest_piece(source: &SourceConfig, query: &Query) -> i64 {
     let by_window = source.policy.max_window_hours.map_or(i64::MAX, |hours| i64::from(hours) * 3_600);
     let by_points = match &query.ask {
@@ -149,15 +146,11 @@ fn longest_piece(source: &SourceConfig, query: &Query) -> i64 {
     by_window.min(by_points)
 }
 
-/// How many points a range query gives for each series, both ends counted.
+/// Points per series, including both ends of the window.
 fn count_points(window: Window, step_secs: u32) -> i64 {
     window.secs() / i64::from(step_secs.max(1)) + 1
 }
 
-/// The query in pieces of at most so many seconds; none if they were too many.
-///
-/// The points of a range can be put together again, so it runs as one record. Counts and percentiles of a search can't, so each of its
-/// windows is a query of its own.
 fn in_pieces(query: &Query, piece_secs: i64) -> Vec<Offer> {
     if let Ask::PromqlRange { text, step_secs, .. } = &query.ask {
         let piece = u32::try_from(piece_secs).unwrap_or(u32::MAX);
@@ -189,7 +182,7 @@ fn length(window: Window) -> String {
     duration_text(u32::try_from(window.secs()).unwrap_or(u32::MAX))
 }
 
-/// People count characters, the parser bytes.
+/// Converts the parser's byte offset to a character offset.
 fn characters_before(text: &str, bytes: usize) -> usize {
     text.char_indices().take_while(|(at, _)| *at < bytes).count()
 }

@@ -1,12 +1,12 @@
-//! Reading an answer, away from the threads that serve requests: large ones take seconds.
+//! Response parsing. Large responses take seconds, so call this on a blocking thread.
 
 use evidence::kafka::led_alone;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Reading, Summary};
 use evidence::{prometheus, search};
 
-/// Reads an answer. Of many series only the first `max_series` are in the result's data, and it says so; its outcome and headline
-/// are those of all.
+/// Parses a response and truncates its data to `max_series`. The outcome and headline cover all
+/// series.
 pub fn read_answer(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Reading {
     let mut reading = read_whole(query, status, media_type, body);
     say_limit(&mut reading, max_series);
@@ -16,7 +16,7 @@ pub fn read_answer(query: &Query, status: u16, media_type: &str, body: &[u8], ma
     reading
 }
 
-/// The summary of an answer. It counts and describes all series, and says if more came than are shown.
+/// Summarizes all series and notes whether the display will be truncated.
 pub(super) fn summarise(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Summary {
     let mut reading = read_whole(query, status, media_type, body);
     let (series, items) = reading.data.counts();
@@ -38,7 +38,6 @@ fn read_whole(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Read
     reading
 }
 
-/// Says if a reading has more series than are shown.
 fn say_limit(reading: &mut Reading, max_series: usize) {
     if let Data::Series { series } = &reading.data
         && series.len() > max_series

@@ -1,8 +1,7 @@
-//! Recorded answers that stand for a source: for the demo and for tests.
+//! Recorded responses that replace a live source in the demo and in tests.
 //!
-//! A recording is one text file of JSON lines: first the format, then a line for each source, then a line for each answer with its
-//! query, when it was asked, and the body as the source sent it. It answers the very queries it holds and no other; what it says
-//! otherwise is what it holds.
+//! A recording is a JSON Lines file: the format version, then one line per source, then one per
+//! response. Only queries that match a recorded one are answered.
 
 mod nearest;
 mod record;
@@ -15,49 +14,38 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 
-/// The version of the file's format.
 const FORMAT: u32 = 1;
 
-/// A whole recording.
 #[derive(Debug)]
 pub struct Recording {
     sources: Vec<RecordedSource>,
     answers: Vec<RecordedAnswer>,
-    /// Place in `answers`, by source and fingerprint.
+    /// Maps source name and query fingerprint to an index in `answers`.
     by_query: HashMap<(String, String), usize>,
 }
 
-/// A source that a recording stands for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordedSource {
-    /// Its name, which asking it needs.
     pub name: String,
-    /// What it is.
     pub kind: SourceKind,
-    /// Its product and version when it was asked; empty if it did not say.
+    /// Product and version at recording time; empty if unknown.
     pub build: String,
-    /// The index a search asks if none is named; may be empty.
+    /// The default index for searches; may be empty.
     pub index: String,
-    /// The date field a window is applied to; may be empty.
+    /// The date field that time windows filter on; may be empty.
     pub time_field: String,
 }
 
-/// One answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordedAnswer {
-    /// The source that gave it.
     pub source: String,
-    /// What was asked.
     pub query: Query,
-    /// When.
     pub recorded_at: Micros,
-    /// From sending to the last byte then, in microseconds.
+    /// The original time from sending to the last byte.
     pub took_us: i64,
-    /// The HTTP status.
     pub status: u16,
-    /// The media type the source gave; may be empty.
     pub media_type: String,
-    /// The body, to the byte.
+    /// The unmodified response body.
     pub body: String,
 }
 
@@ -69,36 +57,29 @@ enum Line {
     Answer(RecordedAnswer),
 }
 
-/// Why bytes are no recording.
+/// An invalid recording. Line numbers are 1-based.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordingError {
-    /// A line cannot be read.
     #[error("line {line} of the recording is not one of its records; record it again")]
     Line {
-        /// Which, from 1.
         line: usize,
-        /// The parser's words.
         #[source]
         source: serde_json::Error,
     },
-    /// The first line does not name a format that is known.
     #[error("the first line does not say {{\"is\":\"recording\",\"format\":{FORMAT}}}; this is no recording, or one of a newer version")]
     Format,
-    /// An answer of a source that has no line.
     #[error("line {line} answers for source \"{name}\", which the recording does not describe before")]
     UnknownSource {
-        /// Which line, from 1.
         line: usize,
-        /// The source it names.
         name: String,
     },
 }
 
 impl Recording {
-    /// Reads a recording; the bytes may be embedded in the program.
+    /// Parses a recording.
     ///
     /// # Errors
-    /// [`RecordingError`] with the line.
+    /// [`RecordingError`] for the first invalid line.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, RecordingError> {
         let mut recording = Self { sources: Vec::new(), answers: Vec::new(), by_query: HashMap::new() };
         let mut has_format = false;
@@ -119,22 +100,21 @@ impl Recording {
         if has_format { Ok(recording) } else { Err(RecordingError::Format) }
     }
 
-    /// The sources it stands for.
     pub fn sources(&self) -> &[RecordedSource] {
         &self.sources
     }
 
-    /// All its answers, in the order in which they were recorded.
+    /// In recording order.
     pub fn answers(&self) -> &[RecordedAnswer] {
         &self.answers
     }
 
-    /// The answer to this very query, white space outside quotes aside.
+    /// Finds the response to a query, normalizing whitespace outside quotes.
     pub fn find(&self, source: &str, query: &Query) -> Option<&RecordedAnswer> {
         self.by_query.get(&(source.to_owned(), fingerprint(query))).and_then(|index| self.answers.get(*index))
     }
 
-    /// The reading for a query that it does not hold: it names the nearest ones.
+    /// Builds the failure for an unrecorded query, listing the most similar recorded ones.
     pub fn not_recorded(&self, source: &str, query: &Query) -> Reading {
         let held: Vec<&Query> = self.answers.iter().filter(|answer| answer.source == source).map(|answer| &answer.query).collect();
         let nearest = nearest::describe(&held, query);
@@ -147,17 +127,17 @@ impl Recording {
     }
 
     fn push(&mut self, answer: RecordedAnswer) {
-        // A query that was recorded twice is answered as it was the last time.
+        // If a query was recorded twice, the later response wins.
         self.by_query.insert((answer.source.clone(), fingerprint(&answer.query)), self.answers.len());
         self.answers.push(answer);
     }
 }
 
-/// A query as a key: everything that is asked, with the text's white space made even.
+/// Normalizes a query into a lookup key.
 fn fingerprint(query: &Query) -> String {
     let mut query = query.clone();
     if let Ask::PromqlInstant { .. } = query.ask {
-        // It is asked at the end of its window; where that begins changes nothing.
+        // An instant query ignores the start of its window.
         query.window.start = query.window.end;
     }
     match &mut query.ask {
@@ -171,7 +151,7 @@ fn fingerprint(query: &Query) -> String {
     serde_json::json!(query).to_string()
 }
 
-/// One space for each run of white space outside quotes, none at the ends.
+/// Trims the text and collapses whitespace outside quotes.
 fn even_spaces(text: &str) -> String {
     let mut even = String::with_capacity(text.len());
     let mut quote = None;

@@ -1,4 +1,4 @@
-//! From a query to the request that is sent, and to the one that people copy.
+//! Formats a query as a curl command and a link.
 
 use super::fetch::Request;
 use crate::config::{Auth, Live, Reach, SourceConfig};
@@ -6,16 +6,14 @@ use evidence::query::{Query, SourceKind};
 use evidence::request::{Payload, curl, link_out};
 use evidence::{dsl, promql};
 
-/// A request as people copy it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestShown {
-    /// A curl line for each request. Secrets are left out: in their place stands the name of the environment variable.
+    /// One command per request, with environment variables in place of secrets.
     pub curl: String,
-    /// The source's own page with the same query and the same absolute window, where there is one.
+    /// A link to the same query and window in the source's own UI.
     pub link_out: Option<String>,
 }
 
-/// The request that is sent for a query; `None` for one that does not pass the checks.
 pub(super) fn build(kind: SourceKind, query: &Query) -> Option<Request> {
     match kind {
         SourceKind::Prometheus => promql::request(&query.ask, query.window).map(|(path, params)| Request::PostForm { path, params }),
@@ -23,7 +21,7 @@ pub(super) fn build(kind: SourceKind, query: &Query) -> Option<Request> {
     }
 }
 
-/// The request of a query to show; `None` for a recording, which has no address, and for a query that does not pass the checks.
+/// `None` for a recording or an invalid query.
 pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestShown> {
     let Reach::Live(live) = &source.reach else { return None };
     let base = live.url.as_str().trim_end_matches('/');
@@ -38,15 +36,13 @@ pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestShown>
             None => line,
         })
     };
-    // A query in pieces is as many requests.
     let curl = query.pieces().iter().map(line).collect::<Option<Vec<String>>>()?.join("\n");
-    // Prometheus has a page of its own; a search engine does not tell where its dashboards are.
     let page = source.ui_urls.first().map(|url| url.as_str().trim_end_matches('/'));
     let page = page.or((source.kind == SourceKind::Prometheus).then_some(base));
     Some(RequestShown { curl, link_out: page.and_then(|page| link_out(source.kind, page, query)) })
 }
 
-/// The headers and credentials of a curl line, for a shell that has the same variables.
+/// The curl options for headers and credentials.
 fn credentials(live: &Live) -> String {
     let headers = live.headers.iter().map(|(name, value)| format!("-H '{name}: {}' ", value.replace('\'', r"'\''")));
     let auth = match &live.auth {

@@ -1,10 +1,10 @@
-//! Bodies of evidence: the bytes of answers, files and pictures, kept apart from the ledgers.
+//! Blob storage for the bodies of evidence: responses, files and images.
 //!
-//! What is hard here: a body must be whole on disk before the event that names it is written, and nothing of a body that was
-//! given up may stay. So bytes go to a temporary file in the same folder, are hashed as they pass, and get their name only at
-//! the end, after the file and before the folder are made durable. No event names a body that has not got its name.
+//! A blob must be durable before an event refers to it, and an aborted write must leave nothing
+//! behind. Each blob is therefore written to a temporary file, synced and renamed, and then its
+//! directory is synced.
 //!
-//! Bodies are never shared between ledgers: taking something out of one incident must not depend on another.
+//! Ledgers never share blobs, so a redaction affects only one incident.
 
 mod files;
 mod writer;
@@ -20,107 +20,97 @@ use std::collections::HashSet;
 use std::io;
 use std::path::PathBuf;
 
-/// How large a body may be unless its caller says otherwise, in decoded bytes.
+/// The default limit on a blob's uncompressed size.
 pub const DEFAULT_LIMIT_BYTES: u64 = 32 * 1024 * 1024;
 
-/// Where bodies live.
 #[async_trait]
 pub trait Bodies: Send + Sync {
-    /// Starts a body. Nothing is kept until the writer is finished; how much may be written is the caller's to say.
+    /// Starts a blob, which persists only once the writer finishes. The caller enforces size
+    /// limits.
     async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BodyWriter, BodyError>;
 
-    /// The same with an id and a salt that are given: for what is the same everywhere and holds no secret. Written twice, it is there once.
+    /// Like [`begin`](Bodies::begin), with a fixed ID and salt. Writing the same blob twice is
+    /// idempotent.
     async fn begin_known(&self, ledger: &LedgerId, known: KnownBody, media_type: &str) -> Result<BodyWriter, BodyError>;
 
-    /// The decoded bytes of a body, as many as were written under it, checked against their digest.
+    /// Reads and decompresses a blob, verifying its size and digest.
     async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BodyError>;
 
-    /// Like [`read`](Bodies::read), in chunks. A damaged body ends with an error. The length of every chunk but the last is a multiple
-    /// of three.
+    /// Like [`read`](Bodies::read), in chunks. A damaged body ends with an error. The length of
+    /// every chunk but the last is a multiple of three.
     async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BodyError> {
         let bytes = self.read(ledger, body).await?;
         Ok(Box::pin(stream::iter([Ok(bytes)])))
     }
 
-    /// What is known of a body without reading it.
+    /// Returns a blob's metadata without reading its content.
     async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BodyFacts, BodyError>;
 
-    /// Reads a body and compares it with what an event says of it: size and salted digest.
+    /// Verifies a blob against the size and salted digest in its event.
     async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BodyError>;
 
-    /// Removes a body with its salt: nothing of it stays in this folder. One that is not there is removed already.
+    /// Deletes a blob and its salt. Succeeds if it does not exist.
     async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BodyError>;
 
-    /// Removes bodies that no event names and what was never finished, and answers how many files that were.
+    /// Deletes unreferenced and unfinished blobs, and returns the number of files deleted.
     ///
-    /// Bodies begun since this value was made are left alone: their events may be still to come. So it may run beside requests,
-    /// but only in the one process that writes bodies.
+    /// Blobs started after this store was created are spared, since their events may still follow.
+    /// A sweep can therefore run alongside requests, but only in the process that writes blobs.
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BodyError>;
 }
 
-/// Id and salt of a body, where they are not to be random.
+/// A fixed ID and salt, for imports and reproducible non-secret data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KnownBody {
-    /// Its id: lower case letters, digits and dashes.
+    /// Lowercase letters, digits and hyphens.
     pub body: BodyId,
-    /// What goes before the bytes into the digest that the ledger keeps.
+    /// Prepended to the content for the digest stored in the ledger.
     pub salt: [u8; 32],
 }
 
-/// What is known of a body.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BodyFacts {
-    /// sha256 of the decoded bytes, in hex. Shown while the body exists, and gone with it.
+    /// The hex SHA-256 of the uncompressed content. Deleted along with the blob.
     pub sha256: String,
-    /// How many decoded bytes.
+    /// The uncompressed size.
     pub size_bytes: u64,
-    /// The media type the source gave; may be empty.
+    /// May be empty.
     pub media_type: String,
-    /// Only the first part was kept.
+    /// Whether the content was truncated.
     pub cut: bool,
-    /// What goes before the bytes into the digest of the ledger, in hex. It leaves the server in a bundle only, beside the bytes.
+    /// The hex salt of the ledger's digest. Expose it only in bundles, together with the content.
     pub salt: String,
 }
 
-/// Why a body could not be written or read.
 #[derive(Debug, thiserror::Error)]
 pub enum BodyError {
-    /// The file system refused; a full disk and missing rights end here.
     #[error("could not {attempted} {}", path.display())]
     Io {
-        /// What was attempted, as a verb.
+        /// The failed operation, as a verb phrase.
         attempted: &'static str,
-        /// On which file or folder.
         path: PathBuf,
-        /// What the system said.
         source: io::Error,
     },
-    /// An id that could lead out of the folder, or that no body can have.
+    /// A malformed ID, which could escape the directory.
     #[error("\"{0}\" cannot be the id of a ledger or body")]
     NotAnId(String),
-    /// No such body: never written, swept or redacted.
+    /// The blob was never written, or was swept or redacted.
     #[error("body {body} is not kept in this data folder")]
     Missing {
-        /// Which.
         body: BodyId,
     },
-    /// What is on disk is not what was written.
     #[error("body {body} is damaged: {what}; restore it from a backup")]
     Damaged {
-        /// Which.
         body: BodyId,
-        /// In what respect.
         what: String,
     },
-    /// The system gave no random bytes for the salt.
     #[error("could not get random bytes for the salt of a body")]
     Random(#[source] getrandom::Error),
-    /// The writing thread is gone: an earlier write failed, or the server is stopping.
+    /// The writer thread ended because of an earlier failure or a shutdown.
     #[error("the body was given up before it was finished")]
     GivenUp,
 }
 
-/// The body that an event names, if it names one: what [`Bodies::sweep`] must keep and `inquest verify` checks.
 pub fn named_by(event: &Event) -> Option<&BodyRef> {
     match event {
         Event::QueryAnswered { raw, .. } | Event::EvidenceAdded { raw, .. } => raw.as_ref(),
@@ -128,7 +118,6 @@ pub fn named_by(event: &Event) -> Option<&BodyRef> {
     }
 }
 
-/// The bodies that an event says were taken out.
 pub fn taken_out(event: &Event) -> &[BodyId] {
     match event {
         Event::TextRedacted { bodies, .. } => bodies,

@@ -1,6 +1,7 @@
-//! The JSON bundle: an incident's ledger and bodies in one file that another Inquest verifies and takes over.
+//! Bundles: an incident's events and blobs in one JSON file, for export and import.
 //!
-//! Invariant: what is in it hashes to the head it names, so a changed byte is found and named. Names of people are not in it.
+//! The content must hash to the declared head, which makes changes detectable. Account and guest
+//! names are not included.
 
 mod streaming;
 
@@ -19,75 +20,60 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What the first field says; a later shape has another.
 const FORMAT: &str = "inquest bundle 1";
-/// Records read and written at a time.
+/// Records per read.
 const PAGE: u32 = 500;
-/// Ratings are given blind: while an incident is open, nobody reads those of others, in a bundle neither.
+/// Ratings are blind, so bundles of open incidents withhold them.
 const BLIND: &str = "evidence.rated";
 
-/// A bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bundle {
-    /// What this is, and its version.
     pub format: String,
-    /// The incident's address where it came from.
+    /// The slug on the exporting server.
     pub slug: Slug,
-    /// The ledger.
     pub ledger: LedgerId,
-    /// The last event and its hash in hex.
     pub head: BundleHead,
-    /// Every record, from the first.
     pub records: Vec<Record>,
-    /// The bodies that the records name, but for those that were taken out.
+    /// All referenced blobs except redacted ones.
     pub bodies: Vec<BundledBody>,
 }
 
-/// Where a bundle's chain ends.
+/// The sequence number and hex hash of the last event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BundleHead {
-    /// The seq of the last event.
     pub seq: u64,
-    /// Its hash in hex.
     pub hash: String,
 }
 
-/// A body in a bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BundledBody {
-    /// Its id.
     pub body: BodyId,
-    /// The media type the source gave.
     pub media_type: String,
-    /// Only the first part was kept.
+    /// Whether the content was truncated.
     pub cut: bool,
-    /// What goes before the bytes into the digest of the ledger, in hex.
+    /// The hex salt of the ledger's digest.
     pub salt: String,
-    /// The bytes in base64.
+    /// The content in base64.
     pub bytes: String,
 }
 
-/// Why a bundle could not be made or taken over.
 #[derive(Debug, thiserror::Error)]
 pub enum BundleError {
-    /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// A body could not be read or written.
     #[error(transparent)]
     Body(#[from] BodyError),
-    /// It is not whole: the first thing that is wrong.
+    /// Verification failed. Contains the first problem.
     #[error("the bundle is not whole: {0}")]
     NotWhole(String),
-    /// Another incident has the address.
     #[error("another incident has the address {0}")]
     SlugTaken(Slug),
-    /// The ledger is there already, with another end.
+    /// The ledger already exists with a different head.
     #[error("this incident is here already, and goes on to event {0}")]
     AlreadyHere(u64),
 }
 
-/// Makes the bundle of a ledger in memory. `open` says that the incident is not closed.
+/// Builds a bundle in memory. `open` is whether the incident is still open.
 pub async fn bundle(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerId, slug: &Slug, open: bool) -> Result<Bundle, BundleError> {
     let mut bundle = load_outline(store, bodies, ledger, slug, open).await?;
     for body in &mut bundle.bodies {
@@ -123,7 +109,6 @@ pub(crate) async fn load_outline(
     Ok(Bundle { format: FORMAT.to_owned(), slug: slug.clone(), ledger: ledger.clone(), head, records, bodies: kept })
 }
 
-/// Every record of a ledger, from the first.
 pub async fn read_all(store: &dyn Ledgers, ledger: &LedgerId) -> Result<Vec<Record>, StoreError> {
     let mut records: Vec<Record> = Vec::new();
     loop {
@@ -135,7 +120,7 @@ pub async fn read_all(store: &dyn Ledgers, ledger: &LedgerId) -> Result<Vec<Reco
     }
 }
 
-/// Everything that is wrong with a bundle, one line each; none: it is whole.
+/// Verifies a bundle and returns one message per problem.
 pub fn wrongs(bundle: &Bundle) -> Vec<String> {
     let mut wrong = Vec::new();
     if bundle.format != FORMAT {
@@ -178,7 +163,7 @@ fn wrong_of(body: &BundledBody, raw: &BodyRef) -> Option<String> {
     (!whole).then(|| format!("body {} does not give the digest that its event holds", body.body))
 }
 
-/// Takes a bundle over: bodies first, then the events that name them. One that is here already, with the same end, is left as it is.
+/// Imports the blobs, then the events. Does nothing if the ledger exists with the same head.
 pub async fn import(store: &dyn Ledgers, bodies: &dyn Bodies, bundle: &Bundle, slug: &Slug, now: Micros) -> Result<u64, BundleError> {
     if let Some(wrong) = wrongs(bundle).into_iter().next() {
         return Err(BundleError::NotWhole(wrong));
@@ -210,7 +195,7 @@ pub async fn import(store: &dyn Ledgers, bodies: &dyn Bodies, bundle: &Bundle, s
     {
         return Err(BundleError::SlugTaken(slug.clone()));
     }
-    // What one command made is appended as a whole, as it was.
+    // Append each command's events atomically, as in the original.
     for made in bundle.records.chunk_by(|one, next| one.command == next.command) {
         let Some(first) = made.first() else { continue };
         if let Appended::Conflict { last_seq } = store.append(&bundle.ledger, first.seq - 1, &first.command, made).await? {
@@ -224,7 +209,6 @@ fn salt_of(text: &str) -> Option<[u8; 32]> {
     hex::decode(text).ok()?.try_into().ok()
 }
 
-/// The bodies that were taken out of a ledger.
 fn gone_from(records: &[Record]) -> BTreeSet<BodyId> {
     let events = records.iter().filter_map(|record| match decode::<Event>(record).event {
         Content::Event(event) => Some(event),

@@ -1,4 +1,4 @@
-//! The data folder: `inquest.db`, `bodies/` and `lock`. Only its owner may read it: it holds what an incident is about.
+//! The data folder: `inquest.db`, `bodies/` and `lock`. Only its owner can read it.
 
 use super::StoreError;
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
@@ -9,13 +9,12 @@ use std::path::{Path, PathBuf};
 /// Enough space for a large event and its search index entries.
 const PROBE_BYTES: usize = 256 * 1024;
 
-/// A folder with everything that one server keeps.
 #[derive(Clone, Debug)]
 pub struct DataFolder {
     root: PathBuf,
 }
 
-/// Held by the one process that serves the data. Dropping it lets another in; so does the end of the process.
+/// An exclusive lock held by the serving process. Released on drop or when the process exits.
 #[derive(Debug)]
 pub struct WriterLock {
     #[expect(dead_code, reason = "held, never read: what it holds is let go when it is dropped")]
@@ -29,35 +28,33 @@ enum Held {
 }
 
 impl DataFolder {
-    /// The folder at `root`, created when it is not there.
+    /// Creates the folder if it does not exist.
     pub fn create(root: &Path) -> Result<Self, StoreError> {
         let failed = |source| StoreError::Folder { attempted: "create the data folder", path: root.to_owned(), source };
         DirBuilder::new().recursive(true).mode(0o700).create(root).map_err(failed)?;
         Ok(Self { root: root.to_owned() })
     }
 
-    /// The folder at `root`, which must hold data already: a mistyped name must not become a new, empty store.
+    /// Requires an existing database, so that a mistyped path does not create an empty store.
     pub fn existing(root: &Path) -> Result<Self, StoreError> {
         let folder = Self { root: root.to_owned() };
         if folder.database().is_file() { Ok(folder) } else { Err(StoreError::NoData { path: root.to_owned() }) }
     }
 
-    /// The folder itself.
     pub fn root(&self) -> &Path {
         &self.root
     }
 
-    /// The database file.
     pub fn database(&self) -> PathBuf {
         self.root.join("inquest.db")
     }
 
-    /// The folder of bodies.
     pub fn bodies(&self) -> PathBuf {
         self.root.join("bodies")
     }
 
-    /// Writes and discards a file. Unlike a free-space figure, this also detects quotas and read-only mounts.
+    /// Writes and discards a file. Unlike a free-space figure, this also detects quotas and
+    /// read-only mounts.
     pub(super) async fn check_writable(&self) -> Result<(), StoreError> {
         let root = self.root.clone();
         let probe = tokio::task::spawn_blocking(move || tempfile::tempfile_in(root)?.write_all(&vec![1; PROBE_BYTES]));

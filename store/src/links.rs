@@ -1,4 +1,4 @@
-//! What lets others in: join links and the guests who used them, upload tokens.
+//! Join links, guests and upload tokens.
 
 use super::{People, StoreError};
 use evidence::time::Micros;
@@ -8,19 +8,15 @@ use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 /// A join link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkRow {
-    /// Names it without giving it away.
+    /// The link's ID, which is not secret.
     pub link: String,
-    /// The one ledger it leads to.
     pub ledger: LedgerId,
-    /// That ledger's address.
     pub slug: Slug,
-    /// As what one comes in.
     pub role: Role,
-    /// Who made it.
     pub made_by: ActorId,
-    /// Until when one may come in, and stay.
+    /// Also ends the sessions of the link's guests.
     pub expires_at: Micros,
-    /// How many have come in.
+    /// The number of guests who joined.
     pub uses: u32,
 }
 
@@ -32,38 +28,30 @@ impl LinkRow {
     }
 }
 
-/// Somebody who came by a link.
+/// A user who joined through a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Guest {
-    /// Opaque, as in the ledgers.
     pub actor: ActorId,
-    /// Their own word.
+    /// Chosen by the guest and not verified.
     pub name: String,
-    /// The link they came by.
     pub link: String,
-    /// When.
     pub created_at: Micros,
 }
 
 /// An upload token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UploadRow {
-    /// sha256 of the token.
     pub token_sha256: [u8; 32],
-    /// The one ledger it may add to.
     pub ledger: LedgerId,
-    /// The one stream.
     pub stream: StreamKey,
-    /// In whose name the upload stands.
+    /// Uploads are attributed to this user.
     pub made_by: ActorId,
-    /// Until when.
     pub expires_at: Micros,
 }
 
 type LinkColumns = (String, String, String, String, String, i64, u32);
 
 impl People {
-    /// Keeps a new link, of whose secret only the hash is given.
     pub async fn add_link(
         &self,
         link: &str,
@@ -86,7 +74,7 @@ impl People {
         Ok(())
     }
 
-    /// The link of a secret, also an expired one.
+    /// Includes expired links.
     pub async fn find_link_by_secret(&self, secret_sha256: &[u8; 32]) -> Result<Option<LinkRow>, StoreError> {
         let found: Option<LinkColumns> = sqlx::query_as(
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
@@ -99,7 +87,7 @@ impl People {
         found.map(link_of).transpose()
     }
 
-    /// A link by its id, also an expired one.
+    /// Includes expired links.
     pub async fn find_link(&self, link: &str) -> Result<Option<LinkRow>, StoreError> {
         let found: Option<LinkColumns> = sqlx::query_as(
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
@@ -134,7 +122,7 @@ impl People {
             .map_err(StoreError::database("list the guests of a join link"))
     }
 
-    /// Keeps a guest, and counts the use of their link.
+    /// Also increments the link's use count.
     pub async fn add_guest(&self, guest: &Guest) -> Result<(), StoreError> {
         let attempted = "let a guest in";
         let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database(attempted))?;
@@ -154,7 +142,6 @@ impl People {
         transaction.commit().await.map_err(StoreError::database(attempted))
     }
 
-    /// A guest by their actor id.
     pub async fn find_guest(&self, actor: &ActorId) -> Result<Option<Guest>, StoreError> {
         let found: Option<(String, String, i64)> = sqlx::query_as("select name, link_id, created_at_us from guests where actor_id = $1")
             .bind(&actor.0)
@@ -165,7 +152,6 @@ impl People {
         Ok(found.map(guest_of))
     }
 
-    /// Keeps a new upload token.
     pub async fn add_upload(&self, upload: &UploadRow) -> Result<(), StoreError> {
         sqlx::query("insert into uploads (token_sha256, ledger_id, stream, made_by, expires_at_us) values ($1, $2, $3, $4, $5)")
             .bind(upload.token_sha256.as_slice())
@@ -179,7 +165,7 @@ impl People {
         Ok(())
     }
 
-    /// Forgets all upload tokens of a stream; answers how many would still have been good.
+    /// Deletes a stream's unexpired upload tokens and returns their number.
     pub async fn remove_uploads(&self, ledger: &LedgerId, stream: &StreamKey, now: Micros) -> Result<u64, StoreError> {
         let removed = sqlx::query("delete from uploads where ledger_id = $1 and stream = $2 and expires_at_us > $3")
             .bind(&ledger.0)
@@ -191,7 +177,7 @@ impl People {
         Ok(removed.rows_affected())
     }
 
-    /// The upload token of a hash, also an expired one.
+    /// Includes expired tokens.
     pub async fn find_upload(&self, token_sha256: &[u8; 32]) -> Result<Option<UploadRow>, StoreError> {
         let found: Option<(String, String, String, i64)> =
             sqlx::query_as("select ledger_id, stream, made_by, expires_at_us from uploads where token_sha256 = $1")

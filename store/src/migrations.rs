@@ -1,9 +1,9 @@
-//! The embedded migrations, the same numbers and names for both databases. A new one is one line in each list.
+//! Embedded migrations. Add each new one to both lists, with the same number and name.
 
 use sqlx::SqlSafeStr;
 use sqlx::migrate::{Migration, MigrationType, Migrator};
 
-/// Number, name and text.
+/// Number, name and SQL.
 type Script = (i64, &'static str, &'static str);
 
 const SQLITE: [Script; 4] = [

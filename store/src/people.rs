@@ -1,4 +1,4 @@
-//! Accounts and sessions. Of secrets this file sees hashes only.
+//! Accounts and sessions. Only hashes of secrets are stored.
 
 use super::StoreError;
 use evidence::time::Micros;
@@ -7,7 +7,7 @@ use ledger::id::ActorId;
 use sqlx::SqlitePool;
 use std::fmt;
 
-/// People, their sessions, and what lets others in, in the database of a data folder.
+/// The store for accounts, sessions, join links and upload tokens.
 #[derive(Clone, Debug)]
 pub struct People {
     pub(super) writer: SqlitePool,
@@ -17,39 +17,32 @@ pub struct People {
 /// An account.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Person {
-    /// Opaque, as in the ledgers.
     pub actor: ActorId,
-    /// As they write it.
     pub name: String,
     /// argon2id, as a PHC string.
     pub password_hash: String,
     /// May manage people and sources.
     pub admin: bool,
-    /// A program.
+    /// Whether the account belongs to a program.
     pub agent: bool,
-    /// When the account was made.
     pub created_at: Micros,
 }
 
-/// A hash can be tried against offline, so it stays out of logs.
+/// Omits the password hash, which could be cracked offline.
 impl fmt::Debug for Person {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.debug_struct("Person").field("actor", &self.actor).field("admin", &self.admin).finish_non_exhaustive()
     }
 }
 
-/// Somebody's session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionRow {
-    /// sha256 of the token.
     pub token_sha256: [u8; 32],
-    /// Whose: an account's or a guest's.
     pub actor: ActorId,
-    /// The link a guest came by; none for an account.
+    /// A guest's join link; `None` for an account.
     pub link: Option<String>,
-    /// Since when.
     pub created_at: Micros,
-    /// Until when, if it is not used before.
+    /// Extended on use.
     pub expires_at: Micros,
     /// Last use, to within a few minutes.
     pub last_seen_at: Micros,
@@ -62,7 +55,7 @@ impl People {
         Self { writer, reader }
     }
 
-    /// Adds an account; false when the name is taken, in whatever case.
+    /// Returns `false` if the name is taken, ignoring case.
     pub async fn add_person(&self, person: &Person) -> Result<bool, StoreError> {
         let inserted = sqlx::query(
             "insert into people (actor_id, name, name_key, password_hash, admin, agent, created_at_us) \
@@ -81,7 +74,7 @@ impl People {
         Ok(inserted.rows_affected() == 1)
     }
 
-    /// The account of a name, in whatever case.
+    /// Ignores case.
     pub async fn find_person_by_name(&self, name: &str) -> Result<Option<Person>, StoreError> {
         let found: Option<PersonRow> =
             sqlx::query_as("select actor_id, name, password_hash, admin, agent, created_at_us from people where name_key = $1")
@@ -92,7 +85,6 @@ impl People {
         Ok(found.map(person_of))
     }
 
-    /// The account of an actor.
     pub async fn find_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
         let found: Option<PersonRow> =
             sqlx::query_as("select actor_id, name, password_hash, admin, agent, created_at_us from people where actor_id = $1")
@@ -115,7 +107,7 @@ impl People {
         Ok(found.map(person_of))
     }
 
-    /// Every account, by name.
+    /// Sorted by name.
     pub async fn list_people(&self) -> Result<Vec<Person>, StoreError> {
         let found: Vec<PersonRow> =
             sqlx::query_as("select actor_id, name, password_hash, admin, agent, created_at_us from people order by name_key")
@@ -125,7 +117,7 @@ impl People {
         Ok(found.into_iter().map(person_of).collect())
     }
 
-    /// What everybody is called, guests included.
+    /// Returns the display names of all accounts and guests.
     pub async fn list_names(&self) -> Result<Names, StoreError> {
         let found: Vec<(String, String, bool, bool)> =
             sqlx::query_as("select actor_id, name, agent, 0 as by_link from people union all select actor_id, name, 0, 1 from guests")
@@ -136,7 +128,6 @@ impl People {
         Ok(Names(found.into_iter().map(name_of).collect()))
     }
 
-    /// Keeps a new session.
     pub async fn add_session(&self, session: &SessionRow) -> Result<(), StoreError> {
         sqlx::query(
             "insert into sessions (token_sha256, actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us) \
@@ -154,7 +145,7 @@ impl People {
         Ok(())
     }
 
-    /// The session of a token, also an expired one.
+    /// Includes expired sessions.
     pub async fn find_session(&self, token_sha256: &[u8; 32]) -> Result<Option<SessionRow>, StoreError> {
         let found: Option<(String, Option<String>, i64, i64, i64)> =
             sqlx::query_as("select actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us from sessions where token_sha256 = $1")
@@ -172,7 +163,6 @@ impl People {
         }))
     }
 
-    /// Moves a session's end, because it was used.
     pub async fn extend_session(&self, token_sha256: &[u8; 32], seen_at: Micros, expires_at: Micros) -> Result<(), StoreError> {
         sqlx::query("update sessions set last_seen_at_us = $2, expires_at_us = $3 where token_sha256 = $1")
             .bind(token_sha256.as_slice())
@@ -184,7 +174,6 @@ impl People {
         Ok(())
     }
 
-    /// Ends a session.
     pub async fn remove_session(&self, token_sha256: &[u8; 32]) -> Result<(), StoreError> {
         sqlx::query("delete from sessions where token_sha256 = $1")
             .bind(token_sha256.as_slice())
@@ -194,7 +183,7 @@ impl People {
         Ok(())
     }
 
-    /// Removes sessions and upload tokens that ended before `now`. Links stay: guests are known by them.
+    /// Deletes expired sessions and upload tokens. Links remain, because guests refer to them.
     pub async fn remove_expired(&self, now: Micros) -> Result<(), StoreError> {
         for statement in ["delete from sessions where expires_at_us <= $1", "delete from uploads where expires_at_us <= $1"] {
             sqlx::query(statement)
@@ -207,7 +196,7 @@ impl People {
     }
 }
 
-/// Names that differ by case alone would be one person to whoever reads them.
+/// Names that differ only in case would be mistaken for each other.
 fn name_key(name: &str) -> String {
     name.to_lowercase()
 }

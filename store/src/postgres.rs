@@ -1,4 +1,4 @@
-//! Ledgers on Postgres. Several processes may write; a row lock on the ledger makes them take turns.
+//! The Postgres event store. A row lock per ledger serializes writers.
 
 use super::rows::{self, EventRow, FoundRow, HeadRow, bind_event};
 use super::{Appended, Created, Found, Head, LedgerKind, LedgerRow, Ledgers, StoreError, WriterLock, migrations};
@@ -10,10 +10,9 @@ use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 use sqlx::{ConnectOptions, PgPool};
 
 const CONNECTIONS: u32 = 8;
-/// Names this program among the advisory locks of the database ("inquest" in ASCII).
+/// The advisory lock key: "inquest" in ASCII.
 const SERVER_LOCK: i64 = 0x69_6e_71_75_65_73_74;
 
-/// A Postgres database with its tables.
 #[derive(Clone, Debug)]
 pub struct PostgresStore {
     options: PgConnectOptions,
@@ -21,7 +20,7 @@ pub struct PostgresStore {
 }
 
 impl PostgresStore {
-    /// Connects, and brings the tables to this version.
+    /// Connects and runs pending migrations.
     pub async fn open(options: PgConnectOptions) -> Result<Self, StoreError> {
         let pool = PgPoolOptions::new()
             .max_connections(CONNECTIONS)
@@ -40,7 +39,7 @@ impl PostgresStore {
 }
 
 impl PostgresStore {
-    /// Appends records and puts rewritten bodies in the place of older ones.
+    /// Appends `records` and replaces the bodies of `rewritten`.
     async fn write(
         &self,
         ledger: &LedgerId,
@@ -50,7 +49,7 @@ impl PostgresStore {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         let mut transaction = self.pool.begin().await.map_err(StoreError::database("start writing to a ledger"))?;
-        // Whoever appends to this ledger next waits here until this one is done, and then sees what it wrote.
+        // Concurrent writers wait here and then see this transaction's events.
         sqlx::query("select ledger_id from ledgers where ledger_id = $1 for update")
             .bind(&ledger.0)
             .execute(&mut *transaction)
@@ -182,7 +181,7 @@ impl Ledgers for PostgresStore {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         let appended = self.write(ledger, expected_seq, command, records, rewritten).await?;
-        // Old versions of rows stay in the table until it is cleaned.
+        // Old row versions remain until the table is vacuumed.
         sqlx::query("vacuum events").execute(&self.pool).await.map_err(StoreError::database("clean the table of events"))?;
         sqlx::query("vacuum docs").execute(&self.pool).await.map_err(StoreError::database("clean the table of texts"))?;
         Ok(appended)
@@ -257,7 +256,7 @@ impl Ledgers for PostgresStore {
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {
-        // Events and ledgers are only ever added, so their number tells.
+        // Events and ledgers are append-only, so their count works as a version.
         sqlx::query_scalar(
             "select (count(*) + coalesce(sum((select max(e.seq) from events e where e.ledger_id = l.ledger_id)), 0))::bigint \
              from ledgers l",
@@ -269,7 +268,7 @@ impl Ledgers for PostgresStore {
 
     async fn lock_writer(&self) -> Result<WriterLock, StoreError> {
         let attempted = "lock the database for one server";
-        // A connection of its own: the lock lives and dies with it.
+        // The lock lasts as long as its connection, so it cannot use the pool.
         let mut connection = self.options.connect().await.map_err(StoreError::database(attempted))?;
         let locked: bool = sqlx::query_scalar("select pg_try_advisory_lock($1)")
             .bind(SERVER_LOCK)

@@ -1,4 +1,5 @@
-//! Taking access away. A revoked link keeps its row, which its guests refer to, and expires at time zero.
+//! Taking access away. A revoked link keeps its row, which its guests refer to, and expires at time
+//! zero.
 
 use super::{People, StoreError};
 use evidence::time::Micros;
@@ -17,7 +18,8 @@ impl People {
         self.execute_atomically(vec![update, query(END_SESSIONS).bind(&actor.0)]).await.map_err(StoreError::database("change a password"))
     }
 
-    /// Disables an account and revokes every secret its owner has seen: sessions, upload tokens and join links.
+    /// Disables an account and revokes every secret its owner has seen: sessions, upload tokens and
+    /// join links.
     pub(crate) async fn disable(&self, actor: &ActorId) -> Result<(), StoreError> {
         let statements = [
             "update people set disabled = 1 where actor_id = $1",
@@ -42,8 +44,9 @@ impl People {
         Ok(updated.rows_affected() == 1)
     }
 
-    /// When a link or token from `issuer` really expires: at `expires_at`, or earlier if the issuer's own access ends first.
-    /// Follows guests through the links that admitted them, back to an account.
+    /// When a link or token from `issuer` really expires: at `expires_at`, or earlier if the
+    /// issuer's own access ends first. Follows guests through the links that admitted them, back to
+    /// an account.
     pub(crate) async fn effective_expiry(&self, issuer: &ActorId, expires_at: Micros) -> Result<Micros, StoreError> {
         sqlx::query_scalar(
             "with recursive grants (issuer, expires_at_us) as ( \

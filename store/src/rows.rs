@@ -1,4 +1,4 @@
-//! Rows and the statements both databases understand: what one of them would keep apart would drift apart.
+//! SQL statements and row conversions shared by SQLite and Postgres.
 
 use super::{Found, Head, LedgerKind, LedgerRow, StoreError};
 use evidence::time::Micros;
@@ -19,7 +19,7 @@ pub(super) const LIST_LEDGERS: &str = "select l.ledger_id, l.kind, l.slug, l.cre
      coalesce((select max(e.seq) from events e where e.ledger_id = l.ledger_id), 0) \
      from ledgers l order by l.created_at_us, l.ledger_id";
 
-/// Answers no row for a ledger that does not exist, and one of nulls for an empty one.
+/// Returns no row for a missing ledger and a row of nulls for an empty one.
 pub(super) const HEAD: &str = "select e.seq, e.at_us, e.hash from ledgers l left join events e on e.ledger_id = l.ledger_id \
      where l.ledger_id = $1 order by e.seq desc limit 1";
 
@@ -31,7 +31,7 @@ pub(super) const INSERT_EVENT: &str = "insert into events \
      (ledger_id, seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, prev_hash, hash, command_id) \
      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)";
 
-/// An update that leaves a nonce is refused by the database itself.
+/// A trigger rejects updates that keep the nonce.
 pub(super) const REWRITE_EVENT: &str = "update events set nonce = null, body = $3 where ledger_id = $1 and seq = $2";
 
 pub(super) const INSERT_DOC: &str = "insert into docs (text, ledger_id, seq, thing) values ($1, $2, $3, $4)";
@@ -40,10 +40,10 @@ pub(super) const DELETE_DOC: &str = "delete from docs where ledger_id = $1 and s
 
 pub(super) const LIST_DOCS: &str = "select seq, thing, text from docs where ledger_id = $1 order by seq";
 
-/// A row of a search: ledger, seq, thing, text.
+/// Ledger ID, sequence number, item ID and text.
 pub(super) type FoundRow = (String, i64, String, String);
 
-/// What a record can be found by: the id it belongs to, and its text.
+/// Returns the item ID and text to index for a record.
 pub(super) fn doc_of(record: &Record) -> Option<(String, String)> {
     match decode::<Event>(record).event {
         Content::Event(event) => ledger::docs::doc(&event).map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text)),
@@ -56,7 +56,7 @@ pub(super) fn found_of((ledger, seq, thing, text): FoundRow) -> Result<Found, St
     Ok(Found { ledger: LedgerId(ledger), seq, thing: thing.parse().ok(), text })
 }
 
-/// How many rows of an index are not what the records say: missing, changed, or of no record.
+/// Counts missing, outdated and orphaned rows in the search index.
 pub(super) fn wrong_docs(records: &[Record], indexed: &[(i64, String, String)]) -> Result<u64, StoreError> {
     let mut wrong = 0;
     let mut meant = std::collections::BTreeMap::new();
@@ -81,7 +81,8 @@ pub(super) type EventRow = (i64, i64, i64, String, String, i64, Option<Vec<u8>>,
 /// A row of [`HEAD`].
 pub(super) type HeadRow = (Option<i64>, Option<i64>, Option<Vec<u8>>);
 
-/// Statements bind parameters one by one, on two types of query that share no trait; this is the one list of them.
+/// Binds the parameters of [`INSERT_EVENT`]. This is a macro because the query types share no
+/// trait.
 macro_rules! bind_event {
     ($query:expr, $record:expr) => {
         $query
@@ -157,12 +158,12 @@ pub(super) fn kind_column(kind: LedgerKind) -> &'static str {
     }
 }
 
-/// Databases count in i64. A seq beyond it has no row.
+/// Converts a sequence number to the databases' signed integer type.
 pub(super) fn to_column(seq: u64) -> Result<i64, StoreError> {
     i64::try_from(seq).map_err(|_| damaged(format!("seq {seq}"), "it is beyond what a database counts".to_owned()))
 }
 
-/// Refuses records that are not the continuation of a ledger that ends at `head`. Answers their first and last seq.
+/// Checks that `records` continue from `head`, and returns their first and last sequence numbers.
 pub(super) fn check_chain(ledger: &LedgerId, command: &CommandId, head: Head, records: &[Record]) -> Result<(u64, u64), StoreError> {
     let refused = |why: String| StoreError::NotAChain { ledger: ledger.clone(), after_seq: head.seq, why };
     let mut chain = Chain::default();

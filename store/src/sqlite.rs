@@ -1,4 +1,4 @@
-//! Ledgers on SQLite: one file, one writer.
+//! The SQLite event store.
 
 use super::rows::{self, EventRow, FoundRow, HeadRow, bind_event};
 use super::{Appended, Created, DataFolder, Found, Head, LedgerKind, LedgerRow, Ledgers, People, StoreError, WriterLock, migrations};
@@ -16,14 +16,14 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a checkpoint waits for readers. Writes are blocked meanwhile.
 const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(250);
 
-/// A data folder with its database open.
 #[derive(Clone, Debug)]
 pub struct SqliteStore {
     folder: DataFolder,
     /// A single connection, because SQLite allows one writer at a time.
     writer: SqlitePool,
     reader: SqlitePool,
-    /// Runs checkpoints and reads `data_version`, whose values are only comparable on one connection.
+    /// Runs checkpoints and reads `data_version`, whose values are only comparable on one
+    /// connection.
     maintenance: SqlitePool,
 }
 
@@ -31,8 +31,8 @@ fn single_connection() -> SqlitePoolOptions {
     SqlitePoolOptions::new().max_connections(1).min_connections(1).idle_timeout(None).max_lifetime(None).test_before_acquire(false)
 }
 
-/// After a full disk or an I/O error SQLite rolls back by itself. The rollback that sqlx sends then fails, and sqlx considers the
-/// transaction open forever, so the connection has to be replaced.
+/// After a full disk or an I/O error SQLite rolls back by itself. The rollback that sqlx sends then
+/// fails, and sqlx considers the transaction open forever, so the connection has to be replaced.
 async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
     // Waits for the rollback that a dropped transaction has queued.
     connection.ping().await?;
@@ -40,17 +40,17 @@ async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Er
 }
 
 impl SqliteStore {
-    /// Opens the database in a data folder, creates it if it is not there, and brings its tables to this version.
+    /// Opens or creates the database and runs pending migrations.
     pub async fn open(folder: &DataFolder) -> Result<Self, StoreError> {
         let options = SqliteConnectOptions::new()
             .filename(folder.database())
             .create_if_missing(true)
             .journal_mode(SqliteJournalMode::Wal)
-            // FULL makes WAL wait for the disk at each commit: what was acknowledged survives a power cut.
+            // Sync the WAL on each commit, so that acknowledged writes survive a power cut.
             .synchronous(SqliteSynchronous::Full)
             .foreign_keys(true)
             .busy_timeout(BUSY_TIMEOUT)
-            // What is redacted must not stay readable in free pages.
+            // Redacted text must not remain in free pages.
             .pragma("secure_delete", "on");
         let writer = single_connection()
             .after_release(|connection, _| Box::pin(is_reusable(connection)))
@@ -74,7 +74,6 @@ impl SqliteStore {
         Ok(Self { folder: folder.clone(), writer, reader, maintenance })
     }
 
-    /// People, sessions, links and tokens in the same database.
     pub fn people(&self) -> People {
         People::new(self.writer.clone(), self.reader.clone())
     }
@@ -87,7 +86,7 @@ impl SqliteStore {
             .map_err(StoreError::database("count the redactions"))
     }
 
-    /// Writes a consistent copy of the database, as of now, to a file that is not there yet. Others may write meanwhile.
+    /// Writes a consistent snapshot to a new file. Other processes may keep writing.
     pub async fn copy_to(&self, file: &std::path::Path) -> Result<(), StoreError> {
         sqlx::query("vacuum into $1")
             .bind(file.to_string_lossy().into_owned())
@@ -99,7 +98,7 @@ impl SqliteStore {
 }
 
 impl SqliteStore {
-    /// Appends records and puts rewritten bodies in the place of older ones.
+    /// Appends `records` and replaces the bodies of `rewritten`.
     async fn write(
         &self,
         ledger: &LedgerId,
@@ -108,7 +107,7 @@ impl SqliteStore {
         records: &[Record],
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
-        // An immediate transaction takes the write lock before it reads, so that what it read still holds when it writes.
+        // Take the write lock before reading, so that the head cannot change before the insert.
         let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database("start writing to a ledger"))?;
         let row: Option<(i64, i64)> = sqlx::query_as(rows::FIND_COMMAND)
             .bind(&ledger.0)
@@ -236,7 +235,8 @@ impl Ledgers for SqliteStore {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         let appended = self.write(ledger, expected_seq, command, records, rewritten).await?;
-        // The redaction is committed, so a failure from here on must not be reported as a failed write.
+        // The redaction is committed, so a failure from here on must not be reported as a failed
+        // write.
         if let Err(error) = self.purge_redacted().await {
             tracing::warn!(%error, "redacted content remains in the write-ahead log");
         }
@@ -258,7 +258,7 @@ impl Ledgers for SqliteStore {
     }
 
     async fn search(&self, words: &[String], limit: u32) -> Result<Vec<Found>, StoreError> {
-        // Between quotes a word is a text and no part of the language of the index. What is shorter than its three letters it cannot find.
+        // Quoting disables FTS5 query syntax. The trigram index needs at least three characters.
         let quoted: Vec<String> =
             words.iter().filter(|word| word.chars().count() >= 3).map(|word| format!("\"{}\"", word.replace('"', "\"\""))).collect();
         if quoted.is_empty() {
@@ -337,7 +337,7 @@ impl Ledgers for SqliteStore {
     }
 
     async fn close(&self) {
-        // Readers first: the last connection to close, the writer, moves the log into the database file.
+        // Close the writer last, so that it checkpoints the WAL.
         self.reader.close().await;
         self.maintenance.close().await;
         self.writer.close().await;

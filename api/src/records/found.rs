@@ -1,56 +1,50 @@
-//! What a search finds, and what a redaction takes out.
+//! Full-text search and redaction.
 
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::view::chip::Chip;
 use serde::{Deserialize, Serialize};
 
-/// What a search over all incidents found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hits {
-    /// The hits, the best first.
+    /// Best match first.
     pub hits: Vec<Hit>,
-    /// There are more than are listed.
+    /// Whether the list was truncated.
     pub more: bool,
-    /// No word is long enough to be looked for.
+    /// Whether every search term was too short.
     pub too_short: bool,
 }
 
-/// One thing whose text holds all words of a search.
+/// An item whose text contains all search terms.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hit {
-    /// The incident.
     pub slug: Slug,
-    /// What failed in it.
+    /// The incident's title.
     pub title: String,
-    /// It is closed.
     pub closed: bool,
-    /// When it was opened.
     pub opened: Micros,
-    /// Which thing; none: the incident as a whole.
+    /// The matching item, or `None` for the incident itself.
     pub thing: Option<AnyId>,
-    /// How that stands now.
+    /// The item's current status.
     pub chip: Option<Chip>,
-    /// The line of its text that holds the words.
     pub excerpt: String,
 }
 
-/// What is to be taken out of the record. It has no `Debug`: it may hold a secret.
+/// Does not implement `Debug`, because it may contain a secret.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RedactForm {
-    /// A text, taken out wherever it stands; may be empty.
+    /// Text to redact wherever it occurs; may be empty.
     pub text: String,
-    /// Evidence whose answer or file goes as a whole.
+    /// Evidence whose response or file is deleted entirely.
     pub evidence: Option<EvidenceId>,
-    /// Why.
     pub why: String,
 }
 
-/// What holds a text, or was taken out.
+/// The items affected by a redaction or its preview.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Redacted {
-    /// The events whose text changes.
+    /// The sequence numbers of the rewritten events.
     pub events: Vec<u64>,
-    /// The evidence whose answer or file goes as a whole.
+    /// Evidence whose response or file is deleted entirely.
     pub evidence: Vec<EvidenceId>,
 }

@@ -1,4 +1,4 @@
-//! The leadership page: what it is asked to show, and what it shows.
+//! Parameters and content of the partition leadership page.
 
 use crate::error::ApiError;
 use evidence::reading::Table;
@@ -7,130 +7,122 @@ use ledger::id::{AnyId, EvidenceId, StreamKey};
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 
-/// What the page is asked to show, as it stands in its address. Empty fields are chosen by the server; [`NOTHING`] chooses none.
+/// The page's URL parameters. The server fills in empty fields; [`NOTHING`] prevents that.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LeadershipAsk {
-    /// The evidence that counts who leads: `E-55`.
+    /// The evidence with leader counts, such as `E-55`.
     pub of: String,
-    /// The minute: absolute UTC.
+    /// The minute to show, in UTC.
     pub at: String,
-    /// Topics, apart by commas; a regular expression between slashes; or `group:` and a consumer group. Empty: all that the evidence has.
+    /// Comma-separated topics, a `/regex/`, or `group:` and a consumer group. Empty selects all.
     pub topics: String,
-    /// The evidence by which brokers are ranked.
+    /// The evidence to rank brokers by.
     pub signal: String,
-    /// A second signal, for the state of a broker.
+    /// A second signal for judging a broker's state.
     pub beside: String,
-    /// The evidence that says which id has which address.
+    /// The evidence that maps broker IDs to addresses.
     pub names: String,
-    /// The evidence that is drawn over time.
+    /// The evidence to plot over time.
     pub over: String,
     /// The evidence to compare with.
     pub with: String,
     /// The minute to compare with.
     pub then: String,
-    /// Which brokers stand in which rack or node, where no label says it: `rack 1: a, b; rack 2: c`.
+    /// Rack or node assignments, if no label has them: `rack 1: a, b; rack 2: c`.
     pub groups: String,
 }
 
-/// The choice of no evidence for a field that may do without.
+/// Explicitly selects no evidence for an optional parameter.
 pub const NOTHING: &str = "nothing";
 
-/// What the page shows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LeadershipPage {
-    /// What was chosen.
+    /// The parameters with defaults filled in.
     pub ask: LeadershipAsk,
-    /// Why what was asked for can't be read; the page is then as if nothing had been chosen, and `ask` as it was typed.
+    /// Set if the parameters are invalid. The page then uses defaults, and `ask` keeps the input.
     pub unread: Option<ApiError>,
-    /// The minute that was asked for, if the chosen evidence has none near it.
     pub missed: Option<Missed>,
-    /// The headline: missing data, disagreement and coverage, then the measurement. Empty before the first reading.
+    /// The headline: missing data, disagreement and coverage, then the measurement. Empty before
+    /// the first reading.
     pub said: String,
     /// The state of the replicas and the next step; may be empty.
     pub advice: String,
-    /// The thread dumps that were recorded around that time.
+    /// Thread dumps recorded around the selected time.
     pub dumps: Vec<EvidenceId>,
-    /// The findings that rest on them.
+    /// The findings that cite those dumps.
     pub shown_by: Vec<AnyId>,
-    /// What was done or changed as a stall ended.
+    /// Actions and changes that coincide with the end of a stall.
     pub ended_with: Vec<AnyId>,
-    /// Evidence that can be chosen: what it counts.
+    /// Selectable evidence with leader counts.
     pub readings: Vec<Choice>,
-    /// Evidence that can rank brokers.
+    /// Selectable evidence to rank brokers by.
     pub signals: Vec<Choice>,
-    /// Evidence that names brokers.
+    /// Selectable evidence with broker names.
     pub names: Vec<Choice>,
-    /// The sheets, in order; none while no evidence counts who leads.
+    /// The page's sections. Empty until there is evidence with leader counts.
     pub sheets: Vec<Sheet>,
-    /// The stream of the evidence that was chosen.
+    /// The stream of the selected evidence.
     pub stream: Option<StreamKey>,
-    /// What the ids open into.
+    /// Previews of the items referenced by ID.
     pub chips: Chips,
 }
 
-/// A minute that the chosen evidence does not tell of: another is shown.
+/// The selected evidence has no sample near the requested minute, so another minute is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Missed {
-    /// The evidence that was chosen.
+    /// The selected evidence.
     pub of: EvidenceId,
-    /// The minute that was asked for.
     pub asked: Micros,
-    /// The minute that is shown.
     pub shown: Micros,
-    /// Other evidence whose window holds the minute that was asked for.
+    /// Other evidence that covers the requested minute.
     pub other: Option<EvidenceId>,
 }
 
-/// A piece of evidence that can be chosen.
+/// An option in an evidence selector.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
-    /// Which.
     pub id: EvidenceId,
-    /// What it is.
+    /// The option's label.
     pub words: String,
 }
 
-/// One part of the page: a question or a finding as title, charts with their table, and what they rest on.
+/// A page section with charts, a table and the evidence behind them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sheet {
-    /// The question or the finding.
     pub title: String,
-    /// Set, minute, zone.
+    /// The subtitle: topic set, time and time zone.
     pub about: String,
-    /// One large chart, or several small ones on one scale.
+    /// One large chart, or several small ones that share a scale.
     pub charts: Vec<SheetChart>,
-    /// What the charts say, in words.
+    /// A summary of the charts.
     pub said: String,
-    /// What is not there, what was assumed.
+    /// Missing data and assumptions.
     pub remarks: Vec<String>,
-    /// How it was counted and judged, for whoever asks.
+    /// Details of the method.
     pub notes: Vec<String>,
-    /// What was done or happened meanwhile, as the charts mark it: what, when, and words where the thing itself says less.
+    /// The events marked on the charts: ID, time and an optional description.
     pub marked: Vec<(AnyId, Micros, String)>,
-    /// The table: its first rows.
+    /// Truncated to the first rows.
     pub table: Option<Table>,
-    /// Rows of the whole table.
+    /// The number of rows before truncation.
     pub rows: usize,
-    /// The query of the address of the whole table.
+    /// The URL query string for downloading the full table.
     pub file: String,
-    /// The evidence whose chart a post-mortem can hold.
+    /// The evidence whose chart can be pinned to the post-mortem.
     pub pin: Option<EvidenceId>,
-    /// Whether it does.
     pub pinned: bool,
-    /// What it holds instead of this sheet's charts: a pin keeps no choices. Empty: the same.
+    /// Describes the pinned chart if it differs from this section, since pins store no parameters.
     pub pin_shows: String,
-    /// The evidence.
     pub cites: Vec<EvidenceId>,
-    /// A claim that can be recorded with one key: the sentence.
+    /// The text of a suggested finding.
     pub claim: Option<String>,
-    /// What does not go together, if this sheet is about that.
+    /// The contradiction that this section reports, if any.
     pub clash: Option<String>,
 }
 
 impl Sheet {
-    /// Whether two sheets show the same. The addresses of their charts may differ: they name the state that the sheet was made of. Whether
-    /// it is pinned is followed apart.
+    /// Compares sections, ignoring the pin status and URLs, which change with the incident's state.
     pub fn show_the_same(&self, other: &Self) -> bool {
         let shown = |sheet: &Self| {
             let charts = sheet.charts.iter().map(|chart| SheetChart { query: String::new(), ..chart.clone() }).collect();
@@ -140,32 +132,31 @@ impl Sheet {
     }
 }
 
-/// A chart of a sheet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SheetChart {
-    /// Its title; empty for the one large chart.
+    /// Empty for a single large chart.
     pub title: String,
-    /// The query of its address.
+    /// The query string of the chart's URL.
     pub query: String,
-    /// What it shows, in words.
+    /// A text description of the chart.
     pub said: String,
 }
 
-/// A reading to be taken, as typed.
+/// The raw form fields for a leadership query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TakeForm {
-    /// The stream that asks.
     pub stream: StreamKey,
-    /// `leaders`, `counts`, `partitions`, `names`, `follower`, `idle`, `queue`, `noleader`, `followers`, `scrapes` or `moves`.
+    /// `leaders`, `counts`, `partitions`, `names`, `follower`, `idle`, `queue`, `noleader`,
+    /// `followers`, `scrapes` or `moves`.
     pub what: String,
-    /// Topics as a regular expression; empty: all.
+    /// A regular expression. Empty selects all topics.
     pub topics: String,
-    /// The consumer group whose subscription is the set; empty: none.
+    /// Restricts the topics to this consumer group's subscription; may be empty.
     pub group: String,
-    /// Matchers that every series has to fit, such as `strimzi_io_cluster="prod"`; empty: none.
+    /// Additional label matchers, such as `strimzi_io_cluster="prod"`; may be empty.
     pub only: String,
-    /// From; empty: one minute only.
+    /// Empty queries only the minute in `to`.
     pub from: String,
-    /// To, or the minute; empty: now.
+    /// Defaults to now.
     pub to: String,
 }

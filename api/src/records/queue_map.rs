@@ -1,4 +1,4 @@
-//! The queue map: what it is asked to show, and what it shows.
+//! Parameters and content of the queue map, which shows where Kafka requests spend their time.
 
 use super::Choice;
 use evidence::kafka::QueueMap;
@@ -6,91 +6,85 @@ use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 
-/// What the page is asked to show, as it stands in its address. Empty fields are chosen by the server.
+/// The page's URL parameters. The server fills in empty fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueMapAsk {
-    /// The evidence of the incident's window: `E-110`.
+    /// The evidence for the incident window, such as `E-110`.
     pub of: String,
-    /// The evidence of the healthy window.
+    /// The evidence for the healthy window.
     pub healthy: String,
-    /// The broker; empty: the one that moved most in the incident's window, whichever that is.
+    /// Defaults to the broker that changed most in the incident window.
     pub broker: String,
-    /// Evidence of what clients measured, over the incident's window or both.
+    /// Evidence of client-side latency in the incident window or in both windows.
     pub client: String,
-    /// Evidence of the same over the healthy window, if it is another.
+    /// Evidence of client-side latency in the healthy window, if separate.
     pub client_healthy: String,
 }
 
-/// What the page shows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct QueueMapPage {
-    /// What was chosen.
+    /// The parameters with defaults filled in.
     pub ask: QueueMapAsk,
-    /// Evidence that has request metrics over a window.
+    /// Selectable evidence with request metrics.
     pub readings: Vec<Choice>,
-    /// Evidence that could be a client's latency.
+    /// Selectable evidence that may be client latency.
     pub clients: Vec<Choice>,
-    /// The brokers of both windows.
     pub brokers: Vec<String>,
-    /// The windows and what was read in them, in words; without a map, what it waits for.
+    /// Describes the windows and their data, or the data still needed for a map.
     pub about: String,
-    /// The evidence that is taken for the healthy window although nobody chose it and nothing on record says that it was healthy.
+    /// Evidence used as the healthy window without being selected or known to be healthy.
     pub assumed: Option<EvidenceId>,
-    /// The map; none while no evidence has request metrics.
+    /// `None` until there is evidence with request metrics.
     pub map: Option<QueueMap>,
-    /// Which of the map's questions were asked already.
+    /// Suggested questions that have already been asked.
     pub filed: Vec<(String, QuestionId)>,
-    /// The thread dumps of the broker that are on record.
+    /// The broker's recorded thread dumps.
     pub dumps: Vec<EvidenceId>,
-    /// What the map rests on.
     pub cites: Vec<EvidenceId>,
-    /// The stream of the evidence that was chosen.
+    /// The stream of the selected evidence.
     pub stream: Option<StreamKey>,
-    /// A stream without a source, for questions that somebody answers by hand.
+    /// A stream without a source, for questions that are answered manually.
     pub people: Option<StreamKey>,
-    /// What the ids open into.
+    /// Previews of the items referenced by ID.
     pub chips: Chips,
 }
 
 impl QueueMapPage {
-    /// The question's id if it was asked already.
+    /// Returns the ID of a suggested question that has already been asked.
     pub fn asked(&self, text: &str) -> Option<AnyId> {
         self.filed.iter().find(|(asked, _)| asked == text).map(|(_, id)| (*id).into())
     }
 
-    /// The evidence on record that a question asks for.
+    /// Returns existing evidence that answers a suggested question.
     pub fn on_record(&self, text: &str) -> &[EvidenceId] {
         if text.contains("thread dumps") { &self.dumps } else { &[] }
     }
 }
 
-/// A reading of request metrics to be taken, as typed.
+/// The raw form fields for querying request metrics.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TakeMapForm {
-    /// The stream that asks.
     pub stream: StreamKey,
-    /// Start of the incident's window.
+    /// The start of the incident window.
     pub from: String,
-    /// Its end.
     pub to: String,
-    /// Start of the healthy window; empty: only the incident's is read.
+    /// Empty queries only the incident window.
     pub healthy_from: String,
-    /// Its end.
     pub healthy_to: String,
-    /// Matchers that every series has to fit, such as `cluster="prod"`; may be empty.
+    /// Additional label matchers, such as `cluster="prod"`; may be empty.
     pub only: String,
-    /// The requests whose timers are read; empty: the usual ones.
+    /// The Kafka request types to query. Empty selects the defaults.
     pub requests: Vec<String>,
 }
 
-/// What became of the two readings.
+/// The outcome of submitting the queries for both windows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MapTaken {
-    /// One sentence each.
+    /// One status message per query.
     pub said: Vec<String>,
-    /// The evidence of the incident's window, if it was asked.
+    /// The evidence for the incident window, if its query was queued.
     pub of: Option<EvidenceId>,
-    /// The evidence of the healthy window, if it was asked.
+    /// The evidence for the healthy window, if its query was queued.
     pub healthy: Option<EvidenceId>,
 }

@@ -1,17 +1,14 @@
-//! Secrets that are shown once: whoever has them comes in, or adds a file.
+//! Join links and upload tokens. Their secrets are shown only once.
 
 use evidence::time::Micros;
 use ledger::event::Role;
 use serde::{Deserialize, Serialize};
 
-/// A link that lets somebody in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinLink {
-    /// The address, secret included; shown once.
+    /// The URL, including the secret.
     pub address: String,
-    /// As what.
     pub role: Role,
-    /// Until when.
     pub expires: Micros,
 }
 
@@ -30,17 +27,16 @@ pub struct ActiveLink {
     pub guests: Vec<String>,
 }
 
-/// A token with which a machine can add a file to one stream.
+/// Ready-to-use snippets containing a token that can upload to one stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadToken {
-    /// A curl line that works as it is.
+    /// A curl command that uploads a file.
     pub curl: String,
-    /// The same with the command line.
+    /// The equivalent `inquest` command.
     pub command: String,
-    /// A curl line that puts a change on the timeline: for a script that deploys.
+    /// A curl command for deploy scripts that adds a change to the timeline.
     pub change: String,
-    /// A receiver for the configuration of Alertmanager: what fires goes on the timeline.
+    /// An Alertmanager receiver that adds alerts to the timeline.
     pub alerts: String,
-    /// Until when.
     pub expires: Micros,
 }

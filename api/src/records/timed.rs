@@ -1,56 +1,48 @@
-//! What of an evidence has a time and can be put on the timeline.
+//! Importing timestamped entries from evidence into the timeline.
 
 use ledger::event::{MomentKind, Occurred};
 use ledger::id::{EvidenceId, MomentId, StreamKey};
 use serde::{Deserialize, Serialize};
 
-/// Entries of an answer or a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timed {
-    /// What they were read from, in words: `log`, `CSV`.
+    /// The name of the detected format, such as `log` or `CSV`.
     pub form: String,
-    /// Their times name their zone; else they were read as UTC and may be of another clock.
+    /// Whether timestamps include a time zone. If not, UTC is assumed.
     pub zoned: bool,
-    /// Links to its messages follow from the address of their channel, which it does not hold.
+    /// Whether the user must supply the channel URL to get links to messages.
     pub by_channel: bool,
-    /// The entries, cut to what a page shows.
     pub rows: Vec<TimedRow>,
-    /// How many there are.
+    /// The number of entries before truncation.
     pub total: usize,
-    /// Rows or messages without a time or a text.
+    /// The number of entries skipped for lack of a timestamp or text.
     pub left_out: usize,
 }
 
-/// One entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimedRow {
-    /// Its place in the evidence, from 1.
+    /// The 1-based position in the evidence.
     pub index: u32,
-    /// When it happened.
     pub occurred: Occurred,
-    /// What happened.
     pub text: String,
-    /// Whoever wrote it; may be empty.
+    /// The author; may be empty.
     pub who: String,
-    /// The moment that it is already.
+    /// The timeline entry, if already imported.
     pub there: Option<MomentId>,
 }
 
-/// Which entries become moments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TakeOverForm {
-    /// Of which evidence.
     pub evidence: EvidenceId,
-    /// Their places, apart by commas.
+    /// Comma-separated positions of the entries to import.
     pub lines: String,
-    /// All of them, whatever `lines` says.
+    /// Imports all entries and ignores `lines`.
     pub all: bool,
-    /// What they are.
     pub kind: MomentKind,
-    /// How far their clock was ahead of UTC, where they do not say it: `+02:00`.
+    /// The UTC offset for timestamps without one, such as `+02:00`.
     pub zone: String,
-    /// The address of the Slack channel that they are from; may be empty.
+    /// The Slack channel's URL; may be empty.
     pub channel: String,
-    /// The stream that knows them; may be empty.
+    /// May be empty.
     pub stream: StreamKey,
 }

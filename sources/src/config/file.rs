@@ -1,4 +1,4 @@
-//! The shape of the file, and the checks that its shape cannot say.
+//! The TOML schema and its validation.
 
 use super::{Auth, ConfigError, Live, Policy, Reach, Secret, SourceConfig};
 use crate::recording::Recording;
@@ -99,7 +99,6 @@ struct PolicyTable {
     stressed: bool,
 }
 
-/// Reads the text of the file at `path`.
 pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Result<(Option<Url>, Vec<SourceConfig>), ConfigError> {
     let file = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let tables: FileTable = toml::from_str(text)
@@ -131,7 +130,7 @@ pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Res
     Ok((public_url, sources))
 }
 
-/// Where a source stands in the file.
+/// The location of a source's table, for error messages and relative paths.
 struct Place<'a> {
     file: &'a str,
     line: usize,
@@ -145,7 +144,7 @@ impl Place<'_> {
         ConfigError::Value { file, line: self.line, source_name, key, why: why.into() }
     }
 
-    /// The bytes of a file that is named relative to this one.
+    /// Reads a file relative to the configuration file.
     fn read(&self, name: &str) -> Result<Vec<u8>, ConfigError> {
         let path = self.folder.join(name);
         std::fs::read(&path).map_err(|source| ConfigError::Unreadable { path, source })
@@ -212,9 +211,9 @@ fn read_source(table: SourceTable, place: &Place<'_>, environment: Environment<'
     })
 }
 
-/// An address of http or https without credentials, query and fragment.
+/// Accepts HTTP and HTTPS URLs without credentials, query or fragment.
 fn read_url(text: &str) -> Result<Url, String> {
-    // The text itself is not repeated: it may hold a password.
+    // Errors do not quote the URL, because it may contain a password.
     let url = Url::parse(text).map_err(|error| format!("is not an address ({error}); write it like http://127.0.0.1:9090"))?;
     if !matches!(url.scheme(), "http" | "https") {
         return Err(format!("has the scheme \"{}\"; allowed are http and https", url.scheme()));
@@ -237,10 +236,10 @@ fn read_public_url(text: &str) -> Result<Url, String> {
     }
 }
 
-/// Headers that are no secret and that this server does not set itself.
+/// Rejects headers that look like credentials or that the client sets itself.
 fn read_headers(headers: BTreeMap<String, String>, place: &Place<'_>) -> Result<BTreeMap<String, String>, ConfigError> {
     const OWN: [HeaderName; 6] = [AUTHORIZATION, PROXY_AUTHORIZATION, COOKIE, HOST, CONTENT_TYPE, CONTENT_LENGTH];
-    // A curl line of the record shows them to whoever reads the incident.
+    // Every reader of an incident can see headers in its curl commands.
     const SECRET: [&str; 5] = ["key", "token", "secret", "password", "auth"];
     for (name, value) in &headers {
         let is_secret = SECRET.iter().any(|part| name.to_ascii_lowercase().contains(part));

@@ -1,8 +1,9 @@
-//! Something that must not be shown.
+//! Credentials that must not be displayed or logged.
 
 use std::fmt;
 
-/// A secret with the name of the environment variable it came from. It cannot be serialised, and prints as its name.
+/// A secret from an environment variable. It is not serializable, and `Debug` prints only the
+/// variable's name.
 #[derive(Clone)]
 pub struct Secret {
     variable: String,
@@ -10,17 +11,15 @@ pub struct Secret {
 }
 
 impl Secret {
-    /// A secret and where it came from.
     pub fn new(variable: impl Into<String>, value: impl Into<String>) -> Self {
         Self { variable: variable.into(), value: value.into() }
     }
 
-    /// The environment variable; may be shown.
     pub fn variable(&self) -> &str {
         &self.variable
     }
 
-    /// The secret itself, for the request that needs it and for nothing else.
+    /// Use this only to authenticate a request.
     pub fn reveal(&self) -> &str {
         &self.value
     }

@@ -1,16 +1,14 @@
-//! Which recorded queries are most like one that is not recorded.
+//! Suggests the recorded queries most similar to an unrecorded one.
 
 use evidence::query::{Ask, Query};
 use std::collections::HashSet;
 
-/// How many are named.
 const NAMED: usize = 3;
 
-/// The most like it, with text, window and step.
 pub(super) fn describe(held: &[&Query], wanted: &Query) -> String {
     let words = words_of(wanted.ask.text());
     let mut ranked: Vec<(usize, &Query)> = held.iter().map(|query| (distance(&words, &words_of(query.ask.text())), *query)).collect();
-    // Stable: of those that are as near, the one recorded first comes first.
+    // The sort is stable, so ties keep their recording order.
     ranked.sort_by_key(|(distance, query)| (*distance, query.window != wanted.window));
     let named: Vec<String> = ranked.into_iter().take(NAMED).map(|(_, query)| describe_one(query)).collect();
     if named.is_empty() { "none".to_owned() } else { named.join("; ") }
@@ -27,7 +25,7 @@ fn describe_one(query: &Query) -> String {
     }
 }
 
-/// How many characters of words only one of the two has: a metric's name says more than that of a function.
+/// The total length of the words in only one set, so that metric names outweigh function names.
 fn distance(a: &HashSet<String>, b: &HashSet<String>) -> usize {
     a.symmetric_difference(b).map(String::len).sum()
 }

@@ -1,4 +1,4 @@
-//! Making a recording: real sources are asked, and their answers written down.
+//! Creates a recording from live sources.
 
 use super::{FORMAT, Line, RecordedAnswer, RecordedSource};
 use crate::{NotSent, Sources};
@@ -6,64 +6,47 @@ use evidence::query::Query;
 use evidence::reading::{Outcome, Reason};
 use std::path::{Path, PathBuf};
 
-/// The one could-not-ask that a source itself answers, and answers the same when it is asked again.
+/// The only failure worth recording, because the source reproduces it reliably.
 const NO_SUCH_INDEX: &str = "no_such_index";
 
-/// What was recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recorded {
-    /// How many answers.
     pub answers: usize,
-    /// How large the file is.
     pub size_bytes: usize,
 }
 
-/// Why nothing was recorded. A recording is written whole or not at all.
+/// `place` is the 1-based position of the query in the list.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
-    /// A query that may not be sent.
     #[error("query {place} of {source_name} was not sent: {}. {}", refused.reason.what, refused.reason.todo)]
     NotSent {
-        /// Its place in the list, from 1.
         place: usize,
-        /// The source it is for.
         source_name: String,
-        /// Why it was not sent.
         refused: Box<NotSent>,
     },
-    /// An answer that says nothing.
     #[error("query {place} of {source_name} could not be asked: {} ({}). {}", reason.what, reason.detail, reason.todo)]
     CouldNotAsk {
-        /// Its place in the list, from 1.
         place: usize,
-        /// The source it is for.
         source_name: String,
-        /// Why.
         reason: Box<Reason>,
     },
-    /// An answer that is no text.
     #[error("the answer to query {place} of {source_name} is no UTF-8 text, which a recording cannot hold")]
     NotText {
-        /// Its place in the list, from 1.
         place: usize,
-        /// The source it is for.
         source_name: String,
     },
-    /// The file cannot be written.
     #[error("could not write the recording to {}; check the folder and the space on the disk", path.display())]
     Write {
-        /// Which file.
         path: PathBuf,
-        /// What the system said.
         #[source]
         source: std::io::Error,
     },
 }
 
-/// Asks real sources, one query after the other, and writes their answers to the file `out`.
+/// Runs the queries in order and writes their responses to `out`.
 ///
 /// # Errors
-/// [`RecordError`] at the first query that is not answered: a recording with a hole would tell a story with one.
+/// [`RecordError`] for the first failed query, in which case nothing is written.
 pub async fn record(sources: &Sources, asks: &[(String, Query)], out: &Path) -> Result<Recorded, RecordError> {
     let mut described: Vec<RecordedSource> = Vec::new();
     let mut answers = Vec::new();

@@ -1,4 +1,4 @@
-//! Answers that come whole.
+//! Successful responses.
 
 use super::room::{ONE_SERIES, Room, range};
 use super::stub::{Stub, answer, json, serve};

@@ -1,4 +1,4 @@
-//! The configuration: what is read, what is refused with line and key, and that secrets stay secret.
+//! Configuration parsing, validation and handling of secrets.
 
 use super::room::{ONE_SERIES, Room, parse, range};
 use super::stub::Stub;
@@ -102,7 +102,7 @@ fn a_password_in_an_address_is_refused_and_not_repeated() {
 
 #[test]
 fn the_digest_is_that_of_the_file() {
-    // sha256 of no bytes.
+    // The SHA-256 of empty input.
     assert_eq!(parse("").unwrap().digest, "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
 }
 

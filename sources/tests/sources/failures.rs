@@ -1,4 +1,4 @@
-//! Sources that fail in the ways real ones do: each ends in its own words, and none in a zero.
+//! Each kind of source failure has its own reason and is never reported as zero.
 
 use super::room::{ONE_SERIES, Room};
 use super::stub::{Gate, Stub, answer, dead_address, json, pieces, serve_bytes};
@@ -23,7 +23,7 @@ async fn a_dead_port_refused_the_connection() {
 
 #[tokio::test]
 async fn a_host_without_address_is_told_by_name_resolution() {
-    // A label may have 63 characters, so this name fails without any name server.
+    // DNS labels are limited to 63 characters, so this fails without contacting a name server.
     let answer = Room::prometheus(&format!("http://{}.example:9090", "a".repeat(64)), "").answer().await;
     assert_eq!(reason(&answer).what, "the host name of metrics could not be resolved");
 }

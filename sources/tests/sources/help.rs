@@ -1,4 +1,4 @@
-//! Completion and health: never before evidence, never more than needed.
+//! Autocompletion and health checks.
 
 use super::room::{ONE_SERIES, Room, START, request};
 use super::stub::{Arrived, Gate, Stub, json};
@@ -33,7 +33,7 @@ async fn metric_names_are_asked_again_after_a_minute() {
     assert_eq!(stub.arrived().len(), 2);
 }
 
-/// An old server names all its metrics, whichever are asked for.
+/// Old servers ignore the matcher and return all metrics.
 #[tokio::test]
 async fn metrics_of_kafka_are_not_cut_off_behind_ten_thousand_others() {
     let mut names: Vec<String> = (0..10_001).map(|number| format!("another_{number}")).collect();
@@ -101,7 +101,7 @@ async fn names_do_not_wait_behind_evidence() {
 
 fn build_info(_: &Arrived) -> Response {
     let mut response = json(r#"{"status":"success","data":{"version":"3.5.0","goVersion":"go1.24"}}"#);
-    // Seven seconds ahead of the clock of the room.
+    // Seven seconds ahead of the fixture's clock.
     response.headers_mut().insert(header::DATE, "Thu, 10 Sep 2026 13:00:07 GMT".parse().unwrap());
     response
 }

@@ -1,4 +1,4 @@
-//! Who is next, who is stopped, and that no permit is ever lost.
+//! Queue order, cancellation, shutdown and release of permits.
 
 use super::room::{ONE_SERIES, Room, ledger, request, until};
 use super::stub::{Gate, Stub};
@@ -14,7 +14,7 @@ use store::bodies::{Bodies, BodyError, BodyFacts, BodyWriter, KnownBody};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-/// Asks in the background, and returns when the query is in the lane.
+/// Spawns a query and waits until it is queued.
 async fn enqueue(room: &Room, request: AskRequest) -> (JoinHandle<Asked>, CancellationToken) {
     let (sources, bodies, cancel) = (room.sources.clone(), room.bodies.clone(), CancellationToken::new());
     let before = room.sources.line_up("metrics").len();
@@ -24,7 +24,6 @@ async fn enqueue(room: &Room, request: AskRequest) -> (JoinHandle<Asked>, Cancel
     (asking, cancel)
 }
 
-/// The evidence in the lane with its places.
 fn places(room: &Room) -> Vec<(String, u32)> {
     room.sources.line_up("metrics").into_iter().map(|waiting| (waiting.evidence, waiting.place)).collect()
 }
@@ -105,7 +104,7 @@ async fn the_line_is_full_at_64() {
     assert_eq!(reason.what, "64 queries wait for metrics already");
 }
 
-/// Bodies that fall over.
+/// A blob store that panics on write.
 struct Broken;
 
 #[async_trait]

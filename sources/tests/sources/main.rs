@@ -1,4 +1,4 @@
-//! Sources, against servers on the loopback that behave as badly as real ones do.
+//! Tests of the source clients against local stub servers.
 
 #![expect(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, reason = "test helpers fail by panicking")]
 

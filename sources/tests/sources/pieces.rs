@@ -1,4 +1,4 @@
-//! A query that is asked in pieces.
+//! Range queries split into several requests.
 
 use super::room::{Room, range};
 use super::stub::{Arrived, Stub, answer, json};
@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 
-/// Three hours, a point a minute, in pieces of an hour and a half.
+/// Three hours at a 60 s step, in 90-minute pieces.
 fn in_two() -> Query {
     Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: Some(5_400) }, ..range("up") }
 }
@@ -16,7 +16,7 @@ fn start_of(arrived: &Arrived) -> i64 {
     start.and_then(|(_, value)| value.parse().ok()).unwrap()
 }
 
-/// One point at the start of what was asked.
+/// A response with one point at the start of the requested window.
 fn one_point(arrived: &Arrived) -> String {
     let start = start_of(arrived);
     format!(r#"{{"status":"success","data":{{"resultType":"matrix","result":[{{"metric":{{}},"values":[[{start},"1"]]}}]}}}}"#)
@@ -28,7 +28,7 @@ async fn the_pieces_are_asked_in_order_and_kept_as_one_record() {
     let room = Room::prometheus(&stub.url, "");
     let answer = room.answer_to("metrics", in_two()).await;
     let starts: Vec<i64> = stub.arrived().iter().map(start_of).collect();
-    // The second begins a minute after the last point of the first: 13:00:00 and 14:31:00 UTC.
+    // The second piece starts one step after the first ends: 13:00:00 and 14:31:00 UTC.
     assert_eq!(starts, [1_789_045_200, 1_789_050_660]);
     assert_eq!((answer.summary.outcome, answer.summary.series, answer.summary.items), (Outcome::Value, 1, 2));
     let body = String::from_utf8(room.body(&answer.raw.unwrap()).await).unwrap();

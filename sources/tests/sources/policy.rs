@@ -1,4 +1,4 @@
-//! What is refused before it is sent, and what is offered instead.
+//! Query validation and suggested alternatives.
 
 use super::room::{ONE_SERIES, Room, START, range, request};
 use super::stub::Stub;

@@ -1,4 +1,4 @@
-//! Recorded answers: made from a real source, and standing for it.
+//! Recording and replaying responses.
 
 use super::room::{ONE_SERIES, Room, START, range};
 use super::stub::{Stub, json};
@@ -9,7 +9,7 @@ use sources::recording::{Recording, RecordingError, record};
 use sources::{HelpAsk, Sources};
 use std::sync::Arc;
 
-/// A room in which a recording of `sum(up)` and `max(kafka_lag)` stands for `metrics`.
+/// A fixture whose `metrics` source replays `sum(up)` and `max(kafka_lag)`.
 async fn recorded_room() -> Room {
     let stub = Stub::start(|arrived| {
         let is_build = arrived.target.contains("buildinfo");

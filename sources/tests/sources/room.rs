@@ -1,4 +1,4 @@
-//! A configured source, a folder for bodies, and short ways to ask.
+//! Configured sources with a temporary blob store.
 
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
@@ -16,7 +16,6 @@ use tokio_util::sync::CancellationToken;
 /// 10 September 2026, 13:00:00 UTC.
 pub const START: Micros = Micros(1_789_045_200_000_000);
 
-/// A vector of one series.
 pub const ONE_SERIES: &str =
     r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"__name__":"up"},"values":[[1789045200,"1"]]}]}}"#;
 
@@ -24,7 +23,7 @@ pub struct Room {
     pub sources: Sources,
     pub bodies: Arc<FileBodies>,
     pub clock: Clock,
-    /// Goes with the room.
+    /// Deleted on drop.
     pub _folder: TempDir,
 }
 
@@ -33,7 +32,7 @@ pub fn ledger() -> LedgerId {
 }
 
 impl Room {
-    /// Sources from the text of a configuration; the environment holds `TOKEN=s3cret`.
+    /// Parses `config` with `TOKEN=s3cret` in the environment.
     pub fn new(config: &str) -> Self {
         let clock = Clock::fixed(START);
         let config = parse(config).unwrap();
@@ -46,7 +45,7 @@ impl Room {
         }
     }
 
-    /// One Prometheus named `metrics`; `policy` is the inside of its table.
+    /// One Prometheus named `metrics`. `policy` is the content of its inline table.
     pub fn prometheus(url: &str, policy: &str) -> Self {
         Self::new(&format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{url}\"\npolicy = {{ {policy} }}\n"))
     }
@@ -60,7 +59,7 @@ impl Room {
         self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await
     }
 
-    /// Asks `metrics` for `up` and expects an answer.
+    /// Runs `up` on `metrics`.
     pub async fn answer(&self) -> Answer {
         self.answer_to("metrics", range("up")).await
     }
@@ -81,7 +80,7 @@ pub fn parse(config: &str) -> Result<Config, sources::config::ConfigError> {
     Config::parse(config, Path::new("inquest.toml"), &|name| (name == "TOKEN").then(|| "s3cret".to_owned()))
 }
 
-/// Three hours of `text`, a point a minute.
+/// A three-hour range query with a 60 s step.
 pub fn range(text: &str) -> Query {
     let window = Window::new(START, START.plus_secs(3 * 3_600)).unwrap();
     Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 60, piece_secs: None }, window }
@@ -98,7 +97,7 @@ pub fn request(evidence: &str, stream: &str, text: &str) -> AskRequest {
     }
 }
 
-/// Waits, without sleeping, until something holds.
+/// Yields until the condition is true.
 pub async fn until(mut holds: impl FnMut() -> bool) {
     let waiting = async {
         while !holds() {

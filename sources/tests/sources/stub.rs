@@ -1,4 +1,4 @@
-//! Servers that play a source.
+//! Stub HTTP servers.
 
 use axum::Router;
 use axum::body::{Body, Bytes};
@@ -11,26 +11,24 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, mpsc};
 
-/// A request as it arrived.
 #[derive(Clone, Debug)]
 pub struct Arrived {
     pub method: Method,
     /// Path and query.
     pub target: String,
     pub authorization: String,
-    /// The tenant that is asked for.
+    /// The `X-Scope-OrgID` header.
     pub tenant: String,
     pub body: String,
 }
 
-/// A server and what it was asked.
+/// A server that records its requests.
 pub struct Stub {
     pub url: String,
     arrived: Arc<Mutex<Vec<Arrived>>>,
 }
 
 impl Stub {
-    /// Answers every request by the same function.
     pub async fn start(answer: impl Fn(&Arrived) -> Response + Send + Sync + 'static) -> Self {
         let arrived: Arc<Mutex<Vec<Arrived>>> = Arc::default();
         let (seen, answer) = (arrived.clone(), Arc::new(answer));
@@ -45,7 +43,6 @@ impl Stub {
         Self { url: serve(Router::new().fallback(handler)).await, arrived }
     }
 
-    /// Answers every request with the same JSON.
     pub async fn with_json(body: &'static str) -> Self {
         Self::start(move |_| json(body)).await
     }
@@ -55,7 +52,7 @@ impl Stub {
     }
 }
 
-/// A server that tells of each request, and answers it when it is let go.
+/// A server that reports each request and delays the response until released.
 pub struct Gate {
     pub url: String,
     pub arrivals: mpsc::UnboundedReceiver<Arrived>,
@@ -112,7 +109,8 @@ pub async fn serve_bytes(answer: &'static [u8]) -> String {
     let address = listener.local_addr().unwrap();
     tokio::spawn(async move {
         let (mut connection, _) = listener.accept().await.unwrap();
-        // The whole request is read first: closing with unread bytes resets the connection instead of ending it.
+        // The whole request is read first: closing with unread bytes resets the connection instead
+        // of ending it.
         let mut request = Vec::new();
         while !request.ends_with(b"step=60") {
             assert!(connection.read_buf(&mut request).await.unwrap() > 0, "the request ended early");
@@ -136,7 +134,7 @@ pub fn answer(status: StatusCode, media_type: &str, body: impl Into<Body>) -> Re
     Response::builder().status(status).header(header::CONTENT_TYPE, media_type).body(body.into()).unwrap()
 }
 
-/// A body made of pieces, each made when it is wanted.
+/// A body whose chunks are generated on demand.
 pub fn pieces(next: impl FnMut(usize) -> Option<Bytes> + Send + 'static) -> Body {
     let steps = futures::stream::unfold((0_usize, next), |(index, mut next)| async move {
         let piece = next(index)?;

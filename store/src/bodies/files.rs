@@ -1,4 +1,4 @@
-//! Bodies as files: `<folder>/<ledger>/<body>.zst`, and beside each a small `<body>.json` that says what it is.
+//! Stores each blob as `<folder>/<ledger>/<id>.zst`, with its metadata in `<id>.json`.
 
 use super::writer::failed;
 use super::{Bodies, BodyError, BodyFacts, BodyWriter, DEFAULT_LIMIT_BYTES, KnownBody};
@@ -16,26 +16,25 @@ use std::path::{Path, PathBuf};
 use uuid::Uuid;
 use zstd::stream::read::Decoder;
 
-/// Bodies in a folder of this machine.
 #[derive(Clone, Debug)]
 pub struct FileBodies {
     folder: PathBuf,
-    /// Ids are uuids of version 7: those made later by this process are greater as text.
+    /// A UUIDv7 that sorts before the ID of every blob this process creates later.
     first: BodyId,
 }
 
-/// What stands beside a body. Redaction removes both, and with the salt the last way to guess at the bytes.
+/// A blob's metadata file. Redaction deletes it too, because without the salt nobody can test
+/// guesses against the ledger's digest.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Sidecar {
     /// 32 random bytes, in hex.
     pub(super) salt: String,
-    /// sha256 of the decoded bytes, in hex.
+    /// The hex SHA-256 of the uncompressed content.
     pub(super) sha256: String,
-    /// How many decoded bytes.
+    /// The uncompressed size.
     pub(super) size_bytes: u64,
-    /// The media type the source gave.
     pub(super) media_type: String,
-    /// Only the first part was kept.
+    /// Whether the content was truncated.
     pub(super) cut: bool,
 }
 
@@ -46,7 +45,7 @@ impl Sidecar {
 }
 
 impl FileBodies {
-    /// Bodies in `folder`, which is created when the first body is written.
+    /// `folder` is created on the first write.
     pub fn new(folder: PathBuf) -> Self {
         Self { folder, first: new_id() }
     }
@@ -55,7 +54,7 @@ impl FileBodies {
         Ok(self.folder.join(path_part(&ledger.0)?))
     }
 
-    /// Runs file work where waiting for the disk holds up nobody.
+    /// Runs file I/O on a blocking thread.
     async fn work<T, W>(&self, ledger: &LedgerId, body: &BodyId, work: W) -> Result<T, BodyError>
     where
         T: Send + 'static,
@@ -142,7 +141,6 @@ impl BodyReader {
     }
 }
 
-/// A body that should be on disk.
 #[derive(Clone)]
 struct Stored {
     folder: PathBuf,
@@ -161,7 +159,7 @@ impl Stored {
         let path = self.folder.join(format!("{}.zst", self.body));
         let file = File::open(&path).map_err(|error| self.unreadable(&path, error))?;
         let decoder = Decoder::new(file).map_err(failed("read", &path))?;
-        // A damaged or foreign file could unpack to any size: never take more than was written.
+        // A corrupt or replaced file could decompress to any size.
         let decoder = decoder.take(sidecar.size_bytes.saturating_add(1));
         Ok(BodyReader { stored: self.clone(), sidecar, decoder, digest: Sha256::new(), bytes_read: 0 })
     }
@@ -178,7 +176,7 @@ impl Stored {
         }
     }
 
-    /// The bytes go first: a description without bytes says nothing.
+    /// Deletes the content first, so that a crash leaves only metadata.
     fn remove(&self) -> Result<(), BodyError> {
         for ending in ["zst", "json"] {
             let path = self.folder.join(format!("{}.{ending}", self.body));
@@ -214,7 +212,7 @@ impl Stored {
     }
 }
 
-/// Ids become parts of a path, and some of them come from addresses that anybody can type.
+/// Validates an ID for use in a path. IDs can come from untrusted URLs.
 fn path_part(id: &str) -> Result<&str, BodyError> {
     let fits = (1..=64).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
     if fits { Ok(id) } else { Err(BodyError::NotAnId(id.chars().take(64).collect())) }
@@ -244,7 +242,7 @@ fn sweep_folder(folder: &Path, first: &BodyId, known: &HashSet<(LedgerId, BodyId
     Ok(removed)
 }
 
-/// The entries of a folder; none if it is not there yet.
+/// A missing directory counts as empty.
 fn entries_of(folder: &Path) -> Result<Vec<DirEntry>, BodyError> {
     match fs::read_dir(folder) {
         Ok(entries) => entries.collect::<Result<_, _>>().map_err(failed("list", folder)),

@@ -1,4 +1,4 @@
-//! Writing one body, on a thread of its own: compressing and writing to disk would hold up the requests of others.
+//! Compresses and writes a blob on a blocking thread.
 
 use super::BodyError;
 use super::files::Sidecar;
@@ -13,14 +13,13 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use zstd::stream::write::Encoder;
 
-/// Pieces that may wait for the disk before the one who writes has to.
 const WAITING_PIECES: usize = 4;
 const ZSTD_LEVEL: i32 = 3;
 
-/// A body being written. Dropped before [`finish`](Self::finish), it leaves nothing behind.
+/// Dropping the writer before [`finish`](Self::finish) discards the blob.
 pub struct BodyWriter {
     pieces: mpsc::Sender<Piece>,
-    /// The thread's outcome; taken by whoever learns of it first.
+    /// The thread's result, until it is awaited.
     outcome: Option<JoinHandle<Result<(BodyRef, String), BodyError>>>,
 }
 
@@ -36,7 +35,7 @@ impl BodyWriter {
         Self { pieces, outcome: Some(outcome) }
     }
 
-    /// Adds decoded bytes; waits while the disk is behind.
+    /// Appends uncompressed bytes, waiting if the disk falls behind.
     pub async fn write(&mut self, bytes: &[u8]) -> Result<(), BodyError> {
         match self.pieces.send(Piece::Bytes(bytes.to_vec())).await {
             Ok(()) => Ok(()),
@@ -44,8 +43,8 @@ impl BodyWriter {
         }
     }
 
-    /// Makes the body durable and gives it its name; answers what an event says of it, and the sha256 of its bytes in hex.
-    /// `cut` says that the source had more than was written.
+    /// Makes the blob durable and returns its reference and hex SHA-256. `cut` marks it as
+    /// truncated.
     pub async fn finish(mut self, cut: bool) -> Result<(BodyRef, String), BodyError> {
         if self.pieces.send(Piece::Finish { cut }).await.is_err() {
             return Err(self.failure().await);
@@ -56,7 +55,7 @@ impl BodyWriter {
         }
     }
 
-    /// Why the thread takes no more pieces.
+    /// Returns the error that ended the thread.
     async fn failure(&mut self) -> BodyError {
         match self.outcome.take() {
             Some(outcome) => match outcome.await {
@@ -90,7 +89,7 @@ fn write_pieces(
                 encoder.write_all(&bytes).map_err(failed("write a body into", folder))?;
             }
             Some(Piece::Finish { cut }) => break cut,
-            // The writer was dropped; the temporary file goes with this return.
+            // The writer was dropped. Returning deletes the temporary file.
             None => return Err(BodyError::GivenUp),
         }
     };
@@ -99,7 +98,7 @@ fn write_pieces(
     let sidecar = Sidecar { salt: hex::encode(salt), sha256: sha256.clone(), size_bytes, media_type: media_type.clone(), cut };
     let mut described = unfinished_of(&body, folder)?;
     described.write_all(&sidecar.to_bytes()).map_err(failed("describe a body in", folder))?;
-    // The sidecar gets its name first: a body with its name is always a body that can be read.
+    // Rename the sidecar first, so that a visible blob is always readable.
     keep(described, &folder.join(format!("{body}.json")))?;
     keep(finished, &folder.join(format!("{body}.zst")))?;
     make_names_durable(folder)?;
@@ -107,7 +106,7 @@ fn write_pieces(
     Ok((raw, sha256))
 }
 
-/// A file without its name yet. It begins with the body's id, as every file of a body does.
+/// The name starts with the blob's ID, which the sweep relies on.
 fn unfinished_of(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BodyError> {
     tempfile::Builder::new().prefix(&format!("{body}.")).suffix(".tmp").tempfile_in(folder).map_err(failed("create a file in", folder))
 }
@@ -117,7 +116,7 @@ fn keep(file: NamedTempFile, path: &Path) -> Result<(), BodyError> {
     file.persist(path).map(drop).map_err(|error| failed("name", path)(error.error))
 }
 
-/// Creates the folder of a ledger; a folder whose own name is not durable would take its bodies with it.
+/// Also syncs the parent, or a crash could lose the directory with its blobs.
 fn create_durably(folder: &Path) -> Result<(), BodyError> {
     if folder.is_dir() {
         return Ok(());

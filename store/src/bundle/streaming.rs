@@ -13,7 +13,8 @@ use std::sync::Arc;
 
 type JsonStream = BoxStream<'static, io::Result<String>>;
 
-/// Serializes the result of [`load_outline`](super::load_outline), filling in each body as the reader reaches it.
+/// Serializes the result of [`load_outline`](super::load_outline), filling in each body as the
+/// reader reaches it.
 pub(crate) fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn Bodies>) -> JsonStream {
     let ledger = outline.ledger.clone();
     let items = stream::iter(std::mem::take(&mut outline.bodies)).enumerate().flat_map(move |(index, body)| {
@@ -29,7 +30,8 @@ fn stream_body(bodies: Arc<dyn Bodies>, ledger: LedgerId, body: &BundledBody) ->
     fill_last_field(body, chunks.map_ok(|chunk| STANDARD.encode(chunk)).boxed(), "\"}")
 }
 
-/// Serializes `object`, whose last field is an empty array or string, and inserts `content` before the `closing` characters.
+/// Serializes `object`, whose last field is an empty array or string, and inserts `content` before
+/// the `closing` characters.
 fn fill_last_field(object: &impl Serialize, content: JsonStream, closing: &str) -> JsonStream {
     let opening = serde_json::to_string(object).map_err(io::Error::from).and_then(|json| {
         json.strip_suffix(closing).map(str::to_owned).ok_or_else(|| io::Error::other("the streamed field is not the last one"))

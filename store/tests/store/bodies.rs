@@ -1,4 +1,4 @@
-//! Bodies: whole or not there, and checked on the way back.
+//! Atomicity and integrity of the blob store.
 
 use ledger::event::BodyRef;
 use ledger::id::{BodyId, LedgerId};
@@ -25,7 +25,7 @@ impl Place {
         Self { folder, bodies, ledger: LedgerId::from(LEDGER) }
     }
 
-    /// The same folder, as the next process sees it.
+    /// Simulates a restart.
     fn reopen(&self) -> FileBodies {
         FileBodies::new(self.folder.path().join("bodies"))
     }
@@ -54,7 +54,7 @@ impl Place {
     }
 }
 
-/// Waits for what a thread does in its own time.
+/// Yields until the condition is true.
 async fn until(condition: impl Fn() -> bool) {
     let met = async {
         while !condition() {
@@ -92,7 +92,7 @@ async fn several_megabytes_come_back_and_take_less_on_disk() {
 async fn the_plain_digest_is_the_sha256_of_the_bytes() {
     let place = Place::new();
     let (raw, sha256) = place.keep(&[b"ab", b"c"], false).await;
-    // The example of FIPS 180-2.
+    // The test vector from FIPS 180-2.
     assert_eq!(sha256, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
     assert_eq!(place.bodies.facts(&place.ledger, &raw.body).await.unwrap().sha256, sha256);
 }
@@ -137,7 +137,7 @@ async fn a_sweep_removes_what_an_earlier_process_left_unfinished() {
     let mut writer = place.bodies.begin(&place.ledger, "").await.unwrap();
     writer.write(b"half").await.unwrap();
     until(|| place.files().len() == 1).await;
-    // To the next process this file is what a killed one left behind: its writer tidies up only when it is dropped.
+    // The writer has not been dropped, so its file looks like one left by a crash.
     assert_eq!(place.reopen().sweep(&HashSet::new()).await.unwrap(), 1);
     assert!(place.files().is_empty());
 }
@@ -203,7 +203,7 @@ async fn a_body_is_checked_against_what_its_event_says() {
     }
 }
 
-/// Writes a body, lets `damage` change its file, and expects that nobody gets the changed bytes.
+/// Asserts that reading fails after `damage` modifies the blob's file.
 async fn check_damage(damage: impl Fn(&Path)) {
     let place = Place::new();
     let (raw, _) = place.keep(&[b"2026-09-10 ".repeat(500).as_slice()], false).await;

@@ -1,4 +1,4 @@
-//! The contract of the store: every method, on SQLite and on a real Postgres.
+//! Contract tests of the event store, run on SQLite and on a real Postgres.
 
 use crate::postgres::Postgres;
 use crate::records::records_after;
@@ -16,14 +16,13 @@ use std::time::Duration;
 use store::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore, SqliteStore, StoreError};
 use tempfile::TempDir;
 
-/// Where one case keeps its data.
 enum Place {
     Sqlite(TempDir),
     Postgres(Box<PgConnectOptions>),
 }
 
 impl Place {
-    /// Opens the store, as a process of its own would.
+    /// Opens an independent store, as another process would.
     async fn open(&self) -> Arc<dyn Ledgers> {
         match self {
             Self::Sqlite(folder) => Arc::new(SqliteStore::open(&DataFolder::create(folder.path()).unwrap()).await.unwrap()),
@@ -31,7 +30,7 @@ impl Place {
         }
     }
 
-    /// Whether a text stands in what the database keeps: in its files, or in its tables where the files are a server's.
+    /// Searches SQLite's raw files or Postgres's tables for `text`.
     async fn keeps(&self, text: &str) -> bool {
         match self {
             Self::Sqlite(folder) => std::fs::read_dir(folder.path()).unwrap().any(|file| {
@@ -52,7 +51,7 @@ impl Place {
         }
     }
 
-    /// What the database says to a statement that goes past the store.
+    /// Executes SQL directly, bypassing the store.
     async fn execute(&self, statement: &'static str) -> Result<u64, String> {
         match self {
             Self::Sqlite(folder) => {
@@ -212,7 +211,7 @@ async fn of_many_appends_at_once_exactly_one_is_written(place: Place) {
     let ledger = empty_ledger(&*stores[0], "lock-convoy").await;
     for round in 1..=10 {
         let head = stores[0].head(&ledger).await.unwrap();
-        // Half of them through another connection pool, as another process would.
+        // Half of the writers use a second pool, as another process would.
         let writers = (0..8).map(|writer| {
             let (store, ledger) = (Arc::clone(&stores[writer % 2]), ledger.clone());
             tokio::spawn(async move {
@@ -300,7 +299,7 @@ async fn one_server_at_a_time(place: Place) {
     let refused = theirs.lock_writer().await;
     assert!(matches!(refused, Err(StoreError::InUse { .. })), "{refused:?}");
     drop(lock);
-    // A database notices the end of a connection in its own time.
+    // The database notices a closed connection asynchronously.
     let freed = async {
         while theirs.lock_writer().await.is_err() {
             tokio::task::yield_now().await;
@@ -340,7 +339,7 @@ fn paragraph(number: u32, text: &str) -> Event {
     Event::ParagraphWritten { paragraph: ParagraphId(number), pass: 0, text: text.into(), cites: Vec::new() }
 }
 
-/// Two paragraphs; the first holds a secret.
+/// Writes two paragraphs, the first of which contains a secret.
 async fn with_a_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
     let ledger = empty_ledger(store, "lock-convoy").await;
     let events = [paragraph(1, "The password is hunter2-hunter2."), paragraph(2, "Broker kafka-17.example stalls.")];
@@ -349,7 +348,7 @@ async fn with_a_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
     (ledger, records)
 }
 
-/// What takes the secret out: the announcement, and the event as it reads from then on.
+/// Returns the redaction event and the rewritten record.
 fn redaction(head: Head, ledger: &LedgerId, records: &[Record]) -> (Vec<Record>, Record) {
     let rewritten = redact(&records[0], "hunter2-hunter2").unwrap().unwrap();
     let announced = Rewritten { seq: 1, digest: body_sha256(&rewritten) };
@@ -405,7 +404,7 @@ async fn an_index_that_differs_from_the_record_is_made_anew(place: Place) {
     assert_eq!(store.search(&["stalls".to_owned()], 10).await.unwrap().len(), 1);
 }
 
-/// Events of an incident, sealed onto a ledger after `head`.
+/// Seals events into records that continue from `head`.
 fn sealed(head: Head, ledger: &LedgerId, command: &str, events: &[Event]) -> Vec<Record> {
     let mut prev_hash = head.hash;
     let seal_next = |(event, seq): (&Event, u64)| {

@@ -1,7 +1,7 @@
-//! What was acknowledged survives `kill -9`.
+//! Acknowledged writes survive `kill -9`.
 //!
-//! The test runs itself again as a process that writes bodies and records and prints each seq once it is acknowledged, kills it
-//! at a moment of its own choice, and looks at what is on disk. `INQUEST_KILL_ROUNDS` sets how often (50 unless set).
+//! The test spawns itself as a writer that prints each acknowledged sequence number, kills it at a
+//! random point and verifies the data. `INQUEST_KILL_ROUNDS` sets the rounds (default 50).
 
 use crate::records::records_after;
 use crate::support::empty_ledger;
@@ -14,7 +14,7 @@ use std::process::{Child, Command, Stdio};
 use store::bodies::{Bodies, FileBodies};
 use store::{Appended, DataFolder, Ledgers, SqliteStore};
 
-/// Names the folder to write to, for the process that writes.
+/// The environment variable that passes the data folder to the writer.
 const FOLDER: &str = "INQUEST_KILL_FOLDER";
 const SLUG: &str = "lock-convoy";
 
@@ -25,7 +25,7 @@ async fn what_was_acknowledged_survives_a_kill() {
     prepare(folder.path()).await;
     let mut acknowledged = 0;
     for round in 0..rounds {
-        // From right after the start to well into the writing, and at no fixed place in a write.
+        // Vary the point at which the writer is killed.
         let wanted = random(40);
         acknowledged = write_and_kill(folder.path(), wanted, acknowledged);
         let kept = check(folder.path()).await;
@@ -34,7 +34,7 @@ async fn what_was_acknowledged_survives_a_kill() {
     assert!(acknowledged > 0);
 }
 
-/// Not a test by itself: the process that is killed.
+/// The entry point of the writer process.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "run by the test above"]
 async fn write_until_killed() {
@@ -46,7 +46,7 @@ async fn write_until_killed() {
         writer.write(&[b'x'; 4096]).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         let head = store.head(&ledger).await.unwrap();
-        // The command stands for the event's body reference: it names the body that must be there.
+        // The command ID doubles as the reference to the blob.
         let command = CommandId(raw.body.0);
         let records = records_after(head, &ledger, &command.0, 1 + random(3));
         assert_eq!(store.append(&ledger, head.seq, &command, &records).await.unwrap(), Appended::Written);
@@ -67,7 +67,7 @@ async fn prepare(folder: &Path) {
     store.close().await;
 }
 
-/// Lets the writer acknowledge a number of commands, kills it, and answers the last seq it acknowledged.
+/// Kills the writer after `wanted` commands and returns the last acknowledged sequence number.
 fn write_and_kill(folder: &Path, wanted: u64, mut acknowledged: u64) -> u64 {
     let mut writer: Child = Command::new(std::env::current_exe().unwrap())
         .args(["--exact", "kill::write_until_killed", "--ignored", "--nocapture"])
@@ -88,11 +88,11 @@ fn write_and_kill(folder: &Path, wanted: u64, mut acknowledged: u64) -> u64 {
     // Kill sends SIGKILL: no handler runs, nothing is flushed.
     writer.kill().unwrap();
     writer.wait().unwrap();
-    // What it acknowledged between the last line read and its death counts as well.
+    // Include acknowledgements printed just before the kill.
     lines.filter_map(|line| line.strip_prefix("acknowledged ")?.parse().ok()).last().unwrap_or(acknowledged)
 }
 
-/// Opens what is on disk as the next server would, and answers how many events there are, all of them whole.
+/// Reopens and verifies the store, and returns its event count.
 async fn check(folder: &Path) -> u64 {
     let (store, bodies) = open(folder).await;
     let ledger = store.find_ledger(&Slug::from(SLUG)).await.unwrap().unwrap();
@@ -112,7 +112,6 @@ async fn check(folder: &Path) -> u64 {
     head.seq
 }
 
-/// A number below `bound`.
 fn random(bound: u64) -> u64 {
     getrandom::u64().unwrap() % bound
 }

@@ -1,4 +1,4 @@
-//! A throw-away Postgres: its own folder, reached by a socket in it, stopped when the value is dropped.
+//! A temporary Postgres server on a Unix socket, stopped on drop.
 
 use sqlx::postgres::{PgConnectOptions, PgConnection};
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
@@ -11,7 +11,7 @@ use tempfile::TempDir;
 pub struct Postgres {
     programs: PathBuf,
     folder: TempDir,
-    /// Postgres does not run as root; then it runs as the user of its Debian package.
+    /// The UID and GID to use when the tests run as root, which Postgres refuses.
     user: Option<(u32, u32)>,
 }
 
@@ -31,7 +31,6 @@ impl Postgres {
         postgres
     }
 
-    /// An empty database of this name.
     pub async fn create_database(&self, name: &str) -> PgConnectOptions {
         let options = PgConnectOptions::new_without_pgpass().socket(self.folder.path()).username("inquest");
         let mut connection: PgConnection = options.clone().database("postgres").connect().await.unwrap();
@@ -46,7 +45,7 @@ impl Postgres {
         if let Some((uid, gid)) = self.user {
             command.uid(uid).gid(gid);
         }
-        // Its output goes to a file: the server inherits it, and would keep a pipe open for as long as it runs.
+        // Use a file, because the server would inherit a pipe and keep it open.
         let output = self.folder.path().join(format!("{program}.out"));
         let file = std::fs::File::create(&output).unwrap();
         let status = command.stdout(file.try_clone().unwrap()).stderr(file).status().unwrap();
@@ -60,7 +59,7 @@ impl Drop for Postgres {
     }
 }
 
-/// Where the newest installed Postgres keeps its programs.
+/// The `bin` directory of the newest installed Postgres.
 fn programs() -> PathBuf {
     let installed = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().map(|version| version.unwrap().path().join("bin"));
     let newest = installed

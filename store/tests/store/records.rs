@@ -7,7 +7,7 @@ use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::record::{Envelope, Record, seal};
 use store::Head;
 
-/// As many sealed records as are asked for, which continue a ledger after `head`.
+/// Builds `count` records that continue from `head`.
 pub fn records_after(head: Head, ledger: &LedgerId, command: &str, count: u64) -> Vec<Record> {
     let mut prev_hash = head.hash;
     let seal_next = |seq: u64| {
