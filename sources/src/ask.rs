@@ -4,7 +4,7 @@ use super::fetch::Fetched;
 use super::lane::{Entry, MAX_WAITING, NoPlace};
 use super::reading::{read_answer, summarise};
 use super::recording::RecordedSource;
-use super::{Inner, NotSent, Target, health, pieces, policy, request};
+use super::{Inner, NotSent, Target, health, pieces, policy};
 use crate::config::Reach;
 use evidence::query::Query;
 use evidence::reading::{Reading, Reason, Remark, Summary};
@@ -170,7 +170,7 @@ pub(super) struct Kept {
 
 /// Streams a live response to disk as it arrives.
 async fn fetch_and_keep(target: &Target, request: &AskRequest, bodies: &dyn Bodies, started: Instant) -> Result<Kept, BodyError> {
-    let (Some(fetcher), Some(message)) = (&target.fetcher, request::build(target.config.kind, &request.query)) else {
+    let (Some(fetcher), Some(message)) = (&target.fetcher, target.driver().build_request(&request.query)) else {
         return Ok(Kept { fetched: nothing_to_send(), raw: None, took_us: 0, remark: None });
     };
     let mut opened = fetcher.open(&message).await;
@@ -243,7 +243,7 @@ pub(super) async fn ask_for_recording(target: &Target, inner: &Inner, query: &Qu
     if query.pieces().len() > 1 {
         return Err(NotSent::new("recording", "a query in pieces is not recorded", "", "Record its pieces as queries of their own."));
     }
-    let (Some(fetcher), Some(message)) = (&target.fetcher, request::build(target.config.kind, query)) else {
+    let (Some(fetcher), Some(message)) = (&target.fetcher, target.driver().build_request(query)) else {
         let what = format!("{} is a recording itself", target.config.name);
         return Err(NotSent::new("recording", what, "", "Record from a source that is really asked."));
     };

@@ -155,10 +155,7 @@ pub enum ConfigError {
     },
     /// Invalid TOML or an unknown key.
     #[error("{file}: {message}")]
-    Syntax {
-        file: String,
-        message: String,
-    },
+    Syntax { file: String, message: String },
     /// An invalid value.
     #[error("{file} line {line}, {source_name}: {key} {why}")]
     Value {

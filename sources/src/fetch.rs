@@ -4,7 +4,7 @@
 //! redirects and system proxies, limits the decompressed size and classifies every failure.
 
 use crate::config::{Auth, ConfigError, Live, Policy, SourceConfig};
-use axum::body::Bytes;
+use bytes::Bytes;
 use evidence::transport::Failure;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, DATE, HeaderMap, HeaderName, HeaderValue, LOCATION};
 use reqwest::{Certificate, Client, RequestBuilder, Response, redirect};

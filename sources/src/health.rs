@@ -1,13 +1,13 @@
 //! Health checks: reachability, version and clock skew.
 
 use super::Target;
-use super::fetch::{Fetched, Request};
+use super::fetch::Fetched;
 use crate::clock::Clock;
 use crate::config::Reach;
-use evidence::query::SourceKind;
+use crate::drivers::HttpResponse;
 use evidence::reading::Reason;
 use evidence::time::Micros;
-use evidence::{prometheus, search, transport};
+use evidence::transport;
 use serde::{Deserialize, Serialize};
 use std::time::{Instant, UNIX_EPOCH};
 
@@ -27,9 +27,7 @@ pub enum HealthState {
     /// Not checked yet.
     Unknown,
     /// Healthy, with the response time.
-    Answers {
-        millis: u32,
-    },
+    Answers { millis: u32 },
     Fails {
         reason: Reason,
         /// The first of the consecutive failed checks.
@@ -53,15 +51,13 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     }
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| !target.config.policy.stressed) else { return target.health() };
     let Some(_ticket) = target.lane.try_enter() else { return target.health() };
-    let path = match target.config.kind {
-        SourceKind::Prometheus => "/api/v1/status/buildinfo",
-        SourceKind::Search => "/",
-    };
+    let driver = target.driver();
     let started = Instant::now();
-    let mut fetched = fetcher.fetch(&Request::Get { path: path.to_owned(), params: Vec::new() }).await;
-    if target.config.kind == SourceKind::Prometheus && fetched.status == Some(404) {
-        let params = vec![("query".to_owned(), "1".to_owned())];
-        fetched = fetcher.fetch(&Request::Get { path: "/api/v1/query".to_owned(), params }).await;
+    let mut fetched = fetcher.fetch(&driver.build_probe()).await;
+    if fetched.status == Some(404)
+        && let Some(fallback) = driver.build_fallback_probe()
+    {
+        fetched = fetcher.fetch(&fallback).await;
     }
     let millis = u32::try_from(started.elapsed().as_millis()).unwrap_or(u32::MAX);
     let now = clock.now();
@@ -73,10 +69,7 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
             HealthState::Fails { reason, since }
         }
     };
-    let build = match target.config.kind {
-        SourceKind::Prometheus => prometheus::build(&fetched.body),
-        SourceKind::Search => search::build(&fetched.body),
-    };
+    let build = driver.parse_version(&fetched.body);
     target.set_health(Health { state, build: build.or(before.build), clock_skew_ms: skew(&fetched, now), checked_at: Some(now) })
 }
 
@@ -85,12 +78,7 @@ fn failure_of(target: &Target, fetched: &Fetched) -> Option<Reason> {
         return transport::reading(&target.config.name, failure).reason;
     }
     let (status, media_type) = (fetched.status.unwrap_or(0), Some(fetched.media_type.as_str()));
-    let reading = match target.config.kind {
-        SourceKind::Prometheus if prometheus::build(&fetched.body).is_some() => return None,
-        SourceKind::Prometheus => prometheus::read(prometheus::Endpoint::Query, status, media_type, &fetched.body),
-        SourceKind::Search => search::read(search::Endpoint::Root, status, media_type, &fetched.body),
-    };
-    reading.reason
+    target.driver().find_probe_failure(HttpResponse { status, media_type, body: &fetched.body })
 }
 
 fn skew(fetched: &Fetched, now: Micros) -> Option<i64> {

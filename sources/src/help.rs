@@ -1,13 +1,12 @@
 //! Autocompletion of metric, label and field names. Results are cached, and queries take priority.
 
 use super::Target;
-use super::fetch::Request;
 use crate::clock::Clock;
 use crate::config::Reach;
-use evidence::query::{Ask, SourceKind};
+use crate::drivers::HttpResponse;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
-use evidence::time::{Micros, Window};
-use evidence::{prometheus, promql, search, transport};
+use evidence::time::Micros;
+use evidence::{promql, transport};
 use serde::{Deserialize, Serialize};
 
 const FRESH_SECS: i64 = 60;
@@ -54,7 +53,8 @@ pub(super) struct Cached {
 }
 
 pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result<Vec<HelpItem>, Reason> {
-    let request = request_of(target, &ask)?;
+    let driver = target.driver();
+    let request = driver.build_completion_request(&target.config, &ask)?;
     if let Reach::Recorded(_) = &target.config.reach {
         return Ok(recorded(target, &ask));
     }
@@ -81,7 +81,10 @@ pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result
     let (status, media_type) = (fetched.status.unwrap_or(0), fetched.media_type);
     let reading = {
         let (ask, body) = (ask.clone(), fetched.body);
-        tokio::task::spawn_blocking(move || read(&ask, status, &media_type, &body)).await
+        tokio::task::spawn_blocking(move || {
+            driver.parse_completions(&ask, HttpResponse { status, media_type: Some(media_type.as_str()), body: &body })
+        })
+        .await
     };
     let reading =
         reading.map_err(|_| reason("reader_failed", format!("the list of {name} could not be read"), "Write the query by hand."))?;
@@ -96,71 +99,6 @@ pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result
         cache.insert(ask, Cached { at: clock.now(), items: items.clone() });
     });
     Ok(items)
-}
-
-fn request_of(target: &Target, ask: &HelpAsk) -> Result<Request, Reason> {
-    let kind = target.config.kind;
-    let matching = |metric: &str| match metric {
-        "" => Ok(Vec::new()),
-        metric if is_name(metric) => Ok(vec![("match[]".to_owned(), metric.to_owned())]),
-        metric => Err(reason("bad_name", format!("\"{metric}\" is not the name of a metric"), "Complete the name first.")),
-    };
-    let (path, params) = match (kind, ask) {
-        (SourceKind::Prometheus, HelpAsk::MetricNames) => ("/api/v1/label/__name__/values".to_owned(), Vec::new()),
-        (SourceKind::Prometheus, HelpAsk::KafkaNames) => {
-            let kafka = "{__name__=~\"(?i:.*kafka.*)\"}".to_owned();
-            ("/api/v1/label/__name__/values".to_owned(), vec![("match[]".to_owned(), kafka)])
-        }
-        (SourceKind::Prometheus, HelpAsk::LabelNames { metric }) => ("/api/v1/labels".to_owned(), matching(metric)?),
-        (SourceKind::Prometheus, HelpAsk::LabelValues { label, metric, series }) if is_name(label) => {
-            let mut params = matching(metric)?;
-            if let Some((_, metric)) = params.first_mut().filter(|_| !series.is_empty()) {
-                *metric = format!("{metric}{{{series}}}");
-            }
-            (format!("/api/v1/label/{label}/values"), params)
-        }
-        (SourceKind::Prometheus, HelpAsk::LabelValues { label, .. }) => {
-            return Err(reason("bad_name", format!("\"{label}\" is not the name of a label"), "Complete the name first."));
-        }
-        (SourceKind::Prometheus, HelpAsk::Metadata) => ("/api/v1/metadata".to_owned(), Vec::new()),
-        (SourceKind::Search, HelpAsk::Fields) => {
-            let index = if target.config.index.is_empty() { "_all" } else { target.config.index.as_str() };
-            (field_caps_path(index)?, vec![("fields".to_owned(), "*".to_owned())])
-        }
-        (SourceKind::Prometheus, HelpAsk::Fields) | (SourceKind::Search, _) => {
-            return Err(reason(
-                "wrong_language",
-                format!("{} has no such names", target.config.name),
-                "Choose a source of the other kind.",
-            ));
-        }
-    };
-    Ok(Request::Get { path, params })
-}
-
-/// Reuses the search path, so that the index name is validated and encoded the same way.
-fn field_caps_path(index: &str) -> Result<String, Reason> {
-    let any = Ask::QueryString { index: index.to_owned(), text: "*".to_owned(), time_field: String::new(), size: 0 };
-    let (path, _) = evidence::dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) })
-        .map_err(|error| reason("index", error.to_string(), "Correct the index of this source in the configuration."))?;
-    Ok(format!("{}_field_caps", path.trim_end_matches("_search")))
-}
-
-/// Whether `text` is a valid metric or label name, and therefore safe in a URL path.
-fn is_name(text: &str) -> bool {
-    text.len() <= 256
-        && text.starts_with(|char: char| char.is_ascii_alphabetic() || matches!(char, '_' | ':'))
-        && text.chars().all(|char| char.is_ascii_alphanumeric() || matches!(char, '_' | ':'))
-}
-
-fn read(ask: &HelpAsk, status: u16, media_type: &str, body: &[u8]) -> Reading {
-    let endpoint = match ask {
-        HelpAsk::MetricNames | HelpAsk::KafkaNames | HelpAsk::LabelValues { .. } => prometheus::Endpoint::LabelValues,
-        HelpAsk::LabelNames { .. } => prometheus::Endpoint::Labels,
-        HelpAsk::Metadata => prometheus::Endpoint::Metadata,
-        HelpAsk::Fields => return search::read(search::Endpoint::FieldCaps, status, Some(media_type), body),
-    };
-    prometheus::read(endpoint, status, Some(media_type), body)
 }
 
 fn items_of(ask: &HelpAsk, data: Data) -> Vec<HelpItem> {
@@ -200,6 +138,10 @@ pub(super) fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
     names.sort();
     names.dedup();
     names.into_iter().map(|name| HelpItem { name, detail: "in a recorded query".to_owned() }).collect()
+}
+
+pub(super) fn unsupported(source: &str) -> Reason {
+    reason("wrong_language", format!("{source} has no such names"), "Choose a source of the other kind.")
 }
 
 pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {

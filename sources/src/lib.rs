@@ -7,6 +7,7 @@
 mod ask;
 pub mod clock;
 pub mod config;
+mod drivers;
 mod fetch;
 mod health;
 mod help;
@@ -28,6 +29,7 @@ pub use request::RequestShown;
 
 use crate::clock::Clock;
 use crate::config::{ConfigError, Reach, SourceConfig};
+use drivers::{SourceDriver, driver_for};
 use evidence::paste::KnownSource;
 use evidence::query::{Query, SourceKind};
 use evidence::reading::Reason;
@@ -71,6 +73,10 @@ struct Target {
 }
 
 impl Target {
+    fn driver(&self) -> &'static dyn SourceDriver {
+        driver_for(self.config.kind)
+    }
+
     fn health(&self) -> Health {
         self.health.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -259,10 +265,7 @@ impl Sources {
 
 fn card(target: &Target) -> SourceCard {
     let config = &target.config;
-    let languages: &[&str] = match config.kind {
-        SourceKind::Prometheus => &["PromQL"],
-        SourceKind::Search => &["Query DSL", "query string", "ES|QL"],
-    };
+    let languages = target.driver().languages();
     SourceCard {
         name: config.name.clone(),
         kind: config.kind,

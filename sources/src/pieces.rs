@@ -1,8 +1,8 @@
 //! Range queries that are split into several requests and stored as one result.
 
+use super::Target;
 use super::ask::{AskRequest, Kept, keep, micros_since, nothing_to_send, read_elsewhere};
 use super::fetch::Fetched;
-use super::{Target, request};
 use evidence::query::Query;
 use evidence::reading::{Outcome, Remark, Summary};
 use evidence::transport::{self, Failure};
@@ -47,7 +47,7 @@ pub(super) async fn fetch_and_keep(
 }
 
 async fn fetch_piece(target: &Target, piece: &Query) -> Fetched {
-    match (&target.fetcher, request::build(target.config.kind, piece)) {
+    match (&target.fetcher, target.driver().build_request(piece)) {
         (Some(fetcher), Some(message)) => fetcher.fetch(&message).await,
         _ => nothing_to_send(),
     }

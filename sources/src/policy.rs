@@ -2,11 +2,10 @@
 //! alternatives.
 
 use crate::config::SourceConfig;
-use evidence::dsl::{self, DslError};
-use evidence::promql;
-use evidence::query::{Ask, MAX_PIECES, Query};
+use crate::drivers::driver_for;
+use evidence::query::{MAX_PIECES, Query};
 use evidence::reading::Reason;
-use evidence::time::{Window, default_step, duration_text};
+use evidence::time::{Window, duration_text};
 use serde::{Deserialize, Serialize};
 
 const MAX_TEXT_BYTES: usize = 65_536;
@@ -53,11 +52,8 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent>
         let detail = format!("{} to {}", window.start.rfc3339(), window.end.rfc3339());
         return Err(NotSent::new("window", what, detail, "Exchange its two ends."));
     }
-    check_syntax(source, query)?;
-    check_window_applies(source, query)?;
-    if let Ask::PromqlRange { step_secs: 0, .. } = ask {
-        return Err(NotSent::new("step", "the step is 0 s", "", "Choose a step of at least 1 s."));
-    }
+    let driver = driver_for(source.kind);
+    driver.validate(source, query)?;
     let pieces = query.pieces();
     if pieces.len() > MAX_PIECES {
         let what = format!("the query would be asked in more than {MAX_PIECES} pieces");
@@ -70,96 +66,18 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent>
     {
         let what = format!("the window is {} long; {} takes at most {hours} h", length(sent), source.name);
         let mut refusal = NotSent::new("window_too_long", what, "", "Ask for a shorter window, or in pieces.");
-        refusal.offers = in_pieces(query, longest_piece(source, query));
+        refusal.offers = driver.suggest_split(source, query, max_window_secs(source));
         return Err(refusal);
     }
-    check_points(source, query, sent)
+    driver.check_result_size(source, query, sent)
 }
 
-/// A search without a time field scans all data, which a source with limits does not allow.
-fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
-    let mut within = query.clone();
-    let (Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } | Ask::Esql { time_field, .. }) = &mut within.ask else {
-        return Ok(());
-    };
-    let is_limited = source.policy.stressed || source.policy.max_window_hours.is_some();
-    if !time_field.is_empty() || source.time_field.is_empty() || !is_limited {
-        return Ok(());
-    }
-    time_field.clone_from(&source.time_field);
-    let what = format!("the window would not be applied; {} takes only searches with one", source.name);
-    let mut refusal = NotSent::new("no_window", what, "", "Ask within the window, by the time field of the source.");
-    refusal.offers.push(Offer { words: format!("the same within the window, by {}", source.time_field), query: within });
-    Err(refusal)
+pub(super) fn max_window_secs(source: &SourceConfig) -> i64 {
+    source.policy.max_window_hours.map_or(i64::MAX, |hours| i64::from(hours) * 3_600)
 }
 
-fn check_syntax(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
-    match &query.ask {
-        Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } if source.check_syntax => promql::check(text).map_err(|error| {
-            let position = error.position.map_or_else(String::new, |bytes| format!("position {}", characters_before(text, bytes) + 1));
-            NotSent::new("syntax", error.to_string(), position, "Correct the query. Nothing was sent.")
-        }),
-        Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } if text.trim().is_empty() => {
-            Err(NotSent::new("syntax", "the query is empty", "", "Write a query. Nothing was sent."))
-        }
-        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => Ok(()),
-        search => dsl::build_search(search, query.window).map(drop).map_err(|error| {
-            let detail = match &error {
-                DslError::Syntax { line, column, .. } => format!("line {line}, column {column}"),
-                DslError::NotAnObject | DslError::Index(_) | DslError::WrongLanguage(_) => String::new(),
-            };
-            let code = if matches!(error, DslError::Index(_)) { "index" } else { "syntax" };
-            NotSent::new(code, error.to_string(), detail, "Correct the query. Nothing was sent.")
-        }),
-    }
-}
-
-/// `sent` is the longest window of a single request.
-fn check_points(source: &SourceConfig, query: &Query, sent: Window) -> Result<(), NotSent> {
-    let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return Ok(()) };
-    let (window, max_points, step_secs) = (query.window, source.policy.max_points, *step_secs);
-    let points = count_points(sent, step_secs);
-    if points <= i64::from(max_points) {
-        return Ok(());
-    }
-    let what = format!("a step of {step_secs} s makes {points} points a series; {} takes at most {max_points}", source.name);
-    let mut refusal = NotSent::new("too_many_points", what, "", "Choose a coarser step, or ask in pieces.");
-    let coarser = default_step(window, max_points);
-    if count_points(window, coarser) <= i64::from(max_points) {
-        let step = u32::try_from(count_points(window, coarser)).unwrap_or(max_points);
-        refusal.offers.push(Offer {
-            words: format!("the whole window with a step of {}: {step} points a series", duration_text(coarser)),
-            query: Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: coarser, piece_secs: None }, window },
-        });
-    }
-    refusal.offers.extend(in_pieces(query, longest_piece(source, query)));
-    Err(refusal)
-}
-
-/// The longest allowed window of a single request, in seconds.
-fn longest_piece(source: &SourceConfig, query: &Query) -> i64 {
-    let by_window = source.policy.max_window_hours.map_or(i64::MAX, |hours| i64::from(hours) * 3_600);
-    let by_points = match &query.ask {
-        Ask::PromqlRange { step_secs, .. } => i64::from(source.policy.max_points.saturating_sub(1)) * i64::from(*step_secs),
-        _ => i64::MAX,
-    };
-    by_window.min(by_points)
-}
-
-/// Points per series, including both ends of the window.
-fn count_points(window: Window, step_secs: u32) -> i64 {
-    window.secs() / i64::from(step_secs.max(1)) + 1
-}
-
-fn in_pieces(query: &Query, piece_secs: i64) -> Vec<Offer> {
-    if let Ask::PromqlRange { text, step_secs, .. } = &query.ask {
-        let piece = u32::try_from(piece_secs).unwrap_or(u32::MAX);
-        let ask = Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: Some(piece) };
-        let query = Query { ask, window: query.window };
-        let count = query.pieces().len();
-        let words = format!("the whole window in {count} pieces of {}, one after the other, as one record", duration_text(piece));
-        return if count > MAX_PIECES { Vec::new() } else { vec![Offer { words, query }] };
-    }
+/// Suggests one query per consecutive window. Empty if there would be more than [`MAX_PIECES`].
+pub(super) fn split_window(query: &Query, piece_secs: i64) -> Vec<Offer> {
     let mut windows = Vec::new();
     let mut start = query.window.start;
     while start < query.window.end && windows.len() <= MAX_PIECES {
@@ -180,9 +98,4 @@ fn in_pieces(query: &Query, piece_secs: i64) -> Vec<Offer> {
 
 fn length(window: Window) -> String {
     duration_text(u32::try_from(window.secs()).unwrap_or(u32::MAX))
-}
-
-/// Converts the parser's byte offset to a character offset.
-fn characters_before(text: &str, bytes: usize) -> usize {
-    text.char_indices().take_while(|(at, _)| *at < bytes).count()
 }

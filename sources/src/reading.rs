@@ -1,9 +1,9 @@
 //! Response parsing. Large responses take seconds, so call this on a blocking thread.
 
+use crate::drivers::{HttpResponse, driver_for};
 use evidence::kafka::led_alone;
-use evidence::query::{Ask, Query};
+use evidence::query::Query;
 use evidence::reading::{Data, Reading, Summary};
-use evidence::{prometheus, search};
 
 /// Parses a response and truncates its data to `max_series`. The outcome and headline cover all
 /// series.
@@ -27,15 +27,7 @@ pub(super) fn summarise(query: &Query, status: u16, media_type: &str, body: &[u8
 
 fn read_whole(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
     let media_type = (!media_type.is_empty()).then_some(media_type);
-    let mut reading = match &query.ask {
-        Ask::PromqlRange { piece_secs: Some(_), .. } => prometheus::read_pieces(&query.pieces(), status, media_type, body),
-        Ask::PromqlRange { .. } => prometheus::read(prometheus::Endpoint::QueryRange, status, media_type, body),
-        Ask::PromqlInstant { .. } => prometheus::read(prometheus::Endpoint::Query, status, media_type, body),
-        Ask::QueryDsl { .. } | Ask::QueryString { .. } => search::read(search::Endpoint::Search, status, media_type, body),
-        Ask::Esql { .. } => search::read(search::Endpoint::Esql, status, media_type, body),
-    };
-    prometheus::advise(&mut reading, query);
-    reading
+    driver_for(query.ask.source_kind()).parse_response(query, HttpResponse { status, media_type, body })
 }
 
 fn say_limit(reading: &mut Reading, max_series: usize) {

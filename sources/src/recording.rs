@@ -69,10 +69,7 @@ pub enum RecordingError {
     #[error("the first line does not say {{\"is\":\"recording\",\"format\":{FORMAT}}}; this is no recording, or one of a newer version")]
     Format,
     #[error("line {line} answers for source \"{name}\", which the recording does not describe before")]
-    UnknownSource {
-        line: usize,
-        name: String,
-    },
+    UnknownSource { line: usize, name: String },
 }
 
 impl Recording {

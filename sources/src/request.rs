@@ -2,9 +2,9 @@
 
 use super::fetch::Request;
 use crate::config::{Auth, Live, Reach, SourceConfig};
-use evidence::query::{Query, SourceKind};
+use crate::drivers::driver_for;
+use evidence::query::Query;
 use evidence::request::{Payload, curl, link_out};
-use evidence::{dsl, promql};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestShown {
@@ -14,19 +14,13 @@ pub struct RequestShown {
     pub link_out: Option<String>,
 }
 
-pub(super) fn build(kind: SourceKind, query: &Query) -> Option<Request> {
-    match kind {
-        SourceKind::Prometheus => promql::request(&query.ask, query.window).map(|(path, params)| Request::PostForm { path, params }),
-        SourceKind::Search => dsl::build_search(&query.ask, query.window).ok().map(|(path, body)| Request::PostJson { path, body }),
-    }
-}
-
 /// `None` for a recording or an invalid query.
 pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestShown> {
     let Reach::Live(live) = &source.reach else { return None };
+    let driver = driver_for(source.kind);
     let base = live.url.as_str().trim_end_matches('/');
     let line = |piece: &Query| {
-        let line = match build(source.kind, piece)? {
+        let line = match driver.build_request(piece)? {
             Request::Get { path, params } => curl(base, "GET", &path, Payload::Params(&params)),
             Request::PostForm { path, params } => curl(base, "POST", &path, Payload::Params(&params)),
             Request::PostJson { path, body } => curl(base, "POST", &path, Payload::Json(&body)),
@@ -38,7 +32,7 @@ pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestShown>
     };
     let curl = query.pieces().iter().map(line).collect::<Option<Vec<String>>>()?.join("\n");
     let page = source.ui_urls.first().map(|url| url.as_str().trim_end_matches('/'));
-    let page = page.or((source.kind == SourceKind::Prometheus).then_some(base));
+    let page = page.or(driver.has_web_ui().then_some(base));
     Some(RequestShown { curl, link_out: page.and_then(|page| link_out(source.kind, page, query)) })
 }
 

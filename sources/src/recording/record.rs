@@ -19,22 +19,11 @@ pub struct Recorded {
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
     #[error("query {place} of {source_name} was not sent: {}. {}", refused.reason.what, refused.reason.todo)]
-    NotSent {
-        place: usize,
-        source_name: String,
-        refused: Box<NotSent>,
-    },
+    NotSent { place: usize, source_name: String, refused: Box<NotSent> },
     #[error("query {place} of {source_name} could not be asked: {} ({}). {}", reason.what, reason.detail, reason.todo)]
-    CouldNotAsk {
-        place: usize,
-        source_name: String,
-        reason: Box<Reason>,
-    },
+    CouldNotAsk { place: usize, source_name: String, reason: Box<Reason> },
     #[error("the answer to query {place} of {source_name} is no UTF-8 text, which a recording cannot hold")]
-    NotText {
-        place: usize,
-        source_name: String,
-    },
+    NotText { place: usize, source_name: String },
     #[error("could not write the recording to {}; check the folder and the space on the disk", path.display())]
     Write {
         path: PathBuf,

@@ -1,0 +1,70 @@
+//! The behaviour that differs between kinds of source.
+//!
+//! Drivers do no I/O. Queueing, authentication, size limits and storage are shared by all kinds.
+
+mod prometheus;
+mod search;
+
+use crate::config::SourceConfig;
+use crate::fetch::Request;
+use crate::{HelpAsk, NotSent, Offer};
+use evidence::query::{Query, SourceKind};
+use evidence::reading::{Reading, Reason};
+use evidence::time::Window;
+
+/// The driver registry.
+pub(crate) fn driver_for(kind: SourceKind) -> &'static dyn SourceDriver {
+    match kind {
+        SourceKind::Prometheus => &prometheus::PrometheusDriver,
+        SourceKind::Search => &search::SearchDriver,
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct HttpResponse<'a> {
+    pub status: u16,
+    pub media_type: Option<&'a str>,
+    pub body: &'a [u8],
+}
+
+pub(crate) trait SourceDriver: Sync {
+    /// Display names of the supported query languages.
+    fn languages(&self) -> &'static [&'static str];
+
+    /// Whether the base URL also serves a web UI to link to.
+    fn has_web_ui(&self) -> bool;
+
+    /// Checks syntax and parameters. Runs before the shared window limit.
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), NotSent>;
+
+    /// Checks the expected size of the result. `sent` is the longest window of a single request.
+    fn check_result_size(&self, _source: &SourceConfig, _query: &Query, _sent: Window) -> Result<(), NotSent> {
+        Ok(())
+    }
+
+    /// Suggests how to cover the window with requests of at most `max_secs` each. Empty if that
+    /// would take too many.
+    fn suggest_split(&self, source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer>;
+
+    /// `None` for an invalid query.
+    fn build_request(&self, query: &Query) -> Option<Request>;
+
+    fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading;
+
+    fn build_probe(&self) -> Request;
+
+    /// The health check to try if the first one returns 404.
+    fn build_fallback_probe(&self) -> Option<Request> {
+        None
+    }
+
+    /// Returns the reason if the response to a health check indicates a failure.
+    fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason>;
+
+    /// Extracts the product and version from the response to a health check.
+    fn parse_version(&self, body: &[u8]) -> Option<String>;
+
+    fn build_completion_request(&self, source: &SourceConfig, kind: &HelpAsk) -> Result<Request, Reason>;
+
+    fn parse_completions(&self, kind: &HelpAsk, response: HttpResponse<'_>) -> Reading;
+}

@@ -1,0 +1,172 @@
+//! Prometheus and servers with a compatible HTTP API.
+
+use super::{HttpResponse, SourceDriver};
+use crate::config::SourceConfig;
+use crate::fetch::Request;
+use crate::help::{reason, unsupported};
+use crate::policy::{max_window_secs, split_window};
+use crate::{HelpAsk, NotSent, Offer};
+use evidence::prometheus::{self, Endpoint};
+use evidence::promql;
+use evidence::query::{Ask, MAX_PIECES, Query};
+use evidence::reading::{Reading, Reason};
+use evidence::time::{Window, default_step, duration_text};
+
+pub(super) struct PrometheusDriver;
+
+impl SourceDriver for PrometheusDriver {
+    fn languages(&self) -> &'static [&'static str] {
+        &["PromQL"]
+    }
+
+    fn has_web_ui(&self) -> bool {
+        true
+    }
+
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+        let text = query.ask.text();
+        if source.check_syntax {
+            check_syntax(text)?;
+        } else if text.trim().is_empty() {
+            return Err(NotSent::new("syntax", "the query is empty", "", "Write a query. Nothing was sent."));
+        }
+        if let Ask::PromqlRange { step_secs: 0, .. } = query.ask {
+            return Err(NotSent::new("step", "the step is 0 s", "", "Choose a step of at least 1 s."));
+        }
+        Ok(())
+    }
+
+    fn check_result_size(&self, source: &SourceConfig, query: &Query, sent: Window) -> Result<(), NotSent> {
+        let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return Ok(()) };
+        let (window, max_points, step_secs) = (query.window, source.policy.max_points, *step_secs);
+        let points = count_points(sent, step_secs);
+        if points <= i64::from(max_points) {
+            return Ok(());
+        }
+        let what = format!("a step of {step_secs} s makes {points} points a series; {} takes at most {max_points}", source.name);
+        let mut refusal = NotSent::new("too_many_points", what, "", "Choose a coarser step, or ask in pieces.");
+        let coarser = default_step(window, max_points);
+        if count_points(window, coarser) <= i64::from(max_points) {
+            let coarser_points = u32::try_from(count_points(window, coarser)).unwrap_or(max_points);
+            refusal.offers.push(Offer {
+                words: format!("the whole window with a step of {}: {coarser_points} points a series", duration_text(coarser)),
+                query: Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: coarser, piece_secs: None }, window },
+            });
+        }
+        refusal.offers.extend(self.suggest_split(source, query, max_window_secs(source)));
+        Err(refusal)
+    }
+
+    /// The pieces of a range query can be concatenated, so they form a single result.
+    fn suggest_split(&self, source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer> {
+        let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return split_window(query, max_secs) };
+        let secs_by_points = i64::from(source.policy.max_points.saturating_sub(1)) * i64::from(*step_secs);
+        let piece = u32::try_from(max_secs.min(secs_by_points)).unwrap_or(u32::MAX);
+        let ask = Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: Some(piece) };
+        let query = Query { ask, window: query.window };
+        let count = query.pieces().len();
+        let words = format!("the whole window in {count} pieces of {}, one after the other, as one record", duration_text(piece));
+        if count > MAX_PIECES { Vec::new() } else { vec![Offer { words, query }] }
+    }
+
+    fn build_request(&self, query: &Query) -> Option<Request> {
+        promql::request(&query.ask, query.window).map(|(path, params)| Request::PostForm { path, params })
+    }
+
+    fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
+        let mut reading = match &query.ask {
+            Ask::PromqlRange { piece_secs: Some(_), .. } => {
+                prometheus::read_pieces(&query.pieces(), response.status, response.media_type, response.body)
+            }
+            Ask::PromqlRange { .. } => parse(Endpoint::QueryRange, response),
+            _ => parse(Endpoint::Query, response),
+        };
+        prometheus::advise(&mut reading, query);
+        reading
+    }
+
+    fn build_probe(&self) -> Request {
+        Request::Get { path: "/api/v1/status/buildinfo".to_owned(), params: Vec::new() }
+    }
+
+    /// Some compatible servers have no build information endpoint.
+    fn build_fallback_probe(&self) -> Option<Request> {
+        Some(Request::Get { path: "/api/v1/query".to_owned(), params: vec![("query".to_owned(), "1".to_owned())] })
+    }
+
+    fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
+        if self.parse_version(response.body).is_some() { None } else { parse(Endpoint::Query, response).reason }
+    }
+
+    fn parse_version(&self, body: &[u8]) -> Option<String> {
+        prometheus::build(body)
+    }
+
+    fn build_completion_request(&self, source: &SourceConfig, kind: &HelpAsk) -> Result<Request, Reason> {
+        let (path, selector) = match kind {
+            HelpAsk::MetricNames => (label_values_path("__name__")?, None),
+            HelpAsk::KafkaNames => (label_values_path("__name__")?, Some("{__name__=~\"(?i:.*kafka.*)\"}".to_owned())),
+            HelpAsk::LabelNames { metric } => ("/api/v1/labels".to_owned(), build_selector(metric, "")?),
+            HelpAsk::LabelValues { label, metric, series } => (label_values_path(label)?, build_selector(metric, series)?),
+            HelpAsk::Metadata => ("/api/v1/metadata".to_owned(), None),
+            HelpAsk::Fields => return Err(unsupported(&source.name)),
+        };
+        let params = selector.into_iter().map(|selector| ("match[]".to_owned(), selector)).collect();
+        Ok(Request::Get { path, params })
+    }
+
+    fn parse_completions(&self, kind: &HelpAsk, response: HttpResponse<'_>) -> Reading {
+        let endpoint = match kind {
+            HelpAsk::LabelNames { .. } => Endpoint::Labels,
+            HelpAsk::Metadata => Endpoint::Metadata,
+            _ => Endpoint::LabelValues,
+        };
+        parse(endpoint, response)
+    }
+}
+
+fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
+    prometheus::read(endpoint, response.status, response.media_type, response.body)
+}
+
+fn check_syntax(text: &str) -> Result<(), NotSent> {
+    promql::check(text).map_err(|error| {
+        let position = error.position.map_or_else(String::new, |bytes| format!("position {}", characters_before(text, bytes) + 1));
+        NotSent::new("syntax", error.to_string(), position, "Correct the query. Nothing was sent.")
+    })
+}
+
+fn label_values_path(label: &str) -> Result<String, Reason> {
+    if !is_name(label) {
+        return Err(reason("bad_name", format!("\"{label}\" is not the name of a label"), "Complete the name first."));
+    }
+    Ok(format!("/api/v1/label/{label}/values"))
+}
+
+/// `None` if `metric` is empty, which selects all series.
+fn build_selector(metric: &str, matchers: &str) -> Result<Option<String>, Reason> {
+    if metric.is_empty() {
+        return Ok(None);
+    }
+    if !is_name(metric) {
+        return Err(reason("bad_name", format!("\"{metric}\" is not the name of a metric"), "Complete the name first."));
+    }
+    Ok(Some(if matchers.is_empty() { metric.to_owned() } else { format!("{metric}{{{matchers}}}") }))
+}
+
+/// Whether `text` is a valid metric or label name, and therefore safe in a URL path.
+fn is_name(text: &str) -> bool {
+    text.len() <= 256
+        && text.starts_with(|char: char| char.is_ascii_alphabetic() || matches!(char, '_' | ':'))
+        && text.chars().all(|char| char.is_ascii_alphanumeric() || matches!(char, '_' | ':'))
+}
+
+/// Points per series, including both ends of the window.
+fn count_points(window: Window, step_secs: u32) -> i64 {
+    window.secs() / i64::from(step_secs.max(1)) + 1
+}
+
+/// Converts the parser's byte offset to a character offset.
+fn characters_before(text: &str, bytes: usize) -> usize {
+    text.char_indices().take_while(|(at, _)| *at < bytes).count()
+}

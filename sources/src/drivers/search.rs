@@ -1,0 +1,108 @@
+//! Elasticsearch and OpenSearch.
+
+use super::{HttpResponse, SourceDriver};
+use crate::config::SourceConfig;
+use crate::fetch::Request;
+use crate::help::{reason, unsupported};
+use crate::policy::split_window;
+use crate::{HelpAsk, NotSent, Offer};
+use evidence::dsl::{self, DslError};
+use evidence::query::{Ask, Query};
+use evidence::reading::{Reading, Reason};
+use evidence::search::{self, Endpoint};
+use evidence::time::{Micros, Window};
+
+pub(super) struct SearchDriver;
+
+impl SourceDriver for SearchDriver {
+    fn languages(&self) -> &'static [&'static str] {
+        &["Query DSL", "query string", "ES|QL"]
+    }
+
+    fn has_web_ui(&self) -> bool {
+        false
+    }
+
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+        check_syntax(query)?;
+        check_window_applies(source, query)
+    }
+
+    /// Aggregations such as percentiles cannot be merged, so each window is a separate query.
+    fn suggest_split(&self, _source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer> {
+        split_window(query, max_secs)
+    }
+
+    fn build_request(&self, query: &Query) -> Option<Request> {
+        dsl::build_search(&query.ask, query.window).ok().map(|(path, body)| Request::PostJson { path, body })
+    }
+
+    fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
+        let endpoint = if matches!(query.ask, Ask::Esql { .. }) { Endpoint::Esql } else { Endpoint::Search };
+        parse(endpoint, response)
+    }
+
+    fn build_probe(&self) -> Request {
+        Request::Get { path: "/".to_owned(), params: Vec::new() }
+    }
+
+    fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
+        parse(Endpoint::Root, response).reason
+    }
+
+    fn parse_version(&self, body: &[u8]) -> Option<String> {
+        search::build(body)
+    }
+
+    fn build_completion_request(&self, source: &SourceConfig, kind: &HelpAsk) -> Result<Request, Reason> {
+        if *kind != HelpAsk::Fields {
+            return Err(unsupported(&source.name));
+        }
+        let index = if source.index.is_empty() { "_all" } else { source.index.as_str() };
+        Ok(Request::Get { path: field_caps_path(index)?, params: vec![("fields".to_owned(), "*".to_owned())] })
+    }
+
+    fn parse_completions(&self, _kind: &HelpAsk, response: HttpResponse<'_>) -> Reading {
+        parse(Endpoint::FieldCaps, response)
+    }
+}
+
+fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
+    search::read(endpoint, response.status, response.media_type, response.body)
+}
+
+fn check_syntax(query: &Query) -> Result<(), NotSent> {
+    dsl::build_search(&query.ask, query.window).map(drop).map_err(|error| {
+        let detail = match &error {
+            DslError::Syntax { line, column, .. } => format!("line {line}, column {column}"),
+            DslError::NotAnObject | DslError::Index(_) | DslError::WrongLanguage(_) => String::new(),
+        };
+        let code = if matches!(error, DslError::Index(_)) { "index" } else { "syntax" };
+        NotSent::new(code, error.to_string(), detail, "Correct the query. Nothing was sent.")
+    })
+}
+
+/// A search without a time field scans all data, which a source with limits does not allow.
+fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+    let mut within = query.clone();
+    let (Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } | Ask::Esql { time_field, .. }) = &mut within.ask else {
+        return Ok(());
+    };
+    let is_limited = source.policy.stressed || source.policy.max_window_hours.is_some();
+    if !time_field.is_empty() || source.time_field.is_empty() || !is_limited {
+        return Ok(());
+    }
+    time_field.clone_from(&source.time_field);
+    let what = format!("the window would not be applied; {} takes only searches with one", source.name);
+    let mut refusal = NotSent::new("no_window", what, "", "Ask within the window, by the time field of the source.");
+    refusal.offers.push(Offer { words: format!("the same within the window, by {}", source.time_field), query: within });
+    Err(refusal)
+}
+
+/// Reuses the search path, so that the index name is validated and encoded the same way.
+fn field_caps_path(index: &str) -> Result<String, Reason> {
+    let any = Ask::QueryString { index: index.to_owned(), text: "*".to_owned(), time_field: String::new(), size: 0 };
+    let (path, _) = dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) })
+        .map_err(|error| reason("index", error.to_string(), "Correct the index of this source in the configuration."))?;
+    Ok(format!("{}_field_caps", path.trim_end_matches("_search")))
+}
