@@ -1,10 +1,13 @@
 //! The server operations that clients call, as a trait so that clients depend on no I/O.
 
+#[doc(hidden)]
+pub use crate::compat::backend::*;
+
 use super::error::ApiError;
 use super::records::{
-    ActiveLink, DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, MapTaken, Me, PasteRead,
-    QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, TakeForm, TakeMapForm, TakeOverForm, Timed,
-    UploadToken,
+    ActiveLink, DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, Me,
+    ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView, RunForm,
+    RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
 use evidence::time::{Micros, Window, Zone};
@@ -35,7 +38,7 @@ impl Session {
     }
 }
 
-pub fn cookie_named<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+pub fn find_cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     let all = headers.get_all(header::COOKIE).into_iter().filter_map(|value| value.to_str().ok());
     all.flat_map(|value| value.split(';'))
         .filter_map(|pair| pair.trim().split_once('='))
@@ -45,7 +48,7 @@ pub fn cookie_named<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
 
 /// An incident at one sequence number, loaded for an authorized reader.
 #[derive(Clone)]
-pub struct Room {
+pub struct IncidentSnapshot {
     pub frame: Frame,
     /// The state at the requested time.
     pub state: Arc<State>,
@@ -62,7 +65,7 @@ pub trait Backend: Send + Sync + 'static {
     fn now(&self) -> Micros;
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError>;
     /// Loads an incident's current state, or its state as of `at`.
-    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<Room, ApiError>;
+    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<IncidentSnapshot, ApiError>;
     /// Opens a new incident.
     async fn open(&self, session: &Session, command_id: CommandId, command: Command) -> Result<Slug, ApiError>;
     /// Authorizes and executes a command, retrying on a write conflict.
@@ -71,8 +74,8 @@ pub trait Backend: Send + Sync + 'static {
     /// Searches all incidents visible to the caller.
     async fn search(&self, session: &Session, text: &str) -> Result<Hits, ApiError>;
     /// Previews a redaction.
-    async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<Redacted, ApiError>;
-    async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<Redacted, ApiError>;
+    async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<RedactionScope, ApiError>;
+    async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<RedactionScope, ApiError>;
     /// Queues a query.
     async fn run(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RunForm) -> Result<RunStarted, ApiError>;
     /// Parses the expected effect of an action.
@@ -91,24 +94,36 @@ pub trait Backend: Send + Sync + 'static {
     /// Cancels a queued or running query.
     async fn cancel(&self, session: &Session, slug: &Slug, command_id: CommandId, evidence: EvidenceId) -> Result<(), ApiError>;
     /// Parses pasted text without contacting a source.
-    async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<PasteRead, ApiError>;
+    async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<ParsedPaste, ApiError>;
     /// Returns the ratings visible to the caller.
     async fn ratings(&self, session: &Session, slug: &Slug) -> Result<Ratings, ApiError>;
     async fn result(&self, session: &Session, slug: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError>;
     /// Lists the timestamped entries in a piece of evidence that contain `words`.
-    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, words: &str) -> Result<Timed, ApiError>;
+    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, words: &str) -> Result<TimestampedEntries, ApiError>;
     /// Imports entries from evidence into the timeline.
-    async fn take_over(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeOverForm) -> Result<Made, ApiError>;
+    async fn take_over(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TimelineImportForm) -> Result<Made, ApiError>;
     /// Reruns a timeline feed's query up to now and waits until its new entries are imported.
     async fn feed_timeline(&self, session: &Session, slug: &Slug, command_id: CommandId, first: EvidenceId) -> Result<Made, ApiError>;
     /// Analyzes partition leadership from the evidence in `state`.
-    async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipAsk) -> Result<LeadershipPage, ApiError>;
+    async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipParams) -> Result<LeadershipPage, ApiError>;
     /// Analyzes where requests spend their time from the evidence in `state`.
-    async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapAsk) -> Result<QueueMapPage, ApiError>;
+    async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapParams) -> Result<QueueMapPage, ApiError>;
     /// Queues the queries for a queue map.
-    async fn take_queue_map(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeMapForm) -> Result<MapTaken, ApiError>;
+    async fn take_queue_map(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: QueueMapQueryForm,
+    ) -> Result<QueueMapSubmission, ApiError>;
     /// Queues a partition leadership query.
-    async fn take_leadership(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeForm) -> Result<RunStarted, ApiError>;
+    async fn take_leadership(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: LeadershipQueryForm,
+    ) -> Result<RunStarted, ApiError>;
     /// Stores an attachment, such as pasted text or an image, and executes the command that adds
     /// it.
     async fn add_bytes(

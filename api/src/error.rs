@@ -13,19 +13,13 @@ pub enum ApiError {
     Missing,
     /// The command was refused and nothing was written.
     #[error("{}: {}", .refusal.what, .refusal.why)]
-    Refused {
-        refusal: Refusal,
-    },
+    Refused { refusal: Refusal },
     /// An internal error. `reference` identifies the log line with the details.
     #[error("the server could not do it (reference {reference})")]
-    Failed {
-        reference: String,
-    },
+    Failed { reference: String },
     /// The server was unreachable or its response could not be decoded.
     #[error("the server was not reached: {detail}")]
-    Unreached {
-        detail: String,
-    },
+    Unreached { detail: String },
 }
 
 impl ApiError {
@@ -36,7 +30,7 @@ impl ApiError {
     }
 
     /// A suggested next step for the user.
-    pub fn todo(&self) -> String {
+    pub fn hint(&self) -> String {
         match self {
             Self::SignIn => "Sign in and try again; what you typed is kept.".to_owned(),
             Self::Missing => "Check the address, or ask the coordinator for a link.".to_owned(),

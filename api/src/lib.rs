@@ -3,6 +3,7 @@
 
 #[cfg(feature = "backend")]
 pub mod backend;
+mod compat;
 pub mod error;
 pub mod plan;
 pub mod records;

@@ -2,10 +2,13 @@
 //!
 //! The browser's preview and the server share this code, so the preview matches the query sent.
 
+#[doc(hidden)]
+pub use crate::compat::plan::*;
+
 use evidence::time::{Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_moment, parse_window};
 
 /// The target point count of a range query without an explicit step.
-pub const USUAL_POINTS: u32 = 250;
+pub const DEFAULT_POINTS: u32 = 250;
 
 /// The value of the step field that selects an instant query.
 pub const INSTANT: &str = "instant";
@@ -35,8 +38,8 @@ pub enum Step {
 }
 
 /// Picks a round step, in seconds, that stays within the source's point limit.
-pub fn chosen_step(window: Window, max_points: u32) -> u32 {
-    default_step(window, USUAL_POINTS.min(max_points))
+pub fn choose_step(window: Window, max_points: u32) -> u32 {
+    default_step(window, DEFAULT_POINTS.min(max_points))
 }
 
 /// Parses a query form. `from` defaults to an hour ago and `to` to now.
@@ -44,8 +47,8 @@ pub fn chosen_step(window: Window, max_points: u32) -> u32 {
 /// # Errors
 /// [`TimeError`] if a time or the step is invalid.
 pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_points: u32) -> Result<Plan, TimeError> {
-    let filled = |text: &str, usual: &'static str| if text.trim().is_empty() { usual.to_owned() } else { text.to_owned() };
-    let (from, to) = (filled(from, "now-1h"), filled(to, "now"));
+    let or_default = |text: &str, fallback: &'static str| if text.trim().is_empty() { fallback.to_owned() } else { text.to_owned() };
+    let (from, to) = (or_default(from, "now-1h"), or_default(to, "now"));
     if language == "promql" && step.trim() == INSTANT {
         // An instant query uses only the end, so an invalid or later start is tolerated.
         let end = parse_moment(&to, now)?;
@@ -54,7 +57,7 @@ pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_p
     }
     let window = parse_window(&from, &to, now)?;
     let step = match (language, step.trim()) {
-        ("promql", "") => Step::Every { secs: chosen_step(window, max_points), chosen: true, piece_secs: None },
+        ("promql", "") => Step::Every { secs: choose_step(window, max_points), chosen: true, piece_secs: None },
         ("promql", text) => {
             // Accept both "60 s" and "60s".
             let secs = |text: &str| parse_duration(&text.replace(' ', ""));
@@ -112,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_may_say_in_which_pieces_the_window_is_asked() {
+    fn the_step_field_accepts_a_piece_length() {
         assert_eq!(
             sentence("promql", "2026-09-10 13:00", "2026-09-10 16:00", "60 s in pieces of 2h"),
             "10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s, 181 points, in pieces of 2h"
@@ -120,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_that_nobody_named_is_said_to_be_chosen() {
+    fn an_automatic_step_is_labelled() {
         assert_eq!(
             sentence("promql", "2026-09-10 13:00", "2026-09-10 16:00", ""),
             "10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s (chosen), 181 points"
@@ -143,18 +146,18 @@ mod tests {
     }
 
     #[test]
-    fn empty_ends_are_the_last_hour() {
+    fn the_window_defaults_to_the_last_hour() {
         assert_eq!(sentence("dsl", "", "", ""), "10 Sep 2026 16:00:00 to 17:00:00 UTC");
     }
 
     #[test]
-    fn a_chosen_step_keeps_to_the_limit_of_the_source() {
+    fn an_automatic_step_respects_the_point_limit() {
         let window = Window { start: NOW.plus_secs(-10_800), end: NOW };
-        assert_eq!(chosen_step(window, 11), 1_200);
+        assert_eq!(choose_step(window, 11), 1_200);
     }
 
     #[test]
-    fn a_time_that_cannot_be_read_says_how_to_write_one() {
+    fn an_invalid_time_error_shows_an_example() {
         let error = plan("promql", "yesterday", "now", "", NOW, 11_000).unwrap_err().to_string();
         assert!(error.contains("2026-09-10 13:30"), "{error}");
     }

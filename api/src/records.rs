@@ -1,18 +1,23 @@
 //! Request and response types, in addition to the views defined in `ledger`.
 
-mod found;
+mod history;
 mod leadership;
-mod past;
 mod queue_map;
+mod search;
 mod secrets;
-mod timed;
+mod timeline_import;
 
-pub use found::{Hit, Hits, RedactForm, Redacted};
-pub use leadership::{Choice, LeadershipAsk, LeadershipPage, Missed, NOTHING, Sheet, SheetChart, TakeForm};
-pub use past::{AsOf, LogEnd};
-pub use queue_map::{MapTaken, QueueMapAsk, QueueMapPage, TakeMapForm};
+pub use history::{AsOf, LogEnd};
+pub use leadership::{
+    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, MissingMinute, NOTHING, SectionChart,
+};
+pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
+pub use search::{Hit, Hits, RedactForm, RedactionScope};
 pub use secrets::{ActiveLink, JoinLink, UploadToken};
-pub use timed::{TakeOverForm, Timed, TimedRow};
+pub use timeline_import::{TimelineImportForm, TimestampedEntries, TimestampedRow};
+
+#[doc(hidden)]
+pub use crate::compat::records::*;
 
 use evidence::query::{Query, SourceKind};
 use evidence::reading::{Line, Reason, Table, Total};
@@ -125,7 +130,7 @@ pub struct SourceCard {
     pub max_points: u32,
     pub health: Health,
     /// Running and queued queries, in order.
-    pub line: Vec<Waiting>,
+    pub line: Vec<QueuedQuery>,
 }
 
 /// The result of a source's latest health check.
@@ -157,7 +162,7 @@ pub struct Hypotheses {
 
 /// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Waiting {
+pub struct QueuedQuery {
     pub slug: Slug,
     pub evidence: EvidenceId,
     pub stream: StreamKey,
@@ -247,7 +252,7 @@ pub struct Offer {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum PasteRead {
+pub enum ParsedPaste {
     Query {
         /// The configured source that matches the pasted URL.
         source: Option<String>,
@@ -279,7 +284,7 @@ pub enum PasteRead {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ResultView {
     pub evidence: EvidenceId,
-    pub holds: Holds,
+    pub holds: ResultContent,
     /// A summary of recognized pasted text. Empty if the evidence has its own summary.
     pub sentence: String,
     /// The beginning of the raw response.
@@ -295,7 +300,7 @@ pub struct ResultView {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Holds {
+pub enum ResultContent {
     Nothing,
     /// Redacted.
     TakenOut,

@@ -1,7 +1,9 @@
 //! Charts of tables and instant vectors.
 
 use super::lines::point;
-use super::{Asked, LeftOut, MAX_BARS, asked_for, axis, base, bottom_axis, colour, left_axis, telling_names, when};
+use super::{
+    ChartParams, MAX_BARS, Omissions, axis, bottom_axis, colour, describe_window, distinguishing_names, left_axis, single_grid_chart, when,
+};
 use charming::Chart;
 use charming::datatype::{CompositeValue, DataPoint};
 use charming::element::{AxisType, ItemStyle, LineStyle};
@@ -17,10 +19,11 @@ const MAX_NAME: usize = 40;
 /// A table needs exactly one key column and one value or count column. A value column takes
 /// precedence over counts.
 pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
-    let places = |role: ColumnRole| -> Vec<usize> {
-        table.columns.iter().enumerate().filter(|(_, column)| column.role == role).map(|(place, _)| place).collect()
+    let columns_with_role = |role: ColumnRole| -> Vec<usize> {
+        table.columns.iter().enumerate().filter(|(_, column)| column.role == role).map(|(index, _)| index).collect()
     };
-    let (keys, counts, values) = (places(ColumnRole::Key), places(ColumnRole::Count), places(ColumnRole::Value));
+    let (keys, counts, values) =
+        (columns_with_role(ColumnRole::Key), columns_with_role(ColumnRole::Count), columns_with_role(ColumnRole::Value));
     let [key] = keys[..] else { return None };
     let (drawn, counts_rows) = match (&values[..], &counts[..]) {
         ([value], _) => (*value, false),
@@ -31,27 +34,29 @@ pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
 }
 
 /// Plots a table over time if its keys are timestamps, otherwise as one bar per row.
-pub(super) fn table_chart(table: &Table, asked: &Asked<'_>) -> Option<Chart> {
+pub(super) fn table_chart(table: &Table, params: &ChartParams<'_>) -> Option<Chart> {
     let (key, drawn, counts_rows) = drawn_columns(table)?;
     let name = &table.columns.get(drawn)?.name;
-    let title = if asked.unit.is_empty() { name.clone() } else { format!("{name}, {}", asked.unit) };
+    let title = if params.unit.is_empty() { name.clone() } else { format!("{name}, {}", params.unit) };
     let rows = table.rows.iter().filter_map(|row| Some((row.get(key)?, number(row.get(drawn)?))));
     if !table.is_over_time() {
-        return Some(bar_chart(&title, &when(asked.query), rows.map(|(key, value)| (cell_name(key), value)).collect()));
+        return Some(bar_chart(&title, &describe_time(params.query), rows.map(|(key, value)| (cell_name(key), value)).collect()));
     }
     let rows: Vec<(Micros, Option<f64>)> =
         rows.filter_map(|(key, value)| if let Cell::Time(at) = key { Some((*at, value)) } else { None }).collect();
-    Some(time_chart(&title, counts_rows, &rows, asked.query.window, asked.step_secs))
+    Some(time_chart(&title, counts_rows, &rows, params.query.window, params.step_secs))
 }
 
 /// Plots one bar per series, in source order. `None` if no value is finite.
-pub(super) fn instant_chart(series: &[Series], asked: &Asked<'_>) -> Option<Chart> {
+pub(super) fn instant_chart(series: &[Series], params: &ChartParams<'_>) -> Option<Chart> {
     let value = |one: &Series| one.points.first().map(|point| point.value.value());
-    series
-        .iter()
-        .filter_map(value)
-        .any(f64::is_finite)
-        .then(|| bar_chart(asked.unit, &when(asked.query), telling_names(series).into_iter().zip(series.iter().map(value)).collect()))
+    series.iter().filter_map(value).any(f64::is_finite).then(|| {
+        bar_chart(
+            params.unit,
+            &describe_time(params.query),
+            distinguishing_names(series).into_iter().zip(series.iter().map(value)).collect(),
+        )
+    })
 }
 
 /// A row without a value keeps its label but has no bar. `title` and `at` form the caption and may
@@ -59,13 +64,13 @@ pub(super) fn instant_chart(series: &[Series], asked: &Asked<'_>) -> Option<Char
 fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
     let drawn = rows.get(..MAX_BARS).unwrap_or(&rows);
     let not_finite = not_finite(drawn.iter().map(|row| row.1));
-    let left_out = LeftOut { not_finite, unmarked: true, further: rows.len() - drawn.len(), of: "rows" };
-    let below = [title, at].into_iter().filter(|words| !words.is_empty()).collect::<Vec<_>>().join(", ");
+    let omissions = Omissions { not_finite, unmarked: true, omitted: rows.len() - drawn.len(), noun: "rows" };
+    let caption = [title, at].into_iter().filter(|words| !words.is_empty()).collect::<Vec<_>>().join(", ");
     let names = drawn.iter().map(|(name, _)| name.chars().take(MAX_NAME).collect()).collect::<Vec<String>>();
     let data: Vec<DataPoint> =
         drawn.iter().map(|(_, value)| DataPoint::from(CompositeValue::from(value.filter(|value| value.is_finite())))).collect();
-    base()
-        .x_axis(bottom_axis(&below, &left_out).type_(AxisType::Value))
+    single_grid_chart()
+        .x_axis(bottom_axis(&caption, &omissions).type_(AxisType::Value))
         .y_axis(axis("").type_(AxisType::Category).inverse(true).data(names))
         .series(Bar::new().name(title).item_style(ItemStyle::new().color(colour(0))).data(data))
 }
@@ -75,13 +80,13 @@ fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
 /// Intervals without rows are not hatched, because the query succeeded and matched nothing. The
 /// axis extends beyond the window as needed to show whole bars.
 fn time_chart(title: &str, counts_rows: bool, rows: &[(Micros, Option<f64>)], window: Window, step_secs: Option<u32>) -> Chart {
-    let left_out = LeftOut { not_finite: not_finite(rows.iter().map(|row| row.1)), unmarked: true, ..LeftOut::default() };
+    let omissions = Omissions { not_finite: not_finite(rows.iter().map(|row| row.1)), unmarked: true, ..Omissions::default() };
     let data: Vec<DataPoint> = rows.iter().map(|(at, value)| point(*at, value.filter(|value| value.is_finite()))).collect();
     let half = if counts_rows { i64::from(step_secs.unwrap_or(0)) * 500_000 } else { 0 };
     let start = rows.iter().map(|(at, _)| Micros(at.0 - half)).fold(window.start, Micros::min);
     let end = rows.iter().map(|(at, _)| Micros(at.0 + half)).fold(window.end, Micros::max);
-    let bottom = bottom_axis(&asked_for(window, step_secs), &left_out).type_(AxisType::Time).min(start.millis()).max(end.millis());
-    let chart = base().x_axis(bottom).y_axis(left_axis(title));
+    let bottom = bottom_axis(&describe_window(window, step_secs), &omissions).type_(AxisType::Time).min(start.millis()).max(end.millis());
+    let chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(title));
     let paint = ItemStyle::new().color(colour(0));
     if counts_rows {
         chart.series(Bar::new().name(title).item_style(paint).data(data))

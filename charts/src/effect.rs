@@ -1,8 +1,10 @@
 //! A metric before and after an action, on a shared time axis.
 
-use super::across::{hatch_silence, mark_not_finite, push};
 use super::lines::{dash_line, legend, line};
-use super::{LeftOut, WIDTH, asked_for, base, bottom_axis, colour, completed, left_axis, mark_line, telling_names};
+use super::overlays::{hatch_gaps, mark_not_finite, push};
+use super::{
+    Omissions, WIDTH, bottom_axis, colour, describe_window, distinguishing_names, left_axis, mark_line, single_grid_chart, to_option,
+};
 use charming::element::{AxisType, LineStyle, LineStyleType};
 use evidence::reading::Series;
 use evidence::reduce::is_one;
@@ -43,10 +45,10 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
     if !values().any(f64::is_finite) {
         return None;
     }
-    let left_out = LeftOut { not_finite: values().filter(|value| !value.is_finite()).count(), ..LeftOut::default() };
+    let omissions = Omissions { not_finite: values().filter(|value| !value.is_finite()).count(), ..Omissions::default() };
     let (start, end) = (before.window.start.min(effect.done), after.window.end);
-    let below = format!("{} against {}", before.window.text(), asked_for(after.window, effect.step_secs));
-    let bottom = bottom_axis(&below, &left_out).type_(AxisType::Time).min(start.millis()).max(end.millis());
+    let caption = format!("{} against {}", before.window.text(), describe_window(after.window, effect.step_secs));
+    let bottom = bottom_axis(&caption, &omissions).type_(AxisType::Time).min(start.millis()).max(end.millis());
     let done = match effect.expected {
         Some(Direction::Up) => "done; expected to rise",
         Some(Direction::Down) => "done; expected to fall",
@@ -54,38 +56,38 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
     };
     let done = mark_line(done, effect.done.millis(), LineStyle::new().color("var(--accent)").type_(LineStyleType::Solid));
     let is_one = is_one(before.series, after.series);
-    let mut chart = base().x_axis(bottom).y_axis(left_axis(effect.unit));
+    let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(effect.unit));
     if !is_one {
         chart = chart.legend(legend(60));
     }
-    let names = telling_names(all());
+    let names = distinguishing_names(all());
     // The name and style index of each line. Multiple series keep their styles across both windows.
-    let looks = names.iter().enumerate().map(|(place, name)| match (is_one, place < before.series.len()) {
-        (false, _) => (name.as_str(), names.iter().position(|other| other == name).unwrap_or(place)),
+    let styles = names.iter().enumerate().map(|(index, name)| match (is_one, index < before.series.len()) {
+        (false, _) => (name.as_str(), names.iter().position(|other| other == name).unwrap_or(index)),
         (true, true) => ("before", 2),
         (true, false) => ("after", 0),
     });
-    let looks: Vec<(&str, usize)> = looks.collect();
-    for (place, (series, (name, look))) in all().zip(&looks).enumerate() {
-        let stroke = LineStyle::new().color(colour(*look)).width(1.5);
-        let line = line(name, series, (WIDTH, effect.step_secs), stroke, colour(*look));
-        chart = chart.series(if place == 0 { line.mark_line(done.clone()) } else { line });
+    let styles: Vec<(&str, usize)> = styles.collect();
+    for (index, (series, (name, style))) in all().zip(&styles).enumerate() {
+        let stroke = LineStyle::new().color(colour(*style)).width(1.5);
+        let line = line(name, series, (WIDTH, effect.step_secs), stroke, colour(*style));
+        chart = chart.series(if index == 0 { line.mark_line(done.clone()) } else { line });
     }
-    let mut option = completed(&chart, effect.description)?;
+    let mut option = to_option(&chart, effect.description)?;
     if let Some(lines) = option.get_mut("series").and_then(Value::as_array_mut) {
-        lines.iter_mut().zip(&looks).for_each(|(line, (_, look))| dash_line(line, *look));
+        lines.iter_mut().zip(&styles).for_each(|(line, (_, style))| dash_line(line, *style));
     }
     let greatest = values().filter(|value| value.is_finite()).fold(f64::MIN, f64::max);
     push(&mut option, "markArea", json!({ "silent": true }), areas(effect, greatest));
     for side in [before, after].into_iter().filter(|_| !effect.leaves_out) {
-        hatch_silence(&mut option, side.series, side.window, effect.step_secs);
+        hatch_gaps(&mut option, side.series, side.window, effect.step_secs);
     }
     mark_not_finite(&mut option, &[before.series, after.series].concat());
     Some(option.to_string())
 }
 
 /// More bands than this would hide each other.
-const BANDED: usize = 3;
+const MAX_BANDED_LINES: usize = 3;
 
 /// Shrinks a time chart by removing its legend and caption. Shades each line's value range within
 /// `before`.
@@ -93,7 +95,7 @@ pub fn as_small(option: String, before: Option<Window>) -> String {
     let Ok(mut value) = serde_json::from_str::<Value>(&option) else { return option };
     let lines = value.get("series").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let bands = match before {
-        Some(before) if lines.len() <= BANDED => lines.iter().filter_map(|line| band(line, before)).collect(),
+        Some(before) if lines.len() <= MAX_BANDED_LINES => lines.iter().filter_map(|line| band(line, before)).collect(),
         _ => Vec::new(),
     };
     push(&mut value, "markArea", json!({ "silent": true }), bands);
@@ -106,8 +108,8 @@ pub fn as_small(option: String, before: Option<Window>) -> String {
             axis.insert("splitNumber".to_owned(), json!(parts));
         }
     }
-    if let Some(below) = value.get_mut("xAxis").and_then(Value::as_object_mut) {
-        below.remove("name");
+    if let Some(caption) = value.get_mut("xAxis").and_then(Value::as_object_mut) {
+        caption.remove("name");
     }
     value.to_string()
 }
@@ -118,16 +120,16 @@ fn band(line: &Value, window: Window) -> Option<Value> {
     let samples = line.get("data")?.as_array()?.iter().filter(|sample| sample.get(0).and_then(Value::as_i64).is_some_and(inside));
     let values = samples.filter_map(|sample| sample.get(1)?.as_f64());
     let (low, high) = values.fold((f64::MAX, f64::MIN), |(low, high), value| (low.min(value), high.max(value)));
-    let look = json!({ "color": line.pointer("/itemStyle/color"), "opacity": 0.15 });
-    (low <= high).then(|| json!([{ "yAxis": low, "itemStyle": look }, { "yAxis": high }]))
+    let style = json!({ "color": line.pointer("/itemStyle/color"), "opacity": 0.15 });
+    (low <= high).then(|| json!([{ "yAxis": low, "itemStyle": style }, { "yAxis": high }]))
 }
 
 /// The mark areas for the noise band and the settling time.
 fn areas(effect: &EffectChart<'_>, greatest: f64) -> Vec<Value> {
     let area = |axis: &str, [from, to]: [Value; 2], (name, position): (&str, Value), opacity: f64| {
         let label = json!({ "show": true, "color": "var(--ink-2)", "position": position });
-        let look = json!({ "color": "var(--hatch)", "opacity": opacity });
-        json!([{ "name": name, axis: from, "itemStyle": look, "label": label }, { axis: to }])
+        let style = json!({ "color": "var(--hatch)", "opacity": opacity });
+        json!([{ "name": name, axis: from, "itemStyle": style, "label": label }, { axis: to }])
     };
     let noise = effect.noise.map(|(low, high)| {
         // Put the label outside the band's left end, clear of any line, on the side with more

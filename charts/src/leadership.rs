@@ -1,6 +1,6 @@
 //! Partitions led per broker, compared with an even distribution.
 
-use super::{LeftOut, axis, base, bottom_axis, colour, finished, mark_line};
+use super::{Omissions, axis, bottom_axis, colour, mark_line, single_grid_chart, to_option_json};
 use charming::datatype::{CompositeValue, DataPoint};
 use charming::element::{AxisType, ItemStyle, Label, LabelPosition, LineStyle, LineStyleType};
 use charming::series::Bar;
@@ -21,14 +21,14 @@ pub fn distribution_json(distribution: &Distribution) -> Option<String> {
     if let Some(balanced) = distribution.totals().map(Totals::even_share) {
         bars = bars.mark_line(mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above));
     }
-    let below = match leadership.no_leader {
+    let caption = match leadership.no_leader {
         _ if distribution.totals().is_none() => "partitions led (incomplete)".to_owned(),
         None | Some(0) => "partitions led".to_owned(),
         Some(count) => format!("partitions led; without a leader, counted apart: {count}"),
     };
-    let chart = base()
-        .x_axis(bottom_axis(&below, &LeftOut::default()).type_(AxisType::Value))
+    let chart = single_grid_chart()
+        .x_axis(bottom_axis(&caption, &Omissions::default()).type_(AxisType::Value))
         .y_axis(axis("").type_(AxisType::Category).inverse(true).data(names))
         .series(bars);
-    finished(&chart, &distribution.describe())
+    to_option_json(&chart, &distribution.describe())
 }

@@ -3,19 +3,22 @@
 //! Charts never invent data: gaps are not interpolated, and the caption counts non-finite values
 //! and omitted series. Colours are CSS variables, so one option works in both themes and in print.
 
-mod across;
 mod bars;
 mod compat;
 mod effect;
 mod leadership;
 mod lines;
+mod overlays;
 mod ranking;
 
-pub use across::{Noted, on_clock, with_noted};
 pub use compat::leadership_json;
 pub use effect::{EffectChart, Side, as_small, effect_json};
 pub use leadership::distribution_json;
+pub use overlays::{Annotation, with_annotations, with_time_range};
 pub use ranking::{BrokerChart, Mark, RankingRow, broker_json, ranking_json};
+
+#[doc(hidden)]
+pub use crate::compat::root::*;
 
 use charming::Chart;
 use charming::component::{Axis, Grid};
@@ -34,7 +37,7 @@ use std::collections::BTreeSet;
 pub const MAX_SERIES: usize = 200;
 
 /// Across all series. More points make interaction sluggish.
-const POINTS: usize = 40_000;
+const MAX_POINTS: usize = 40_000;
 
 pub const MAX_BARS: usize = 20;
 
@@ -55,7 +58,7 @@ const COLOURS: [&str; 10] = [
     "var(--series-10)",
 ];
 /// More distinct metrics than this are unlikely to share a scale.
-const METRICS: usize = 3;
+const MAX_METRICS: usize = 3;
 
 /// Whether the result is worth plotting.
 pub fn has_chart(data: &Data) -> bool {
@@ -67,7 +70,7 @@ pub fn has_chart(data: &Data) -> bool {
 }
 
 #[derive(Clone, Copy)]
-pub struct Asked<'a> {
+pub struct ChartParams<'a> {
     pub query: &'a Query,
     /// Samples further apart than this are separated by a gap.
     pub step_secs: Option<u32>,
@@ -83,29 +86,29 @@ pub struct Asked<'a> {
 
 /// Returns the ECharts option as JSON, or `None` if the result is not worth plotting. The extra
 /// field `thinned` is set if zooming in would reveal more points.
-pub fn chart_json(data: &Data, asked: &Asked<'_>) -> Option<String> {
+pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {
     let chart = match data {
         Data::Series { .. } if !has_chart(data) => None,
-        Data::Series { series } if is_instant(series) => bars::instant_chart(series, asked),
-        Data::Series { series } => Some(lines::series_chart(series, asked)),
-        Data::Table(table) => bars::table_chart(table, asked),
+        Data::Series { series } if is_instant(series) => bars::instant_chart(series, params),
+        Data::Series { series } => Some(lines::series_chart(series, params)),
+        Data::Table(table) => bars::table_chart(table, params),
         _ => None,
     }?;
-    let mut option = completed(&chart, asked.description)?;
+    let mut option = to_option(&chart, params.description)?;
     if let Data::Series { series } = data
         && !is_instant(series)
     {
         lines::dash(&mut option);
-        let window = asked.query.window;
-        if !promql::leaves_out(asked.query.ask.text()) {
-            let end = asked.unanswered.map_or(window.end, |left| left.start);
-            across::hatch_silence(&mut option, series, Window { end, ..window }, asked.step_secs);
+        let window = params.query.window;
+        if !promql::leaves_out(params.query.ask.text()) {
+            let end = params.unanswered.map_or(window.end, |left| left.start);
+            overlays::hatch_gaps(&mut option, series, Window { end, ..window }, params.step_secs);
         }
-        if let Some(left) = asked.unanswered {
-            across::hatch(&mut option, vec![("not answered", left)]);
+        if let Some(left) = params.unanswered {
+            overlays::hatch(&mut option, vec![("not answered", left)]);
         }
-        across::mark_not_finite(&mut option, series);
-        if let Some(option) = option.as_object_mut().filter(|_| lines::thinned_secs(series, None).is_some()) {
+        overlays::mark_not_finite(&mut option, series);
+        if let Some(option) = option.as_object_mut().filter(|_| lines::downsampling_secs(series, None).is_some()) {
             option.insert("thinned".to_owned(), json!(true));
         }
     }
@@ -114,11 +117,11 @@ pub fn chart_json(data: &Data, asked: &Asked<'_>) -> Option<String> {
 
 /// Serializes a chart with the settings that charming lacks: the ARIA description, the axis line
 /// colour and hiding of overlapping labels.
-fn finished(chart: &Chart, description: &str) -> Option<String> {
-    completed(chart, description).map(|option| option.to_string())
+fn to_option_json(chart: &Chart, description: &str) -> Option<String> {
+    to_option(chart, description).map(|option| option.to_string())
 }
 
-fn completed(chart: &Chart, description: &str) -> Option<Value> {
+fn to_option(chart: &Chart, description: &str) -> Option<Value> {
     let mut option = serde_json::to_value(chart).ok()?;
     if let Some(option) = option.as_object_mut() {
         option.insert("aria".to_owned(), json!({ "enabled": true, "label": { "description": description } }));
@@ -147,7 +150,7 @@ fn is_mixed(series: &[Series]) -> bool {
         if !names.contains(&name) {
             names.push(name);
         }
-        names.len() > METRICS
+        names.len() > MAX_METRICS
     })
 }
 
@@ -156,13 +159,13 @@ fn is_instant(series: &[Series]) -> bool {
 }
 
 /// The settings shared by all charts.
-fn paper() -> Chart {
+fn blank_chart() -> Chart {
     Chart::new().animation(false).tooltip(Tooltip::new().trigger(Trigger::Axis))
 }
 
 /// A chart with a single grid.
-fn base() -> Chart {
-    paper().grid(Grid::new().left(8).right(24).top(32).bottom(28).contain_label(true))
+fn single_grid_chart() -> Chart {
+    blank_chart().grid(Grid::new().left(8).right(24).top(32).bottom(28).contain_label(true))
 }
 
 fn axis(name: &str) -> Axis {
@@ -178,13 +181,13 @@ fn left_axis(name: &str) -> Axis {
     axis(name).name_text_style(TextStyle::new().color("var(--ink-2)").align("left")).type_(AxisType::Value)
 }
 
-fn asked_for(window: Window, step_secs: Option<u32>) -> String {
+fn describe_window(window: Window, step_secs: Option<u32>) -> String {
     let step = step_secs.map_or_else(String::new, |secs| format!(", a point every {secs} s"));
     format!("{}{step}", window.text())
 }
 
 /// Describes the time a result covers. Empty if the query has its own time filter.
-fn when(query: &Query) -> String {
+fn describe_time(query: &Query) -> String {
     match &query.ask {
         Ask::PromqlInstant { .. } => format!("{} UTC", query.window.end.day_time()),
         Ask::QueryDsl { time_field, .. } | Ask::Esql { time_field, .. } if time_field.is_empty() => String::new(),
@@ -193,26 +196,26 @@ fn when(query: &Query) -> String {
 }
 
 /// The title of this axis serves as the chart's caption.
-fn bottom_axis(name: &str, left_out: &LeftOut) -> Axis {
-    axis(&left_out.below(name)).name_location(NameLocation::Middle).name_gap(28)
+fn bottom_axis(name: &str, omissions: &Omissions) -> Axis {
+    axis(&omissions.caption(name)).name_location(NameLocation::Middle).name_gap(28)
 }
 
 /// Data that a chart does not show.
 #[derive(Default)]
-struct LeftOut {
+struct Omissions {
     /// The number of NaN or infinite samples.
     not_finite: usize,
     /// Whether those samples lack a marker in the chart.
     unmarked: bool,
     /// The number of items beyond the limit.
-    further: usize,
+    omitted: usize,
     /// The plural noun for those items.
-    of: &'static str,
+    noun: &'static str,
 }
 
-impl LeftOut {
+impl Omissions {
     /// Appends the omissions to an axis title.
-    fn below(&self, name: &str) -> String {
+    fn caption(&self, name: &str) -> String {
         let mut parts = Vec::new();
         match (self.not_finite, self.unmarked) {
             (0, _) => {}
@@ -221,8 +224,8 @@ impl LeftOut {
             (count, true) => parts.push(format!("{count} values that are NaN or infinite")),
             (count, false) => parts.push(format!("{count} samples that are NaN or infinite, from \u{d7} on")),
         }
-        if self.further > 0 {
-            parts.push(format!("{} further {}", self.further, self.of));
+        if self.omitted > 0 {
+            parts.push(format!("{} further {}", self.omitted, self.noun));
         }
         match (name.is_empty(), parts.is_empty()) {
             (_, true) => name.to_owned(),
@@ -244,7 +247,7 @@ fn colour(index: usize) -> &'static str {
 }
 
 /// Names each series by the values of the labels that differ between the series.
-pub fn telling_names<'a>(series: impl IntoIterator<Item = &'a Series> + Clone) -> Vec<String> {
+pub fn distinguishing_names<'a>(series: impl IntoIterator<Item = &'a Series> + Clone) -> Vec<String> {
     let differs = |key: &str| {
         let mut values = series.clone().into_iter().map(|one| one.label(key));
         let first = values.next().flatten();
@@ -253,9 +256,9 @@ pub fn telling_names<'a>(series: impl IntoIterator<Item = &'a Series> + Clone) -
     let keys: BTreeSet<&str> = series.clone().into_iter().flat_map(|one| &one.labels).map(|(key, _)| key.as_str()).collect();
     let differing: BTreeSet<&str> = keys.into_iter().filter(|key| differs(key)).collect();
     let name = |one: &Series| {
-        let telling = one.labels.iter().filter(|(key, _)| differing.contains(key.as_str()));
-        let telling: Vec<&str> = telling.map(|(_, value)| value.as_str()).collect();
-        if telling.is_empty() { one.name() } else { telling.join(", ") }
+        let distinct = one.labels.iter().filter(|(key, _)| differing.contains(key.as_str()));
+        let distinct: Vec<&str> = distinct.map(|(_, value)| value.as_str()).collect();
+        if distinct.is_empty() { one.name() } else { distinct.join(", ") }
     };
     series.clone().into_iter().map(name).collect()
 }

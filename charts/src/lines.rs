@@ -1,6 +1,9 @@
 //! Time series line charts.
 
-use super::{Asked, COLOURS, LeftOut, MAX_SERIES, POINTS, WIDTH, asked_for, base, bottom_axis, colour, left_axis, telling_names};
+use super::{
+    COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, Omissions, WIDTH, bottom_axis, colour, describe_window, distinguishing_names, left_axis,
+    single_grid_chart,
+};
 use charming::Chart;
 use charming::component::{Legend, LegendType};
 use charming::datatype::{CompositeValue, DataPoint};
@@ -17,34 +20,34 @@ const DASHES: [&[u8]; 6] = [&[], &[7, 3], &[2, 3], &[10, 3, 2, 3], &[15, 4], &[1
 
 /// Combinations of colour and dash repeat after this many lines. Larger charts omit dashes and the
 /// legend, which would only slow down zooming.
-const MAX_TOLD_APART: usize = 30;
+const MAX_DISTINCT_STYLES: usize = 30;
 
 /// Above this count, lines are one pixel wide, which browsers paint several times faster.
 const MANY_POINTS: usize = 5_000;
 
 /// Plots up to [`MAX_SERIES`] lines in source order, with at most two points per pixel and 40,000
 /// in total. A zoomed chart adds up to 50% for the points outside the visible range.
-pub(super) fn series_chart(series: &[Series], asked: &Asked<'_>) -> Chart {
-    let Asked { query, step_secs, near, unit, .. } = *asked;
+pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart {
+    let ChartParams { query, step_secs, near, unit, .. } = *params;
     let window = query.window;
     let drawn = series.get(..MAX_SERIES).unwrap_or(series);
     let not_finite = drawn.iter().flat_map(|one| &one.points).filter(|point| !point.value.value().is_finite()).count();
-    let left_out = LeftOut { not_finite, further: series.len() - drawn.len(), of: "series", ..LeftOut::default() };
-    let width = width_of(drawn);
-    let thinned = thinned_secs(drawn, near).map_or_else(String::new, |secs| format!(", lowest and highest of each {secs} s drawn"));
-    let silence = if promql::leaves_out(query.ask.text()) { ", no line where nothing matched or nothing was read" } else { "" };
-    let below = format!("{}{silence}{thinned}", asked_for(window, step_secs));
-    let bottom = bottom_axis(&below, &left_out).type_(AxisType::Time).min(window.start.millis()).max(window.end.millis());
-    let mut chart = base().x_axis(bottom).y_axis(left_axis(unit).scale(hardly_varies(drawn)));
-    if (2..=MAX_TOLD_APART).contains(&drawn.len()) {
+    let omissions = Omissions { not_finite, omitted: series.len() - drawn.len(), noun: "series", ..Omissions::default() };
+    let width = width_per_line(drawn);
+    let thinned = downsampling_secs(drawn, near).map_or_else(String::new, |secs| format!(", lowest and highest of each {secs} s drawn"));
+    let filter_note = if promql::leaves_out(query.ask.text()) { ", no line where nothing matched or nothing was read" } else { "" };
+    let caption = format!("{}{filter_note}{thinned}", describe_window(window, step_secs));
+    let bottom = bottom_axis(&caption, &omissions).type_(AxisType::Time).min(window.start.millis()).max(window.end.millis());
+    let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(unit).scale(is_nearly_flat(drawn)));
+    if (2..=MAX_DISTINCT_STYLES).contains(&drawn.len()) {
         chart = chart.legend(legend(60 + 7 * i32::try_from(unit.chars().count()).unwrap_or(3)));
     }
     let points: usize = drawn.iter().map(|one| one.points.len().min(2 * width)).sum();
     let thickness = if points > MANY_POINTS { 1.0 } else { 1.5 };
-    for (index, (one, name)) in drawn.iter().zip(telling_names(drawn)).enumerate() {
+    for (index, (one, name)) in drawn.iter().zip(distinguishing_names(drawn)).enumerate() {
         let stroke = LineStyle::new().color(colour(index)).width(thickness);
         let segments = near.map_or_else(|| reduce(one, width, step_secs), |near| reduce_near(one, width, step_secs, near));
-        chart = chart.series(line_of(&name, &segments, stroke, colour(index)));
+        chart = chart.series(segments_to_line(&name, &segments, stroke, colour(index)));
     }
     chart.color(COLOURS.to_vec())
 }
@@ -58,7 +61,9 @@ pub(super) fn legend(left: i32) -> Legend {
 
 /// Edits the serialized option, because charming has too few dash patterns.
 pub(super) fn dash(option: &mut Value) {
-    let Some(lines) = option.get_mut("series").and_then(Value::as_array_mut).filter(|lines| lines.len() <= MAX_TOLD_APART) else { return };
+    let Some(lines) = option.get_mut("series").and_then(Value::as_array_mut).filter(|lines| lines.len() <= MAX_DISTINCT_STYLES) else {
+        return;
+    };
     for (index, line) in lines.iter_mut().enumerate() {
         dash_line(line, index);
     }
@@ -66,14 +71,14 @@ pub(super) fn dash(option: &mut Value) {
 
 pub(super) fn dash_line(line: &mut Value, index: usize) {
     let Some(dash) = DASHES.get(index % DASHES.len()).filter(|dash| !dash.is_empty()) else { return };
-    if let Some(look) = line.get_mut("lineStyle").and_then(Value::as_object_mut) {
-        look.insert("type".to_owned(), json!(dash));
+    if let Some(style) = line.get_mut("lineStyle").and_then(Value::as_object_mut) {
+        style.insert("type".to_owned(), json!(dash));
     }
 }
 
 /// Whether a zero-based axis would show a flat line. All other charts start at zero to preserve
 /// proportions.
-fn hardly_varies(series: &[Series]) -> bool {
+fn is_nearly_flat(series: &[Series]) -> bool {
     let values = series.iter().flat_map(|one| &one.points).map(|point| point.value.value()).filter(|value| value.is_finite());
     let range = values.fold(None, |range: Option<(f64, f64)>, value| {
         let (low, high) = range.unwrap_or((value, value));
@@ -83,42 +88,42 @@ fn hardly_varies(series: &[Series]) -> bool {
 }
 
 /// The downsampling width per line, reduced as needed to stay within the point budget.
-fn width_of(drawn: &[Series]) -> usize {
-    WIDTH.min(POINTS / (2 * drawn.len().max(1)))
+fn width_per_line(drawn: &[Series]) -> usize {
+    WIDTH.min(MAX_POINTS / (2 * drawn.len().max(1)))
 }
 
 /// The length of a min/max downsampling bucket, or `None` if every visible point is plotted.
-pub(super) fn thinned_secs(series: &[Series], near: Option<Window>) -> Option<i64> {
+pub(super) fn downsampling_secs(series: &[Series], near: Option<Window>) -> Option<i64> {
     let drawn = series.get(..MAX_SERIES).unwrap_or(series);
-    let width = width_of(drawn);
-    let stretch_secs = |one: &Series| {
+    let width = width_per_line(drawn);
+    let bucket_secs = |one: &Series| {
         let points: &[Point] = near.map_or(one.points.as_slice(), |near| within(&one.points, near));
         let secs = points.last()?.at.secs() - points.first()?.at.secs();
         (points.len() > 2 * width).then_some((secs / i64::try_from(width.max(3) - 1).ok()?).max(1))
     };
-    drawn.iter().filter_map(stretch_secs).max()
+    drawn.iter().filter_map(bucket_secs).max()
 }
 
 /// Plots a series with at most two points per pixel of `width`.
 pub(super) fn line(name: &str, series: &Series, (width, step_secs): (usize, Option<u32>), stroke: LineStyle, colour: &str) -> Line {
-    line_of(name, &reduce(series, width, step_secs), stroke, colour)
+    segments_to_line(name, &reduce(series, width, step_secs), stroke, colour)
 }
 
-fn line_of(name: &str, segments: &[Segment], stroke: LineStyle, colour: &str) -> Line {
+fn segments_to_line(name: &str, segments: &[Segment], stroke: LineStyle, colour: &str) -> Line {
     // An isolated point is invisible without a symbol.
-    let alone = segments.iter().any(|segment| segment.len() == 1);
+    let has_isolated_point = segments.iter().any(|segment| segment.len() == 1);
     Line::new()
         .name(name)
-        .show_symbol(alone)
+        .show_symbol(has_isolated_point)
         .symbol_size(4.0)
         .connect_nulls(false)
         .line_style(stroke)
         .item_style(ItemStyle::new().color(colour))
-        .data(data_of(segments))
+        .data(segments_to_points(segments))
 }
 
 /// Gaps and non-finite samples become null points, which break the line.
-fn data_of(segments: &[Segment]) -> Vec<DataPoint> {
+fn segments_to_points(segments: &[Segment]) -> Vec<DataPoint> {
     let mut data = Vec::new();
     for segment in segments {
         if let (Some(first), false) = (segment.first(), data.is_empty()) {

@@ -1,8 +1,8 @@
 //! Broker rankings, and one broker's leader count over time.
 
-use super::across::push;
 use super::lines::point;
-use super::{COLOURS, LeftOut, axis, bottom_axis, colour, completed, finished, mark_line, paper};
+use super::overlays::push;
+use super::{COLOURS, Omissions, axis, blank_chart, bottom_axis, colour, mark_line, to_option, to_option_json};
 use charming::component::Grid;
 use charming::datatype::{CompositeValue, DataPoint, DataPointItem};
 use charming::element::{
@@ -42,12 +42,12 @@ pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, de
     }
     let names: Vec<String> = rows.iter().map(|row| row.name.clone()).collect();
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
-    let led = rows.iter().map(|row| painted(row, row.led.map(|led| led as f64), 0));
+    let led = rows.iter().map(|row| coloured_bar(row, row.led.map(|led| led as f64), 0));
     // Rounded for legibility. The evidence keeps the exact values.
-    let values = rows.iter().map(|row| painted(row, row.value.map(|value| (value * 100.0).round() / 100.0), 1));
-    let bar = |name: &str, place: usize| {
+    let values = rows.iter().map(|row| coloured_bar(row, row.value.map(|value| (value * 100.0).round() / 100.0), 1));
+    let bar = |name: &str, index: usize| {
         let label = Label::new().show(true).position(LabelPosition::Right).color("var(--ink-2)");
-        Bar::new().name(name).item_style(ItemStyle::new().color(colour(place))).label(label)
+        Bar::new().name(name).item_style(ItemStyle::new().color(colour(index))).label(label)
     };
     let mut first = bar("partitions led", 0).data(led.collect());
     if let Some(balanced) = balanced {
@@ -56,8 +56,8 @@ pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, de
         first = first.mark_line(mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above));
     }
     let category = || axis("").type_(AxisType::Category).inverse(true).data(names.clone());
-    let none = LeftOut::default();
-    let chart = paper()
+    let none = Omissions::default();
+    let chart = blank_chart()
         .grid(Grid::new().left("1%").right("42%").top(28).bottom(34).contain_label(true))
         .grid(Grid::new().left("62%").right("6%").top(28).bottom(34).contain_label(true))
         .x_axis(bottom_axis("partitions led", &none).type_(AxisType::Value).grid_index(0))
@@ -66,11 +66,11 @@ pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, de
         .y_axis(category().grid_index(1).show(false))
         .series(first.x_axis_index(0).y_axis_index(0))
         .series(bar(signal, 1).x_axis_index(1).y_axis_index(1).data(values.collect()));
-    finished(&chart, description)
+    to_option_json(&chart, description)
 }
 
-fn painted(row: &RankingRow, value: Option<f64>, place: usize) -> DataPoint {
-    let style = ItemStyle::new().color(row.paint.unwrap_or(colour(place)));
+fn coloured_bar(row: &RankingRow, value: Option<f64>, index: usize) -> DataPoint {
+    let style = ItemStyle::new().color(row.paint.unwrap_or(colour(index)));
     DataPoint::Item(DataPointItem::new(CompositeValue::from(value)).item_style(style))
 }
 
@@ -96,7 +96,7 @@ pub struct BrokerChart<'a> {
 /// Returns the ECharts option as JSON, or `None` without samples.
 pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
     let (first, last) = (*broker.times.first()?, *broker.times.last()?);
-    let course = Window {
+    let time_range = Window {
         start: broker.silent.iter().map(|gap| gap.start).fold(first, Micros::min),
         end: broker.silent.iter().map(|gap| gap.end).fold(last, Micros::max),
     };
@@ -117,13 +117,13 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
         .item_style(ItemStyle::new().color("var(--series-1)"))
         .data(led);
     if !broker.marks.is_empty() {
-        line = line.mark_line(lines_across(broker.marks));
+        line = line.mark_line(event_lines(broker.marks));
     }
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let most = scale_end(broker.most) as f64;
-    let chart = paper()
+    let chart = blank_chart()
         .grid(Grid::new().left(4).right(10).top(10).bottom(4).contain_label(true))
-        .x_axis(axis("").type_(AxisType::Time).min(course.start.millis()).max(course.end.millis()).split_number(3))
+        .x_axis(axis("").type_(AxisType::Time).min(time_range.start.millis()).max(time_range.end.millis()).split_number(3))
         .y_axis(axis("").type_(AxisType::Value).min(0).max(most).split_number(2))
         .series(line)
         .series(
@@ -135,8 +135,8 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
                 .data(balanced),
         )
         .color(COLOURS.to_vec());
-    let mut option = completed(&chart, broker.description)?;
-    let stalls = broker.stalls.iter().filter(|stall| stall.window.overlaps(course)).map(|stall| shaded(stall, course));
+    let mut option = to_option(&chart, broker.description)?;
+    let stalls = broker.stalls.iter().filter(|stall| stall.window.overlaps(time_range)).map(|stall| stall_area(stall, time_range));
     let hatched = |gap: &Window| json!([{ "xAxis": gap.start.millis(), "itemStyle": { "color": "hatch" } }, { "xAxis": gap.end.millis() }]);
     push(&mut option, "markArea", json!({ "silent": true }), stalls.chain(broker.silent.iter().map(hatched)).collect());
     Some(option.to_string())
@@ -144,14 +144,14 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
 
 /// Blocked is darker than elevated, so that they differ in greyscale. The area is padded to keep a
 /// single sample visible.
-fn shaded(stall: &Stall, course: Window) -> Value {
+fn stall_area(stall: &Stall, time_range: Window) -> Value {
     let (colour, opacity) = match stall.judgement {
         Judgement::Blocked => ("var(--stop-fill)", 0.45),
         Judgement::Elevated | Judgement::Clean => ("var(--warn-fill)", 0.2),
     };
-    let least = (course.end.0 - course.start.0) / 200;
-    let at = |time: Micros| time.clamp(course.start, course.end).millis();
-    let (start, end) = (at(Micros(stall.window.start.0 - least)), at(Micros(stall.window.end.0 + least)));
+    let padding = (time_range.end.0 - time_range.start.0) / 200;
+    let at = |time: Micros| time.clamp(time_range.start, time_range.end).millis();
+    let (start, end) = (at(Micros(stall.window.start.0 - padding)), at(Micros(stall.window.end.0 + padding)));
     json!([{ "xAxis": start, "itemStyle": { "color": colour, "opacity": opacity } }, { "xAxis": end }])
 }
 
@@ -162,7 +162,7 @@ fn scale_end(most: u64) -> u64 {
 }
 
 /// The lines are unlabelled for lack of space. The text next to the chart lists them.
-fn lines_across(marks: &[Mark]) -> MarkLine {
+fn event_lines(marks: &[Mark]) -> MarkLine {
     let line = |mark: &Mark| MarkLineVariant::Simple(MarkLineData::new().name(mark.id.to_string()).x_axis(mark.at.millis()));
     MarkLine::new()
         .silent(true)

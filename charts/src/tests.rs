@@ -21,16 +21,16 @@ fn range(text: &str) -> Query {
     Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window: window() }
 }
 
-fn asked(query: &Query) -> Asked<'_> {
-    Asked { query, step_secs: Some(60), unanswered: None, near: None, unit: "ms", description: "a sentence" }
+fn params(query: &Query) -> ChartParams<'_> {
+    ChartParams { query, step_secs: Some(60), unanswered: None, near: None, unit: "ms", description: "a sentence" }
 }
 
-fn draw(data: &Data, asked: &Asked<'_>) -> Value {
-    serde_json::from_str(&chart_json(data, asked).unwrap()).unwrap()
+fn draw(data: &Data, params: &ChartParams<'_>) -> Value {
+    serde_json::from_str(&chart_json(data, params).unwrap()).unwrap()
 }
 
 fn option(data: &Data) -> Value {
-    draw(data, &asked(&range("up")))
+    draw(data, &params(&range("up")))
 }
 
 fn table(columns: &[(&str, ColumnRole)], rows: Vec<Vec<Cell>>) -> Data {
@@ -57,7 +57,7 @@ fn nan_and_infinity_are_left_out_and_counted() {
 }
 
 #[test]
-fn what_varies_much_is_drawn_from_zero_and_many_metrics_have_no_chart() {
+fn wide_ranges_start_at_zero_and_mixed_metrics_have_no_chart() {
     let scale = |values: [&str; 2]| {
         option(&Data::Series { series: vec![series("a", &[(0, values[0]), (60, values[1])])] })["yAxis"]["scale"].clone()
     };
@@ -73,7 +73,7 @@ fn what_varies_much_is_drawn_from_zero_and_many_metrics_have_no_chart() {
 }
 
 #[test]
-fn the_time_axis_is_the_window_that_was_asked() {
+fn the_time_axis_spans_the_query_window() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     let axis = &option(&data)["xAxis"];
     assert_eq!((&axis["type"], &axis["min"], &axis["max"]), (&json!("time"), &json!(1_789_045_200_000_i64), &json!(1_789_056_000_000_i64)));
@@ -94,19 +94,19 @@ fn a_series_is_named_by_the_labels_that_differ() {
 }
 
 #[test]
-fn colours_are_names_of_the_style_sheet() {
+fn colours_are_css_variables() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     assert_eq!(option(&data)["series"][0]["lineStyle"]["color"], "var(--series-1)");
 }
 
 #[test]
-fn the_description_is_for_people_who_cannot_see_the_chart() {
+fn the_description_becomes_the_aria_label() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     assert_eq!(option(&data)["aria"], json!({ "enabled": true, "label": { "description": "a sentence" } }));
 }
 
 #[test]
-fn nothing_moves() {
+fn animation_is_disabled() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     assert_eq!(option(&data)["animation"], false);
 }
@@ -115,12 +115,12 @@ fn nothing_moves() {
 fn long_series_are_reduced_to_two_points_a_pixel() {
     let samples: Vec<(i64, &str)> = (0..10_000).map(|index| (index, "1")).collect();
     let data = Data::Series { series: vec![series("broker-a", &samples)] };
-    let option = draw(&data, &Asked { step_secs: Some(1), ..asked(&range("up")) });
+    let option = draw(&data, &ChartParams { step_secs: Some(1), ..params(&range("up")) });
     assert!(option["series"][0]["data"].as_array().unwrap().len() <= 2 * WIDTH);
 }
 
 #[test]
-fn many_long_series_keep_their_extremes_and_say_how_much_is_drawn() {
+fn downsampling_keeps_extremes_and_is_noted_in_the_caption() {
     let samples: Vec<(i64, &str)> = (0..2_000).map(|index| (index, if index == 777 { "9" } else { "1" })).collect();
     let all = (0..200).map(|index| series(&format!("pod-{index}"), &samples)).collect();
     let option = option(&Data::Series { series: all });
@@ -137,17 +137,20 @@ fn colours_and_dashes_tell_30_lines_apart_and_more_have_no_legend() {
     let drawn = |lines: i64| {
         option(&Data::Series { series: (0..lines).map(|index| series(&format!("pod-{index}"), &[(0, "1"), (60, "2")])).collect() })
     };
-    let looks = |option: &Value, first: usize, parts: &[&str]| {
-        let look = |line: &Value| parts.iter().map(|part| line["lineStyle"][part].to_string()).collect::<String>();
-        option["series"].as_array().unwrap().iter().take(first).map(look).collect::<BTreeSet<_>>().len()
+    let styles = |option: &Value, first: usize, parts: &[&str]| {
+        let style = |line: &Value| parts.iter().map(|part| line["lineStyle"][part].to_string()).collect::<String>();
+        option["series"].as_array().unwrap().iter().take(first).map(style).collect::<BTreeSet<_>>().len()
     };
-    let told = drawn(30);
-    assert_eq!((looks(&told, 30, &["color", "type"]), looks(&told, 10, &["color"]), looks(&told, 6, &["type"])), (30, 10, 6));
-    assert_eq!((told["legend"].is_object(), drawn(31)["legend"].is_object()), (true, false));
+    let with_legend = drawn(30);
+    assert_eq!(
+        (styles(&with_legend, 30, &["color", "type"]), styles(&with_legend, 10, &["color"]), styles(&with_legend, 6, &["type"])),
+        (30, 10, 6)
+    );
+    assert_eq!((with_legend["legend"].is_object(), drawn(31)["legend"].is_object()), (true, false));
 }
 
 #[test]
-fn one_point_each_is_a_bar_each() {
+fn an_instant_vector_has_one_bar_per_series() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])] };
     let option = option(&data);
     assert_eq!((&option["yAxis"]["data"], &option["series"][0]["data"]), (&json!(["broker-a", "broker-b"]), &json!([864.0, 771.0])));
@@ -159,7 +162,7 @@ fn one_number_needs_no_chart() {
 }
 
 #[test]
-fn counts_over_time_are_bars_and_a_missing_count_is_no_zero() {
+fn counts_over_time_are_bars_and_a_missing_count_is_null() {
     let columns = [("per_minute", ColumnRole::Key), ("count", ColumnRole::Count)];
     let rows = vec![vec![Cell::Time(START), Cell::Number(Number::count(3))], vec![Cell::Time(START.plus_secs(60)), Cell::None]];
     let drawn = &option(&table(&columns, rows))["series"][0];
@@ -171,11 +174,11 @@ fn errors(first: i64) -> Value {
     let columns = [("per_ten_minutes", ColumnRole::Key), ("count", ColumnRole::Count)];
     let row = |after: i64| vec![Cell::Time(START.plus_secs(after)), Cell::Number(Number::count(3))];
     let data = table(&columns, vec![row(first), row(first + 600)]);
-    draw(&data, &Asked { step_secs: Some(600), ..asked(&range("up")) })
+    draw(&data, &ChartParams { step_secs: Some(600), ..params(&range("up")) })
 }
 
 #[test]
-fn rows_over_time_stand_in_the_window_that_was_asked() {
+fn a_time_table_spans_the_query_window() {
     let axis = &errors(1_800)["xAxis"];
     assert_eq!((&axis["min"], &axis["max"]), (&json!(START.millis()), &json!(START.plus_secs(10_800).millis())));
     assert_eq!(axis["name"], "10 Sep 2026 13:00:00 to 16:00:00 UTC, a point every 600 s");
@@ -196,7 +199,7 @@ fn the_measured_column_is_drawn_rather_than_the_count() {
 }
 
 #[test]
-fn a_table_with_two_keys_has_no_one_picture() {
+fn a_table_with_two_keys_has_no_chart() {
     let columns = [("broker", ColumnRole::Key), ("topic", ColumnRole::Key), ("count", ColumnRole::Count)];
     let row = || vec![Cell::Text("a".into()), Cell::Text("t".into()), Cell::Number(Number::count(1))];
     assert!(!has_chart(&table(&columns, vec![row(), row()])));
@@ -207,7 +210,7 @@ fn json(option: Option<String>) -> Value {
 }
 
 #[test]
-fn leadership_names_brokers_that_are_out_and_counts_what_nobody_leads_apart() {
+fn leadership_labels_out_of_sync_brokers_and_counts_leaderless_partitions() {
     let text = "\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1\n\tTopic: t\tPartition: 1\tLeader: none\tReplicas: 2\tIsr: ";
     let option = json(leadership_json(&evidence::kafka::leadership(&evidence::kafka::partitions(text))));
     assert_eq!(option["yAxis"]["data"], json!(["1", "2 (not in any ISR)"]));
@@ -243,7 +246,7 @@ fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
     let option = json(effect_json(&EffectChart { noise: Some((11_400.0, 11_870.0)), expected: Some(Direction::Up), ..chart }));
     let drawn = &option["series"];
     assert_eq!((drawn[0]["name"].as_str(), drawn[1]["name"].as_str()), (Some("before"), Some("after")));
-    let [noise, settling] = [0, 1].map(|place| &drawn[0]["markArea"]["data"][place]);
+    let [noise, settling] = [0, 1].map(|index| &drawn[0]["markArea"]["data"][index]);
     assert_eq!((&noise[0]["yAxis"], &noise[1]["yAxis"]), (&json!(11_400.0), &json!(11_870.0)));
     assert_eq!(noise[0]["name"], "range before");
     let time = |secs| json!(START.plus_secs(secs).millis());
@@ -254,7 +257,7 @@ fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
 }
 
 #[test]
-fn the_range_before_is_named_on_the_side_with_more_room() {
+fn the_noise_band_is_labelled_on_the_side_with_more_space() {
     let named = |low: &str, high: &str, later: &str| {
         let (before, after) = ([series("a", &[(0, low), (60, high)])], [series("a", &[(300, later), (360, later)])]);
         let noise = Some((low.parse().unwrap(), high.parse().unwrap()));
@@ -266,11 +269,11 @@ fn the_range_before_is_named_on_the_side_with_more_room() {
 }
 
 #[test]
-fn an_effect_says_its_windows_and_its_step() {
+fn an_effect_caption_has_both_windows_and_the_step() {
     let values = [series("a", &[(0, "1"), (60, "2")])];
     let option = json(effect_json(&effect(side(0, 60, &values), side(300, 360, &[]))));
-    let below = "10 Sep 2026 13:00:00 to 13:01:00 UTC against 10 Sep 2026 13:05:00 to 13:06:00 UTC, a point every 60 s";
-    assert_eq!(option["xAxis"]["name"], below);
+    let caption = "10 Sep 2026 13:00:00 to 13:01:00 UTC against 10 Sep 2026 13:05:00 to 13:06:00 UTC, a point every 60 s";
+    assert_eq!(option["xAxis"]["name"], caption);
 }
 
 #[test]
@@ -278,14 +281,14 @@ fn each_of_several_series_keeps_its_name_and_colour_after_an_action() {
     let both = |from: i64| ["broker-d", "broker-e"].map(|name| series(name, &[(from, "1"), (from + 60, "2")]));
     let (before, after) = (both(0), both(300));
     let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
-    let drawn: Vec<_> = (0..4).map(|place| &option["series"][place]).map(|one| (&one["name"], &one["lineStyle"])).collect();
+    let drawn: Vec<_> = (0..4).map(|index| &option["series"][index]).map(|one| (&one["name"], &one["lineStyle"])).collect();
     assert_eq!(drawn[..2], drawn[2..]);
     assert_eq!((drawn[0].0, drawn[1].0), (&json!("broker-d"), &json!("broker-e")));
     assert_ne!(drawn[0].1["type"], drawn[1].1["type"], "told apart in grey too");
 }
 
 #[test]
-fn an_effect_has_a_cross_in_the_colour_of_its_line_where_a_sample_is_no_number() {
+fn an_effect_marks_nan_in_the_colour_of_its_line() {
     let (before, after) = ([series("a", &[(0, "1"), (60, "2")])], [series("a", &[(300, "3"), (360, "NaN")])]);
     let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
     let (line, cross) = (&option["series"][1], &option["series"][1]["markPoint"]);
@@ -322,13 +325,13 @@ fn an_effect_without_numbers_has_no_chart() {
 }
 
 #[test]
-fn labels_of_an_axis_give_way_to_each_other() {
+fn overlapping_axis_labels_are_hidden() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     assert_eq!(option(&data)["xAxis"]["axisLabel"]["hideOverlap"], true);
 }
 
 #[test]
-fn the_ranking_has_both_lists_in_one_order_and_a_state_in_words_and_colour() {
+fn rankings_share_an_order_and_show_state_by_label_and_colour() {
     let row = |name: &str, led, value, paint| RankingRow { name: name.to_owned(), led, value, paint };
     let rows =
         [row("a, blocked", Some(864), Some(83.996), Some("var(--stop)")), row("h", Some(77), None, None), row("i", None, None, None)];
@@ -373,7 +376,7 @@ fn a_broker_over_time_has_a_gap_where_it_did_not_report_and_one_scale() {
 
 /// The exporter was unreachable between the second and the third reading, and after the last one.
 #[test]
-fn no_line_of_a_broker_crosses_a_time_in_which_nobody_reported() {
+fn broker_lines_break_where_no_broker_reported() {
     let [first, second, third, end] = [0, 300, 3_600, 4_800].map(|secs| START.plus_secs(secs));
     let silent = [Window { start: second, end: third }, Window { start: third, end }];
     let chart = BrokerChart {
@@ -400,7 +403,7 @@ fn no_line_of_a_broker_crosses_a_time_in_which_nobody_reported() {
 }
 
 #[test]
-fn a_stretch_without_any_sample_is_hatched_and_a_gap_of_one_series_is_not() {
+fn only_gaps_in_all_series_are_hatched() {
     let minutes = |from: i64, to: i64| (from..to).map(|minute| (minute * 60, "1")).collect::<Vec<_>>();
     let whole = series("broker-a", &[minutes(0, 60), minutes(90, 181)].concat());
     let short = series("broker-b", &minutes(0, 20));
@@ -424,26 +427,26 @@ fn hatched(option: &Value) -> Vec<(&str, i64, i64)> {
 }
 
 #[test]
-fn silence_of_a_query_that_compares_is_said_and_not_hatched_but_what_was_not_answered_is() {
+fn a_filtering_query_hatches_only_failed_intervals() {
     let data = Data::Series { series: vec![series("broker-a", &[(3_600, "11"), (3_660, "12")])] };
     let all = hatched(&option(&data)).into_iter().map(|(name, ..)| name.to_owned()).collect::<Vec<_>>();
     assert_eq!(all, ["no sample", "no sample"]);
     let query = range("up > 10");
     let unanswered = Some(Window { start: START.plus_secs(7_200), end: START.plus_secs(10_800) });
-    let option = draw(&data, &Asked { unanswered, ..asked(&query) });
+    let option = draw(&data, &ChartParams { unanswered, ..params(&query) });
     assert_eq!(hatched(&option), [("not answered", 7_200, 10_800)]);
-    let below = "10 Sep 2026 13:00:00 to 16:00:00 UTC, a point every 60 s, no line where nothing matched or nothing was read";
-    assert_eq!(option["xAxis"]["name"], below);
+    let caption = "10 Sep 2026 13:00:00 to 16:00:00 UTC, a point every 60 s, no line where nothing matched or nothing was read";
+    assert_eq!(option["xAxis"]["name"], caption);
 }
 
 #[test]
-fn a_part_that_is_looked_at_has_the_points_that_had_no_room_and_the_scale_stays() {
+fn zooming_restores_detail_and_keeps_the_scale() {
     let samples: Vec<(i64, &str)> = (0..10_800).map(|second| (second, if second == 9_000 { "9" } else { "1" })).collect();
     let data = Data::Series { series: vec![series("broker-a", &samples)] };
     let query = range("up");
-    let whole = Asked { step_secs: Some(1), ..asked(&query) };
+    let whole = ChartParams { step_secs: Some(1), ..params(&query) };
     let near = Some(Window { start: START.plus_secs(600), end: START.plus_secs(900) });
-    let (far, close) = (draw(&data, &whole), draw(&data, &Asked { near, ..whole }));
+    let (far, close) = (draw(&data, &whole), draw(&data, &ChartParams { near, ..whole }));
     let within = |option: &Value| {
         let at = |point: &Value| point[0].as_i64().unwrap() / 1_000 - START.secs();
         option["series"][0]["data"].as_array().unwrap().iter().filter(|point| (600..=900).contains(&at(point))).count()
@@ -456,22 +459,22 @@ fn a_part_that_is_looked_at_has_the_points_that_had_no_room_and_the_scale_stays(
 }
 
 #[test]
-fn bars_name_their_window_unless_the_query_has_its_own_and_promise_no_mark() {
+fn bar_captions_show_the_applied_window_and_omitted_values() {
     let columns = [("broker", ColumnRole::Key), ("p99", ColumnRole::Value)];
     let row = |name: &str, p99: &str| vec![Cell::Text(name.into()), Cell::Number(Number::parse(p99).unwrap())];
     let data = table(&columns, vec![row("a", "7500"), row("b", "NaN")]);
-    let below = |time_field: &str| {
+    let caption = |time_field: &str| {
         let ask = Ask::QueryDsl { index: "requests".into(), text: "{}".into(), time_field: time_field.into() };
         let query = Query { ask, window: window() };
-        draw(&data, &asked(&query))["xAxis"]["name"].as_str().unwrap().to_owned()
+        draw(&data, &params(&query))["xAxis"]["name"].as_str().unwrap().to_owned()
     };
-    assert_eq!(below("@timestamp"), "p99, ms, 10 Sep 2026 13:00:00 to 16:00:00 UTC; not drawn: 1 value that is NaN or infinite");
-    assert_eq!(below(""), "p99, ms; not drawn: 1 value that is NaN or infinite");
+    assert_eq!(caption("@timestamp"), "p99, ms, 10 Sep 2026 13:00:00 to 16:00:00 UTC; not drawn: 1 value that is NaN or infinite");
+    assert_eq!(caption(""), "p99, ms; not drawn: 1 value that is NaN or infinite");
 }
 
 /// Protanopia and deuteranopia by Machado, Oliveira and Fernandes 2009, distances by CIE 1976.
 #[test]
-fn the_first_eight_colours_differ_for_readers_who_see_no_red_or_no_green() {
+fn the_first_eight_colours_differ_under_red_green_colour_blindness() {
     const NO_RED: [[f64; 3]; 3] =
         [[0.152_286, 1.052_583, -0.204_868], [0.114_503, 0.786_281, 0.099_216], [-0.003_882, -0.048_116, 1.051_998]];
     const NO_GREEN: [[f64; 3]; 3] =
@@ -480,11 +483,12 @@ fn the_first_eight_colours_differ_for_readers_who_see_no_red_or_no_green() {
     let times = |matrix: [[f64; 3]; 3], by: [f64; 3]| {
         matrix.map(|row| row.iter().zip(by).map(|(one, other)| one * other).sum::<f64>().clamp(0.0, 1.0))
     };
-    let seen = |hex: &str, eye: [[f64; 3]; 3]| {
+    let seen = |hex: &str, deficiency: [[f64; 3]; 3]| {
         let part = |from: usize| f64::from(u8::from_str_radix(&hex[from..from + 2], 16).unwrap()) / 255.0;
         let linear =
             [1, 3, 5].map(|from| if part(from) <= 0.040_45 { part(from) / 12.92 } else { ((part(from) + 0.055) / 1.055).powf(2.4) });
-        let [x, y, z] = times(XYZ, times(eye, linear)).map(|part| if part > 0.008_856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 });
+        let [x, y, z] =
+            times(XYZ, times(deficiency, linear)).map(|part| if part > 0.008_856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 });
         [116.0 * y - 16.0, 500.0 * (x - y), 200.0 * (y - z)]
     };
     let tokens = include_str!("../../style/tokens.css");
@@ -492,10 +496,11 @@ fn the_first_eight_colours_differ_for_readers_who_see_no_red_or_no_green() {
         let colours: Vec<&str> = (1..=8)
             .map(|number| tokens.split(&format!("--series-{number}: light-dark(")).nth(1).unwrap()[..16].split(", ").nth(theme).unwrap())
             .collect();
-        for eye in [NO_RED, NO_GREEN] {
-            for (place, one) in colours.iter().enumerate() {
-                for other in &colours[place + 1..] {
-                    let apart: f64 = seen(one, eye).iter().zip(seen(other, eye)).map(|(one, other)| (one - other).powi(2)).sum();
+        for deficiency in [NO_RED, NO_GREEN] {
+            for (index, one) in colours.iter().enumerate() {
+                for other in &colours[index + 1..] {
+                    let apart: f64 =
+                        seen(one, deficiency).iter().zip(seen(other, deficiency)).map(|(one, other)| (one - other).powi(2)).sum();
                     assert!(apart.sqrt() > 9.0, "{one} and {other} are {:.1} apart", apart.sqrt());
                 }
             }
@@ -504,13 +509,13 @@ fn the_first_eight_colours_differ_for_readers_who_see_no_red_or_no_green() {
 }
 
 #[test]
-fn moments_that_cite_the_evidence_stand_on_its_chart_of_time_alone() {
+fn annotations_appear_only_on_time_charts() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    let noted = [
-        Noted { id: "M-3".parse().unwrap(), at: START.plus_secs(60), until: None, series: String::new() },
-        Noted { id: "M-4".parse().unwrap(), at: START, until: Some(START.plus_secs(120)), series: String::new() },
+    let annotation = [
+        Annotation { id: "M-3".parse().unwrap(), at: START.plus_secs(60), until: None, series: String::new() },
+        Annotation { id: "M-4".parse().unwrap(), at: START, until: Some(START.plus_secs(120)), series: String::new() },
     ];
-    let drawn: Value = serde_json::from_str(&with_noted(option(&over_time).to_string(), &noted, 0)).unwrap();
+    let drawn: Value = serde_json::from_str(&with_annotations(option(&over_time).to_string(), &annotation, 0)).unwrap();
     let first = &drawn["series"][0];
     assert_eq!(
         (&first["markLine"]["data"][0]["name"], &first["markLine"]["data"][0]["xAxis"]),
@@ -518,17 +523,21 @@ fn moments_that_cite_the_evidence_stand_on_its_chart_of_time_alone() {
     );
     assert_eq!(first["markArea"]["data"].as_array().unwrap().last().unwrap()[0]["name"], "M-4");
     let bars = option(&Data::Series { series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])] }).to_string();
-    assert_eq!(with_noted(bars.clone(), &noted, 0), bars);
+    assert_eq!(with_annotations(bars.clone(), &annotation, 0), bars);
 }
 
 #[test]
 fn marks_too_close_for_their_labels_share_one() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    let noted =
-        |id: &str, minute: i64| Noted { id: id.parse().unwrap(), at: START.plus_secs(minute * 60), until: None, series: String::new() };
+    let annotation = |id: &str, minute: i64| Annotation {
+        id: id.parse().unwrap(),
+        at: START.plus_secs(minute * 60),
+        until: None,
+        series: String::new(),
+    };
     // Three hours span about 750 pixels, so the first two marks are 20 apart: less than a label.
-    let marks = [noted("M-24", 65), noted("M-14", 60), noted("A-1", 120)];
-    let drawn: Value = serde_json::from_str(&with_noted(option(&over_time).to_string(), &marks, 5)).unwrap();
+    let marks = [annotation("M-24", 65), annotation("M-14", 60), annotation("A-1", 120)];
+    let drawn: Value = serde_json::from_str(&with_annotations(option(&over_time).to_string(), &marks, 5)).unwrap();
     let labels: Vec<&Value> = (0..3).map(|mark| &drawn["series"][0]["markLine"]["data"][mark]["label"]).collect();
     assert_eq!([&labels[1]["formatter"], &labels[2]["formatter"]], [&json!("M-14, M-24"), &json!("A-1")]);
     assert!(drawn["xAxis"]["name"].as_str().unwrap().ends_with("; not drawn: 5 further marks"), "{}", drawn["xAxis"]["name"]);
@@ -536,20 +545,21 @@ fn marks_too_close_for_their_labels_share_one() {
 }
 
 #[test]
-fn a_mark_out_of_sight_takes_no_label_with_it() {
+fn an_off_screen_mark_does_not_absorb_a_visible_label() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    let noted = |id: &str, secs: i64| Noted { id: id.parse().unwrap(), at: START.plus_secs(secs), until: None, series: String::new() };
-    let marks = [noted("M-1", -3_600), noted("M-7", 60)];
-    let drawn: Value = serde_json::from_str(&with_noted(option(&over_time).to_string(), &marks, 0)).unwrap();
+    let annotation =
+        |id: &str, secs: i64| Annotation { id: id.parse().unwrap(), at: START.plus_secs(secs), until: None, series: String::new() };
+    let marks = [annotation("M-1", -3_600), annotation("M-7", 60)];
+    let drawn: Value = serde_json::from_str(&with_annotations(option(&over_time).to_string(), &marks, 0)).unwrap();
     assert_eq!(drawn["series"][0]["markLine"]["data"][1]["label"]["formatter"], "M-7");
 }
 
 #[test]
-fn a_moment_rings_the_sample_it_was_noted_on() {
+fn an_annotation_circles_its_sample() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")]), series("broker-b", &[(0, "7"), (60, "8")])] };
-    let noted = |series: &str| Noted { id: "M-3".parse().unwrap(), at: START.plus_secs(60), until: None, series: series.into() };
+    let annotation = |series: &str| Annotation { id: "M-3".parse().unwrap(), at: START.plus_secs(60), until: None, series: series.into() };
     let rings = |series: &str| -> Value {
-        let drawn: Value = serde_json::from_str(&with_noted(option(&data).to_string(), &[noted(series)], 0)).unwrap();
+        let drawn: Value = serde_json::from_str(&with_annotations(option(&data).to_string(), &[annotation(series)], 0)).unwrap();
         drawn["series"].as_array().unwrap().iter().map(|one| one["markPoint"]["data"][0]["coord"].clone()).collect()
     };
     assert_eq!(rings("broker-b"), json!([null, [START.plus_secs(60).millis(), 8.0]]));
@@ -557,11 +567,11 @@ fn a_moment_rings_the_sample_it_was_noted_on() {
 }
 
 #[test]
-fn charts_of_time_are_compared_on_one_clock() {
+fn the_time_range_can_be_overridden() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    let clock = Window { start: START.plus_secs(-600), end: START.plus_secs(30) };
+    let range = Window { start: START.plus_secs(-600), end: START.plus_secs(30) };
     let axis = |option: String| serde_json::from_str::<Value>(&option).unwrap()["xAxis"].clone();
-    let moved = axis(on_clock(option(&over_time).to_string(), Some(clock)));
-    assert_eq!((&moved["min"], &moved["max"]), (&json!(clock.start.millis()), &json!(clock.end.millis())));
-    assert_eq!(axis(on_clock(option(&over_time).to_string(), None)), option(&over_time)["xAxis"]);
+    let moved = axis(with_time_range(option(&over_time).to_string(), Some(range)));
+    assert_eq!((&moved["min"], &moved["max"]), (&json!(range.start.millis()), &json!(range.end.millis())));
+    assert_eq!(axis(with_time_range(option(&over_time).to_string(), None)), option(&over_time)["xAxis"]);
 }

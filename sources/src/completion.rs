@@ -2,14 +2,14 @@
 
 use super::Target;
 use crate::clock::Clock;
-use crate::config::Reach;
+use crate::config::Connection;
 use crate::drivers::HttpResponse;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
 use evidence::time::Micros;
 use evidence::{promql, transport};
 use serde::{Deserialize, Serialize};
 
-const FRESH_SECS: i64 = 60;
+const CACHE_TTL_SECS: i64 = 60;
 
 /// Large servers have hundreds of thousands of names.
 const MAX_ITEMS: usize = 10_000;
@@ -19,7 +19,7 @@ const MAX_CACHED: usize = 64;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "about", rename_all = "snake_case")]
-pub enum HelpAsk {
+pub enum CompletionRequest {
     MetricNames,
     /// Kafka metrics only, which a truncated list of all metrics may miss.
     KafkaNames,
@@ -41,27 +41,27 @@ pub enum HelpAsk {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HelpItem {
+pub struct CompletionItem {
     pub name: String,
     /// Type and description; may be empty.
     pub detail: String,
 }
 
-pub(super) struct Cached {
+pub(super) struct CacheEntry {
     at: Micros,
-    items: Vec<HelpItem>,
+    items: Vec<CompletionItem>,
 }
 
-pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result<Vec<HelpItem>, Reason> {
+pub(super) async fn complete(target: &Target, clock: &Clock, kind: CompletionRequest) -> Result<Vec<CompletionItem>, Reason> {
     let driver = target.driver();
-    let request = driver.build_completion_request(&target.config, &ask)?;
-    if let Reach::Recorded(_) = &target.config.reach {
-        return Ok(recorded(target, &ask));
+    let request = driver.build_completion_request(&target.config, &kind)?;
+    if let Connection::Recorded(_) = &target.config.reach {
+        return Ok(list_recorded_names(target, &kind));
     }
     let stressed = target.config.policy.stressed;
-    let known = target.with_help(|cache| cache.get(&ask).map(|cached| (cached.at, cached.items.clone())));
-    if let Some((at, items)) = &known
-        && (stressed || clock.now() < at.plus_secs(FRESH_SECS))
+    let cached_items = target.with_completions(|cache| cache.get(&kind).map(|cached| (cached.at, cached.items.clone())));
+    if let Some((at, items)) = &cached_items
+        && (stressed || clock.now() < at.plus_secs(CACHE_TTL_SECS))
     {
         return Ok(items.clone());
     }
@@ -69,56 +69,56 @@ pub(super) async fn help(target: &Target, clock: &Clock, ask: HelpAsk) -> Result
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| !stressed) else {
         return Err(reason("stressed", format!("{name} is stressed; nothing is asked of it for completion"), "Write the query by hand."));
     };
-    let Some(_ticket) = target.lane.try_enter() else {
+    let Some(_ticket) = target.queue.try_enter() else {
         // Serve stale names while queries use all permits.
         let busy = || reason("busy", format!("{name} is busy with queries"), "Write the query by hand, or wait.");
-        return known.map(|(_, items)| items).ok_or_else(busy);
+        return cached_items.map(|(_, items)| items).ok_or_else(busy);
     };
     let fetched = fetcher.fetch(&request).await;
     if let Some(failure) = &fetched.failure {
-        return Err(reason_of(transport::reading(name, failure)));
+        return Err(into_reason(transport::reading(name, failure)));
     }
     let (status, media_type) = (fetched.status.unwrap_or(0), fetched.media_type);
     let reading = {
-        let (ask, body) = (ask.clone(), fetched.body);
+        let (kind, body) = (kind.clone(), fetched.body);
         tokio::task::spawn_blocking(move || {
-            driver.parse_completions(&ask, HttpResponse { status, media_type: Some(media_type.as_str()), body: &body })
+            driver.parse_completions(&kind, HttpResponse { status, media_type: Some(media_type.as_str()), body: &body })
         })
         .await
     };
     let reading =
         reading.map_err(|_| reason("reader_failed", format!("the list of {name} could not be read"), "Write the query by hand."))?;
     if reading.outcome == Outcome::CouldNotAsk {
-        return Err(reason_of(reading));
+        return Err(into_reason(reading));
     }
-    let items = items_of(&ask, reading.data);
-    target.with_help(|cache| {
+    let items = to_items(&kind, reading.data);
+    target.with_completions(|cache| {
         if cache.len() >= MAX_CACHED {
             cache.clear();
         }
-        cache.insert(ask, Cached { at: clock.now(), items: items.clone() });
+        cache.insert(kind, CacheEntry { at: clock.now(), items: items.clone() });
     });
     Ok(items)
 }
 
-fn items_of(ask: &HelpAsk, data: Data) -> Vec<HelpItem> {
+fn to_items(kind: &CompletionRequest, data: Data) -> Vec<CompletionItem> {
     // Old servers ignore the matcher and return all metrics.
-    let is_asked_for = |name: &String| *ask != HelpAsk::KafkaNames || name.to_ascii_lowercase().contains("kafka");
+    let is_requested = |name: &String| *kind != CompletionRequest::KafkaNames || name.to_ascii_lowercase().contains("kafka");
     match data {
         Data::Names { names } => {
-            names.into_iter().filter(is_asked_for).take(MAX_ITEMS).map(|name| HelpItem { name, detail: String::new() }).collect()
+            names.into_iter().filter(is_requested).take(MAX_ITEMS).map(|name| CompletionItem { name, detail: String::new() }).collect()
         }
         Data::Table(table) => {
             // Metadata columns are metric, type, unit and help. Field columns start with name and
             // type.
-            let details: &[usize] = if *ask == HelpAsk::Metadata { &[1, 3] } else { &[1] };
+            let details: &[usize] = if *kind == CompletionRequest::Metadata { &[1, 3] } else { &[1] };
             let text = |row: &[Cell], index: usize| match row.get(index) {
                 Some(Cell::Text(text)) => text.clone(),
                 _ => String::new(),
             };
             let item = |row: &Vec<Cell>| {
                 let parts: Vec<String> = details.iter().map(|index| text(row, *index)).filter(|part| !part.is_empty()).collect();
-                HelpItem { name: text(row, 0), detail: parts.join(": ") }
+                CompletionItem { name: text(row, 0), detail: parts.join(": ") }
             };
             table.rows.iter().take(MAX_ITEMS).map(item).collect()
         }
@@ -127,9 +127,9 @@ fn items_of(ask: &HelpAsk, data: Data) -> Vec<HelpItem> {
 }
 
 /// Lists the metric names used by a recording's queries.
-pub(super) fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
-    let Reach::Recorded(recording) = &target.config.reach else { return Vec::new() };
-    if !matches!(ask, HelpAsk::MetricNames | HelpAsk::KafkaNames) {
+pub(super) fn list_recorded_names(target: &Target, kind: &CompletionRequest) -> Vec<CompletionItem> {
+    let Connection::Recorded(recording) = &target.config.reach else { return Vec::new() };
+    if !matches!(kind, CompletionRequest::MetricNames | CompletionRequest::KafkaNames) {
         return Vec::new();
     }
     let answers = recording.answers().iter().filter(|answer| answer.source == target.config.name);
@@ -137,7 +137,7 @@ pub(super) fn recorded(target: &Target, ask: &HelpAsk) -> Vec<HelpItem> {
     let mut names: Vec<String> = answers.flat_map(|answer| used(answer.query.ask.text())).collect();
     names.sort();
     names.dedup();
-    names.into_iter().map(|name| HelpItem { name, detail: "in a recorded query".to_owned() }).collect()
+    names.into_iter().map(|name| CompletionItem { name, detail: "in a recorded query".to_owned() }).collect()
 }
 
 pub(super) fn unsupported(source: &str) -> Reason {
@@ -148,6 +148,6 @@ pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {
     Reason { code: code.to_owned(), what, detail: String::new(), todo: todo.to_owned() }
 }
 
-pub(super) fn reason_of(reading: Reading) -> Reason {
+pub(super) fn into_reason(reading: Reading) -> Reason {
     reading.reason.unwrap_or_else(|| reason("unreachable", reading.headline.text, "Write the query by hand."))
 }

@@ -7,6 +7,9 @@ mod secret;
 
 pub use secret::Secret;
 
+#[doc(hidden)]
+pub use crate::compat::config::*;
+
 use crate::recording::{Recording, RecordingError};
 use evidence::query::SourceKind;
 use sha2::{Digest, Sha256};
@@ -31,7 +34,7 @@ pub struct SourceConfig {
     /// Unique. Shown to users and stored in events.
     pub name: String,
     pub kind: SourceKind,
-    pub reach: Reach,
+    pub reach: Connection,
     /// URLs of the source's web UIs, used to recognize pasted links. Outgoing links use the first.
     pub ui_urls: Vec<Url>,
     /// The default index for searches; may be empty.
@@ -44,7 +47,7 @@ pub struct SourceConfig {
 }
 
 #[derive(Clone, Debug)]
-pub enum Reach {
+pub enum Connection {
     Live(Live),
     Recorded(Arc<Recording>),
 }
@@ -111,8 +114,8 @@ impl Policy {
     }
 
     /// Formats each limit as a label and a value.
-    pub fn in_words(&self) -> Vec<(String, String)> {
-        let mut words = vec![
+    pub fn describe_limits(&self) -> Vec<(String, String)> {
+        let mut limits = vec![
             ("queries at once".to_owned(), self.permits.to_string()),
             ("time limit".to_owned(), format!("{} s", self.timeout.as_secs())),
             ("longest window".to_owned(), self.max_window_hours.map_or_else(|| "any".to_owned(), |hours| format!("{hours} h"))),
@@ -121,9 +124,9 @@ impl Policy {
             ("largest answer".to_owned(), format!("{} MiB", self.max_body_mib)),
         ];
         if self.stressed {
-            words.push(("stressed".to_owned(), "one query at a time, no completion, no health checks".to_owned()));
+            limits.push(("stressed".to_owned(), "one query at a time, no completion, no health checks".to_owned()));
         }
-        words
+        limits
     }
 }
 
@@ -134,7 +137,7 @@ impl SourceConfig {
         Some(Self {
             name: recorded.name.clone(),
             kind: recorded.kind,
-            reach: Reach::Recorded(recording.clone()),
+            reach: Connection::Recorded(recording.clone()),
             ui_urls: Vec::new(),
             index: recorded.index.clone(),
             time_field: recorded.time_field.clone(),

@@ -7,7 +7,7 @@ mod search;
 
 use crate::config::SourceConfig;
 use crate::fetch::Request;
-use crate::{HelpAsk, NotSent, Offer};
+use crate::{CompletionRequest, Offer, QueryRejection};
 use evidence::query::{Query, SourceKind};
 use evidence::reading::{Reading, Reason};
 use evidence::time::Window;
@@ -35,10 +35,10 @@ pub(crate) trait SourceDriver: Sync {
     fn has_web_ui(&self) -> bool;
 
     /// Checks syntax and parameters. Runs before the shared window limit.
-    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), NotSent>;
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection>;
 
     /// Checks the expected size of the result. `sent` is the longest window of a single request.
-    fn check_result_size(&self, _source: &SourceConfig, _query: &Query, _sent: Window) -> Result<(), NotSent> {
+    fn check_result_size(&self, _source: &SourceConfig, _query: &Query, _sent: Window) -> Result<(), QueryRejection> {
         Ok(())
     }
 
@@ -64,7 +64,7 @@ pub(crate) trait SourceDriver: Sync {
     /// Extracts the product and version from the response to a health check.
     fn parse_version(&self, body: &[u8]) -> Option<String>;
 
-    fn build_completion_request(&self, source: &SourceConfig, kind: &HelpAsk) -> Result<Request, Reason>;
+    fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason>;
 
-    fn parse_completions(&self, kind: &HelpAsk, response: HttpResponse<'_>) -> Reading;
+    fn parse_completions(&self, kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading;
 }

@@ -1,11 +1,11 @@
 //! Query execution: queue, send, store the raw response and summarize it.
 
-use super::fetch::Fetched;
-use super::lane::{Entry, MAX_WAITING, NoPlace};
-use super::reading::{read_answer, summarise};
+use super::fetch::FetchResult;
+use super::queue::{EnqueueError, Entry, MAX_WAITING};
+use super::reading::{parse_response, summarize};
 use super::recording::RecordedSource;
-use super::{Inner, NotSent, Target, health, pieces, policy};
-use crate::config::Reach;
+use super::{Inner, QueryRejection, Target, health, pieces, policy};
+use crate::config::Connection;
 use evidence::query::Query;
 use evidence::reading::{Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
@@ -13,11 +13,11 @@ use evidence::transport::{self, Failure};
 use ledger::event::{BodyRef, Replayed};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
-use store::bodies::{Bodies, BodyError};
+use store::blobs::{BlobError, BlobStore};
 use tokio_util::sync::CancellationToken;
 
 #[derive(Clone, Debug)]
-pub struct AskRequest {
+pub struct QueryRequest {
     pub source: String,
     pub query: Query,
     /// The incident that stores the response.
@@ -31,7 +31,7 @@ pub struct AskRequest {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum QueryOutcome {
     /// The query ran. Its summary may still report a failure.
     Answered(Box<Answer>),
     Cancelled,
@@ -57,7 +57,7 @@ pub struct Answer {
 }
 
 /// A response captured for a recording.
-pub(super) struct RawAnswer {
+pub(super) struct CapturedResponse {
     pub source: RecordedSource,
     pub executed_at: Micros,
     pub took_us: i64,
@@ -67,10 +67,16 @@ pub(super) struct RawAnswer {
     pub reading: Reading,
 }
 
-pub(super) async fn ask(target: &Target, inner: &Inner, request: AskRequest, bodies: &dyn Bodies, cancel: CancellationToken) -> Asked {
+pub(super) async fn execute(
+    target: &Target,
+    inner: &Inner,
+    request: QueryRequest,
+    bodies: &dyn BlobStore,
+    cancel: CancellationToken,
+) -> QueryOutcome {
     // Check again, so that no caller can bypass the policy.
     if let Err(refused) = policy::check(&target.config, &request.query) {
-        return Asked::Refused(refused.reason);
+        return QueryOutcome::Refused(refused.reason);
     }
     let entry = Entry {
         ledger: request.ledger.clone(),
@@ -78,27 +84,27 @@ pub(super) async fn ask(target: &Target, inner: &Inner, request: AskRequest, bod
         stream: request.stream.clone(),
         since: inner.clock.now(),
     };
-    let mut ticket = match target.lane.enter(entry) {
+    let mut ticket = match target.queue.enter(entry) {
         Ok(ticket) => ticket,
-        Err(NoPlace::Closed) => return Asked::ServerStopped,
-        Err(NoPlace::Full) => {
+        Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
+        Err(EnqueueError::Full) => {
             let what = format!("{MAX_WAITING} queries wait for {} already", target.config.name);
             let todo = "Wait until some have ended, or cancel some. Nothing was sent.";
-            return Asked::Refused(NotSent::new("line_full", what, "", todo).reason);
+            return QueryOutcome::Refused(QueryRejection::new("line_full", what, "", todo).reason);
         }
     };
     let run = async {
         ticket.turn().await;
         run(target, inner, &request, bodies).await
     };
-    let asked = tokio::select! {
+    let outcome = tokio::select! {
         biased;
-        () = cancel.cancelled() => Asked::Cancelled,
-        () = inner.stopping.cancelled() => Asked::ServerStopped,
-        answer = run => Asked::Answered(Box::new(answer)),
+        () = cancel.cancelled() => QueryOutcome::Cancelled,
+        () = inner.stopping.cancelled() => QueryOutcome::ServerStopped,
+        answer = run => QueryOutcome::Answered(Box::new(answer)),
     };
-    match &asked {
-        Asked::Answered(answer) => tracing::info!(
+    match &outcome {
+        QueryOutcome::Answered(answer) => tracing::info!(
             source = target.config.name,
             ledger = %request.ledger,
             evidence = request.evidence,
@@ -109,10 +115,10 @@ pub(super) async fn ask(target: &Target, inner: &Inner, request: AskRequest, bod
         ),
         ended => tracing::info!(source = target.config.name, evidence = request.evidence, who = %request.who, ?ended, "query ended"),
     }
-    asked
+    outcome
 }
 
-async fn run(target: &Target, inner: &Inner, request: &AskRequest, bodies: &dyn Bodies) -> Answer {
+async fn run(target: &Target, inner: &Inner, request: &QueryRequest, bodies: &dyn BlobStore) -> Answer {
     let executed_at = inner.clock.now();
     let started = Instant::now();
     let mut answer = Answer {
@@ -124,10 +130,10 @@ async fn run(target: &Target, inner: &Inner, request: &AskRequest, bodies: &dyn 
         source_build: target.health().build,
         replayed: None,
     };
-    let kept = match &target.config.reach {
-        Reach::Live(_) if request.query.pieces().len() > 1 => pieces::fetch_and_keep(target, request, bodies, started).await,
-        Reach::Live(_) => fetch_and_keep(target, request, bodies, started).await,
-        Reach::Recorded(recording) => match recording.find(&target.config.name, &request.query) {
+    let stored = match &target.config.reach {
+        Connection::Live(_) if request.query.pieces().len() > 1 => pieces::fetch_and_store(target, request, bodies, started).await,
+        Connection::Live(_) => fetch_and_store(target, request, bodies, started).await,
+        Connection::Recorded(recording) => match recording.find(&target.config.name, &request.query) {
             Some(recorded) => {
                 let source = recording.sources().iter().find(|source| source.name == recorded.source);
                 let source_build = source.map_or_else(String::new, |source| source.build.clone());
@@ -135,8 +141,8 @@ async fn run(target: &Target, inner: &Inner, request: &AskRequest, bodies: &dyn 
                 answer.replayed = Some(Replayed { recorded_at: recorded.recorded_at, source_build });
                 let body = recorded.body.clone().into_bytes();
                 let (status, media_type) = (Some(recorded.status), recorded.media_type.clone());
-                let fetched = Fetched { status, media_type, date: None, body, failure: None };
-                keep(fetched, request, bodies, recorded.took_us).await
+                let fetched = FetchResult { status, media_type, date: None, body, failure: None };
+                store_response(fetched, request, bodies, recorded.took_us).await
             }
             None => {
                 answer.summary = recording.not_recorded(&target.config.name, &request.query).summary();
@@ -144,24 +150,24 @@ async fn run(target: &Target, inner: &Inner, request: &AskRequest, bodies: &dyn 
             }
         },
     };
-    let kept = match kept {
-        Ok(kept) => kept,
+    let stored = match stored {
+        Ok(stored) => stored,
         Err(error) => {
             answer.took_us = micros_since(started);
-            answer.summary = not_kept(&error).summary();
+            answer.summary = storage_failure(&error).summary();
             return answer;
         }
     };
-    answer.raw = kept.raw;
-    answer.took_us = kept.took_us;
-    answer.status = kept.fetched.status;
-    (answer.summary, _) = read_elsewhere(target, request, &request.query, kept.fetched).await;
-    answer.summary.remarks.extend(kept.remark);
+    answer.raw = stored.raw;
+    answer.took_us = stored.took_us;
+    answer.status = stored.fetched.status;
+    (answer.summary, _) = summarize_in_background(target, request, &request.query, stored.fetched).await;
+    answer.summary.remarks.extend(stored.remark);
     answer
 }
 
-pub(super) struct Kept {
-    fetched: Fetched,
+pub(super) struct StoredResponse {
+    fetched: FetchResult,
     raw: Option<BodyRef>,
     took_us: i64,
     /// Explains why a split query is incomplete.
@@ -169,65 +175,80 @@ pub(super) struct Kept {
 }
 
 /// Streams a live response to disk as it arrives.
-async fn fetch_and_keep(target: &Target, request: &AskRequest, bodies: &dyn Bodies, started: Instant) -> Result<Kept, BodyError> {
-    let (Some(fetcher), Some(message)) = (&target.fetcher, target.driver().build_request(&request.query)) else {
-        return Ok(Kept { fetched: nothing_to_send(), raw: None, took_us: 0, remark: None });
+async fn fetch_and_store(
+    target: &Target,
+    request: &QueryRequest,
+    bodies: &dyn BlobStore,
+    started: Instant,
+) -> Result<StoredResponse, BlobError> {
+    let (Some(fetcher), Some(http_request)) = (&target.fetcher, target.driver().build_request(&request.query)) else {
+        return Ok(StoredResponse { fetched: invalid_request(), raw: None, took_us: 0, remark: None });
     };
-    let mut opened = fetcher.open(&message).await;
-    let Some(media_type) = opened.media_type() else {
-        return Ok(Kept { fetched: opened.finish(), raw: None, took_us: micros_since(started), remark: None });
+    let mut pending = fetcher.open(&http_request).await;
+    let Some(media_type) = pending.media_type() else {
+        return Ok(StoredResponse { fetched: pending.finish(), raw: None, took_us: micros_since(started), remark: None });
     };
     let mut writer = bodies.begin(&request.ledger, media_type).await?;
-    while let Some(chunk) = opened.next_chunk().await {
+    while let Some(chunk) = pending.next_chunk().await {
         writer.write(&chunk).await?;
     }
-    let fetched = opened.finish();
+    let fetched = pending.finish();
     let took_us = micros_since(started);
     if fetched.failure.is_none() {
         let raw = Some(writer.finish(false).await?.0);
-        return Ok(Kept { fetched, raw, took_us, remark: None });
+        return Ok(StoredResponse { fetched, raw, took_us, remark: None });
     }
     // Store only the start of an incomplete response. The partial blob may be as large as the
     // limit.
     drop(writer);
-    keep(fetched, request, bodies, took_us).await
+    store_response(fetched, request, bodies, took_us).await
 }
 
-pub(super) fn nothing_to_send() -> Fetched {
+pub(super) fn invalid_request() -> FetchResult {
     let failure = Some(Failure::Other("no request can be made of this query".to_owned()));
-    Fetched { status: None, media_type: String::new(), date: None, body: Vec::new(), failure }
+    FetchResult { status: None, media_type: String::new(), date: None, body: Vec::new(), failure }
 }
 
 /// Stores a buffered response, marked `cut` if incomplete.
-pub(super) async fn keep(fetched: Fetched, request: &AskRequest, bodies: &dyn Bodies, took_us: i64) -> Result<Kept, BodyError> {
+pub(super) async fn store_response(
+    fetched: FetchResult,
+    request: &QueryRequest,
+    bodies: &dyn BlobStore,
+    took_us: i64,
+) -> Result<StoredResponse, BlobError> {
     let cut = fetched.failure.is_some();
     if cut && fetched.body.is_empty() {
-        return Ok(Kept { fetched, raw: None, took_us, remark: None });
+        return Ok(StoredResponse { fetched, raw: None, took_us, remark: None });
     }
     let mut writer = bodies.begin(&request.ledger, &fetched.media_type).await?;
     writer.write(&fetched.body).await?;
     let raw = Some(writer.finish(cut).await?.0);
-    Ok(Kept { fetched, raw, took_us, remark: None })
+    Ok(StoredResponse { fetched, raw, took_us, remark: None })
 }
 
 /// Parses on a blocking thread, because large responses take seconds.
-pub(super) async fn read_elsewhere(target: &Target, request: &AskRequest, query: &Query, fetched: Fetched) -> (Summary, Fetched) {
+pub(super) async fn summarize_in_background(
+    target: &Target,
+    request: &QueryRequest,
+    query: &Query,
+    fetched: FetchResult,
+) -> (Summary, FetchResult) {
     if let Some(failure) = &fetched.failure {
         return (transport::reading(&target.config.name, failure).summary(), fetched);
     }
     let (query, max_series) = (query.clone(), target.config.policy.max_series);
     let reading = tokio::task::spawn_blocking(move || {
-        (summarise(&query, fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body, max_series), fetched)
+        (summarize(&query, fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body, max_series), fetched)
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
         let what = "the answer came, but this server failed to read it";
         let todo = "Look at the raw answer, which is kept. Please report this.";
-        (Reading::could_not_ask("reader_failed", what, "", todo).summary(), nothing_to_send())
+        (Reading::could_not_ask("reader_failed", what, "", todo).summary(), invalid_request())
     })
 }
 
-fn not_kept(error: &BodyError) -> Reading {
+fn storage_failure(error: &BlobError) -> Reading {
     tracing::error!(%error, cause = ?std::error::Error::source(error), "an answer could not be kept");
     let todo = "Look at the space and the rights of this server's data folder, then run it again.";
     Reading::could_not_ask("not_kept", "the answer came, but could not be stored", error.to_string(), todo)
@@ -238,34 +259,39 @@ pub(super) fn micros_since(started: Instant) -> i64 {
 }
 
 /// Queries a live source without storing the response.
-pub(super) async fn ask_for_recording(target: &Target, inner: &Inner, query: &Query) -> Result<RawAnswer, NotSent> {
+pub(super) async fn fetch_for_recording(target: &Target, inner: &Inner, query: &Query) -> Result<CapturedResponse, QueryRejection> {
     policy::check(&target.config, query)?;
     if query.pieces().len() > 1 {
-        return Err(NotSent::new("recording", "a query in pieces is not recorded", "", "Record its pieces as queries of their own."));
+        return Err(QueryRejection::new(
+            "recording",
+            "a query in pieces is not recorded",
+            "",
+            "Record its pieces as queries of their own.",
+        ));
     }
-    let (Some(fetcher), Some(message)) = (&target.fetcher, target.driver().build_request(query)) else {
+    let (Some(fetcher), Some(http_request)) = (&target.fetcher, target.driver().build_request(query)) else {
         let what = format!("{} is a recording itself", target.config.name);
-        return Err(NotSent::new("recording", what, "", "Record from a source that is really asked."));
+        return Err(QueryRejection::new("recording", what, "", "Record from a source that is really asked."));
     };
     let build = match target.health().build {
         Some(build) => Some(build),
         None => health::probe(target, &inner.clock).await.build,
     };
     // Recording is sequential, so it needs a permit but no queue position.
-    let Some(_ticket) = target.lane.try_enter() else {
+    let Some(_ticket) = target.queue.try_enter() else {
         let what = format!("{} is busy with other queries", target.config.name);
-        return Err(NotSent::new("busy", what, "", "Record when nobody else asks it."));
+        return Err(QueryRejection::new("busy", what, "", "Record when nobody else asks it."));
     };
     let executed_at = inner.clock.now();
     let started = Instant::now();
-    let fetched = fetcher.fetch(&message).await;
+    let fetched = fetcher.fetch(&http_request).await;
     let took_us = micros_since(started);
     let reading = match &fetched.failure {
         Some(failure) => transport::reading(&target.config.name, failure),
-        None => read_answer(query, fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body, target.config.policy.max_series),
+        None => parse_response(query, fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body, target.config.policy.max_series),
     };
     let config = &target.config;
-    Ok(RawAnswer {
+    Ok(CapturedResponse {
         source: RecordedSource {
             name: config.name.clone(),
             kind: config.kind,

@@ -17,7 +17,7 @@ use url::Url;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How much of an incomplete response is retained.
-pub(super) const KEPT_OF_CUT: usize = 65_536;
+pub(super) const MAX_PARTIAL_BYTES: usize = 65_536;
 
 /// Paths are relative to the source's base URL.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,7 +28,7 @@ pub(super) enum Request {
 }
 
 #[derive(Debug)]
-pub(super) struct Fetched {
+pub(super) struct FetchResult {
     /// `None` if no response arrived.
     pub status: Option<u16>,
     pub media_type: String,
@@ -40,14 +40,14 @@ pub(super) struct Fetched {
 }
 
 /// A response whose body is still being read.
-pub(super) struct Opened<'a> {
+pub(super) struct PendingResponse<'a> {
     fetcher: &'a Fetcher,
     /// `None` once there is nothing left to read.
     response: Option<Response>,
-    fetched: Fetched,
+    fetched: FetchResult,
 }
 
-impl Opened<'_> {
+impl PendingResponse<'_> {
     /// `None` if there is no body to read.
     pub fn media_type(&self) -> Option<&str> {
         self.response.as_ref().map(|_| self.fetched.media_type.as_str())
@@ -73,9 +73,9 @@ impl Opened<'_> {
         None
     }
 
-    pub fn finish(mut self) -> Fetched {
+    pub fn finish(mut self) -> FetchResult {
         if self.fetched.failure.is_some() {
-            self.fetched.body.truncate(KEPT_OF_CUT);
+            self.fetched.body.truncate(MAX_PARTIAL_BYTES);
             self.fetched.body.shrink_to_fit();
         }
         self.fetched
@@ -94,14 +94,14 @@ pub(super) struct Fetcher {
 
 impl Fetcher {
     pub fn new(config: &SourceConfig, live: &Live) -> Result<Self, ConfigError> {
-        let wrong = |source| ConfigError::Client { name: config.name.clone(), source };
+        let client_error = |source| ConfigError::Client { name: config.name.clone(), source };
         let mut builder = Client::builder()
             .user_agent(concat!("inquest/", env!("CARGO_PKG_VERSION")))
             .no_proxy()
             .redirect(redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT);
         if let Some(pem) = &live.ca_pem {
-            builder = builder.tls_certs_only(Certificate::from_pem_bundle(pem).map_err(wrong)?);
+            builder = builder.tls_certs_only(Certificate::from_pem_bundle(pem).map_err(client_error)?);
         } else if live.url.scheme() == "http" {
             // Plain HTTP must work on hosts without root certificates.
             builder = builder.tls_certs_only([]);
@@ -112,7 +112,7 @@ impl Fetcher {
         builder = builder.default_headers(live.headers.iter().filter_map(header).collect());
         let Policy { timeout, .. } = config.policy;
         Ok(Self {
-            client: builder.build().map_err(wrong)?,
+            client: builder.build().map_err(client_error)?,
             base: live.url.clone(),
             auth: live.auth.clone(),
             timeout,
@@ -121,31 +121,31 @@ impl Fetcher {
     }
 
     /// Sends a request and waits for the response headers. Failures are reported by `finish`.
-    pub async fn open(&self, request: &Request) -> Opened<'_> {
-        let mut fetched = Fetched { status: None, media_type: String::new(), date: None, body: Vec::new(), failure: None };
+    pub async fn open(&self, request: &Request) -> PendingResponse<'_> {
+        let mut fetched = FetchResult { status: None, media_type: String::new(), date: None, body: Vec::new(), failure: None };
         let response = match self.send(request).await {
             Ok(response) => response,
             Err(error) => {
                 fetched.failure = Some(self.classify(&error));
-                return Opened { fetcher: self, response: None, fetched };
+                return PendingResponse { fetcher: self, response: None, fetched };
             }
         };
         let status = response.status();
         fetched.status = Some(status.as_u16());
-        fetched.media_type = text_of(response.headers(), CONTENT_TYPE.as_str());
-        fetched.date = httpdate::parse_http_date(&text_of(response.headers(), DATE.as_str())).ok();
+        fetched.media_type = header_text(response.headers(), CONTENT_TYPE.as_str());
+        fetched.date = httpdate::parse_http_date(&header_text(response.headers(), DATE.as_str())).ok();
         if status.is_redirection() && response.headers().contains_key(LOCATION) {
-            fetched.failure = Some(Failure::Redirected { to_host: self.target_of(&response) });
-            return Opened { fetcher: self, response: None, fetched };
+            fetched.failure = Some(Failure::Redirected { to_host: self.redirect_target(&response) });
+            return PendingResponse { fetcher: self, response: None, fetched };
         }
-        Opened { fetcher: self, response: Some(response), fetched }
+        PendingResponse { fetcher: self, response: Some(response), fetched }
     }
 
     /// Sends a request and buffers the response.
-    pub async fn fetch(&self, request: &Request) -> Fetched {
-        let mut opened = self.open(request).await;
-        while opened.next_chunk().await.is_some() {}
-        opened.finish()
+    pub async fn fetch(&self, request: &Request) -> FetchResult {
+        let mut pending = self.open(request).await;
+        while pending.next_chunk().await.is_some() {}
+        pending.finish()
     }
 
     async fn send(&self, request: &Request) -> Result<Response, reqwest::Error> {
@@ -162,7 +162,7 @@ impl Fetcher {
     fn build(&self, request: &Request) -> RequestBuilder {
         let builder = match request {
             Request::Get { path, params } => {
-                let mut url = self.address(path);
+                let mut url = self.build_url(path);
                 if !params.is_empty() {
                     url.query_pairs_mut().extend_pairs(params);
                 }
@@ -170,10 +170,10 @@ impl Fetcher {
             }
             Request::PostForm { path, params } => {
                 let form = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(params).finish();
-                self.client.post(self.address(path)).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(form)
+                self.client.post(self.build_url(path)).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(form)
             }
             Request::PostJson { path, body } => {
-                self.client.post(self.address(path)).header(CONTENT_TYPE, "application/json").body(body.to_string())
+                self.client.post(self.build_url(path)).header(CONTENT_TYPE, "application/json").body(body.to_string())
             }
         };
         let builder = builder.timeout(self.timeout);
@@ -193,15 +193,15 @@ impl Fetcher {
     }
 
     /// `path` is already percent-encoded, which [`Url::set_path`] preserves.
-    fn address(&self, path: &str) -> Url {
+    fn build_url(&self, path: &str) -> Url {
         let mut url = self.base.clone();
         url.set_path(&format!("{}{path}", self.base.path().trim_end_matches('/')));
         url
     }
 
     /// Returns only the host and path, because the query may contain a token.
-    fn target_of(&self, response: &Response) -> String {
-        let location = text_of(response.headers(), LOCATION.as_str());
+    fn redirect_target(&self, response: &Response) -> String {
+        let location = header_text(response.headers(), LOCATION.as_str());
         match response.url().join(&location) {
             Ok(url) => format!("{}{}", url.host_str().unwrap_or_default(), url.path()),
             Err(_) => "an address that is none".to_owned(),
@@ -213,38 +213,38 @@ impl Fetcher {
             let limit = if error.is_connect() { CONNECT_TIMEOUT.min(self.timeout) } else { self.timeout };
             return Failure::TimedOut { secs: limit.as_secs() };
         }
-        let words = words_of(error);
+        let detail = describe_error(error);
         if error.is_connect() {
             let mut causes = std::iter::successors(error.source(), |cause| (*cause).source());
             return match () {
-                () if words.contains("dns error") || words.contains("failed to lookup") => Failure::Dns(words),
-                () if causes.any(is_refusal) => Failure::Refused,
-                () if ["certificate", "tls", "ssl", "handshake", "InvalidContentType"].iter().any(|word| words.contains(word)) => {
-                    Failure::Tls(words)
+                () if detail.contains("dns error") || detail.contains("failed to lookup") => Failure::Dns(detail),
+                () if causes.any(is_connection_refused) => Failure::Refused,
+                () if ["certificate", "tls", "ssl", "handshake", "InvalidContentType"].iter().any(|word| detail.contains(word)) => {
+                    Failure::Tls(detail)
                 }
-                () => Failure::Other(words),
+                () => Failure::Other(detail),
             };
         }
-        if error.is_builder() { Failure::Other(words) } else { Failure::Closed(words) }
+        if error.is_builder() { Failure::Other(detail) } else { Failure::Closed(detail) }
     }
 }
 
-fn is_refusal(cause: &(dyn Error + 'static)) -> bool {
+fn is_connection_refused(cause: &(dyn Error + 'static)) -> bool {
     cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
 }
 
 /// Joins the error's causes, outermost first, without the URL.
-fn words_of(error: &reqwest::Error) -> String {
-    let mut words: Vec<String> = Vec::new();
+fn describe_error(error: &reqwest::Error) -> String {
+    let mut detail: Vec<String> = Vec::new();
     for cause in std::iter::successors(error.source(), |cause| (*cause).source()) {
         let text = cause.to_string();
-        if !words.iter().any(|word| word.contains(&text)) {
-            words.push(text);
+        if !detail.iter().any(|word| word.contains(&text)) {
+            detail.push(text);
         }
     }
-    words.join(": ")
+    detail.join(": ")
 }
 
-fn text_of(headers: &HeaderMap, name: &str) -> String {
+fn header_text(headers: &HeaderMap, name: &str) -> String {
     headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default().to_owned()
 }

@@ -1,9 +1,9 @@
 //! Health checks: reachability, version and clock skew.
 
 use super::Target;
-use super::fetch::Fetched;
+use super::fetch::FetchResult;
 use crate::clock::Clock;
-use crate::config::Reach;
+use crate::config::Connection;
 use crate::drivers::HttpResponse;
 use evidence::reading::Reason;
 use evidence::time::Micros;
@@ -43,14 +43,14 @@ impl Health {
 
 /// Checks a source's health. Returns the previous result if the source is busy or stressed.
 pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
-    if let Reach::Recorded(recording) = &target.config.reach {
+    if let Connection::Recorded(recording) = &target.config.reach {
         let recorded = recording.sources().iter().find(|source| source.name == target.config.name);
         let build = recorded.map(|source| source.build.clone()).filter(|build| !build.is_empty());
         let state = HealthState::Answers { millis: 0 };
         return target.set_health(Health { state, build, clock_skew_ms: None, checked_at: Some(clock.now()) });
     }
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| !target.config.policy.stressed) else { return target.health() };
-    let Some(_ticket) = target.lane.try_enter() else { return target.health() };
+    let Some(_ticket) = target.queue.try_enter() else { return target.health() };
     let driver = target.driver();
     let started = Instant::now();
     let mut fetched = fetcher.fetch(&driver.build_probe()).await;
@@ -62,7 +62,7 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     let millis = u32::try_from(started.elapsed().as_millis()).unwrap_or(u32::MAX);
     let now = clock.now();
     let before = target.health();
-    let state = match failure_of(target, &fetched) {
+    let state = match find_failure(target, &fetched) {
         None => HealthState::Answers { millis },
         Some(reason) => {
             let since = if let HealthState::Fails { since, .. } = before.state { since } else { now };
@@ -73,7 +73,7 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     target.set_health(Health { state, build: build.or(before.build), clock_skew_ms: skew(&fetched, now), checked_at: Some(now) })
 }
 
-fn failure_of(target: &Target, fetched: &Fetched) -> Option<Reason> {
+fn find_failure(target: &Target, fetched: &FetchResult) -> Option<Reason> {
     if let Some(failure) = &fetched.failure {
         return transport::reading(&target.config.name, failure).reason;
     }
@@ -81,7 +81,7 @@ fn failure_of(target: &Target, fetched: &Fetched) -> Option<Reason> {
     target.driver().find_probe_failure(HttpResponse { status, media_type, body: &fetched.body })
 }
 
-fn skew(fetched: &Fetched, now: Micros) -> Option<i64> {
+fn skew(fetched: &FetchResult, now: Micros) -> Option<i64> {
     let theirs = fetched.date?.duration_since(UNIX_EPOCH).ok()?;
     Some(i64::try_from(theirs.as_millis()).ok()?.saturating_sub(now.millis()))
 }

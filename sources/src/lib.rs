@@ -4,31 +4,36 @@
 //! queue. Autocompletion and health checks run only when a permit is free, and never on a stressed
 //! source. Failures become results with an explanation and are not retried.
 
-mod ask;
 pub mod clock;
+mod compat;
+mod completion;
 pub mod config;
 mod drivers;
+mod execute;
 mod fetch;
 mod health;
-mod help;
-mod lane;
 mod lookup;
 mod pieces;
 mod policy;
+mod queue;
 mod reading;
 pub mod recording;
 mod request;
 
-pub use ask::{Answer, AskRequest, Asked};
+pub use completion::{CompletionItem, CompletionRequest};
+pub use execute::{Answer, QueryOutcome, QueryRequest};
 pub use health::{Health, HealthState};
-pub use help::{HelpAsk, HelpItem};
 pub(crate) use lookup::LookupScope;
-pub use policy::{NotSent, Offer};
-pub use reading::read_answer;
-pub use request::RequestShown;
+pub use policy::{Offer, QueryRejection};
+pub use reading::parse_response;
+pub use request::RequestPreview;
+
+#[doc(hidden)]
+pub use crate::compat::root::*;
 
 use crate::clock::Clock;
-use crate::config::{ConfigError, Reach, SourceConfig};
+use crate::config::{ConfigError, Connection, SourceConfig};
+use completion::CacheEntry;
 use drivers::{SourceDriver, driver_for};
 use evidence::paste::KnownSource;
 use evidence::query::{Query, SourceKind};
@@ -36,20 +41,19 @@ use evidence::reading::Reason;
 use evidence::time::Micros;
 use fetch::Fetcher;
 use futures::future::join_all;
-use help::Cached;
-use lane::Lane;
 use ledger::id::{LedgerId, StreamKey};
+use queue::QueryQueue;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 use tokio_util::sync::CancellationToken;
 
-const PROBE_EVERY: Duration = Duration::from_secs(30);
+const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The grace period for cancelled queries during shutdown.
-const STOP_WITHIN: Duration = Duration::from_secs(2);
+const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// All configured sources. Cheap to clone.
 #[derive(Clone)]
@@ -67,9 +71,9 @@ struct Target {
     config: SourceConfig,
     /// `None` for a recording.
     fetcher: Option<Fetcher>,
-    lane: Arc<Lane>,
+    queue: Arc<QueryQueue>,
     health: Mutex<Health>,
-    help: Mutex<HashMap<HelpAsk, Cached>>,
+    completions: Mutex<HashMap<CompletionRequest, CacheEntry>>,
 }
 
 impl Target {
@@ -86,8 +90,8 @@ impl Target {
         health
     }
 
-    fn with_help<T>(&self, work: impl FnOnce(&mut HashMap<HelpAsk, Cached>) -> T) -> T {
-        work(&mut self.help.lock().unwrap_or_else(PoisonError::into_inner))
+    fn with_completions<T>(&self, work: impl FnOnce(&mut HashMap<CompletionRequest, CacheEntry>) -> T) -> T {
+        work(&mut self.completions.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
 
@@ -116,7 +120,7 @@ pub struct SourceCard {
 
 /// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Waiting {
+pub struct QueuedQuery {
     /// Users see only the queries of their own incident.
     pub ledger: LedgerId,
     /// The ID reserved for the result.
@@ -138,11 +142,11 @@ impl Sources {
         let _ = rustls::crypto::ring::default_provider().install_default();
         let target = |config: &SourceConfig| {
             let fetcher = match &config.reach {
-                Reach::Live(live) => Some(Fetcher::new(config, live)?),
-                Reach::Recorded(_) => None,
+                Connection::Live(live) => Some(Fetcher::new(config, live)?),
+                Connection::Recorded(_) => None,
             };
-            let lane = Lane::new(config.policy.permits);
-            Ok(Target { config: config.clone(), fetcher, lane, health: Mutex::new(Health::unknown()), help: Mutex::default() })
+            let queue = QueryQueue::new(config.policy.permits);
+            Ok(Target { config: config.clone(), fetcher, queue, health: Mutex::new(Health::unknown()), completions: Mutex::default() })
         };
         let targets = config.iter().map(target).collect::<Result<_, ConfigError>>()?;
         Ok(Self(Arc::new(Inner { targets, clock, stopping: CancellationToken::new() })))
@@ -170,17 +174,17 @@ impl Sources {
     /// Validates a query without sending it.
     ///
     /// # Errors
-    /// [`NotSent`] for an unknown source, a wrong language, a syntax error or an exceeded limit.
-    pub fn check(&self, source: &str, query: &Query) -> Result<(), NotSent> {
+    /// [`QueryRejection`] for an unknown source, a wrong language, a syntax error or an exceeded limit.
+    pub fn check(&self, source: &str, query: &Query) -> Result<(), QueryRejection> {
         policy::check(&self.target(source)?.config, query)
     }
 
     /// Queues and runs a query, storing the response in `bodies`. Dropping the future frees its
     /// slot.
-    pub async fn ask(&self, request: AskRequest, bodies: &dyn Bodies, cancel: CancellationToken) -> Asked {
+    pub async fn ask(&self, request: QueryRequest, bodies: &dyn BlobStore, cancel: CancellationToken) -> QueryOutcome {
         match self.target(&request.source) {
-            Ok(target) => ask::ask(target, &self.0, request, bodies, cancel).await,
-            Err(refused) => Asked::Refused(refused.reason),
+            Ok(target) => execute::execute(target, &self.0, request, bodies, cancel).await,
+            Err(refused) => QueryOutcome::Refused(refused.reason),
         }
     }
 
@@ -189,17 +193,17 @@ impl Sources {
     }
 
     /// Lists running and queued queries in order. Empty for an unknown source.
-    pub fn line_up(&self, source: &str) -> Vec<Waiting> {
-        self.target(source).map_or_else(|_| Vec::new(), |target| target.lane.line_up())
+    pub fn list_queue(&self, source: &str) -> Vec<QueuedQuery> {
+        self.target(source).map_or_else(|_| Vec::new(), |target| target.queue.list_queue())
     }
 
     /// Lists names for autocompletion, cached for 60 s.
     ///
     /// # Errors
     /// If the request is invalid, or the source is busy, stressed or failing.
-    pub async fn help(&self, source: &str, ask: HelpAsk) -> Result<Vec<HelpItem>, Reason> {
+    pub async fn complete(&self, source: &str, ask: CompletionRequest) -> Result<Vec<CompletionItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
-        help::help(target, &self.0.clock, ask).await
+        completion::complete(target, &self.0.clock, ask).await
     }
 
     /// Checks a source's health. Returns the previous result if the source is busy or stressed.
@@ -220,7 +224,7 @@ impl Sources {
 
     /// Checks all sources every 30 s until [`drain`](Self::drain). Spawn this once.
     pub async fn keep_probing(self) {
-        let mut ticks = tokio::time::interval(PROBE_EVERY);
+        let mut ticks = tokio::time::interval(PROBE_INTERVAL);
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             tokio::select! {
@@ -232,33 +236,38 @@ impl Sources {
     }
 
     /// `None` for recordings, unknown sources and invalid queries.
-    pub fn request_of(&self, source: &str, query: &Query) -> Option<RequestShown> {
+    pub fn preview_request(&self, source: &str, query: &Query) -> Option<RequestPreview> {
         request::show(&self.target(source).ok()?.config, query)
     }
 
     /// Rejects new queries and waits for pending ones. After `deadline`, they end with
-    /// [`Asked::ServerStopped`].
+    /// [`QueryOutcome::ServerStopped`].
     pub async fn drain(&self, deadline: Duration) {
         for target in &self.0.targets {
-            target.lane.close();
+            target.queue.close();
         }
-        let empty = || join_all(self.0.targets.iter().map(|target| target.lane.empty()));
+        let empty = || join_all(self.0.targets.iter().map(|target| target.queue.empty()));
         let in_time = tokio::time::timeout(deadline, empty()).await.is_ok();
         self.0.stopping.cancel();
-        if !in_time && tokio::time::timeout(STOP_WITHIN, empty()).await.is_err() {
+        if !in_time && tokio::time::timeout(CANCEL_TIMEOUT, empty()).await.is_err() {
             tracing::warn!("some queries did not end; the next start ends them in the record");
         }
     }
 
-    async fn ask_for_recording(&self, source: &str, query: &Query) -> Result<ask::RawAnswer, NotSent> {
-        ask::ask_for_recording(self.target(source)?, &self.0, query).await
+    async fn fetch_for_recording(&self, source: &str, query: &Query) -> Result<execute::CapturedResponse, QueryRejection> {
+        execute::fetch_for_recording(self.target(source)?, &self.0, query).await
     }
 
-    fn target(&self, source: &str) -> Result<&Target, NotSent> {
+    fn target(&self, source: &str) -> Result<&Target, QueryRejection> {
         self.0.targets.iter().find(|target| target.config.name == source).ok_or_else(|| {
             let names: Vec<&str> = self.0.targets.iter().map(|target| target.config.name.as_str()).collect();
             let detail = if names.is_empty() { "no source is configured".to_owned() } else { format!("configured: {}", names.join(", ")) };
-            NotSent::new("unknown_source", format!("there is no source \"{source}\""), detail, "Choose a configured source, or add one.")
+            QueryRejection::new(
+                "unknown_source",
+                format!("there is no source \"{source}\""),
+                detail,
+                "Choose a configured source, or add one.",
+            )
         })
     }
 }
@@ -270,12 +279,12 @@ fn card(target: &Target) -> SourceCard {
         name: config.name.clone(),
         kind: config.kind,
         languages: languages.iter().map(|name| (*name).to_owned()).collect(),
-        recording: matches!(config.reach, Reach::Recorded(_)),
+        recording: matches!(config.reach, Connection::Recorded(_)),
         index: config.index.clone(),
         time_field: config.time_field.clone(),
-        address: if let Reach::Live(live) = &config.reach { live.url.to_string() } else { String::new() },
+        address: if let Connection::Live(live) = &config.reach { live.url.to_string() } else { String::new() },
         ui_addresses: config.ui_urls.iter().map(ToString::to_string).collect(),
-        policy: config.policy.in_words(),
+        policy: config.policy.describe_limits(),
         max_points: config.policy.max_points,
         max_series: config.policy.max_series,
         health: target.health(),

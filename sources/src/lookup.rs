@@ -1,9 +1,9 @@
 //! Label lookups that prepare a query. A person asked for them, so unlike completion they wait in
 //! the queue and run on a stressed source.
 
+use super::completion::{CompletionRequest, into_reason, list_recorded_names, reason};
 use super::fetch::Request;
-use super::help::{HelpAsk, reason, reason_of, recorded};
-use super::lane::Entry;
+use super::queue::Entry;
 use super::{Sources, Target};
 use evidence::query::SourceKind;
 use evidence::reading::{Data, Outcome, Reason};
@@ -78,13 +78,13 @@ impl Sources {
             return Err(reason("wrong_language", format!("{source} has no metrics"), "Choose a stream with a Prometheus source.").into());
         }
         let Some(fetcher) = &target.fetcher else {
-            let items = if label == NAME_LABEL { recorded(target, &HelpAsk::KafkaNames) } else { Vec::new() };
+            let items = if label == NAME_LABEL { list_recorded_names(target, &CompletionRequest::KafkaNames) } else { Vec::new() };
             return Ok(items.into_iter().map(|item| item.name).collect());
         };
         let entry =
             Entry { ledger: scope.ledger.clone(), evidence: String::new(), stream: scope.stream.clone(), since: self.0.clock.now() };
         let unavailable = || reason("busy", format!("{source} is not accepting more queries"), "Try again shortly.");
-        let mut ticket = target.lane.enter(entry).map_err(|_| unavailable())?;
+        let mut ticket = target.queue.enter(entry).map_err(|_| unavailable())?;
         let request = build_request(target, scope.window, label, selectors);
         let fetch = async {
             ticket.turn().await;
@@ -92,7 +92,7 @@ impl Sources {
         };
         let fetched = self.0.stopping.run_until_cancelled(fetch).await.ok_or_else(unavailable)?;
         if let Some(failure) = &fetched.failure {
-            return Err(reason_of(transport::reading(source, failure)).into());
+            return Err(into_reason(transport::reading(source, failure)).into());
         }
         let parse = tokio::task::spawn_blocking(move || parse_values(fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body));
         parse
@@ -112,7 +112,7 @@ fn build_request(target: &Target, window: Window, label: &str, selectors: Vec<St
 fn parse_values(status: u16, media_type: &str, body: &[u8]) -> Result<Vec<String>, LookupError> {
     let reading = prometheus::read(prometheus::Endpoint::LabelValues, status, Some(media_type), body);
     if reading.outcome == Outcome::CouldNotAsk {
-        return Err(LookupError { is_rejected: matches!(status, 200 | 400 | 404 | 422 | 501), ..reason_of(reading).into() });
+        return Err(LookupError { is_rejected: matches!(status, 200 | 400 | 404 | 422 | 501), ..into_reason(reading).into() });
     }
     Ok(if let Data::Names { names } = reading.data { names } else { Vec::new() })
 }

@@ -1,31 +1,31 @@
 //! Range queries that are split into several requests and stored as one result.
 
 use super::Target;
-use super::ask::{AskRequest, Kept, keep, micros_since, nothing_to_send, read_elsewhere};
-use super::fetch::Fetched;
+use super::execute::{QueryRequest, StoredResponse, invalid_request, micros_since, store_response, summarize_in_background};
+use super::fetch::FetchResult;
 use evidence::query::Query;
 use evidence::reading::{Outcome, Remark, Summary};
 use evidence::transport::{self, Failure};
 use std::time::Instant;
-use store::bodies::{Bodies, BodyError};
+use store::blobs::{BlobError, BlobStore};
 
 /// Fetches the pieces in order and stores their responses in one blob, separated by newlines.
 ///
 /// Stops at the first failure, keeping the earlier pieces and adding a warning.
-pub(super) async fn fetch_and_keep(
+pub(super) async fn fetch_and_store(
     target: &Target,
-    request: &AskRequest,
-    bodies: &dyn Bodies,
+    request: &QueryRequest,
+    bodies: &dyn BlobStore,
     started: Instant,
-) -> Result<Kept, BodyError> {
+) -> Result<StoredResponse, BlobError> {
     let limit_bytes = target.config.policy.max_body_bytes();
     let pieces = request.query.pieces();
-    let mut whole: Option<Fetched> = None;
+    let mut combined: Option<FetchResult> = None;
     let mut remark = None;
     for (index, piece) in pieces.iter().enumerate() {
-        let (summary, fetched) = read_elsewhere(target, request, piece, fetch_piece(target, piece).await).await;
-        let Some(before) = &mut whole else {
-            whole = Some(fetched);
+        let (summary, fetched) = summarize_in_background(target, request, piece, fetch_piece(target, piece).await).await;
+        let Some(before) = &mut combined else {
+            combined = Some(fetched);
             if summary.outcome == Outcome::CouldNotAsk {
                 break;
             }
@@ -41,15 +41,15 @@ pub(super) async fn fetch_and_keep(
         before.body.push(b'\n');
         before.body.extend_from_slice(&fetched.body);
     }
-    let mut kept = keep(whole.unwrap_or_else(nothing_to_send), request, bodies, micros_since(started)).await?;
-    kept.remark = remark;
-    Ok(kept)
+    let mut stored = store_response(combined.unwrap_or_else(invalid_request), request, bodies, micros_since(started)).await?;
+    stored.remark = remark;
+    Ok(stored)
 }
 
-async fn fetch_piece(target: &Target, piece: &Query) -> Fetched {
+async fn fetch_piece(target: &Target, piece: &Query) -> FetchResult {
     match (&target.fetcher, target.driver().build_request(piece)) {
-        (Some(fetcher), Some(message)) => fetcher.fetch(&message).await,
-        _ => nothing_to_send(),
+        (Some(fetcher), Some(http_request)) => fetcher.fetch(&http_request).await,
+        _ => invalid_request(),
     }
 }
 

@@ -12,7 +12,7 @@ const MAX_TEXT_BYTES: usize = 65_536;
 
 /// A query rejected before sending. It does not become evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NotSent {
+pub struct QueryRejection {
     pub reason: Reason,
     /// Acceptable alternatives, best first.
     pub offers: Vec<Offer>,
@@ -26,17 +26,17 @@ pub struct Offer {
     pub query: Query,
 }
 
-impl NotSent {
+impl QueryRejection {
     pub(super) fn new(code: &str, what: impl Into<String>, detail: impl Into<String>, todo: impl Into<String>) -> Self {
         Self { reason: Reason { code: code.into(), what: what.into(), detail: detail.into(), todo: todo.into() }, offers: Vec::new() }
     }
 }
 
 /// Checks language, size, syntax and limits, in that order.
-pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
     let (ask, window) = (&query.ask, query.window);
     if ask.source_kind() != source.kind {
-        return Err(NotSent::new(
+        return Err(QueryRejection::new(
             "wrong_language",
             format!("{} does not take {}", source.name, ask.language()),
             "",
@@ -45,27 +45,27 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), NotSent>
     }
     if ask.text().len() > MAX_TEXT_BYTES {
         let what = format!("the query has {} bytes; at most {MAX_TEXT_BYTES} are sent", ask.text().len());
-        return Err(NotSent::new("text_too_long", what, "", "Shorten the query."));
+        return Err(QueryRejection::new("text_too_long", what, "", "Shorten the query."));
     }
     if window.start > window.end {
         let what = "the window ends before it starts";
         let detail = format!("{} to {}", window.start.rfc3339(), window.end.rfc3339());
-        return Err(NotSent::new("window", what, detail, "Exchange its two ends."));
+        return Err(QueryRejection::new("window", what, detail, "Exchange its two ends."));
     }
     let driver = driver_for(source.kind);
     driver.validate(source, query)?;
     let pieces = query.pieces();
     if pieces.len() > MAX_PIECES {
         let what = format!("the query would be asked in more than {MAX_PIECES} pieces");
-        return Err(NotSent::new("too_many_pieces", what, "", "Choose longer pieces, a coarser step or a shorter window."));
+        return Err(QueryRejection::new("too_many_pieces", what, "", "Choose longer pieces, a coarser step or a shorter window."));
     }
     // Limits apply per request, and the first piece is the longest.
     let sent = pieces.first().map_or(window, |piece| piece.window);
     if let Some(hours) = source.policy.max_window_hours
         && sent.secs() > i64::from(hours) * 3_600
     {
-        let what = format!("the window is {} long; {} takes at most {hours} h", length(sent), source.name);
-        let mut refusal = NotSent::new("window_too_long", what, "", "Ask for a shorter window, or in pieces.");
+        let what = format!("the window is {} long; {} takes at most {hours} h", format_length(sent), source.name);
+        let mut refusal = QueryRejection::new("window_too_long", what, "", "Ask for a shorter window, or in pieces.");
         refusal.offers = driver.suggest_split(source, query, max_window_secs(source));
         return Err(refusal);
     }
@@ -96,6 +96,6 @@ pub(super) fn split_window(query: &Query, piece_secs: i64) -> Vec<Offer> {
     windows.into_iter().enumerate().map(offer).collect()
 }
 
-fn length(window: Window) -> String {
+fn format_length(window: Window) -> String {
     duration_text(u32::try_from(window.secs()).unwrap_or(u32::MAX))
 }

@@ -3,7 +3,7 @@
 //! It is FIFO within a stream and round-robin across streams. Dropping a [`Ticket`] releases its
 //! slot, so panics and cancellation cannot leak permits.
 
-use super::Waiting;
+use super::QueuedQuery;
 use evidence::time::Micros;
 use ledger::id::{LedgerId, StreamKey};
 use std::collections::HashMap;
@@ -16,7 +16,7 @@ pub(super) const MAX_WAITING: usize = 64;
 const MAX_TURNS: usize = 256;
 
 /// Stream keys are unique only within an incident.
-type Asker = (LedgerId, StreamKey);
+type StreamId = (LedgerId, StreamKey);
 
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
@@ -27,13 +27,13 @@ pub(super) struct Entry {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NoPlace {
+pub(super) enum EnqueueError {
     Full,
     /// The server is shutting down.
     Closed,
 }
 
-pub(super) struct Lane {
+pub(super) struct QueryQueue {
     permits: usize,
     /// Never held across an await.
     state: Mutex<State>,
@@ -61,7 +61,7 @@ struct Waiter {
 #[derive(Clone, Default)]
 struct Turns {
     count: u64,
-    last: HashMap<Asker, u64>,
+    last: HashMap<StreamId, u64>,
 }
 
 impl Turns {
@@ -82,25 +82,25 @@ impl Turns {
     }
 }
 
-impl Lane {
+impl QueryQueue {
     pub fn new(permits: usize) -> Arc<Self> {
         Arc::new(Self { permits, state: Mutex::default(), taken: watch::Sender::new(0) })
     }
 
-    pub fn enter(self: &Arc<Self>, entry: Entry) -> Result<Ticket, NoPlace> {
+    pub fn enter(self: &Arc<Self>, entry: Entry) -> Result<Ticket, EnqueueError> {
         let mut state = self.lock();
         if state.closed {
-            return Err(NoPlace::Closed);
+            return Err(EnqueueError::Closed);
         }
         // The limit applies only to requests that would have to wait.
         if state.running.len() >= self.permits && state.waiting.len() >= MAX_WAITING {
-            return Err(NoPlace::Full);
+            return Err(EnqueueError::Full);
         }
         let id = state.take_id();
         let (start, started) = oneshot::channel();
         state.waiting.push(Waiter { id, entry, start });
-        self.settle(&mut state);
-        Ok(Ticket { lane: self.clone(), id, started })
+        self.dispatch(&mut state);
+        Ok(Ticket { queue: self.clone(), id, started })
     }
 
     /// Takes a permit only if one is free and no query is waiting.
@@ -111,15 +111,15 @@ impl Lane {
         }
         let id = state.take_id();
         state.running.push((id, None));
-        self.settle(&mut state);
+        self.dispatch(&mut state);
         let (_, started) = oneshot::channel();
-        Some(Ticket { lane: self.clone(), id, started })
+        Some(Ticket { queue: self.clone(), id, started })
     }
 
     /// Lists running queries, then queued ones in their expected starting order.
-    pub fn line_up(&self) -> Vec<Waiting> {
+    pub fn list_queue(&self) -> Vec<QueuedQuery> {
         let state = self.lock();
-        let shown = |entry: &Entry, place: u32| Waiting {
+        let to_queued = |entry: &Entry, place: u32| QueuedQuery {
             ledger: entry.ledger.clone(),
             evidence: entry.evidence.clone(),
             stream: entry.stream.clone(),
@@ -127,16 +127,16 @@ impl Lane {
             running: place == 0,
             place,
         };
-        let mut line: Vec<Waiting> = state.running.iter().filter_map(|(_, entry)| Some(shown(entry.as_ref()?, 0))).collect();
+        let mut queries: Vec<QueuedQuery> = state.running.iter().filter_map(|(_, entry)| Some(to_queued(entry.as_ref()?, 0))).collect();
         let mut turns = state.turns.clone();
         let mut waiting: Vec<&Entry> = state.waiting.iter().map(|waiter| &waiter.entry).collect();
         for place in 1.. {
             let Some(next) = turns.next(waiting.iter().copied()) else { break };
             let entry = waiting.remove(next);
             turns.serve(entry);
-            line.push(shown(entry, place));
+            queries.push(to_queued(entry, place));
         }
-        line
+        queries
     }
 
     /// Rejects new requests. Existing ones continue.
@@ -151,7 +151,7 @@ impl Lane {
     }
 
     /// Starts queued requests while permits are free, and publishes the new count.
-    fn settle(&self, state: &mut State) {
+    fn dispatch(&self, state: &mut State) {
         while state.running.len() < self.permits {
             let Some(next) = state.turns.next(state.waiting.iter().map(|waiter| &waiter.entry)) else { break };
             let waiter = state.waiting.remove(next);
@@ -178,7 +178,7 @@ impl State {
 
 /// Holds a queue position or a permit until dropped.
 pub(super) struct Ticket {
-    lane: Arc<Lane>,
+    queue: Arc<QueryQueue>,
     id: u64,
     started: oneshot::Receiver<()>,
 }
@@ -193,9 +193,9 @@ impl Ticket {
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        let mut state = self.lane.lock();
+        let mut state = self.queue.lock();
         state.waiting.retain(|waiter| waiter.id != self.id);
         state.running.retain(|(id, _)| *id != self.id);
-        self.lane.settle(&mut state);
+        self.queue.dispatch(&mut state);
     }
 }

@@ -7,9 +7,9 @@ use evidence::reading::{Data, Reading, Summary};
 
 /// Parses a response and truncates its data to `max_series`. The outcome and headline cover all
 /// series.
-pub fn read_answer(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Reading {
-    let mut reading = read_whole(query, status, media_type, body);
-    say_limit(&mut reading, max_series);
+pub fn parse_response(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Reading {
+    let mut reading = parse_untruncated(query, status, media_type, body);
+    note_truncation(&mut reading, max_series);
     if let Data::Series { series } = &mut reading.data {
         series.truncate(max_series);
     }
@@ -17,20 +17,20 @@ pub fn read_answer(query: &Query, status: u16, media_type: &str, body: &[u8], ma
 }
 
 /// Summarizes all series and notes whether the display will be truncated.
-pub(super) fn summarise(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Summary {
-    let mut reading = read_whole(query, status, media_type, body);
+pub(super) fn summarize(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Summary {
+    let mut reading = parse_untruncated(query, status, media_type, body);
     let (series, items) = reading.data.counts();
     led_alone(&mut reading, query.ask.text());
-    say_limit(&mut reading, max_series);
+    note_truncation(&mut reading, max_series);
     Summary { series, items, ..reading.summary() }
 }
 
-fn read_whole(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
+fn parse_untruncated(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
     let media_type = (!media_type.is_empty()).then_some(media_type);
     driver_for(query.ask.source_kind()).parse_response(query, HttpResponse { status, media_type, body })
 }
 
-fn say_limit(reading: &mut Reading, max_series: usize) {
+fn note_truncation(reading: &mut Reading, max_series: usize) {
     if let Data::Series { series } = &reading.data
         && series.len() > max_series
     {

@@ -6,7 +6,10 @@
 mod nearest;
 mod record;
 
-pub use record::{RecordError, Recorded, record};
+pub use record::{RecordError, RecordingStats, record};
+
+#[doc(hidden)]
+pub use crate::compat::recording::*;
 
 use evidence::query::{Ask, Query, SourceKind};
 use evidence::reading::Reading;
@@ -113,12 +116,12 @@ impl Recording {
 
     /// Builds the failure for an unrecorded query, listing the most similar recorded ones.
     pub fn not_recorded(&self, source: &str, query: &Query) -> Reading {
-        let held: Vec<&Query> = self.answers.iter().filter(|answer| answer.source == source).map(|answer| &answer.query).collect();
-        let nearest = nearest::describe(&held, query);
+        let candidates: Vec<&Query> = self.answers.iter().filter(|answer| answer.source == source).map(|answer| &answer.query).collect();
+        let nearest = nearest::describe(&candidates, query);
         Reading::could_not_ask(
             "not_recorded",
             "the recording does not hold this query",
-            format!("{source} is a recording of {} queries. The nearest: {nearest}.", held.len()),
+            format!("{source} is a recording of {} queries. The nearest: {nearest}.", candidates.len()),
             "Ask one of these with the very text, window and step, or configure a real source.",
         )
     }
@@ -139,25 +142,25 @@ fn fingerprint(query: &Query) -> String {
     }
     match &mut query.ask {
         Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } | Ask::QueryString { text, .. } | Ask::Esql { text, .. } => {
-            *text = even_spaces(text);
+            *text = normalize_whitespace(text);
         }
         Ask::QueryDsl { text, .. } => {
-            *text = serde_json::from_str::<serde_json::Value>(text).map_or_else(|_| even_spaces(text), |body| body.to_string());
+            *text = serde_json::from_str::<serde_json::Value>(text).map_or_else(|_| normalize_whitespace(text), |body| body.to_string());
         }
     }
     serde_json::json!(query).to_string()
 }
 
 /// Trims the text and collapses whitespace outside quotes.
-fn even_spaces(text: &str) -> String {
-    let mut even = String::with_capacity(text.len());
+fn normalize_whitespace(text: &str) -> String {
+    let mut normalized = String::with_capacity(text.len());
     let mut quote = None;
     let mut escaped = false;
     for char in text.trim().chars() {
         match quote {
             None if char.is_whitespace() => {
-                if !even.ends_with(' ') {
-                    even.push(' ');
+                if !normalized.ends_with(' ') {
+                    normalized.push(' ');
                 }
                 continue;
             }
@@ -166,7 +169,7 @@ fn even_spaces(text: &str) -> String {
             _ => {}
         }
         escaped = char == '\\' && !escaped;
-        even.push(char);
+        normalized.push(char);
     }
-    even
+    normalized
 }

@@ -1,13 +1,13 @@
 //! Formats a query as a curl command and a link.
 
 use super::fetch::Request;
-use crate::config::{Auth, Live, Reach, SourceConfig};
+use crate::config::{Auth, Connection, Live, SourceConfig};
 use crate::drivers::driver_for;
 use evidence::query::Query;
 use evidence::request::{Payload, curl, link_out};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RequestShown {
+pub struct RequestPreview {
     /// One command per request, with environment variables in place of secrets.
     pub curl: String,
     /// A link to the same query and window in the source's own UI.
@@ -15,8 +15,8 @@ pub struct RequestShown {
 }
 
 /// `None` for a recording or an invalid query.
-pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestShown> {
-    let Reach::Live(live) = &source.reach else { return None };
+pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestPreview> {
+    let Connection::Live(live) = &source.reach else { return None };
     let driver = driver_for(source.kind);
     let base = live.url.as_str().trim_end_matches('/');
     let line = |piece: &Query| {
@@ -33,7 +33,7 @@ pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestShown>
     let curl = query.pieces().iter().map(line).collect::<Option<Vec<String>>>()?.join("\n");
     let page = source.ui_urls.first().map(|url| url.as_str().trim_end_matches('/'));
     let page = page.or(driver.has_web_ui().then_some(base));
-    Some(RequestShown { curl, link_out: page.and_then(|page| link_out(source.kind, page, query)) })
+    Some(RequestPreview { curl, link_out: page.and_then(|page| link_out(source.kind, page, query)) })
 }
 
 /// The curl options for headers and credentials.

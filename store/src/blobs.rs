@@ -9,8 +9,11 @@
 mod files;
 mod writer;
 
-pub use files::FileBodies;
-pub use writer::BodyWriter;
+pub use files::FileBlobStore;
+pub use writer::BlobWriter;
+
+#[doc(hidden)]
+pub use crate::compat::blobs::*;
 
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
@@ -24,44 +27,44 @@ use std::path::PathBuf;
 pub const DEFAULT_LIMIT_BYTES: u64 = 32 * 1024 * 1024;
 
 #[async_trait]
-pub trait Bodies: Send + Sync {
+pub trait BlobStore: Send + Sync {
     /// Starts a blob, which persists only once the writer finishes. The caller enforces size
     /// limits.
-    async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BodyWriter, BodyError>;
+    async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BlobWriter, BlobError>;
 
-    /// Like [`begin`](Bodies::begin), with a fixed ID and salt. Writing the same blob twice is
+    /// Like [`begin`](BlobStore::begin), with a fixed ID and salt. Writing the same blob twice is
     /// idempotent.
-    async fn begin_known(&self, ledger: &LedgerId, known: KnownBody, media_type: &str) -> Result<BodyWriter, BodyError>;
+    async fn begin_known(&self, ledger: &LedgerId, known: BlobIdentity, media_type: &str) -> Result<BlobWriter, BlobError>;
 
     /// Reads and decompresses a blob, verifying its size and digest.
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BodyError>;
+    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError>;
 
-    /// Like [`read`](Bodies::read), in chunks. A damaged body ends with an error. The length of
+    /// Like [`read`](BlobStore::read), in chunks. A damaged body ends with an error. The length of
     /// every chunk but the last is a multiple of three.
-    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BodyError> {
+    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
         let bytes = self.read(ledger, body).await?;
         Ok(Box::pin(stream::iter([Ok(bytes)])))
     }
 
     /// Returns a blob's metadata without reading its content.
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BodyFacts, BodyError>;
+    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError>;
 
     /// Verifies a blob against the size and salted digest in its event.
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BodyError>;
+    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError>;
 
     /// Deletes a blob and its salt. Succeeds if it does not exist.
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BodyError>;
+    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError>;
 
     /// Deletes unreferenced and unfinished blobs, and returns the number of files deleted.
     ///
     /// Blobs started after this store was created are spared, since their events may still follow.
     /// A sweep can therefore run alongside requests, but only in the process that writes blobs.
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BodyError>;
+    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError>;
 }
 
 /// A fixed ID and salt, for imports and reproducible non-secret data.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KnownBody {
+pub struct BlobIdentity {
     /// Lowercase letters, digits and hyphens.
     pub body: BodyId,
     /// Prepended to the content for the digest stored in the ledger.
@@ -69,7 +72,7 @@ pub struct KnownBody {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BodyFacts {
+pub struct BlobMetadata {
     /// The hex SHA-256 of the uncompressed content. Deleted along with the blob.
     pub sha256: String,
     /// The uncompressed size.
@@ -83,7 +86,7 @@ pub struct BodyFacts {
 }
 
 #[derive(Debug, thiserror::Error)]
-pub enum BodyError {
+pub enum BlobError {
     #[error("could not {attempted} {}", path.display())]
     Io {
         /// The failed operation, as a verb phrase.
@@ -96,14 +99,9 @@ pub enum BodyError {
     NotAnId(String),
     /// The blob was never written, or was swept or redacted.
     #[error("body {body} is not kept in this data folder")]
-    Missing {
-        body: BodyId,
-    },
+    Missing { body: BodyId },
     #[error("body {body} is damaged: {what}; restore it from a backup")]
-    Damaged {
-        body: BodyId,
-        what: String,
-    },
+    Damaged { body: BodyId, what: String },
     #[error("could not get random bytes for the salt of a body")]
     Random(#[source] getrandom::Error),
     /// The writer thread ended because of an earlier failure or a shutdown.
@@ -111,14 +109,14 @@ pub enum BodyError {
     GivenUp,
 }
 
-pub fn named_by(event: &Event) -> Option<&BodyRef> {
+pub fn referenced_blob(event: &Event) -> Option<&BodyRef> {
     match event {
         Event::QueryAnswered { raw, .. } | Event::EvidenceAdded { raw, .. } => raw.as_ref(),
         _ => None,
     }
 }
 
-pub fn taken_out(event: &Event) -> &[BodyId] {
+pub fn redacted_blobs(event: &Event) -> &[BodyId] {
     match event {
         Event::TextRedacted { bodies, .. } => bodies,
         _ => &[],

@@ -7,7 +7,10 @@ mod streaming;
 
 pub(crate) use streaming::stream_bundle;
 
-use crate::bodies::{Bodies, BodyError, KnownBody, named_by, taken_out};
+#[doc(hidden)]
+pub use crate::compat::bundle::*;
+
+use crate::blobs::{BlobError, BlobIdentity, BlobStore, redacted_blobs, referenced_blob};
 use crate::{Appended, Created, LedgerKind, Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -22,9 +25,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const FORMAT: &str = "inquest bundle 1";
 /// Records per read.
-const PAGE: u32 = 500;
+const PAGE_SIZE: u32 = 500;
 /// Ratings are blind, so bundles of open incidents withhold them.
-const BLIND: &str = "evidence.rated";
+const RATING_KIND: &str = "evidence.rated";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bundle {
@@ -62,7 +65,7 @@ pub enum BundleError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
-    Body(#[from] BodyError),
+    Body(#[from] BlobError),
     /// Verification failed. Contains the first problem.
     #[error("the bundle is not whole: {0}")]
     NotWhole(String),
@@ -74,7 +77,13 @@ pub enum BundleError {
 }
 
 /// Builds a bundle in memory. `open` is whether the incident is still open.
-pub async fn bundle(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerId, slug: &Slug, open: bool) -> Result<Bundle, BundleError> {
+pub async fn bundle(
+    store: &dyn Ledgers,
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    slug: &Slug,
+    open: bool,
+) -> Result<Bundle, BundleError> {
     let mut bundle = load_outline(store, bodies, ledger, slug, open).await?;
     for body in &mut bundle.bodies {
         body.bytes = STANDARD.encode(bodies.read(ledger, &body.body).await?);
@@ -85,34 +94,34 @@ pub async fn bundle(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerId,
 /// Loads everything of a bundle except the `bytes` of its bodies.
 pub(crate) async fn load_outline(
     store: &dyn Ledgers,
-    bodies: &dyn Bodies,
+    bodies: &dyn BlobStore,
     ledger: &LedgerId,
     slug: &Slug,
     open: bool,
 ) -> Result<Bundle, BundleError> {
     let mut records = read_all(store, ledger).await?;
     if open {
-        for record in records.iter_mut().filter(|record| record.kind == BLIND) {
+        for record in records.iter_mut().filter(|record| record.kind == RATING_KIND) {
             record.body = None;
             record.nonce = None;
         }
     }
-    let mut kept = Vec::new();
-    let gone = gone_from(&records);
-    for raw in records.iter().filter_map(raw_of).filter(|raw| !gone.contains(&raw.body)) {
+    let mut bundled = Vec::new();
+    let redacted = collect_redacted_blobs(&records);
+    for raw in records.iter().filter_map(blob_ref).filter(|raw| !redacted.contains(&raw.body)) {
         let facts = bodies.facts(ledger, &raw.body).await?;
-        kept.push(BundledBody { body: raw.body, media_type: facts.media_type, cut: facts.cut, salt: facts.salt, bytes: String::new() });
+        bundled.push(BundledBody { body: raw.body, media_type: facts.media_type, cut: facts.cut, salt: facts.salt, bytes: String::new() });
     }
     let head = records
         .last()
         .map_or(BundleHead { seq: 0, hash: String::new() }, |last| BundleHead { seq: last.seq, hash: hex::encode(last.hash) });
-    Ok(Bundle { format: FORMAT.to_owned(), slug: slug.clone(), ledger: ledger.clone(), head, records, bodies: kept })
+    Ok(Bundle { format: FORMAT.to_owned(), slug: slug.clone(), ledger: ledger.clone(), head, records, bodies: bundled })
 }
 
 pub async fn read_all(store: &dyn Ledgers, ledger: &LedgerId) -> Result<Vec<Record>, StoreError> {
     let mut records: Vec<Record> = Vec::new();
     loop {
-        let page = store.read_after(ledger, records.last().map_or(0, |last| last.seq), PAGE).await?;
+        let page = store.read_after(ledger, records.last().map_or(0, |last| last.seq), PAGE_SIZE).await?;
         if page.is_empty() {
             return Ok(records);
         }
@@ -121,56 +130,56 @@ pub async fn read_all(store: &dyn Ledgers, ledger: &LedgerId) -> Result<Vec<Reco
 }
 
 /// Verifies a bundle and returns one message per problem.
-pub fn wrongs(bundle: &Bundle) -> Vec<String> {
-    let mut wrong = Vec::new();
+pub fn find_problems(bundle: &Bundle) -> Vec<String> {
+    let mut problems = Vec::new();
     if bundle.format != FORMAT {
         return vec![format!("its format is \"{}\", this program reads \"{FORMAT}\"", bundle.format)];
     }
     let mut chain = Chain::default();
     for record in &bundle.records {
         if record.ledger != bundle.ledger {
-            wrong.push(format!("event {} belongs to another ledger", record.seq));
+            problems.push(format!("event {} belongs to another ledger", record.seq));
         }
         if let Err(broken) = chain.follow(record) {
-            wrong.push(broken.to_string());
-            return wrong;
+            problems.push(broken.to_string());
+            return problems;
         }
     }
-    wrong.extend(chain.finish().err().map(|broken| broken.to_string()));
+    problems.extend(chain.finish().err().map(|broken| broken.to_string()));
     if chain.head.seq != bundle.head.seq || hex::encode(chain.head.hash) != bundle.head.hash {
-        wrong.push(format!("it names event {} as its end, and ends with event {}", bundle.head.seq, chain.head.seq));
+        problems.push(format!("it names event {} as its end, and ends with event {}", bundle.head.seq, chain.head.seq));
     }
-    let named: BTreeMap<BodyId, BodyRef> = bundle.records.iter().filter_map(raw_of).map(|raw| (raw.body.clone(), raw)).collect();
+    let referenced: BTreeMap<BodyId, BodyRef> = bundle.records.iter().filter_map(blob_ref).map(|raw| (raw.body.clone(), raw)).collect();
     for body in &bundle.bodies {
-        match named.get(&body.body) {
-            None => wrong.push(format!("no event names body {}", body.body)),
-            Some(raw) => wrong.extend(wrong_of(body, raw)),
+        match referenced.get(&body.body) {
+            None => problems.push(format!("no event names body {}", body.body)),
+            Some(raw) => problems.extend(check_blob(body, raw)),
         }
     }
-    let gone = gone_from(&bundle.records);
-    for body in named.keys().filter(|body| !gone.contains(body) && !bundle.bodies.iter().any(|kept| kept.body == **body)) {
-        wrong.push(format!("body {body} is missing"));
+    let redacted = collect_redacted_blobs(&bundle.records);
+    for body in referenced.keys().filter(|body| !redacted.contains(body) && !bundle.bodies.iter().any(|bundled| bundled.body == **body)) {
+        problems.push(format!("body {body} is missing"));
     }
-    wrong
+    problems
 }
 
-fn wrong_of(body: &BundledBody, raw: &BodyRef) -> Option<String> {
-    let (Some(salt), Ok(bytes)) = (salt_of(&body.salt), STANDARD.decode(&body.bytes)) else {
+fn check_blob(body: &BundledBody, raw: &BodyRef) -> Option<String> {
+    let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
         return Some(format!("body {} cannot be read", body.body));
     };
     let digest = hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize());
-    let whole = digest == raw.digest && u64::try_from(bytes.len()) == Ok(raw.size_bytes);
-    (!whole).then(|| format!("body {} does not give the digest that its event holds", body.body))
+    let is_intact = digest == raw.digest && u64::try_from(bytes.len()) == Ok(raw.size_bytes);
+    (!is_intact).then(|| format!("body {} does not give the digest that its event holds", body.body))
 }
 
 /// Imports the blobs, then the events. Does nothing if the ledger exists with the same head.
-pub async fn import(store: &dyn Ledgers, bodies: &dyn Bodies, bundle: &Bundle, slug: &Slug, now: Micros) -> Result<u64, BundleError> {
-    if let Some(wrong) = wrongs(bundle).into_iter().next() {
-        return Err(BundleError::NotWhole(wrong));
+pub async fn import(store: &dyn Ledgers, bodies: &dyn BlobStore, bundle: &Bundle, slug: &Slug, now: Micros) -> Result<u64, BundleError> {
+    if let Some(problem) = find_problems(bundle).into_iter().next() {
+        return Err(BundleError::NotWhole(problem));
     }
     match store.find_ledger(slug).await? {
-        Some(here) if here == bundle.ledger => {
-            let head = store.head(&here).await?;
+        Some(existing) if existing == bundle.ledger => {
+            let head = store.head(&existing).await?;
             if head.seq == bundle.head.seq && hex::encode(head.hash) == bundle.head.hash {
                 return Ok(0);
             }
@@ -182,10 +191,10 @@ pub async fn import(store: &dyn Ledgers, bodies: &dyn Bodies, bundle: &Bundle, s
         None => {}
     }
     for body in &bundle.bodies {
-        let (Some(salt), Ok(bytes)) = (salt_of(&body.salt), STANDARD.decode(&body.bytes)) else {
+        let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
             return Err(BundleError::NotWhole(format!("body {} cannot be read", body.body)));
         };
-        let known = KnownBody { body: body.body.clone(), salt };
+        let known = BlobIdentity { body: body.body.clone(), salt };
         let mut writer = bodies.begin_known(&bundle.ledger, known, &body.media_type).await?;
         writer.write(&bytes).await?;
         writer.finish(body.cut).await?;
@@ -196,30 +205,30 @@ pub async fn import(store: &dyn Ledgers, bodies: &dyn Bodies, bundle: &Bundle, s
         return Err(BundleError::SlugTaken(slug.clone()));
     }
     // Append each command's events atomically, as in the original.
-    for made in bundle.records.chunk_by(|one, next| one.command == next.command) {
-        let Some(first) = made.first() else { continue };
-        if let Appended::Conflict { last_seq } = store.append(&bundle.ledger, first.seq - 1, &first.command, made).await? {
+    for batch in bundle.records.chunk_by(|one, next| one.command == next.command) {
+        let Some(first) = batch.first() else { continue };
+        if let Appended::Conflict { last_seq } = store.append(&bundle.ledger, first.seq - 1, &first.command, batch).await? {
             return Err(BundleError::AlreadyHere(last_seq));
         }
     }
     Ok(bundle.head.seq)
 }
 
-fn salt_of(text: &str) -> Option<[u8; 32]> {
+fn parse_salt(text: &str) -> Option<[u8; 32]> {
     hex::decode(text).ok()?.try_into().ok()
 }
 
-fn gone_from(records: &[Record]) -> BTreeSet<BodyId> {
+fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BodyId> {
     let events = records.iter().filter_map(|record| match decode::<Event>(record).event {
         Content::Event(event) => Some(event),
         Content::Redacted | Content::Unreadable { .. } => None,
     });
-    events.flat_map(|event| taken_out(&event).to_vec()).collect()
+    events.flat_map(|event| redacted_blobs(&event).to_vec()).collect()
 }
 
-fn raw_of(record: &Record) -> Option<BodyRef> {
+fn blob_ref(record: &Record) -> Option<BodyRef> {
     match decode::<Event>(record).event {
-        Content::Event(event) => named_by(&event).cloned(),
+        Content::Event(event) => referenced_blob(&event).cloned(),
         Content::Redacted | Content::Unreadable { .. } => None,
     }
 }

@@ -28,32 +28,21 @@ pub enum StoreError {
         source: io::Error,
     },
     #[error("{} holds no data of this program; name the folder that `inquest serve --data` uses", path.display())]
-    NoData {
-        path: PathBuf,
-    },
+    NoData { path: PathBuf },
     #[error("another server is using {data}; stop it first, or give this one a data folder of its own")]
     InUse {
         /// The data folder or database.
         data: String,
     },
     #[error("there is no ledger {ledger}")]
-    NoLedger {
-        ledger: LedgerId,
-    },
+    NoLedger { ledger: LedgerId },
     /// The records do not continue the hash chain, which is a bug in the caller. Nothing was
     /// written.
     #[error("records for ledger {ledger} do not follow its event {after_seq}: {why}")]
-    NotAChain {
-        ledger: LedgerId,
-        after_seq: u64,
-        why: String,
-    },
+    NotAChain { ledger: LedgerId, after_seq: u64, why: String },
     /// A corrupt row.
     #[error("{what} in the database cannot be read: {why}; restore the data from a backup")]
-    Damaged {
-        what: String,
-        why: String,
-    },
+    Damaged { what: String, why: String },
 }
 
 impl StoreError {

@@ -18,11 +18,11 @@ pub struct DataFolder {
 #[derive(Debug)]
 pub struct WriterLock {
     #[expect(dead_code, reason = "held, never read: what it holds is let go when it is dropped")]
-    held: Held,
+    handle: LockHandle,
 }
 
 #[derive(Debug)]
-enum Held {
+enum LockHandle {
     File(#[expect(dead_code, reason = "the lock lives as long as the open file")] File),
     Connection(#[expect(dead_code, reason = "the lock lives as long as the connection")] sqlx::PgConnection),
 }
@@ -67,7 +67,7 @@ impl DataFolder {
         let failed = |source| StoreError::Folder { attempted: "lock", path: path.clone(), source };
         let file = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(&path).map_err(failed)?;
         match file.try_lock() {
-            Ok(()) => Ok(WriterLock { held: Held::File(file) }),
+            Ok(()) => Ok(WriterLock { handle: LockHandle::File(file) }),
             Err(TryLockError::WouldBlock) => Err(StoreError::InUse { data: self.root.display().to_string() }),
             Err(TryLockError::Error(error)) => Err(failed(error)),
         }
@@ -75,7 +75,7 @@ impl DataFolder {
 }
 
 impl WriterLock {
-    pub(super) fn of_connection(connection: sqlx::PgConnection) -> Self {
-        Self { held: Held::Connection(connection) }
+    pub(super) fn from_connection(connection: sqlx::PgConnection) -> Self {
+        Self { handle: LockHandle::Connection(connection) }
     }
 }

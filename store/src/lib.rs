@@ -3,9 +3,10 @@
 //! Each append is one durable transaction. The expected sequence number detects concurrent writes,
 //! and the command ID makes retries idempotent. All SQL lives in this crate.
 
-pub mod bodies;
+pub mod blobs;
 pub mod bundle;
 pub mod chunks;
+mod compat;
 mod error;
 mod folder;
 pub mod links;
@@ -22,6 +23,9 @@ pub use folder::{DataFolder, WriterLock};
 pub use people::People;
 pub use postgres::PostgresStore;
 pub use sqlite::SqliteStore;
+
+#[doc(hidden)]
+pub use crate::compat::root::*;
 
 use async_trait::async_trait;
 use evidence::time::Micros;
@@ -76,7 +80,7 @@ pub trait Ledgers: Send + Sync {
     }
 
     /// Finds texts that contain all `words` as case-insensitive substrings.
-    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<Found>, StoreError>;
+    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<SearchHit>, StoreError>;
 
     /// Rebuilds a ledger's search index and returns the number of rows that were wrong.
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError>;
@@ -122,7 +126,7 @@ pub struct LedgerRow {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct SearchHit {
     pub ledger: LedgerId,
     pub seq: u64,
     /// The matching item, or `None` for the incident itself.

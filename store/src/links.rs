@@ -84,7 +84,7 @@ impl People {
         .fetch_optional(&self.reader)
         .await
         .map_err(StoreError::database("look up a join link"))?;
-        found.map(link_of).transpose()
+        found.map(to_link).transpose()
     }
 
     /// Includes expired links.
@@ -97,7 +97,7 @@ impl People {
         .fetch_optional(&self.reader)
         .await
         .map_err(StoreError::database("look up a join link"))?;
-        found.map(link_of).transpose()
+        found.map(to_link).transpose()
     }
 
     /// Lists a ledger's links, newest first, including expired ones.
@@ -110,7 +110,7 @@ impl People {
         .fetch_all(&self.reader)
         .await
         .map_err(StoreError::database("list the join links"))?;
-        found.into_iter().map(link_of).collect()
+        found.into_iter().map(to_link).collect()
     }
 
     /// Lists the names of a link's guests in the order they joined.
@@ -148,8 +148,8 @@ impl People {
             .fetch_optional(&self.reader)
             .await
             .map_err(StoreError::database("look up a guest"))?;
-        let guest_of = |(name, link, created_at_us)| Guest { actor: actor.clone(), name, link, created_at: Micros(created_at_us) };
-        Ok(found.map(guest_of))
+        let to_guest = |(name, link, created_at_us)| Guest { actor: actor.clone(), name, link, created_at: Micros(created_at_us) };
+        Ok(found.map(to_guest))
     }
 
     pub async fn add_upload(&self, upload: &UploadRow) -> Result<(), StoreError> {
@@ -195,7 +195,7 @@ impl People {
     }
 }
 
-fn link_of((link, ledger, slug, role, made_by, expires_at_us, uses): LinkColumns) -> Result<LinkRow, StoreError> {
+fn to_link((link, ledger, slug, role, made_by, expires_at_us, uses): LinkColumns) -> Result<LinkRow, StoreError> {
     let damaged = |why: String| StoreError::Damaged { what: format!("join link {link}"), why };
     let role = match role.as_str() {
         "coordinator" => Role::Coordinator,

@@ -82,7 +82,7 @@ impl People {
                 .fetch_optional(&self.reader)
                 .await
                 .map_err(StoreError::database("look up a person by name"))?;
-        Ok(found.map(person_of))
+        Ok(found.map(to_person))
     }
 
     pub async fn find_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
@@ -92,7 +92,7 @@ impl People {
                 .fetch_optional(&self.reader)
                 .await
                 .map_err(StoreError::database("look up a person"))?;
-        Ok(found.map(person_of))
+        Ok(found.map(to_person))
     }
 
     /// Like [`find_person`](Self::find_person), but `None` for a disabled account.
@@ -104,7 +104,7 @@ impl People {
         .fetch_optional(&self.reader)
         .await
         .map_err(StoreError::database("look up a person"))?;
-        Ok(found.map(person_of))
+        Ok(found.map(to_person))
     }
 
     /// Sorted by name.
@@ -114,7 +114,7 @@ impl People {
                 .fetch_all(&self.reader)
                 .await
                 .map_err(StoreError::database("list the people"))?;
-        Ok(found.into_iter().map(person_of).collect())
+        Ok(found.into_iter().map(to_person).collect())
     }
 
     /// Returns the display names of all accounts and guests.
@@ -124,8 +124,8 @@ impl People {
                 .fetch_all(&self.reader)
                 .await
                 .map_err(StoreError::database("list the names"))?;
-        let name_of = |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
-        Ok(Names(found.into_iter().map(name_of).collect()))
+        let to_name = |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
+        Ok(Names(found.into_iter().map(to_name).collect()))
     }
 
     pub async fn add_session(&self, session: &SessionRow) -> Result<(), StoreError> {
@@ -201,6 +201,6 @@ fn name_key(name: &str) -> String {
     name.to_lowercase()
 }
 
-fn person_of((actor, name, password_hash, admin, agent, created_at_us): PersonRow) -> Person {
+fn to_person((actor, name, password_hash, admin, agent, created_at_us): PersonRow) -> Person {
     Person { actor: ActorId(actor), name, password_hash, admin, agent, created_at: Micros(created_at_us) }
 }

@@ -1,7 +1,7 @@
 //! The Postgres event store. A row lock per ledger serializes writers.
 
-use super::rows::{self, EventRow, FoundRow, HeadRow, bind_event};
-use super::{Appended, Created, Found, Head, LedgerKind, LedgerRow, Ledgers, StoreError, WriterLock, migrations};
+use super::rows::{self, EventRow, HeadRow, SearchRow, bind_event};
+use super::{Appended, Created, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError, WriterLock, migrations};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug};
@@ -61,7 +61,7 @@ impl PostgresStore {
             .fetch_optional(&mut *transaction)
             .await
             .map_err(StoreError::database("look up a command"))?;
-        if let Some((first_seq, last_seq)) = rows::command_of(command, row)? {
+        if let Some((first_seq, last_seq)) = rows::to_seq_range(command, row)? {
             return Ok(Appended::Repeated { first_seq, last_seq });
         }
         let row: Option<HeadRow> = sqlx::query_as(rows::HEAD)
@@ -69,7 +69,7 @@ impl PostgresStore {
             .fetch_optional(&mut *transaction)
             .await
             .map_err(StoreError::database("read the end of a ledger"))?;
-        let head = rows::head_of(ledger, row)?;
+        let head = rows::to_head(ledger, row)?;
         if head.seq != expected_seq {
             return Ok(Appended::Conflict { last_seq: head.seq });
         }
@@ -96,7 +96,7 @@ impl PostgresStore {
                 .map_err(StoreError::database("take a text out of the search"))?;
         }
         for record in records.iter().chain(rewritten) {
-            if let Some((thing, text)) = rows::doc_of(record) {
+            if let Some((thing, text)) = rows::to_search_doc(record) {
                 sqlx::query(rows::INSERT_DOC)
                     .bind(text)
                     .bind(&ledger.0)
@@ -156,7 +156,7 @@ impl Ledgers for PostgresStore {
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
         let found: Vec<(String, String, String, i64, i64)> =
             sqlx::query_as(rows::LIST_LEDGERS).fetch_all(&self.pool).await.map_err(StoreError::database("list the ledgers"))?;
-        found.into_iter().map(rows::ledger_of).collect()
+        found.into_iter().map(rows::to_ledger_row).collect()
     }
 
     async fn head(&self, ledger: &LedgerId) -> Result<Head, StoreError> {
@@ -165,7 +165,7 @@ impl Ledgers for PostgresStore {
             .fetch_optional(&self.pool)
             .await
             .map_err(StoreError::database("read the end of a ledger"))?;
-        rows::head_of(ledger, row)
+        rows::to_head(ledger, row)
     }
 
     async fn append(&self, ledger: &LedgerId, expected_seq: u64, command: &CommandId, records: &[Record]) -> Result<Appended, StoreError> {
@@ -187,13 +187,13 @@ impl Ledgers for PostgresStore {
         Ok(appended)
     }
 
-    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<Found>, StoreError> {
+    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<SearchHit>, StoreError> {
         if words.is_empty() {
             return Ok(Vec::new());
         }
         let escaped = |word: &String| format!("%{}%", word.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"));
         let patterns: Vec<String> = words.iter().map(escaped).collect();
-        let found: Vec<FoundRow> = sqlx::query_as(
+        let found: Vec<SearchRow> = sqlx::query_as(
             "select ledger_id, seq, thing, text from docs where text ilike all($1) order by ledger_id desc, seq desc limit $2",
         )
         .bind(patterns)
@@ -201,7 +201,7 @@ impl Ledgers for PostgresStore {
         .fetch_all(&self.pool)
         .await
         .map_err(StoreError::database("search"))?;
-        found.into_iter().map(rows::found_of).collect()
+        found.into_iter().map(rows::to_search_hit).collect()
     }
 
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError> {
@@ -210,8 +210,8 @@ impl Ledgers for PostgresStore {
         let mut transaction = self.pool.begin().await.map_err(StoreError::database(attempted))?;
         let indexed: Vec<(i64, String, String)> =
             sqlx::query_as(rows::LIST_DOCS).bind(&ledger.0).fetch_all(&mut *transaction).await.map_err(StoreError::database(attempted))?;
-        let wrong = rows::wrong_docs(&records, &indexed)?;
-        if wrong == 0 {
+        let mismatches = rows::count_index_errors(&records, &indexed)?;
+        if mismatches == 0 {
             return Ok(0);
         }
         sqlx::query("delete from docs where ledger_id = $1")
@@ -220,7 +220,7 @@ impl Ledgers for PostgresStore {
             .await
             .map_err(StoreError::database(attempted))?;
         for record in &records {
-            let Some((thing, text)) = rows::doc_of(record) else { continue };
+            let Some((thing, text)) = rows::to_search_doc(record) else { continue };
             sqlx::query(rows::INSERT_DOC)
                 .bind(text)
                 .bind(&ledger.0)
@@ -231,7 +231,7 @@ impl Ledgers for PostgresStore {
                 .map_err(StoreError::database(attempted))?;
         }
         transaction.commit().await.map_err(StoreError::database(attempted))?;
-        Ok(wrong)
+        Ok(mismatches)
     }
 
     async fn read_after(&self, ledger: &LedgerId, after_seq: u64, limit: u32) -> Result<Vec<Record>, StoreError> {
@@ -242,7 +242,7 @@ impl Ledgers for PostgresStore {
             .fetch_all(&self.pool)
             .await
             .map_err(StoreError::database("read events"))?;
-        found.into_iter().map(|row| rows::record_of(ledger, row)).collect()
+        found.into_iter().map(|row| rows::to_record(ledger, row)).collect()
     }
 
     async fn find_command(&self, ledger: &LedgerId, command: &CommandId) -> Result<Option<(u64, u64)>, StoreError> {
@@ -252,7 +252,7 @@ impl Ledgers for PostgresStore {
             .fetch_optional(&self.pool)
             .await
             .map_err(StoreError::database("look up a command"))?;
-        rows::command_of(command, row)
+        rows::to_seq_range(command, row)
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {
@@ -275,7 +275,7 @@ impl Ledgers for PostgresStore {
             .fetch_one(&mut connection)
             .await
             .map_err(StoreError::database(attempted))?;
-        if locked { Ok(WriterLock::of_connection(connection)) } else { Err(StoreError::InUse { data: self.name() }) }
+        if locked { Ok(WriterLock::from_connection(connection)) } else { Err(StoreError::InUse { data: self.name() }) }
     }
 
     async fn close(&self) {

@@ -1,6 +1,6 @@
 //! SQL statements and row conversions shared by SQLite and Postgres.
 
-use super::{Found, Head, LedgerKind, LedgerRow, StoreError};
+use super::{Head, LedgerKind, LedgerRow, SearchHit, StoreError};
 use evidence::time::Micros;
 use ledger::apply::Content;
 use ledger::event::Event;
@@ -41,35 +41,35 @@ pub(super) const DELETE_DOC: &str = "delete from docs where ledger_id = $1 and s
 pub(super) const LIST_DOCS: &str = "select seq, thing, text from docs where ledger_id = $1 order by seq";
 
 /// Ledger ID, sequence number, item ID and text.
-pub(super) type FoundRow = (String, i64, String, String);
+pub(super) type SearchRow = (String, i64, String, String);
 
 /// Returns the item ID and text to index for a record.
-pub(super) fn doc_of(record: &Record) -> Option<(String, String)> {
+pub(super) fn to_search_doc(record: &Record) -> Option<(String, String)> {
     match decode::<Event>(record).event {
         Content::Event(event) => ledger::docs::doc(&event).map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text)),
         Content::Redacted | Content::Unreadable { .. } => None,
     }
 }
 
-pub(super) fn found_of((ledger, seq, thing, text): FoundRow) -> Result<Found, StoreError> {
+pub(super) fn to_search_hit((ledger, seq, thing, text): SearchRow) -> Result<SearchHit, StoreError> {
     let seq = from_column(seq, || format!("a text of ledger {ledger}"))?;
-    Ok(Found { ledger: LedgerId(ledger), seq, thing: thing.parse().ok(), text })
+    Ok(SearchHit { ledger: LedgerId(ledger), seq, thing: thing.parse().ok(), text })
 }
 
 /// Counts missing, outdated and orphaned rows in the search index.
-pub(super) fn wrong_docs(records: &[Record], indexed: &[(i64, String, String)]) -> Result<u64, StoreError> {
-    let mut wrong = 0;
-    let mut meant = std::collections::BTreeMap::new();
+pub(super) fn count_index_errors(records: &[Record], indexed: &[(i64, String, String)]) -> Result<u64, StoreError> {
+    let mut mismatches = 0;
+    let mut expected = std::collections::BTreeMap::new();
     for record in records {
-        if let Some(doc) = doc_of(record) {
-            meant.insert(to_column(record.seq)?, doc);
+        if let Some(doc) = to_search_doc(record) {
+            expected.insert(to_column(record.seq)?, doc);
         }
     }
     for (seq, thing, text) in indexed {
-        let right = meant.remove(seq).is_some_and(|doc| (&doc.0, &doc.1) == (thing, text));
-        wrong += u64::from(!right);
+        let right = expected.remove(seq).is_some_and(|doc| (&doc.0, &doc.1) == (thing, text));
+        mismatches += u64::from(!right);
     }
-    Ok(wrong + meant.len() as u64)
+    Ok(mismatches + expected.len() as u64)
 }
 
 pub(super) const READ_AFTER: &str = "select seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, prev_hash, hash, command_id \
@@ -103,7 +103,7 @@ macro_rules! bind_event {
 }
 pub(super) use bind_event;
 
-pub(super) fn record_of(ledger: &LedgerId, row: EventRow) -> Result<Record, StoreError> {
+pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, StoreError> {
     let (seq, at_us, wall_us, actor, kind, version, nonce, body_digest, body, prev_hash, hash, command) = row;
     let what = || format!("event {seq} of ledger {ledger}");
     Ok(Record {
@@ -115,31 +115,31 @@ pub(super) fn record_of(ledger: &LedgerId, row: EventRow) -> Result<Record, Stor
         command: CommandId(command),
         kind,
         version: u16::try_from(version).map_err(|_| damaged(what(), format!("version {version} is out of range")))?,
-        nonce: nonce.map(|bytes| digest_of(bytes, what)).transpose()?,
-        body_digest: digest_of(body_digest, what)?,
+        nonce: nonce.map(|bytes| to_digest(bytes, what)).transpose()?,
+        body_digest: to_digest(body_digest, what)?,
         body,
-        prev_hash: digest_of(prev_hash, what)?,
-        hash: digest_of(hash, what)?,
+        prev_hash: to_digest(prev_hash, what)?,
+        hash: to_digest(hash, what)?,
     })
 }
 
-pub(super) fn head_of(ledger: &LedgerId, row: Option<HeadRow>) -> Result<Head, StoreError> {
+pub(super) fn to_head(ledger: &LedgerId, row: Option<HeadRow>) -> Result<Head, StoreError> {
     match row {
         None => Err(StoreError::NoLedger { ledger: ledger.clone() }),
         Some((Some(seq), Some(at_us), Some(hash))) => {
             let what = || format!("event {seq} of ledger {ledger}");
-            Ok(Head { seq: from_column(seq, what)?, at: Micros(at_us), hash: digest_of(hash, what)? })
+            Ok(Head { seq: from_column(seq, what)?, at: Micros(at_us), hash: to_digest(hash, what)? })
         }
         Some(_) => Ok(Head { seq: 0, at: Micros(0), hash: ledger::record::GENESIS }),
     }
 }
 
-pub(super) fn command_of(command: &CommandId, row: Option<(i64, i64)>) -> Result<Option<(u64, u64)>, StoreError> {
+pub(super) fn to_seq_range(command: &CommandId, row: Option<(i64, i64)>) -> Result<Option<(u64, u64)>, StoreError> {
     let what = || format!("command {command}");
     row.map(|(first_seq, last_seq)| Ok((from_column(first_seq, what)?, from_column(last_seq, what)?))).transpose()
 }
 
-pub(super) fn ledger_of(row: (String, String, String, i64, i64)) -> Result<LedgerRow, StoreError> {
+pub(super) fn to_ledger_row(row: (String, String, String, i64, i64)) -> Result<LedgerRow, StoreError> {
     let (id, kind, slug, created_at_us, last_seq) = row;
     let what = || format!("ledger {id}");
     let kind = match kind.as_str() {
@@ -186,7 +186,7 @@ fn from_column(value: i64, what: impl Fn() -> String) -> Result<u64, StoreError>
     u64::try_from(value).map_err(|_| damaged(what(), format!("{value} is not a seq")))
 }
 
-fn digest_of(bytes: Vec<u8>, what: impl Fn() -> String) -> Result<[u8; 32], StoreError> {
+fn to_digest(bytes: Vec<u8>, what: impl Fn() -> String) -> Result<[u8; 32], StoreError> {
     let size_bytes = bytes.len();
     bytes.try_into().map_err(|_| damaged(what(), format!("a digest of {size_bytes} bytes instead of 32")))
 }

@@ -1,7 +1,7 @@
 //! The SQLite event store.
 
-use super::rows::{self, EventRow, FoundRow, HeadRow, bind_event};
-use super::{Appended, Created, DataFolder, Found, Head, LedgerKind, LedgerRow, Ledgers, People, StoreError, WriterLock, migrations};
+use super::rows::{self, EventRow, HeadRow, SearchRow, bind_event};
+use super::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, People, SearchHit, StoreError, WriterLock, migrations};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug};
@@ -115,7 +115,7 @@ impl SqliteStore {
             .fetch_optional(&mut *transaction)
             .await
             .map_err(StoreError::database("look up a command"))?;
-        if let Some((first_seq, last_seq)) = rows::command_of(command, row)? {
+        if let Some((first_seq, last_seq)) = rows::to_seq_range(command, row)? {
             return Ok(Appended::Repeated { first_seq, last_seq });
         }
         let row: Option<HeadRow> = sqlx::query_as(rows::HEAD)
@@ -123,7 +123,7 @@ impl SqliteStore {
             .fetch_optional(&mut *transaction)
             .await
             .map_err(StoreError::database("read the end of a ledger"))?;
-        let head = rows::head_of(ledger, row)?;
+        let head = rows::to_head(ledger, row)?;
         if head.seq != expected_seq {
             return Ok(Appended::Conflict { last_seq: head.seq });
         }
@@ -150,7 +150,7 @@ impl SqliteStore {
                 .map_err(StoreError::database("take a text out of the search"))?;
         }
         for record in records.iter().chain(rewritten) {
-            if let Some((thing, text)) = rows::doc_of(record) {
+            if let Some((thing, text)) = rows::to_search_doc(record) {
                 sqlx::query(rows::INSERT_DOC)
                     .bind(text)
                     .bind(&ledger.0)
@@ -210,7 +210,7 @@ impl Ledgers for SqliteStore {
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
         let found: Vec<(String, String, String, i64, i64)> =
             sqlx::query_as(rows::LIST_LEDGERS).fetch_all(&self.reader).await.map_err(StoreError::database("list the ledgers"))?;
-        found.into_iter().map(rows::ledger_of).collect()
+        found.into_iter().map(rows::to_ledger_row).collect()
     }
 
     async fn head(&self, ledger: &LedgerId) -> Result<Head, StoreError> {
@@ -219,7 +219,7 @@ impl Ledgers for SqliteStore {
             .fetch_optional(&self.reader)
             .await
             .map_err(StoreError::database("read the end of a ledger"))?;
-        rows::head_of(ledger, row)
+        rows::to_head(ledger, row)
     }
 
     async fn append(&self, ledger: &LedgerId, expected_seq: u64, command: &CommandId, records: &[Record]) -> Result<Appended, StoreError> {
@@ -257,21 +257,21 @@ impl Ledgers for SqliteStore {
         self.folder.check_writable().await
     }
 
-    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<Found>, StoreError> {
+    async fn search(&self, words: &[String], limit: u32) -> Result<Vec<SearchHit>, StoreError> {
         // Quoting disables FTS5 query syntax. The trigram index needs at least three characters.
         let quoted: Vec<String> =
             words.iter().filter(|word| word.chars().count() >= 3).map(|word| format!("\"{}\"", word.replace('"', "\"\""))).collect();
         if quoted.is_empty() {
             return Ok(Vec::new());
         }
-        let found: Vec<FoundRow> =
+        let found: Vec<SearchRow> =
             sqlx::query_as("select ledger_id, seq, thing, text from docs where docs match $1 order by rank limit $2")
                 .bind(quoted.join(" "))
                 .bind(i64::from(limit))
                 .fetch_all(&self.reader)
                 .await
                 .map_err(StoreError::database("search"))?;
-        found.into_iter().map(rows::found_of).collect()
+        found.into_iter().map(rows::to_search_hit).collect()
     }
 
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError> {
@@ -280,8 +280,8 @@ impl Ledgers for SqliteStore {
         let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database(attempted))?;
         let indexed: Vec<(i64, String, String)> =
             sqlx::query_as(rows::LIST_DOCS).bind(&ledger.0).fetch_all(&mut *transaction).await.map_err(StoreError::database(attempted))?;
-        let wrong = rows::wrong_docs(&records, &indexed)?;
-        if wrong == 0 {
+        let mismatches = rows::count_index_errors(&records, &indexed)?;
+        if mismatches == 0 {
             return Ok(0);
         }
         sqlx::query("delete from docs where ledger_id = $1")
@@ -290,7 +290,7 @@ impl Ledgers for SqliteStore {
             .await
             .map_err(StoreError::database(attempted))?;
         for record in &records {
-            let Some((thing, text)) = rows::doc_of(record) else { continue };
+            let Some((thing, text)) = rows::to_search_doc(record) else { continue };
             sqlx::query(rows::INSERT_DOC)
                 .bind(text)
                 .bind(&ledger.0)
@@ -301,7 +301,7 @@ impl Ledgers for SqliteStore {
                 .map_err(StoreError::database(attempted))?;
         }
         transaction.commit().await.map_err(StoreError::database(attempted))?;
-        Ok(wrong)
+        Ok(mismatches)
     }
 
     async fn read_after(&self, ledger: &LedgerId, after_seq: u64, limit: u32) -> Result<Vec<Record>, StoreError> {
@@ -312,7 +312,7 @@ impl Ledgers for SqliteStore {
             .fetch_all(&self.reader)
             .await
             .map_err(StoreError::database("read events"))?;
-        found.into_iter().map(|row| rows::record_of(ledger, row)).collect()
+        found.into_iter().map(|row| rows::to_record(ledger, row)).collect()
     }
 
     async fn find_command(&self, ledger: &LedgerId, command: &CommandId) -> Result<Option<(u64, u64)>, StoreError> {
@@ -322,7 +322,7 @@ impl Ledgers for SqliteStore {
             .fetch_optional(&self.reader)
             .await
             .map_err(StoreError::database("look up a command"))?;
-        rows::command_of(command, row)
+        rows::to_seq_range(command, row)
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 /// The page's URL parameters. The server fills in empty fields; [`NOTHING`] prevents that.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct LeadershipAsk {
+pub struct LeadershipParams {
     /// The evidence with leader counts, such as `E-55`.
     pub of: String,
     /// The minute to show, in UTC.
@@ -39,10 +39,10 @@ pub const NOTHING: &str = "nothing";
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LeadershipPage {
     /// The parameters with defaults filled in.
-    pub ask: LeadershipAsk,
+    pub ask: LeadershipParams,
     /// Set if the parameters are invalid. The page then uses defaults, and `ask` keeps the input.
     pub unread: Option<ApiError>,
-    pub missed: Option<Missed>,
+    pub missed: Option<MissingMinute>,
     /// The headline: missing data, disagreement and coverage, then the measurement. Empty before
     /// the first reading.
     pub said: String,
@@ -61,7 +61,7 @@ pub struct LeadershipPage {
     /// Selectable evidence with broker names.
     pub names: Vec<Choice>,
     /// The page's sections. Empty until there is evidence with leader counts.
-    pub sheets: Vec<Sheet>,
+    pub sheets: Vec<LeadershipSection>,
     /// The stream of the selected evidence.
     pub stream: Option<StreamKey>,
     /// Previews of the items referenced by ID.
@@ -70,7 +70,7 @@ pub struct LeadershipPage {
 
 /// The selected evidence has no sample near the requested minute, so another minute is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Missed {
+pub struct MissingMinute {
     /// The selected evidence.
     pub of: EvidenceId,
     pub asked: Micros,
@@ -89,12 +89,12 @@ pub struct Choice {
 
 /// A page section with charts, a table and the evidence behind them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sheet {
+pub struct LeadershipSection {
     pub title: String,
     /// The subtitle: topic set, time and time zone.
     pub about: String,
     /// One large chart, or several small ones that share a scale.
-    pub charts: Vec<SheetChart>,
+    pub charts: Vec<SectionChart>,
     /// A summary of the charts.
     pub said: String,
     /// Missing data and assumptions.
@@ -121,11 +121,11 @@ pub struct Sheet {
     pub clash: Option<String>,
 }
 
-impl Sheet {
+impl LeadershipSection {
     /// Compares sections, ignoring the pin status and URLs, which change with the incident's state.
-    pub fn show_the_same(&self, other: &Self) -> bool {
+    pub fn has_same_content(&self, other: &Self) -> bool {
         let shown = |sheet: &Self| {
-            let charts = sheet.charts.iter().map(|chart| SheetChart { query: String::new(), ..chart.clone() }).collect();
+            let charts = sheet.charts.iter().map(|chart| SectionChart { query: String::new(), ..chart.clone() }).collect();
             Self { charts, file: String::new(), pinned: false, ..sheet.clone() }
         };
         shown(self) == shown(other)
@@ -133,7 +133,7 @@ impl Sheet {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SheetChart {
+pub struct SectionChart {
     /// Empty for a single large chart.
     pub title: String,
     /// The query string of the chart's URL.
@@ -144,7 +144,7 @@ pub struct SheetChart {
 
 /// The raw form fields for a leadership query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TakeForm {
+pub struct LeadershipQueryForm {
     pub stream: StreamKey,
     /// `leaders`, `counts`, `partitions`, `names`, `follower`, `idle`, `queue`, `noleader`,
     /// `followers`, `scrapes` or `moves`.

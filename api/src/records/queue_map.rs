@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// The page's URL parameters. The server fills in empty fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct QueueMapAsk {
+pub struct QueueMapParams {
     /// The evidence for the incident window, such as `E-110`.
     pub of: String,
     /// The evidence for the healthy window.
@@ -25,7 +25,7 @@ pub struct QueueMapAsk {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct QueueMapPage {
     /// The parameters with defaults filled in.
-    pub ask: QueueMapAsk,
+    pub ask: QueueMapParams,
     /// Selectable evidence with request metrics.
     pub readings: Vec<Choice>,
     /// Selectable evidence that may be client latency.
@@ -64,7 +64,7 @@ impl QueueMapPage {
 
 /// The raw form fields for querying request metrics.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TakeMapForm {
+pub struct QueueMapQueryForm {
     pub stream: StreamKey,
     /// The start of the incident window.
     pub from: String,
@@ -80,7 +80,7 @@ pub struct TakeMapForm {
 
 /// The outcome of submitting the queries for both windows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MapTaken {
+pub struct QueueMapSubmission {
     /// One status message per query.
     pub said: Vec<String>,
     /// The evidence for the incident window, if its query was queued.

@@ -42,7 +42,7 @@ pub struct RedactForm {
 
 /// The items affected by a redaction or its preview.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Redacted {
+pub struct RedactionScope {
     /// The sequence numbers of the rewritten events.
     pub events: Vec<u64>,
     /// Evidence whose response or file is deleted entirely.

@@ -5,14 +5,14 @@ use ledger::id::{EvidenceId, MomentId, StreamKey};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Timed {
+pub struct TimestampedEntries {
     /// The name of the detected format, such as `log` or `CSV`.
     pub form: String,
     /// Whether timestamps include a time zone. If not, UTC is assumed.
     pub zoned: bool,
     /// Whether the user must supply the channel URL to get links to messages.
     pub by_channel: bool,
-    pub rows: Vec<TimedRow>,
+    pub rows: Vec<TimestampedRow>,
     /// The number of entries before truncation.
     pub total: usize,
     /// The number of entries skipped for lack of a timestamp or text.
@@ -20,7 +20,7 @@ pub struct Timed {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TimedRow {
+pub struct TimestampedRow {
     /// The 1-based position in the evidence.
     pub index: u32,
     pub occurred: Occurred,
@@ -32,7 +32,7 @@ pub struct TimedRow {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TakeOverForm {
+pub struct TimelineImportForm {
     pub evidence: EvidenceId,
     /// Comma-separated positions of the entries to import.
     pub lines: String,

@@ -1,6 +1,6 @@
 //! What sources and files say happened when, put on the timeline: once, with its end, and never again after it was retracted.
 
-use super::room::{START, parse};
+use super::fixture::{START, parse};
 use super::stub::{Stub, answer, json};
 use api::error::ApiError;
 use api::records::{RunForm, TakeOverForm};

@@ -7,8 +7,8 @@ mod commands;
 mod feeds;
 mod request_path;
 #[expect(dead_code, reason = "shared with the tests of `sources`")]
-#[path = "../../../sources/tests/sources/room.rs"]
-mod room;
+#[path = "../../../sources/tests/sources/fixture.rs"]
+mod fixture;
 #[expect(dead_code, reason = "shared with the tests of `sources`")]
 #[path = "../../../sources/tests/sources/stub.rs"]
 mod stub;

@@ -1,6 +1,6 @@
 //! The TOML schema and its validation.
 
-use super::{Auth, ConfigError, Live, Policy, Reach, Secret, SourceConfig};
+use super::{Auth, ConfigError, Connection, Live, Policy, Secret, SourceConfig};
 use crate::recording::Recording;
 use evidence::query::SourceKind;
 use reqwest::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, PROXY_AUTHORIZATION};
@@ -33,7 +33,7 @@ struct ServerTable {
 #[serde(deny_unknown_fields)]
 struct SourceTable {
     name: String,
-    kind: KindWord,
+    kind: KindName,
     url: Option<String>,
     #[serde(default)]
     ui_url: OneOrMore,
@@ -52,7 +52,7 @@ struct SourceTable {
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-enum KindWord {
+enum KindName {
     Prometheus,
     Search,
     Recording,
@@ -121,25 +121,25 @@ pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Res
     let mut sources: Vec<SourceConfig> = Vec::new();
     for table in tables.source {
         let (line, table) = (line_of(table.span().start), table.into_inner());
-        let place = Place { file: &file, line, name: table.name.clone(), folder: path.parent().unwrap_or(Path::new("")) };
+        let location = Location { file: &file, line, name: table.name.clone(), folder: path.parent().unwrap_or(Path::new("")) };
         if sources.iter().any(|source| source.name == table.name) {
-            return Err(place.wrong("name", "is taken by an earlier source; names are unique"));
+            return Err(location.invalid("name", "is taken by an earlier source; names are unique"));
         }
-        sources.push(read_source(table, &place, environment)?);
+        sources.push(read_source(table, &location, environment)?);
     }
     Ok((public_url, sources))
 }
 
 /// The location of a source's table, for error messages and relative paths.
-struct Place<'a> {
+struct Location<'a> {
     file: &'a str,
     line: usize,
     name: String,
     folder: &'a Path,
 }
 
-impl Place<'_> {
-    fn wrong(&self, key: &'static str, why: impl Into<String>) -> ConfigError {
+impl Location<'_> {
+    fn invalid(&self, key: &'static str, why: impl Into<String>) -> ConfigError {
         let (file, source_name) = (self.file.to_owned(), format!("source \"{}\"", self.name));
         ConfigError::Value { file, line: self.line, source_name, key, why: why.into() }
     }
@@ -151,56 +151,57 @@ impl Place<'_> {
     }
 }
 
-fn read_source(table: SourceTable, place: &Place<'_>, environment: Environment<'_>) -> Result<SourceConfig, ConfigError> {
-    let name_fits = (1..=64).contains(&table.name.chars().count()) && !table.name.contains(char::is_control);
-    if !name_fits || table.name.trim() != table.name {
-        return Err(place.wrong("name", "has 1 to 64 characters, none of them a control character or a space at either end"));
+fn read_source(table: SourceTable, location: &Location<'_>, environment: Environment<'_>) -> Result<SourceConfig, ConfigError> {
+    let is_valid_name = (1..=64).contains(&table.name.chars().count()) && !table.name.contains(char::is_control);
+    if !is_valid_name || table.name.trim() != table.name {
+        return Err(location.invalid("name", "has 1 to 64 characters, none of them a control character or a space at either end"));
     }
     let ui_urls = match table.ui_url {
         OneOrMore::One(text) => vec![text],
         OneOrMore::More(texts) => texts,
     };
-    let ui_urls = ui_urls.iter().map(|text| read_url(text).map_err(|why| place.wrong("ui_url", why))).collect::<Result<_, _>>()?;
-    let policy = read_policy(&table.policy, place)?;
-    if table.kind == KindWord::Recording {
-        let beside = [
+    let ui_urls = ui_urls.iter().map(|text| read_url(text).map_err(|why| location.invalid("ui_url", why))).collect::<Result<_, _>>()?;
+    let policy = read_policy(&table.policy, location)?;
+    if table.kind == KindName::Recording {
+        let live_only_keys = [
             (table.url.is_some(), "url"),
             (table.auth.is_some(), "auth"),
             (table.ca_file.is_some(), "ca_file"),
             (!table.headers.is_empty(), "headers"),
         ];
-        if let Some((_, key)) = beside.into_iter().find(|(given, _)| *given) {
-            return Err(place.wrong(key, "does not belong to kind \"recording\", which reaches no source"));
+        if let Some((_, key)) = live_only_keys.into_iter().find(|(given, _)| *given) {
+            return Err(location.invalid(key, "does not belong to kind \"recording\", which reaches no source"));
         }
-        let file = table.file.ok_or_else(|| place.wrong("file", "is missing; kind \"recording\" names the file of recorded answers"))?;
-        let recording = Recording::from_bytes(&place.read(&file)?).map_err(|source| ConfigError::Recording {
-            file: place.file.to_owned(),
-            line: place.line,
-            source_name: place.name.clone(),
+        let file =
+            table.file.ok_or_else(|| location.invalid("file", "is missing; kind \"recording\" names the file of recorded answers"))?;
+        let recording = Recording::from_bytes(&location.read(&file)?).map_err(|source| ConfigError::Recording {
+            file: location.file.to_owned(),
+            line: location.line,
+            source_name: location.name.clone(),
             source,
         })?;
         let recording = Arc::new(recording);
         let source = SourceConfig::recorded(&recording, &table.name).ok_or_else(|| {
             let names: Vec<&str> = recording.sources().iter().map(|source| source.name.as_str()).collect();
-            place.wrong("name", format!("is not among the sources of the recording, which are: {}", names.join(", ")))
+            location.invalid("name", format!("is not among the sources of the recording, which are: {}", names.join(", ")))
         })?;
         return Ok(SourceConfig { ui_urls, policy, ..source });
     }
     if table.file.is_some() {
-        return Err(place.wrong("file", "belongs to kind \"recording\" only"));
+        return Err(location.invalid("file", "belongs to kind \"recording\" only"));
     }
-    let kind = if table.kind == KindWord::Search { SourceKind::Search } else { SourceKind::Prometheus };
+    let kind = if table.kind == KindName::Search { SourceKind::Search } else { SourceKind::Prometheus };
     if kind == SourceKind::Prometheus && (!table.index.is_empty() || table.time_field.is_some()) {
-        return Err(place.wrong("index and time_field", "belong to kind \"search\" only"));
+        return Err(location.invalid("index and time_field", "belong to kind \"search\" only"));
     }
-    let url = table.url.ok_or_else(|| place.wrong("url", "is missing; it is the base address of the source"))?;
+    let url = table.url.ok_or_else(|| location.invalid("url", "is missing; it is the base address of the source"))?;
     Ok(SourceConfig {
         kind,
-        reach: Reach::Live(Live {
-            url: read_url(&url).map_err(|why| place.wrong("url", why))?,
-            auth: table.auth.map_or(Ok(Auth::None), |auth| read_auth(auth, place, environment))?,
-            ca_pem: table.ca_file.map(|file| place.read(&file)).transpose()?,
-            headers: read_headers(table.headers, place)?,
+        reach: Connection::Live(Live {
+            url: read_url(&url).map_err(|why| location.invalid("url", why))?,
+            auth: table.auth.map_or(Ok(Auth::None), |auth| read_auth(auth, location, environment))?,
+            ca_pem: table.ca_file.map(|file| location.read(&file)).transpose()?,
+            headers: read_headers(table.headers, location)?,
         }),
         ui_urls,
         index: table.index,
@@ -237,26 +238,26 @@ fn read_public_url(text: &str) -> Result<Url, String> {
 }
 
 /// Rejects headers that look like credentials or that the client sets itself.
-fn read_headers(headers: BTreeMap<String, String>, place: &Place<'_>) -> Result<BTreeMap<String, String>, ConfigError> {
-    const OWN: [HeaderName; 6] = [AUTHORIZATION, PROXY_AUTHORIZATION, COOKIE, HOST, CONTENT_TYPE, CONTENT_LENGTH];
+fn read_headers(headers: BTreeMap<String, String>, location: &Location<'_>) -> Result<BTreeMap<String, String>, ConfigError> {
+    const RESERVED: [HeaderName; 6] = [AUTHORIZATION, PROXY_AUTHORIZATION, COOKIE, HOST, CONTENT_TYPE, CONTENT_LENGTH];
     // Every reader of an incident can see headers in its curl commands.
     const SECRET: [&str; 5] = ["key", "token", "secret", "password", "auth"];
     for (name, value) in &headers {
         let is_secret = SECRET.iter().any(|part| name.to_ascii_lowercase().contains(part));
-        let known = HeaderName::from_bytes(name.as_bytes()).ok().filter(|name| !OWN.contains(name) && !is_secret);
+        let known = HeaderName::from_bytes(name.as_bytes()).ok().filter(|name| !RESERVED.contains(name) && !is_secret);
         if known.is_none() || HeaderValue::from_str(value).is_err() {
             let why = format!("holds \"{name}\", which is no header that can be set here; credentials belong under auth");
-            return Err(place.wrong("headers", why));
+            return Err(location.invalid("headers", why));
         }
     }
     Ok(headers)
 }
 
-fn read_auth(auth: AuthTable, place: &Place<'_>, environment: Environment<'_>) -> Result<Auth, ConfigError> {
+fn read_auth(auth: AuthTable, location: &Location<'_>, environment: Environment<'_>) -> Result<Auth, ConfigError> {
     let secret = |variable: String| match environment(&variable).filter(|value| !value.is_empty()) {
         Some(value) if value.bytes().all(|byte| (b' '..=b'~').contains(&byte)) => Ok(Secret::new(variable, value)),
-        Some(_) => Err(place.wrong("auth", format!("names ${variable}, which holds a line break or a character that is not ASCII"))),
-        None => Err(place.wrong("auth", format!("names ${variable}, which is not set; set it in the environment of this server"))),
+        Some(_) => Err(location.invalid("auth", format!("names ${variable}, which holds a line break or a character that is not ASCII"))),
+        None => Err(location.invalid("auth", format!("names ${variable}, which is not set; set it in the environment of this server"))),
     };
     Ok(match auth {
         AuthTable::Basic(basic) => Auth::Basic { user: basic.user, password: secret(basic.password_env)? },
@@ -265,31 +266,31 @@ fn read_auth(auth: AuthTable, place: &Place<'_>, environment: Environment<'_>) -
     })
 }
 
-fn read_policy(table: &PolicyTable, place: &Place<'_>) -> Result<Policy, ConfigError> {
-    let usual = Policy::default();
+fn read_policy(table: &PolicyTable, location: &Location<'_>) -> Result<Policy, ConfigError> {
+    let defaults = Policy::default();
     let policy = Policy {
-        permits: table.permits.unwrap_or(if table.stressed { 1 } else { usual.permits }),
-        timeout: table.timeout_secs.map_or(usual.timeout, Duration::from_secs),
+        permits: table.permits.unwrap_or(if table.stressed { 1 } else { defaults.permits }),
+        timeout: table.timeout_secs.map_or(defaults.timeout, Duration::from_secs),
         max_window_hours: table.max_window_hours,
-        max_points: table.max_points.unwrap_or(usual.max_points),
-        max_series: table.max_series.unwrap_or(usual.max_series),
-        max_body_mib: table.max_body_mib.unwrap_or(usual.max_body_mib),
+        max_points: table.max_points.unwrap_or(defaults.max_points),
+        max_series: table.max_series.unwrap_or(defaults.max_series),
+        max_body_mib: table.max_body_mib.unwrap_or(defaults.max_body_mib),
         stressed: table.stressed,
     };
     if policy.stressed && policy.permits != 1 {
-        return Err(place.wrong("policy.permits", "is 1 for a stressed source; leave it out"));
+        return Err(location.invalid("policy.permits", "is 1 for a stressed source; leave it out"));
     }
-    let window_fits = policy.max_window_hours.is_none_or(|hours| (1..=87_600).contains(&hours));
+    let is_valid_window = policy.max_window_hours.is_none_or(|hours| (1..=87_600).contains(&hours));
     let ranges = [
         ("policy.permits", (1..=64).contains(&policy.permits), "is 1 to 64"),
         ("policy.timeout_secs", (1..=600).contains(&policy.timeout.as_secs()), "is 1 to 600"),
-        ("policy.max_window_hours", window_fits, "is 1 to 87600; leave it out for any"),
+        ("policy.max_window_hours", is_valid_window, "is 1 to 87600; leave it out for any"),
         ("policy.max_points", (2..=100_000).contains(&policy.max_points), "is 2 to 100000"),
         ("policy.max_series", (1..=100_000).contains(&policy.max_series), "is 1 to 100000"),
         ("policy.max_body_mib", (1..=1_024).contains(&policy.max_body_mib), "is 1 to 1024"),
     ];
     match ranges.into_iter().find(|(_, fits, _)| !fits) {
-        Some((key, _, allowed)) => Err(place.wrong(key, allowed)),
+        Some((key, _, allowed)) => Err(location.invalid(key, allowed)),
         None => Ok(policy),
     }
 }

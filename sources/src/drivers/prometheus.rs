@@ -1,11 +1,11 @@
 //! Prometheus and servers with a compatible HTTP API.
 
 use super::{HttpResponse, SourceDriver};
+use crate::completion::{reason, unsupported};
 use crate::config::SourceConfig;
 use crate::fetch::Request;
-use crate::help::{reason, unsupported};
 use crate::policy::{max_window_secs, split_window};
-use crate::{HelpAsk, NotSent, Offer};
+use crate::{CompletionRequest, Offer, QueryRejection};
 use evidence::prometheus::{self, Endpoint};
 use evidence::promql;
 use evidence::query::{Ask, MAX_PIECES, Query};
@@ -23,20 +23,20 @@ impl SourceDriver for PrometheusDriver {
         true
     }
 
-    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
         let text = query.ask.text();
         if source.check_syntax {
             check_syntax(text)?;
         } else if text.trim().is_empty() {
-            return Err(NotSent::new("syntax", "the query is empty", "", "Write a query. Nothing was sent."));
+            return Err(QueryRejection::new("syntax", "the query is empty", "", "Write a query. Nothing was sent."));
         }
         if let Ask::PromqlRange { step_secs: 0, .. } = query.ask {
-            return Err(NotSent::new("step", "the step is 0 s", "", "Choose a step of at least 1 s."));
+            return Err(QueryRejection::new("step", "the step is 0 s", "", "Choose a step of at least 1 s."));
         }
         Ok(())
     }
 
-    fn check_result_size(&self, source: &SourceConfig, query: &Query, sent: Window) -> Result<(), NotSent> {
+    fn check_result_size(&self, source: &SourceConfig, query: &Query, sent: Window) -> Result<(), QueryRejection> {
         let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return Ok(()) };
         let (window, max_points, step_secs) = (query.window, source.policy.max_points, *step_secs);
         let points = count_points(sent, step_secs);
@@ -44,7 +44,7 @@ impl SourceDriver for PrometheusDriver {
             return Ok(());
         }
         let what = format!("a step of {step_secs} s makes {points} points a series; {} takes at most {max_points}", source.name);
-        let mut refusal = NotSent::new("too_many_points", what, "", "Choose a coarser step, or ask in pieces.");
+        let mut refusal = QueryRejection::new("too_many_points", what, "", "Choose a coarser step, or ask in pieces.");
         let coarser = default_step(window, max_points);
         if count_points(window, coarser) <= i64::from(max_points) {
             let coarser_points = u32::try_from(count_points(window, coarser)).unwrap_or(max_points);
@@ -102,23 +102,23 @@ impl SourceDriver for PrometheusDriver {
         prometheus::build(body)
     }
 
-    fn build_completion_request(&self, source: &SourceConfig, kind: &HelpAsk) -> Result<Request, Reason> {
+    fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason> {
         let (path, selector) = match kind {
-            HelpAsk::MetricNames => (label_values_path("__name__")?, None),
-            HelpAsk::KafkaNames => (label_values_path("__name__")?, Some("{__name__=~\"(?i:.*kafka.*)\"}".to_owned())),
-            HelpAsk::LabelNames { metric } => ("/api/v1/labels".to_owned(), build_selector(metric, "")?),
-            HelpAsk::LabelValues { label, metric, series } => (label_values_path(label)?, build_selector(metric, series)?),
-            HelpAsk::Metadata => ("/api/v1/metadata".to_owned(), None),
-            HelpAsk::Fields => return Err(unsupported(&source.name)),
+            CompletionRequest::MetricNames => (label_values_path("__name__")?, None),
+            CompletionRequest::KafkaNames => (label_values_path("__name__")?, Some("{__name__=~\"(?i:.*kafka.*)\"}".to_owned())),
+            CompletionRequest::LabelNames { metric } => ("/api/v1/labels".to_owned(), build_selector(metric, "")?),
+            CompletionRequest::LabelValues { label, metric, series } => (label_values_path(label)?, build_selector(metric, series)?),
+            CompletionRequest::Metadata => ("/api/v1/metadata".to_owned(), None),
+            CompletionRequest::Fields => return Err(unsupported(&source.name)),
         };
         let params = selector.into_iter().map(|selector| ("match[]".to_owned(), selector)).collect();
         Ok(Request::Get { path, params })
     }
 
-    fn parse_completions(&self, kind: &HelpAsk, response: HttpResponse<'_>) -> Reading {
+    fn parse_completions(&self, kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading {
         let endpoint = match kind {
-            HelpAsk::LabelNames { .. } => Endpoint::Labels,
-            HelpAsk::Metadata => Endpoint::Metadata,
+            CompletionRequest::LabelNames { .. } => Endpoint::Labels,
+            CompletionRequest::Metadata => Endpoint::Metadata,
             _ => Endpoint::LabelValues,
         };
         parse(endpoint, response)
@@ -129,10 +129,10 @@ fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
     prometheus::read(endpoint, response.status, response.media_type, response.body)
 }
 
-fn check_syntax(text: &str) -> Result<(), NotSent> {
+fn check_syntax(text: &str) -> Result<(), QueryRejection> {
     promql::check(text).map_err(|error| {
         let position = error.position.map_or_else(String::new, |bytes| format!("position {}", characters_before(text, bytes) + 1));
-        NotSent::new("syntax", error.to_string(), position, "Correct the query. Nothing was sent.")
+        QueryRejection::new("syntax", error.to_string(), position, "Correct the query. Nothing was sent.")
     })
 }
 

@@ -1,11 +1,11 @@
 //! Elasticsearch and OpenSearch.
 
 use super::{HttpResponse, SourceDriver};
+use crate::completion::{reason, unsupported};
 use crate::config::SourceConfig;
 use crate::fetch::Request;
-use crate::help::{reason, unsupported};
 use crate::policy::split_window;
-use crate::{HelpAsk, NotSent, Offer};
+use crate::{CompletionRequest, Offer, QueryRejection};
 use evidence::dsl::{self, DslError};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Reading, Reason};
@@ -23,7 +23,7 @@ impl SourceDriver for SearchDriver {
         false
     }
 
-    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+    fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
         check_syntax(query)?;
         check_window_applies(source, query)
     }
@@ -54,15 +54,15 @@ impl SourceDriver for SearchDriver {
         search::build(body)
     }
 
-    fn build_completion_request(&self, source: &SourceConfig, kind: &HelpAsk) -> Result<Request, Reason> {
-        if *kind != HelpAsk::Fields {
+    fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason> {
+        if *kind != CompletionRequest::Fields {
             return Err(unsupported(&source.name));
         }
         let index = if source.index.is_empty() { "_all" } else { source.index.as_str() };
         Ok(Request::Get { path: field_caps_path(index)?, params: vec![("fields".to_owned(), "*".to_owned())] })
     }
 
-    fn parse_completions(&self, _kind: &HelpAsk, response: HttpResponse<'_>) -> Reading {
+    fn parse_completions(&self, _kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading {
         parse(Endpoint::FieldCaps, response)
     }
 }
@@ -71,19 +71,19 @@ fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
     search::read(endpoint, response.status, response.media_type, response.body)
 }
 
-fn check_syntax(query: &Query) -> Result<(), NotSent> {
+fn check_syntax(query: &Query) -> Result<(), QueryRejection> {
     dsl::build_search(&query.ask, query.window).map(drop).map_err(|error| {
         let detail = match &error {
             DslError::Syntax { line, column, .. } => format!("line {line}, column {column}"),
             DslError::NotAnObject | DslError::Index(_) | DslError::WrongLanguage(_) => String::new(),
         };
         let code = if matches!(error, DslError::Index(_)) { "index" } else { "syntax" };
-        NotSent::new(code, error.to_string(), detail, "Correct the query. Nothing was sent.")
+        QueryRejection::new(code, error.to_string(), detail, "Correct the query. Nothing was sent.")
     })
 }
 
 /// A search without a time field scans all data, which a source with limits does not allow.
-fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), NotSent> {
+fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
     let mut within = query.clone();
     let (Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } | Ask::Esql { time_field, .. }) = &mut within.ask else {
         return Ok(());
@@ -94,7 +94,7 @@ fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), NotS
     }
     time_field.clone_from(&source.time_field);
     let what = format!("the window would not be applied; {} takes only searches with one", source.name);
-    let mut refusal = NotSent::new("no_window", what, "", "Ask within the window, by the time field of the source.");
+    let mut refusal = QueryRejection::new("no_window", what, "", "Ask within the window, by the time field of the source.");
     refusal.offers.push(Offer { words: format!("the same within the window, by {}", source.time_field), query: within });
     Err(refusal)
 }

@@ -3,15 +3,15 @@
 use evidence::query::{Ask, Query};
 use std::collections::HashSet;
 
-const NAMED: usize = 3;
+const MAX_SUGGESTIONS: usize = 3;
 
-pub(super) fn describe(held: &[&Query], wanted: &Query) -> String {
-    let words = words_of(wanted.ask.text());
-    let mut ranked: Vec<(usize, &Query)> = held.iter().map(|query| (distance(&words, &words_of(query.ask.text())), *query)).collect();
+pub(super) fn describe(candidates: &[&Query], wanted: &Query) -> String {
+    let words = tokenize(wanted.ask.text());
+    let mut ranked: Vec<(usize, &Query)> = candidates.iter().map(|query| (distance(&words, &tokenize(query.ask.text())), *query)).collect();
     // The sort is stable, so ties keep their recording order.
     ranked.sort_by_key(|(distance, query)| (*distance, query.window != wanted.window));
-    let named: Vec<String> = ranked.into_iter().take(NAMED).map(|(_, query)| describe_one(query)).collect();
-    if named.is_empty() { "none".to_owned() } else { named.join("; ") }
+    let suggestions: Vec<String> = ranked.into_iter().take(MAX_SUGGESTIONS).map(|(_, query)| describe_one(query)).collect();
+    if suggestions.is_empty() { "none".to_owned() } else { suggestions.join("; ") }
 }
 
 fn describe_one(query: &Query) -> String {
@@ -30,6 +30,6 @@ fn distance(a: &HashSet<String>, b: &HashSet<String>) -> usize {
     a.symmetric_difference(b).map(String::len).sum()
 }
 
-fn words_of(text: &str) -> HashSet<String> {
+fn tokenize(text: &str) -> HashSet<String> {
     text.split(|char: char| !char.is_alphanumeric() && char != '_').filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }

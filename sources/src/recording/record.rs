@@ -1,7 +1,7 @@
 //! Creates a recording from live sources.
 
 use super::{FORMAT, Line, RecordedAnswer, RecordedSource};
-use crate::{NotSent, Sources};
+use crate::{QueryRejection, Sources};
 use evidence::query::Query;
 use evidence::reading::{Outcome, Reason};
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 const NO_SUCH_INDEX: &str = "no_such_index";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Recorded {
+pub struct RecordingStats {
     pub answers: usize,
     pub size_bytes: usize,
 }
@@ -19,7 +19,7 @@ pub struct Recorded {
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
     #[error("query {place} of {source_name} was not sent: {}. {}", refused.reason.what, refused.reason.todo)]
-    NotSent { place: usize, source_name: String, refused: Box<NotSent> },
+    NotSent { place: usize, source_name: String, refused: Box<QueryRejection> },
     #[error("query {place} of {source_name} could not be asked: {} ({}). {}", reason.what, reason.detail, reason.todo)]
     CouldNotAsk { place: usize, source_name: String, reason: Box<Reason> },
     #[error("the answer to query {place} of {source_name} is no UTF-8 text, which a recording cannot hold")]
@@ -36,12 +36,12 @@ pub enum RecordError {
 ///
 /// # Errors
 /// [`RecordError`] for the first failed query, in which case nothing is written.
-pub async fn record(sources: &Sources, asks: &[(String, Query)], out: &Path) -> Result<Recorded, RecordError> {
+pub async fn record(sources: &Sources, queries: &[(String, Query)], out: &Path) -> Result<RecordingStats, RecordError> {
     let mut described: Vec<RecordedSource> = Vec::new();
     let mut answers = Vec::new();
-    for (index, (name, query)) in asks.iter().enumerate() {
+    for (index, (name, query)) in queries.iter().enumerate() {
         let (place, source_name) = (index + 1, name.clone());
-        let answer = match sources.ask_for_recording(name, query).await {
+        let answer = match sources.fetch_for_recording(name, query).await {
             Ok(answer) => answer,
             Err(refused) => return Err(RecordError::NotSent { place, source_name, refused: Box::new(refused) }),
         };
@@ -70,5 +70,5 @@ pub async fn record(sources: &Sources, asks: &[(String, Query)], out: &Path) -> 
         .chain(answers.into_iter().map(Line::Answer));
     let text: String = lines.map(|line| format!("{}\n", serde_json::json!(line))).collect();
     std::fs::write(out, &text).map_err(|source| RecordError::Write { path: out.to_owned(), source })?;
-    Ok(Recorded { answers: count, size_bytes: text.len() })
+    Ok(RecordingStats { answers: count, size_bytes: text.len() })
 }

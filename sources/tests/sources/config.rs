@@ -1,8 +1,8 @@
 //! Configuration parsing, validation and handling of secrets.
 
-use super::room::{ONE_SERIES, Room, parse, range};
+use super::fixture::{Fixture, ONE_SERIES, parse, range};
 use super::stub::Stub;
-use sources::config::{Policy, Reach};
+use sources::config::{Connection, Policy};
 
 const SOURCE: &str = "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:9090\"\n";
 
@@ -11,7 +11,7 @@ fn error_of(config: &str) -> String {
 }
 
 #[test]
-fn a_source_has_the_usual_limits_unless_told_otherwise() {
+fn limits_have_defaults() {
     let policy = &parse(SOURCE).unwrap().sources[0].policy;
     assert_eq!((policy.permits, policy.timeout.as_secs(), policy.max_window_hours), (4, 30, None));
     assert_eq!((policy.max_points, policy.max_body_mib, policy.stressed), (11_000, 32, false));
@@ -24,7 +24,7 @@ fn a_stressed_source_takes_one_query_at_a_time() {
 }
 
 #[test]
-fn every_key_is_taken() {
+fn a_full_configuration_is_parsed() {
     let text = r#"
 [server]
 public_url = "https://inquest.example"
@@ -44,29 +44,29 @@ policy = { permits = 2, timeout_secs = 20, max_window_hours = 24, max_points = 5
     assert_eq!(config.public_url.unwrap().as_str(), "https://inquest.example/");
     assert_eq!((source.index.as_str(), source.time_field.as_str(), source.ui_urls.len()), ("kafka-*", "ts", 2));
     assert_eq!((source.policy.permits, source.policy.max_window_hours, source.policy.max_series), (2, Some(24), 50));
-    assert!(matches!(&source.reach, Reach::Live(live) if live.url.as_str() == "https://search.example:9200/es"));
+    assert!(matches!(&source.reach, Connection::Live(live) if live.url.as_str() == "https://search.example:9200/es"));
 }
 
 #[test]
-fn the_time_field_of_a_search_is_the_usual_one() {
+fn the_time_field_defaults_to_timestamp() {
     let text = "[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"http://127.0.0.1:9200\"\n";
     assert_eq!(parse(text).unwrap().sources[0].time_field, "@timestamp");
 }
 
 #[test]
-fn an_unknown_key_is_refused_with_its_line_and_what_is_allowed() {
+fn an_unknown_key_error_has_the_line_and_valid_keys() {
     let error = error_of(&format!("{SOURCE}uri = \"x\"\n"));
     assert!(error.contains("inquest.toml") && error.contains("line 5") && error.contains("`uri`") && error.contains("`url`"), "{error}");
 }
 
 #[test]
-fn an_unknown_kind_is_refused_with_what_is_allowed() {
+fn an_unknown_kind_error_lists_valid_kinds() {
     let error = error_of("[[source]]\nname = \"x\"\nkind = \"graphite\"\n");
     assert!(error.contains("line 3") && error.contains("`prometheus`, `search`, `recording`"), "{error}");
 }
 
 #[test]
-fn a_source_without_address_is_refused() {
+fn a_source_without_a_url_is_refused() {
     let error = error_of(&format!("{SOURCE}\n[[source]]\nname = \"logs\"\nkind = \"search\"\n"));
     assert_eq!(error, "inquest.toml line 6, source \"logs\": url is missing; it is the base address of the source");
 }
@@ -78,7 +78,7 @@ fn a_public_url_with_a_path_prefix_is_refused() {
 }
 
 #[test]
-fn two_sources_of_one_name_are_refused() {
+fn duplicate_source_names_are_refused() {
     assert!(error_of(&format!("{SOURCE}{SOURCE}")).contains("source \"metrics\": name is taken"));
 }
 
@@ -95,7 +95,7 @@ fn a_variable_that_is_not_set_is_named() {
 }
 
 #[test]
-fn a_password_in_an_address_is_refused_and_not_repeated() {
+fn a_password_in_a_url_is_refused_and_not_echoed() {
     let error = error_of(&SOURCE.replace("127.0.0.1", "admin:hunter2@127.0.0.1"));
     assert!(error.contains("auth") && !error.contains("hunter2"), "{error}");
 }
@@ -107,21 +107,21 @@ fn the_digest_is_that_of_the_file() {
 }
 
 #[tokio::test]
-async fn the_headers_of_a_source_go_out_with_each_query() {
+async fn configured_headers_are_sent() {
     let stub = Stub::with_json(ONE_SERIES).await;
     let own = format!(
         "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{}\"\nheaders = {{ X-Scope-OrgID = \"team-a\" }}\n",
         stub.url
     );
-    let room = Room::new(&own);
-    room.answer().await;
+    let fixture = Fixture::new(&own);
+    fixture.answer().await;
     assert!(stub.arrived().iter().all(|arrived| arrived.tenant == "team-a"), "{:?}", stub.arrived());
-    let shown = format!("{:?}", room.sources.request_of("metrics", &range("up")).unwrap());
+    let shown = format!("{:?}", fixture.sources.preview_request("metrics", &range("up")).unwrap());
     assert!(shown.contains("X-Scope-OrgID: team-a"), "{shown}");
 }
 
 #[test]
-fn a_header_that_holds_a_secret_is_refused_and_not_repeated() {
+fn a_credential_header_is_refused_and_not_echoed() {
     for name in ["Authorization", "Cookie", "X-Api-Key", "X-Auth-Token"] {
         let error = error_of(&format!("{SOURCE}headers = {{ {name} = \"hunter2\" }}\n"));
         assert!(error.contains("auth") && error.contains(name) && !error.contains("hunter2"), "{error}");
@@ -133,29 +133,29 @@ fn with_auth(url: &str, auth: &str) -> String {
 }
 
 #[test]
-fn a_secret_is_in_no_debug_output() {
+fn debug_output_omits_secrets() {
     let text = format!("{:?}", parse(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }")).unwrap());
     assert!(text.contains("$TOKEN") && !text.contains("s3cret"), "{text}");
 }
 
 #[test]
-fn a_secret_is_in_no_card() {
-    let room = Room::new(&with_auth("http://127.0.0.1:9", "{ api_key_env = \"TOKEN\" }"));
-    let text = serde_json::to_string(&room.sources.cards()).unwrap();
+fn source_cards_omit_secrets() {
+    let fixture = Fixture::new(&with_auth("http://127.0.0.1:9", "{ api_key_env = \"TOKEN\" }"));
+    let text = serde_json::to_string(&fixture.sources.cards()).unwrap();
     assert!(text.contains("127.0.0.1:9") && !text.contains("s3cret"), "{text}");
 }
 
 #[tokio::test]
-async fn a_secret_is_in_no_answer() {
-    let room = Room::new(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }"));
-    let text = format!("{:?}", room.answer().await);
+async fn query_results_omit_secrets() {
+    let fixture = Fixture::new(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }"));
+    let text = format!("{:?}", fixture.answer().await);
     assert!(text.contains("refused") && !text.contains("s3cret"), "{text}");
 }
 
 #[test]
 fn a_copied_request_names_the_variable_in_place_of_the_secret() {
-    let room = Room::new(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }"));
-    let shown = room.sources.request_of("metrics", &range("up")).unwrap();
+    let fixture = Fixture::new(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }"));
+    let shown = fixture.sources.preview_request("metrics", &range("up")).unwrap();
     let line = "curl -H \"Authorization: Bearer $TOKEN\" -sS -X POST 'http://127.0.0.1:9/api/v1/query_range' \
                 --data-urlencode 'query=up' --data-urlencode 'start=1789045200' --data-urlencode 'end=1789056000' --data-urlencode 'step=60'";
     assert_eq!(shown.curl, line);
@@ -163,7 +163,7 @@ fn a_copied_request_names_the_variable_in_place_of_the_secret() {
 
 async fn authorization_for(auth: &str) -> String {
     let stub = Stub::with_json(ONE_SERIES).await;
-    Room::new(&with_auth(&stub.url, auth)).answer().await;
+    Fixture::new(&with_auth(&stub.url, auth)).answer().await;
     stub.arrived()[0].authorization.clone()
 }
 

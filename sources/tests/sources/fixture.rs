@@ -6,10 +6,10 @@ use ledger::event::BodyRef;
 use ledger::id::LedgerId;
 use sources::clock::Clock;
 use sources::config::Config;
-use sources::{Answer, AskRequest, Asked, Sources};
+use sources::{Answer, QueryOutcome, QueryRequest, Sources};
 use std::path::Path;
 use std::sync::Arc;
-use store::bodies::{Bodies, FileBodies};
+use store::blobs::{BlobStore, FileBlobStore};
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
@@ -19,9 +19,9 @@ pub const START: Micros = Micros(1_789_045_200_000_000);
 pub const ONE_SERIES: &str =
     r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"__name__":"up"},"values":[[1789045200,"1"]]}]}}"#;
 
-pub struct Room {
+pub struct Fixture {
     pub sources: Sources,
-    pub bodies: Arc<FileBodies>,
+    pub bodies: Arc<FileBlobStore>,
     pub clock: Clock,
     /// Deleted on drop.
     pub _folder: TempDir,
@@ -31,7 +31,7 @@ pub fn ledger() -> LedgerId {
     LedgerId("0199-test".to_owned())
 }
 
-impl Room {
+impl Fixture {
     /// Parses `config` with `TOKEN=s3cret` in the environment.
     pub fn new(config: &str) -> Self {
         let clock = Clock::fixed(START);
@@ -39,7 +39,7 @@ impl Room {
         let folder = tempfile::tempdir().unwrap();
         Self {
             sources: Sources::new(&config.sources, clock.clone()).unwrap(),
-            bodies: Arc::new(FileBodies::new(folder.path().to_owned())),
+            bodies: Arc::new(FileBlobStore::new(folder.path().to_owned())),
             clock,
             _folder: folder,
         }
@@ -55,7 +55,7 @@ impl Room {
         Self::new(&format!("[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n"))
     }
 
-    pub async fn ask(&self, request: AskRequest) -> Asked {
+    pub async fn ask(&self, request: QueryRequest) -> QueryOutcome {
         self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await
     }
 
@@ -65,8 +65,8 @@ impl Room {
     }
 
     pub async fn answer_to(&self, source: &str, query: Query) -> Answer {
-        match self.ask(AskRequest { source: source.to_owned(), query, ..request("E-1", "a", "up") }).await {
-            Asked::Answered(answer) => *answer,
+        match self.ask(QueryRequest { source: source.to_owned(), query, ..request("E-1", "a", "up") }).await {
+            QueryOutcome::Answered(answer) => *answer,
             other => panic!("not answered: {other:?}"),
         }
     }
@@ -86,8 +86,8 @@ pub fn range(text: &str) -> Query {
     Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 60, piece_secs: None }, window }
 }
 
-pub fn request(evidence: &str, stream: &str, text: &str) -> AskRequest {
-    AskRequest {
+pub fn request(evidence: &str, stream: &str, text: &str) -> QueryRequest {
+    QueryRequest {
         source: "metrics".to_owned(),
         query: range(text),
         ledger: ledger(),
@@ -98,9 +98,9 @@ pub fn request(evidence: &str, stream: &str, text: &str) -> AskRequest {
 }
 
 /// Yields until the condition is true.
-pub async fn until(mut holds: impl FnMut() -> bool) {
+pub async fn until(mut condition: impl FnMut() -> bool) {
     let waiting = async {
-        while !holds() {
+        while !condition() {
             tokio::task::yield_now().await;
         }
     };

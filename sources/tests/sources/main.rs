@@ -2,13 +2,13 @@
 
 #![expect(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, reason = "test helpers fail by panicking")]
 
-mod answers;
+mod completion;
 mod config;
 mod failures;
-mod help;
-mod lane;
+mod fixture;
 mod pieces;
 mod policy;
+mod queue;
 mod recording;
-mod room;
+mod responses;
 mod stub;

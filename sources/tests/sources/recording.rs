@@ -1,56 +1,56 @@
 //! Recording and replaying responses.
 
-use super::room::{ONE_SERIES, Room, START, range};
+use super::fixture::{Fixture, ONE_SERIES, START, range};
 use super::stub::{Stub, json};
 use evidence::reading::Outcome;
 use sources::clock::Clock;
 use sources::config::SourceConfig;
 use sources::recording::{Recording, RecordingError, record};
-use sources::{HelpAsk, Sources};
+use sources::{CompletionRequest, Sources};
 use std::sync::Arc;
 
 /// A fixture whose `metrics` source replays `sum(up)` and `max(kafka_lag)`.
-async fn recorded_room() -> Room {
+async fn replay_fixture() -> Fixture {
     let stub = Stub::start(|arrived| {
         let is_build = arrived.target.contains("buildinfo");
         json(if is_build { r#"{"status":"success","data":{"version":"3.5.0","goVersion":"go1.24"}}"# } else { ONE_SERIES })
     })
     .await;
-    let live = Room::prometheus(&stub.url, "");
+    let live = Fixture::prometheus(&stub.url, "");
     let file = tempfile::NamedTempFile::new().unwrap();
-    let asks = ["sum(up)", "max(kafka_lag)"].map(|text| ("metrics".to_owned(), range(text)));
-    record(&live.sources, &asks, file.path()).await.unwrap();
+    let queries = ["sum(up)", "max(kafka_lag)"].map(|text| ("metrics".to_owned(), range(text)));
+    record(&live.sources, &queries, file.path()).await.unwrap();
     let recording = Arc::new(Recording::from_bytes(&std::fs::read(file.path()).unwrap()).unwrap());
     let later = Clock::fixed(START.plus_secs(86_400));
     let source = SourceConfig::recorded(&recording, "metrics").unwrap();
-    Room { sources: Sources::new(&[source], later.clone()).unwrap(), clock: later, ..live }
+    Fixture { sources: Sources::new(&[source], later.clone()).unwrap(), clock: later, ..live }
 }
 
 #[tokio::test]
-async fn a_recorded_query_answers_to_the_byte() {
-    let room = recorded_room().await;
-    let answer = room.answer_to("metrics", range("sum(up)")).await;
+async fn a_replay_returns_the_recorded_bytes() {
+    let fixture = replay_fixture().await;
+    let answer = fixture.answer_to("metrics", range("sum(up)")).await;
     assert_eq!(answer.summary.outcome, Outcome::Value);
-    assert_eq!(room.body(&answer.raw.unwrap()).await, ONE_SERIES.as_bytes());
+    assert_eq!(fixture.body(&answer.raw.unwrap()).await, ONE_SERIES.as_bytes());
 }
 
 #[tokio::test]
-async fn a_replayed_answer_says_when_and_of_what_it_was_recorded() {
-    let answer = recorded_room().await.answer_to("metrics", range("sum(up)")).await;
+async fn a_replay_reports_the_recording_time_and_source_version() {
+    let answer = replay_fixture().await.answer_to("metrics", range("sum(up)")).await;
     let replayed = answer.replayed.unwrap();
     assert_eq!((replayed.recorded_at, replayed.source_build.as_str()), (START, "Prometheus 3.5.0"));
     assert_eq!(answer.executed_at, START.plus_secs(86_400));
 }
 
 #[tokio::test]
-async fn white_space_outside_quotes_does_not_make_another_query() {
-    let answer = recorded_room().await.answer_to("metrics", range("\n sum(up)  ")).await;
+async fn surrounding_whitespace_is_ignored() {
+    let answer = replay_fixture().await.answer_to("metrics", range("\n sum(up)  ")).await;
     assert_eq!(answer.summary.outcome, Outcome::Value);
 }
 
 #[tokio::test]
-async fn another_query_is_not_answered_and_the_nearest_is_named() {
-    let answer = recorded_room().await.answer_to("metrics", range("sum(rate(kafka_lag[5m]))")).await;
+async fn an_unrecorded_query_fails_with_suggestions() {
+    let answer = replay_fixture().await.answer_to("metrics", range("sum(rate(kafka_lag[5m]))")).await;
     let reason = answer.summary.reason.unwrap();
     assert_eq!(reason.code, "not_recorded");
     let nearest =
@@ -59,22 +59,22 @@ async fn another_query_is_not_answered_and_the_nearest_is_named() {
 }
 
 #[tokio::test]
-async fn another_window_is_another_query() {
+async fn a_different_window_does_not_match() {
     let mut query = range("sum(up)");
     query.window.end = query.window.end.plus_secs(60);
-    let answer = recorded_room().await.answer_to("metrics", query).await;
+    let answer = replay_fixture().await.answer_to("metrics", query).await;
     assert_eq!(answer.summary.reason.unwrap().code, "not_recorded");
 }
 
 #[tokio::test]
 async fn completion_knows_the_metrics_of_the_recorded_queries() {
-    let items = recorded_room().await.sources.help("metrics", HelpAsk::MetricNames).await.unwrap();
+    let items = replay_fixture().await.sources.complete("metrics", CompletionRequest::MetricNames).await.unwrap();
     assert_eq!(items.iter().map(|item| item.name.as_str()).collect::<Vec<_>>(), ["kafka_lag", "up"]);
 }
 
 #[tokio::test]
-async fn a_query_that_is_not_answered_is_not_recorded() {
-    let live = Room::prometheus("http://127.0.0.1:9", "");
+async fn a_failed_query_is_not_recorded() {
+    let live = Fixture::prometheus("http://127.0.0.1:9", "");
     let file = tempfile::NamedTempFile::new().unwrap();
     let error = record(&live.sources, &[("metrics".to_owned(), range("up"))], file.path()).await.unwrap_err();
     assert!(error.to_string().starts_with("query 1 of metrics could not be asked: metrics refused the connection"), "{error}");
@@ -83,11 +83,11 @@ async fn a_query_that_is_not_answered_is_not_recorded() {
 
 #[tokio::test]
 async fn a_recording_has_no_request_to_copy() {
-    assert_eq!(recorded_room().await.sources.request_of("metrics", &range("sum(up)")), None);
+    assert_eq!(replay_fixture().await.sources.preview_request("metrics", &range("sum(up)")), None);
 }
 
 #[test]
-fn other_bytes_are_no_recording() {
+fn a_file_without_the_format_line_is_refused() {
     assert!(matches!(Recording::from_bytes(b"{\"a\":1}\n"), Err(RecordingError::Format)));
 }
 

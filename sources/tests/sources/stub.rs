@@ -12,7 +12,7 @@ use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, mpsc};
 
 #[derive(Clone, Debug)]
-pub struct Arrived {
+pub struct ReceivedRequest {
     pub method: Method,
     /// Path and query.
     pub target: String,
@@ -25,12 +25,12 @@ pub struct Arrived {
 /// A server that records its requests.
 pub struct Stub {
     pub url: String,
-    arrived: Arc<Mutex<Vec<Arrived>>>,
+    arrived: Arc<Mutex<Vec<ReceivedRequest>>>,
 }
 
 impl Stub {
-    pub async fn start(answer: impl Fn(&Arrived) -> Response + Send + Sync + 'static) -> Self {
-        let arrived: Arc<Mutex<Vec<Arrived>>> = Arc::default();
+    pub async fn start(answer: impl Fn(&ReceivedRequest) -> Response + Send + Sync + 'static) -> Self {
+        let arrived: Arc<Mutex<Vec<ReceivedRequest>>> = Arc::default();
         let (seen, answer) = (arrived.clone(), Arc::new(answer));
         let handler = move |request: Request| {
             let (seen, answer) = (seen.clone(), answer.clone());
@@ -47,7 +47,7 @@ impl Stub {
         Self::start(move |_| json(body)).await
     }
 
-    pub fn arrived(&self) -> Vec<Arrived> {
+    pub fn arrived(&self) -> Vec<ReceivedRequest> {
         self.arrived.lock().unwrap().clone()
     }
 }
@@ -55,28 +55,28 @@ impl Stub {
 /// A server that reports each request and delays the response until released.
 pub struct Gate {
     pub url: String,
-    pub arrivals: mpsc::UnboundedReceiver<Arrived>,
-    let_go: Arc<Semaphore>,
+    pub arrivals: mpsc::UnboundedReceiver<ReceivedRequest>,
+    permits: Arc<Semaphore>,
 }
 
 impl Gate {
     pub async fn start(body: &'static str) -> Self {
-        let (tell, arrivals) = mpsc::unbounded_channel();
-        let let_go = Arc::new(Semaphore::new(0));
-        let gate = let_go.clone();
+        let (sender, arrivals) = mpsc::unbounded_channel();
+        let permits = Arc::new(Semaphore::new(0));
+        let gate = permits.clone();
         let handler = move |request: Request| {
-            let (tell, gate) = (tell.clone(), gate.clone());
+            let (sender, gate) = (sender.clone(), gate.clone());
             async move {
-                let _ = tell.send(take(request).await);
+                let _ = sender.send(take(request).await);
                 gate.acquire().await.unwrap().forget();
                 json(body)
             }
         };
-        Self { url: serve(Router::new().fallback(handler)).await, arrivals, let_go }
+        Self { url: serve(Router::new().fallback(handler)).await, arrivals, permits }
     }
 
-    pub fn let_one_go(&self) {
-        self.let_go.add_permits(1);
+    pub fn release_one(&self) {
+        self.permits.add_permits(1);
     }
 
     /// The text of the next query that arrives.
@@ -86,13 +86,13 @@ impl Gate {
     }
 }
 
-async fn take(request: Request) -> Arrived {
+async fn take(request: Request) -> ReceivedRequest {
     let (parts, body) = request.into_parts();
     let body = axum::body::to_bytes(body, 1 << 20).await.unwrap();
     let header = |name: &str| parts.headers.get(name).map_or("", |value| value.to_str().unwrap()).to_owned();
     let (authorization, tenant) = (header("authorization"), header("x-scope-orgid"));
     let target = parts.uri.path_and_query().unwrap().to_string();
-    Arrived { method: parts.method, target, authorization, tenant, body: String::from_utf8(body.to_vec()).unwrap() }
+    ReceivedRequest { method: parts.method, target, authorization, tenant, body: String::from_utf8(body.to_vec()).unwrap() }
 }
 
 /// Serves a router on a free port until the test ends.

@@ -1,7 +1,7 @@
 //! Stores each blob as `<folder>/<ledger>/<id>.zst`, with its metadata in `<id>.json`.
 
-use super::writer::failed;
-use super::{Bodies, BodyError, BodyFacts, BodyWriter, DEFAULT_LIMIT_BYTES, KnownBody};
+use super::writer::io_error;
+use super::{BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, DEFAULT_LIMIT_BYTES};
 use crate::chunks::{CHUNK_BYTES, read_chunk, stream_blocking};
 use async_trait::async_trait;
 use futures::stream::BoxStream;
@@ -17,7 +17,7 @@ use uuid::Uuid;
 use zstd::stream::read::Decoder;
 
 #[derive(Clone, Debug)]
-pub struct FileBodies {
+pub struct FileBlobStore {
     folder: PathBuf,
     /// A UUIDv7 that sorts before the ID of every blob this process creates later.
     first: BodyId,
@@ -44,83 +44,83 @@ impl Sidecar {
     }
 }
 
-impl FileBodies {
+impl FileBlobStore {
     /// `folder` is created on the first write.
     pub fn new(folder: PathBuf) -> Self {
         Self { folder, first: new_id() }
     }
 
-    fn folder_of(&self, ledger: &LedgerId) -> Result<PathBuf, BodyError> {
+    fn ledger_path(&self, ledger: &LedgerId) -> Result<PathBuf, BlobError> {
         Ok(self.folder.join(path_part(&ledger.0)?))
     }
 
     /// Runs file I/O on a blocking thread.
-    async fn work<T, W>(&self, ledger: &LedgerId, body: &BodyId, work: W) -> Result<T, BodyError>
+    async fn work<T, W>(&self, ledger: &LedgerId, body: &BodyId, work: W) -> Result<T, BlobError>
     where
         T: Send + 'static,
-        W: FnOnce(&Stored) -> Result<T, BodyError> + Send + 'static,
+        W: FnOnce(&BlobLocation) -> Result<T, BlobError> + Send + 'static,
     {
         path_part(&body.0)?;
-        let stored = Stored { folder: self.folder_of(ledger)?, body: body.clone() };
-        tokio::task::spawn_blocking(move || work(&stored)).await.unwrap_or(Err(BodyError::GivenUp))
+        let stored = BlobLocation { folder: self.ledger_path(ledger)?, body: body.clone() };
+        tokio::task::spawn_blocking(move || work(&stored)).await.unwrap_or(Err(BlobError::GivenUp))
     }
 }
 
 #[async_trait]
-impl Bodies for FileBodies {
-    async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BodyWriter, BodyError> {
+impl BlobStore for FileBlobStore {
+    async fn begin(&self, ledger: &LedgerId, media_type: &str) -> Result<BlobWriter, BlobError> {
         let mut salt = [0; 32];
-        getrandom::fill(&mut salt).map_err(BodyError::Random)?;
-        Ok(BodyWriter::start(self.folder_of(ledger)?, new_id(), media_type.to_owned(), salt))
+        getrandom::fill(&mut salt).map_err(BlobError::Random)?;
+        Ok(BlobWriter::start(self.ledger_path(ledger)?, new_id(), media_type.to_owned(), salt))
     }
 
-    async fn begin_known(&self, ledger: &LedgerId, known: KnownBody, media_type: &str) -> Result<BodyWriter, BodyError> {
+    async fn begin_known(&self, ledger: &LedgerId, known: BlobIdentity, media_type: &str) -> Result<BlobWriter, BlobError> {
         path_part(&known.body.0)?;
-        Ok(BodyWriter::start(self.folder_of(ledger)?, known.body, media_type.to_owned(), known.salt))
+        Ok(BlobWriter::start(self.ledger_path(ledger)?, known.body, media_type.to_owned(), known.salt))
     }
 
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BodyError> {
+    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
         self.work(ledger, body, |stored| Ok(stored.read()?.1)).await
     }
 
-    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BodyError> {
-        let mut reader = self.work(ledger, body, Stored::open).await?;
+    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
+        let mut reader = self.work(ledger, body, BlobLocation::open).await?;
         Ok(stream_blocking(move || reader.next_chunk().map_err(io::Error::other)))
     }
 
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BodyFacts, BodyError> {
-        let sidecar = self.work(ledger, body, Stored::sidecar).await?;
+    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
+        let sidecar = self.work(ledger, body, BlobLocation::sidecar).await?;
         let Sidecar { salt, sha256, size_bytes, media_type, cut } = sidecar;
-        Ok(BodyFacts { sha256, size_bytes, media_type, cut, salt })
+        Ok(BlobMetadata { sha256, size_bytes, media_type, cut, salt })
     }
 
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BodyError> {
+    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
         let (digest, size_bytes) = (raw.digest.clone(), raw.size_bytes);
         self.work(ledger, &raw.body, move |stored| stored.check(&digest, size_bytes)).await
     }
 
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BodyError> {
-        self.work(ledger, body, Stored::remove).await
+    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
+        self.work(ledger, body, BlobLocation::remove).await
     }
 
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BodyError> {
+    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
         let (folder, first, known) = (self.folder.clone(), self.first.clone(), known.clone());
-        tokio::task::spawn_blocking(move || sweep_folder(&folder, &first, &known)).await.unwrap_or(Err(BodyError::GivenUp))
+        tokio::task::spawn_blocking(move || sweep_folder(&folder, &first, &known)).await.unwrap_or(Err(BlobError::GivenUp))
     }
 }
 
 /// Unpacks a body and verifies it before returning its last chunk.
-struct BodyReader {
-    stored: Stored,
+struct BlobReader {
+    stored: BlobLocation,
     sidecar: Sidecar,
     decoder: Take<Decoder<'static, BufReader<File>>>,
     digest: Sha256,
     bytes_read: u64,
 }
 
-impl BodyReader {
+impl BlobReader {
     /// Returns an empty chunk at the end.
-    fn next_chunk(&mut self) -> Result<Vec<u8>, BodyError> {
+    fn next_chunk(&mut self) -> Result<Vec<u8>, BlobError> {
         let chunk = read_chunk(&mut self.decoder).map_err(|error| self.stored.damaged(format!("it cannot be unpacked ({error})")))?;
         self.digest.update(&chunk);
         self.bytes_read += chunk.len() as u64;
@@ -130,7 +130,7 @@ impl BodyReader {
         Ok(chunk)
     }
 
-    fn verify(&self) -> Result<(), BodyError> {
+    fn verify(&self) -> Result<(), BlobError> {
         if self.bytes_read != self.sidecar.size_bytes {
             return Err(self.stored.damaged(format!("{} bytes were written, {} can be read", self.sidecar.size_bytes, self.bytes_read)));
         }
@@ -142,29 +142,29 @@ impl BodyReader {
 }
 
 #[derive(Clone)]
-struct Stored {
+struct BlobLocation {
     folder: PathBuf,
     body: BodyId,
 }
 
-impl Stored {
-    fn sidecar(&self) -> Result<Sidecar, BodyError> {
+impl BlobLocation {
+    fn sidecar(&self) -> Result<Sidecar, BlobError> {
         let path = self.folder.join(format!("{}.json", self.body));
         let bytes = fs::read(&path).map_err(|error| self.unreadable(&path, error))?;
         serde_json::from_slice(&bytes).map_err(|error| self.damaged(format!("its description cannot be read ({error})")))
     }
 
-    fn open(&self) -> Result<BodyReader, BodyError> {
+    fn open(&self) -> Result<BlobReader, BlobError> {
         let sidecar = self.sidecar()?;
         let path = self.folder.join(format!("{}.zst", self.body));
         let file = File::open(&path).map_err(|error| self.unreadable(&path, error))?;
-        let decoder = Decoder::new(file).map_err(failed("read", &path))?;
+        let decoder = Decoder::new(file).map_err(io_error("read", &path))?;
         // A corrupt or replaced file could decompress to any size.
         let decoder = decoder.take(sidecar.size_bytes.saturating_add(1));
-        Ok(BodyReader { stored: self.clone(), sidecar, decoder, digest: Sha256::new(), bytes_read: 0 })
+        Ok(BlobReader { stored: self.clone(), sidecar, decoder, digest: Sha256::new(), bytes_read: 0 })
     }
 
-    fn read(&self) -> Result<(Sidecar, Vec<u8>), BodyError> {
+    fn read(&self) -> Result<(Sidecar, Vec<u8>), BlobError> {
         let mut reader = self.open()?;
         let mut bytes = Vec::with_capacity(usize::try_from(reader.sidecar.size_bytes.min(DEFAULT_LIMIT_BYTES)).unwrap_or_default());
         loop {
@@ -177,18 +177,18 @@ impl Stored {
     }
 
     /// Deletes the content first, so that a crash leaves only metadata.
-    fn remove(&self) -> Result<(), BodyError> {
-        for ending in ["zst", "json"] {
-            let path = self.folder.join(format!("{}.{ending}", self.body));
+    fn remove(&self) -> Result<(), BlobError> {
+        for extension in ["zst", "json"] {
+            let path = self.folder.join(format!("{}.{extension}", self.body));
             match fs::remove_file(&path) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(failed("remove", &path)(error)),
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(io_error("remove", &path)(error)),
                 _ => {}
             }
         }
         Ok(())
     }
 
-    fn check(&self, digest: &str, size_bytes: u64) -> Result<(), BodyError> {
+    fn check(&self, digest: &str, size_bytes: u64) -> Result<(), BlobError> {
         let (sidecar, bytes) = self.read()?;
         let salt = hex::decode(&sidecar.salt).map_err(|error| self.damaged(format!("its salt cannot be read ({error})")))?;
         if bytes.len() as u64 != size_bytes {
@@ -200,41 +200,42 @@ impl Stored {
         Ok(())
     }
 
-    fn unreadable(&self, path: &Path, error: io::Error) -> BodyError {
+    fn unreadable(&self, path: &Path, error: io::Error) -> BlobError {
         match error.kind() {
-            io::ErrorKind::NotFound => BodyError::Missing { body: self.body.clone() },
-            _ => failed("read", path)(error),
+            io::ErrorKind::NotFound => BlobError::Missing { body: self.body.clone() },
+            _ => io_error("read", path)(error),
         }
     }
 
-    fn damaged(&self, what: String) -> BodyError {
-        BodyError::Damaged { body: self.body.clone(), what }
+    fn damaged(&self, what: String) -> BlobError {
+        BlobError::Damaged { body: self.body.clone(), what }
     }
 }
 
 /// Validates an ID for use in a path. IDs can come from untrusted URLs.
-fn path_part(id: &str) -> Result<&str, BodyError> {
-    let fits = (1..=64).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
-    if fits { Ok(id) } else { Err(BodyError::NotAnId(id.chars().take(64).collect())) }
+fn path_part(id: &str) -> Result<&str, BlobError> {
+    let is_valid =
+        (1..=64).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
+    if is_valid { Ok(id) } else { Err(BlobError::NotAnId(id.chars().take(64).collect())) }
 }
 
 fn new_id() -> BodyId {
     BodyId(Uuid::now_v7().to_string())
 }
 
-fn sweep_folder(folder: &Path, first: &BodyId, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BodyError> {
+fn sweep_folder(folder: &Path, first: &BodyId, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
     let mut removed = 0;
-    for ledger_folder in entries_of(folder)? {
+    for ledger_folder in list_entries(folder)? {
         let ledger = LedgerId(ledger_folder.file_name().to_string_lossy().into_owned());
         if !ledger_folder.path().is_dir() {
             continue;
         }
-        for file in entries_of(&ledger_folder.path())? {
+        for file in list_entries(&ledger_folder.path())? {
             let path = file.path();
             let name = file.file_name().to_string_lossy().into_owned();
             let body = BodyId(name.split('.').next().unwrap_or_default().to_owned());
             if body < *first && !known.contains(&(ledger.clone(), body)) {
-                fs::remove_file(&path).map_err(failed("remove", &path))?;
+                fs::remove_file(&path).map_err(io_error("remove", &path))?;
                 removed += 1;
             }
         }
@@ -243,10 +244,10 @@ fn sweep_folder(folder: &Path, first: &BodyId, known: &HashSet<(LedgerId, BodyId
 }
 
 /// A missing directory counts as empty.
-fn entries_of(folder: &Path) -> Result<Vec<DirEntry>, BodyError> {
+fn list_entries(folder: &Path) -> Result<Vec<DirEntry>, BlobError> {
     match fs::read_dir(folder) {
-        Ok(entries) => entries.collect::<Result<_, _>>().map_err(failed("list", folder)),
+        Ok(entries) => entries.collect::<Result<_, _>>().map_err(io_error("list", folder)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
-        Err(error) => Err(failed("list", folder)(error)),
+        Err(error) => Err(io_error("list", folder)(error)),
     }
 }

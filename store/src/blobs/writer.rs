@@ -1,6 +1,6 @@
 //! Compresses and writes a blob on a blocking thread.
 
-use super::BodyError;
+use super::BlobError;
 use super::files::Sidecar;
 use ledger::event::BodyRef;
 use ledger::id::BodyId;
@@ -13,31 +13,31 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use zstd::stream::write::Encoder;
 
-const WAITING_PIECES: usize = 4;
+const CHANNEL_CAPACITY: usize = 4;
 const ZSTD_LEVEL: i32 = 3;
 
 /// Dropping the writer before [`finish`](Self::finish) discards the blob.
-pub struct BodyWriter {
-    pieces: mpsc::Sender<Piece>,
+pub struct BlobWriter {
+    sender: mpsc::Sender<Message>,
     /// The thread's result, until it is awaited.
-    outcome: Option<JoinHandle<Result<(BodyRef, String), BodyError>>>,
+    outcome: Option<JoinHandle<Result<(BodyRef, String), BlobError>>>,
 }
 
-enum Piece {
+enum Message {
     Bytes(Vec<u8>),
     Finish { cut: bool },
 }
 
-impl BodyWriter {
+impl BlobWriter {
     pub(super) fn start(folder: PathBuf, body: BodyId, media_type: String, salt: [u8; 32]) -> Self {
-        let (pieces, waiting) = mpsc::channel(WAITING_PIECES);
-        let outcome = tokio::task::spawn_blocking(move || write_pieces(&folder, body, media_type, salt, waiting));
-        Self { pieces, outcome: Some(outcome) }
+        let (sender, receiver) = mpsc::channel(CHANNEL_CAPACITY);
+        let outcome = tokio::task::spawn_blocking(move || write_blob(&folder, body, media_type, salt, receiver));
+        Self { sender, outcome: Some(outcome) }
     }
 
     /// Appends uncompressed bytes, waiting if the disk falls behind.
-    pub async fn write(&mut self, bytes: &[u8]) -> Result<(), BodyError> {
-        match self.pieces.send(Piece::Bytes(bytes.to_vec())).await {
+    pub async fn write(&mut self, bytes: &[u8]) -> Result<(), BlobError> {
+        match self.sender.send(Message::Bytes(bytes.to_vec())).await {
             Ok(()) => Ok(()),
             Err(_) => Err(self.failure().await),
         }
@@ -45,90 +45,90 @@ impl BodyWriter {
 
     /// Makes the blob durable and returns its reference and hex SHA-256. `cut` marks it as
     /// truncated.
-    pub async fn finish(mut self, cut: bool) -> Result<(BodyRef, String), BodyError> {
-        if self.pieces.send(Piece::Finish { cut }).await.is_err() {
+    pub async fn finish(mut self, cut: bool) -> Result<(BodyRef, String), BlobError> {
+        if self.sender.send(Message::Finish { cut }).await.is_err() {
             return Err(self.failure().await);
         }
         match self.outcome.take() {
-            Some(outcome) => outcome.await.unwrap_or(Err(BodyError::GivenUp)),
-            None => Err(BodyError::GivenUp),
+            Some(outcome) => outcome.await.unwrap_or(Err(BlobError::GivenUp)),
+            None => Err(BlobError::GivenUp),
         }
     }
 
     /// Returns the error that ended the thread.
-    async fn failure(&mut self) -> BodyError {
+    async fn failure(&mut self) -> BlobError {
         match self.outcome.take() {
             Some(outcome) => match outcome.await {
                 Ok(Err(error)) => error,
-                Ok(Ok(_)) | Err(_) => BodyError::GivenUp,
+                Ok(Ok(_)) | Err(_) => BlobError::GivenUp,
             },
-            None => BodyError::GivenUp,
+            None => BlobError::GivenUp,
         }
     }
 }
 
-fn write_pieces(
+fn write_blob(
     folder: &Path,
     body: BodyId,
     media_type: String,
     salt: [u8; 32],
-    mut waiting: mpsc::Receiver<Piece>,
-) -> Result<(BodyRef, String), BodyError> {
+    mut receiver: mpsc::Receiver<Message>,
+) -> Result<(BodyRef, String), BlobError> {
     create_durably(folder)?;
-    let unfinished = unfinished_of(&body, folder)?;
-    let mut encoder = Encoder::new(unfinished, ZSTD_LEVEL).map_err(failed("compress into", folder))?;
+    let unfinished = create_temp_file(&body, folder)?;
+    let mut encoder = Encoder::new(unfinished, ZSTD_LEVEL).map_err(io_error("compress into", folder))?;
     let mut plain = Sha256::new();
     let mut salted = Sha256::new_with_prefix(salt);
     let mut size_bytes: u64 = 0;
     let cut = loop {
-        match waiting.blocking_recv() {
-            Some(Piece::Bytes(bytes)) => {
+        match receiver.blocking_recv() {
+            Some(Message::Bytes(bytes)) => {
                 plain.update(&bytes);
                 salted.update(&bytes);
                 size_bytes += bytes.len() as u64;
-                encoder.write_all(&bytes).map_err(failed("write a body into", folder))?;
+                encoder.write_all(&bytes).map_err(io_error("write a body into", folder))?;
             }
-            Some(Piece::Finish { cut }) => break cut,
+            Some(Message::Finish { cut }) => break cut,
             // The writer was dropped. Returning deletes the temporary file.
-            None => return Err(BodyError::GivenUp),
+            None => return Err(BlobError::GivenUp),
         }
     };
-    let finished = encoder.finish().map_err(failed("write a body into", folder))?;
+    let finished = encoder.finish().map_err(io_error("write a body into", folder))?;
     let sha256 = hex::encode(plain.finalize());
     let sidecar = Sidecar { salt: hex::encode(salt), sha256: sha256.clone(), size_bytes, media_type: media_type.clone(), cut };
-    let mut described = unfinished_of(&body, folder)?;
-    described.write_all(&sidecar.to_bytes()).map_err(failed("describe a body in", folder))?;
+    let mut sidecar_file = create_temp_file(&body, folder)?;
+    sidecar_file.write_all(&sidecar.to_bytes()).map_err(io_error("describe a body in", folder))?;
     // Rename the sidecar first, so that a visible blob is always readable.
-    keep(described, &folder.join(format!("{body}.json")))?;
-    keep(finished, &folder.join(format!("{body}.zst")))?;
-    make_names_durable(folder)?;
+    persist_file(sidecar_file, &folder.join(format!("{body}.json")))?;
+    persist_file(finished, &folder.join(format!("{body}.zst")))?;
+    sync_directory(folder)?;
     let raw = BodyRef { body, digest: hex::encode(salted.finalize()), size_bytes, media_type, cut };
     Ok((raw, sha256))
 }
 
 /// The name starts with the blob's ID, which the sweep relies on.
-fn unfinished_of(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BodyError> {
-    tempfile::Builder::new().prefix(&format!("{body}.")).suffix(".tmp").tempfile_in(folder).map_err(failed("create a file in", folder))
+fn create_temp_file(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BlobError> {
+    tempfile::Builder::new().prefix(&format!("{body}.")).suffix(".tmp").tempfile_in(folder).map_err(io_error("create a file in", folder))
 }
 
-fn keep(file: NamedTempFile, path: &Path) -> Result<(), BodyError> {
-    file.as_file().sync_all().map_err(failed("make durable", path))?;
-    file.persist(path).map(drop).map_err(|error| failed("name", path)(error.error))
+fn persist_file(file: NamedTempFile, path: &Path) -> Result<(), BlobError> {
+    file.as_file().sync_all().map_err(io_error("make durable", path))?;
+    file.persist(path).map(drop).map_err(|error| io_error("name", path)(error.error))
 }
 
 /// Also syncs the parent, or a crash could lose the directory with its blobs.
-fn create_durably(folder: &Path) -> Result<(), BodyError> {
+fn create_durably(folder: &Path) -> Result<(), BlobError> {
     if folder.is_dir() {
         return Ok(());
     }
-    std::fs::create_dir_all(folder).map_err(failed("create the folder", folder))?;
-    folder.parent().map_or(Ok(()), make_names_durable)
+    std::fs::create_dir_all(folder).map_err(io_error("create the folder", folder))?;
+    folder.parent().map_or(Ok(()), sync_directory)
 }
 
-fn make_names_durable(folder: &Path) -> Result<(), BodyError> {
-    File::open(folder).and_then(|opened| opened.sync_all()).map_err(failed("make durable", folder))
+fn sync_directory(folder: &Path) -> Result<(), BlobError> {
+    File::open(folder).and_then(|opened| opened.sync_all()).map_err(io_error("make durable", folder))
 }
 
-pub(super) fn failed(attempted: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BodyError {
-    move |source| BodyError::Io { attempted, path: path.to_owned(), source }
+pub(super) fn io_error(attempted: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BlobError {
+    move |source| BlobError::Io { attempted, path: path.to_owned(), source }
 }

@@ -1,7 +1,7 @@
 //! Writes a bundle's JSON without holding its bodies in memory.
 
 use super::{Bundle, BundledBody};
-use crate::bodies::Bodies;
+use crate::blobs::BlobStore;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::stream::{self, BoxStream};
@@ -15,7 +15,7 @@ type JsonStream = BoxStream<'static, io::Result<String>>;
 
 /// Serializes the result of [`load_outline`](super::load_outline), filling in each body as the
 /// reader reaches it.
-pub(crate) fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn Bodies>) -> JsonStream {
+pub(crate) fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn BlobStore>) -> JsonStream {
     let ledger = outline.ledger.clone();
     let items = stream::iter(std::mem::take(&mut outline.bodies)).enumerate().flat_map(move |(index, body)| {
         let separator = (index > 0).then(|| Ok(",".to_owned()));
@@ -24,7 +24,7 @@ pub(crate) fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn Bodies>) -> Jso
     fill_last_field(&outline, items.boxed(), "]}")
 }
 
-fn stream_body(bodies: Arc<dyn Bodies>, ledger: LedgerId, body: &BundledBody) -> JsonStream {
+fn stream_body(bodies: Arc<dyn BlobStore>, ledger: LedgerId, body: &BundledBody) -> JsonStream {
     let id = body.body.clone();
     let chunks = async move { bodies.stream(&ledger, &id).await.map_err(io::Error::other) }.try_flatten_stream();
     fill_last_field(body, chunks.map_ok(|chunk| STANDARD.encode(chunk)).boxed(), "\"}")

@@ -16,12 +16,12 @@ use std::time::Duration;
 use store::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore, SqliteStore, StoreError};
 use tempfile::TempDir;
 
-enum Place {
+enum Fixture {
     Sqlite(TempDir),
     Postgres(Box<PgConnectOptions>),
 }
 
-impl Place {
+impl Fixture {
     /// Opens an independent store, as another process would.
     async fn open(&self) -> Arc<dyn Ledgers> {
         match self {
@@ -31,7 +31,7 @@ impl Place {
     }
 
     /// Searches SQLite's raw files or Postgres's tables for `text`.
-    async fn keeps(&self, text: &str) -> bool {
+    async fn contains_text(&self, text: &str) -> bool {
         match self {
             Self::Sqlite(folder) => std::fs::read_dir(folder.path()).unwrap().any(|file| {
                 let bytes = std::fs::read(file.unwrap().path()).unwrap_or_default();
@@ -66,43 +66,43 @@ impl Place {
     }
 }
 
-type Case = (&'static str, fn(Place) -> BoxFuture<'static, ()>);
+type Case = (&'static str, fn(Fixture) -> BoxFuture<'static, ()>);
 
 macro_rules! cases {
-    ($($case:ident,)*) => { [$((stringify!($case), |place| Box::pin($case(place)))),*] };
+    ($($case:ident,)*) => { [$((stringify!($case), |fixture| Box::pin($case(fixture)))),*] };
 }
 
 const CASES: [Case; 23] = cases![
     a_new_store_lists_no_ledger,
     a_ledger_is_found_and_listed,
-    a_taken_address_is_told,
+    a_duplicate_slug_is_reported,
     a_ledger_can_be_renamed_to_a_free_slug_only,
-    an_unknown_address_is_none,
+    an_unknown_slug_is_not_found,
     an_empty_ledger_ends_at_zero,
-    a_ledger_that_is_not_there_has_no_head,
-    records_come_back_as_they_were_given,
+    a_missing_ledger_has_no_head,
+    records_round_trip,
     a_record_without_its_body_is_kept,
-    a_wrong_expectation_is_a_conflict_and_writes_nothing,
-    a_command_that_comes_again_is_repeated_and_writes_nothing,
-    of_many_appends_at_once_exactly_one_is_written,
+    a_stale_sequence_number_conflicts_and_writes_nothing,
+    a_repeated_command_writes_nothing,
+    exactly_one_concurrent_append_succeeds,
     records_that_do_not_continue_the_ledger_are_refused,
-    one_bad_record_keeps_all_of_its_command_out,
+    one_invalid_record_rejects_the_whole_command,
     records_are_read_in_pages,
     a_write_of_another_process_changes_the_data_version,
     one_server_at_a_time,
-    everything_is_there_after_opening_again,
-    events_can_be_emptied_and_nothing_else,
-    what_is_taken_out_is_gone_from_every_file_and_the_chain_holds,
-    a_redaction_that_comes_too_late_writes_nothing,
-    a_text_is_found_by_parts_of_its_words_in_any_case,
-    an_index_that_differs_from_the_record_is_made_anew,
+    data_survives_reopening,
+    events_are_immutable_except_for_redaction,
+    redaction_erases_the_text_and_keeps_the_chain_valid,
+    a_conflicting_redaction_writes_nothing,
+    search_matches_substrings_ignoring_case,
+    reindexing_repairs_the_search_index,
 ];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_case_holds_on_sqlite() {
     for (name, case) in CASES {
         println!("case {name}");
-        case(Place::Sqlite(tempfile::tempdir().unwrap())).await;
+        case(Fixture::Sqlite(tempfile::tempdir().unwrap())).await;
     }
 }
 
@@ -111,7 +111,7 @@ async fn every_case_holds_on_postgres() {
     let postgres = Postgres::start();
     for (name, case) in CASES {
         println!("case {name}");
-        case(Place::Postgres(Box::new(postgres.create_database(name).await))).await;
+        case(Fixture::Postgres(Box::new(postgres.create_database(name).await))).await;
     }
 }
 
@@ -125,12 +125,12 @@ async fn append(store: &dyn Ledgers, ledger: &LedgerId, command: &str, count: u6
     records
 }
 
-async fn a_new_store_lists_no_ledger(place: Place) {
-    assert_eq!(place.open().await.list_ledgers().await.unwrap(), []);
+async fn a_new_store_lists_no_ledger(fixture: Fixture) {
+    assert_eq!(fixture.open().await.list_ledgers().await.unwrap(), []);
 }
 
-async fn a_ledger_is_found_and_listed(place: Place) {
-    let store = place.open().await;
+async fn a_ledger_is_found_and_listed(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     append(&*store, &ledger, "first", 3).await;
     let slug = Slug::from("lock-convoy");
@@ -139,8 +139,8 @@ async fn a_ledger_is_found_and_listed(place: Place) {
     assert_eq!(store.list_ledgers().await.unwrap(), [row]);
 }
 
-async fn a_taken_address_is_told(place: Place) {
-    let store = place.open().await;
+async fn a_duplicate_slug_is_reported(fixture: Fixture) {
+    let store = fixture.open().await;
     let first = empty_ledger(&*store, "lock-convoy").await;
     let second = LedgerId::from("00000000-0000-7000-8000-ffffffffffff");
     let slug = Slug::from("lock-convoy");
@@ -148,23 +148,23 @@ async fn a_taken_address_is_told(place: Place) {
     assert_eq!(store.find_ledger(&slug).await.unwrap(), Some(first));
 }
 
-async fn an_unknown_address_is_none(place: Place) {
-    assert_eq!(place.open().await.find_ledger(&Slug::from("nowhere")).await.unwrap(), None);
+async fn an_unknown_slug_is_not_found(fixture: Fixture) {
+    assert_eq!(fixture.open().await.find_ledger(&Slug::from("nowhere")).await.unwrap(), None);
 }
 
-async fn an_empty_ledger_ends_at_zero(place: Place) {
-    let store = place.open().await;
+async fn an_empty_ledger_ends_at_zero(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     assert_eq!(store.head(&ledger).await.unwrap(), EMPTY);
 }
 
-async fn a_ledger_that_is_not_there_has_no_head(place: Place) {
-    let head = place.open().await.head(&LedgerId::from("nowhere")).await;
+async fn a_missing_ledger_has_no_head(fixture: Fixture) {
+    let head = fixture.open().await.head(&LedgerId::from("nowhere")).await;
     assert!(matches!(head, Err(StoreError::NoLedger { .. })), "{head:?}");
 }
 
-async fn records_come_back_as_they_were_given(place: Place) {
-    let store = place.open().await;
+async fn records_round_trip(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     let records = append(&*store, &ledger, "first", 3).await;
     let read = store.read_after(&ledger, 0, 10).await.unwrap();
@@ -173,8 +173,8 @@ async fn records_come_back_as_they_were_given(place: Place) {
     assert_eq!((head.seq, head.at, head.hash), (3, records[2].at, records[2].hash));
 }
 
-async fn a_record_without_its_body_is_kept(place: Place) {
-    let store = place.open().await;
+async fn a_record_without_its_body_is_kept(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     let mut records = records_after(EMPTY, &ledger, "first", 1);
     (records[0].nonce, records[0].body) = (None, None);
@@ -182,8 +182,8 @@ async fn a_record_without_its_body_is_kept(place: Place) {
     assert_eq!(store.read_after(&ledger, 0, 10).await.unwrap(), records);
 }
 
-async fn a_wrong_expectation_is_a_conflict_and_writes_nothing(place: Place) {
-    let store = place.open().await;
+async fn a_stale_sequence_number_conflicts_and_writes_nothing(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     let records = append(&*store, &ledger, "first", 2).await;
     let late = records_after(EMPTY, &ledger, "second", 1);
@@ -193,8 +193,8 @@ async fn a_wrong_expectation_is_a_conflict_and_writes_nothing(place: Place) {
     assert_eq!(store.find_command(&ledger, &CommandId::from("second")).await.unwrap(), None);
 }
 
-async fn a_command_that_comes_again_is_repeated_and_writes_nothing(place: Place) {
-    let store = place.open().await;
+async fn a_repeated_command_writes_nothing(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     append(&*store, &ledger, "first", 1).await;
     append(&*store, &ledger, "second", 2).await;
@@ -206,8 +206,8 @@ async fn a_command_that_comes_again_is_repeated_and_writes_nothing(place: Place)
     assert_eq!(store.head(&ledger).await.unwrap().seq, 4);
 }
 
-async fn of_many_appends_at_once_exactly_one_is_written(place: Place) {
-    let stores = [place.open().await, place.open().await];
+async fn exactly_one_concurrent_append_succeeds(fixture: Fixture) {
+    let stores = [fixture.open().await, fixture.open().await];
     let ledger = empty_ledger(&*stores[0], "lock-convoy").await;
     for round in 1..=10 {
         let head = stores[0].head(&ledger).await.unwrap();
@@ -228,8 +228,8 @@ async fn of_many_appends_at_once_exactly_one_is_written(place: Place) {
     assert_eq!(verify(stores[1].read_after(&ledger, 0, 100).await.unwrap()).unwrap().seq, 10);
 }
 
-async fn records_that_do_not_continue_the_ledger_are_refused(place: Place) {
-    let store = place.open().await;
+async fn records_that_do_not_continue_the_ledger_are_refused(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     append(&*store, &ledger, "first", 2).await;
     let head = store.head(&ledger).await.unwrap();
@@ -254,8 +254,8 @@ async fn records_that_do_not_continue_the_ledger_are_refused(place: Place) {
     assert_eq!(store.head(&ledger).await.unwrap(), head);
 }
 
-async fn one_bad_record_keeps_all_of_its_command_out(place: Place) {
-    let store = place.open().await;
+async fn one_invalid_record_rejects_the_whole_command(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     let mut records = records_after(EMPTY, &ledger, "first", 3);
     records[2].kind = "person.removed".to_owned();
@@ -264,8 +264,8 @@ async fn one_bad_record_keeps_all_of_its_command_out(place: Place) {
     assert_eq!(store.find_command(&ledger, &CommandId::from("first")).await.unwrap(), None);
 }
 
-async fn records_are_read_in_pages(place: Place) {
-    let store = place.open().await;
+async fn records_are_read_in_pages(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     let other = empty_ledger(&*store, "another").await;
     append(&*store, &ledger, "first", 5).await;
@@ -275,16 +275,16 @@ async fn records_are_read_in_pages(place: Place) {
     assert_eq!(store.read_after(&ledger, 5, 2).await.unwrap(), []);
 }
 
-async fn a_write_of_another_process_changes_the_data_version(place: Place) {
-    let (mine, theirs) = (place.open().await, place.open().await);
+async fn a_write_of_another_process_changes_the_data_version(fixture: Fixture) {
+    let (mine, theirs) = (fixture.open().await, fixture.open().await);
     let before = mine.data_version().await.unwrap();
     assert_eq!(mine.data_version().await.unwrap(), before);
     empty_ledger(&*theirs, "lock-convoy").await;
     assert_ne!(mine.data_version().await.unwrap(), before);
 }
 
-async fn a_ledger_can_be_renamed_to_a_free_slug_only(place: Place) {
-    let store = place.open().await;
+async fn a_ledger_can_be_renamed_to_a_free_slug_only(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "old").await;
     empty_ledger(&*store, "taken").await;
     assert!(!store.rename_ledger(&ledger, &"taken".into()).await.unwrap());
@@ -293,8 +293,8 @@ async fn a_ledger_can_be_renamed_to_a_free_slug_only(place: Place) {
     assert_eq!(store.find_ledger(&"new".into()).await.unwrap(), Some(ledger));
 }
 
-async fn one_server_at_a_time(place: Place) {
-    let (mine, theirs) = (place.open().await, place.open().await);
+async fn one_server_at_a_time(fixture: Fixture) {
+    let (mine, theirs) = (fixture.open().await, fixture.open().await);
     let lock = mine.lock_writer().await.unwrap();
     let refused = theirs.lock_writer().await;
     assert!(matches!(refused, Err(StoreError::InUse { .. })), "{refused:?}");
@@ -308,18 +308,18 @@ async fn one_server_at_a_time(place: Place) {
     tokio::time::timeout(Duration::from_secs(10), freed).await.expect("the lock is free once its holder is gone");
 }
 
-async fn everything_is_there_after_opening_again(place: Place) {
-    let store = place.open().await;
+async fn data_survives_reopening(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     let records = append(&*store, &ledger, "first", 3).await;
     store.close().await;
-    let store = place.open().await;
+    let store = fixture.open().await;
     assert_eq!(store.read_after(&ledger, 0, 10).await.unwrap(), records);
     assert_eq!(store.find_command(&ledger, &CommandId::from("first")).await.unwrap(), Some((1, 3)));
 }
 
-async fn events_can_be_emptied_and_nothing_else(place: Place) {
-    let store = place.open().await;
+async fn events_are_immutable_except_for_redaction(fixture: Fixture) {
+    let store = fixture.open().await;
     let ledger = empty_ledger(&*store, "lock-convoy").await;
     append(&*store, &ledger, "first", 2).await;
     for forbidden in [
@@ -328,9 +328,9 @@ async fn events_can_be_emptied_and_nothing_else(place: Place) {
         "update events set at_us = at_us + 1",
         "update events set body = body, nonce = nonce",
     ] {
-        assert!(place.execute(forbidden).await.unwrap_err().contains("events are never"), "{forbidden}");
+        assert!(fixture.execute(forbidden).await.unwrap_err().contains("events are never"), "{forbidden}");
     }
-    assert_eq!(place.execute("update events set body = null, nonce = null where seq = 1").await, Ok(1));
+    assert_eq!(fixture.execute("update events set body = null, nonce = null where seq = 1").await, Ok(1));
     let records = store.read_after(&ledger, 0, 10).await.unwrap();
     assert_eq!((&records[0].body, verify(&records).unwrap_err().seq), (&None, 1));
 }
@@ -340,10 +340,10 @@ fn paragraph(number: u32, text: &str) -> Event {
 }
 
 /// Writes two paragraphs, the first of which contains a secret.
-async fn with_a_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
+async fn write_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
     let ledger = empty_ledger(store, "lock-convoy").await;
     let events = [paragraph(1, "The password is hunter2-hunter2."), paragraph(2, "Broker kafka-17.example stalls.")];
-    let records = sealed(EMPTY, &ledger, "first", &events);
+    let records = seal_events(EMPTY, &ledger, "first", &events);
     store.append(&ledger, 0, &CommandId::from("first"), &records).await.unwrap();
     (ledger, records)
 }
@@ -353,17 +353,17 @@ fn redaction(head: Head, ledger: &LedgerId, records: &[Record]) -> (Vec<Record>,
     let rewritten = redact(&records[0], "hunter2-hunter2").unwrap().unwrap();
     let announced = Rewritten { seq: 1, digest: body_sha256(&rewritten) };
     let event = Event::TextRedacted { rewritten: vec![announced], bodies: Vec::new(), why: "A password stood in it.".into() };
-    (sealed(head, ledger, "redaction", &[event]), rewritten)
+    (seal_events(head, ledger, "redaction", &[event]), rewritten)
 }
 
-async fn what_is_taken_out_is_gone_from_every_file_and_the_chain_holds(place: Place) {
-    let store = place.open().await;
-    let (ledger, records) = with_a_secret(&*store).await;
-    assert!(place.keeps("hunter2-hunter2").await);
+async fn redaction_erases_the_text_and_keeps_the_chain_valid(fixture: Fixture) {
+    let store = fixture.open().await;
+    let (ledger, records) = write_secret(&*store).await;
+    assert!(fixture.contains_text("hunter2-hunter2").await);
     let (announcement, rewritten) = redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
     let written = store.redact(&ledger, 2, &CommandId::from("redaction"), &announcement, std::slice::from_ref(&rewritten)).await.unwrap();
     assert_eq!(written, Appended::Written);
-    assert!(!place.keeps("hunter2-hunter2").await);
+    assert!(!fixture.contains_text("hunter2-hunter2").await);
     let read = store.read_after(&ledger, 0, 10).await.unwrap();
     assert_eq!(read, [rewritten, records[1].clone(), announcement[0].clone()]);
     assert_eq!(verify(&read).unwrap().seq, 3);
@@ -371,18 +371,18 @@ async fn what_is_taken_out_is_gone_from_every_file_and_the_chain_holds(place: Pl
     assert_eq!(store.search(&["password".to_owned()], 10).await.unwrap().len(), 1);
 }
 
-async fn a_redaction_that_comes_too_late_writes_nothing(place: Place) {
-    let store = place.open().await;
-    let (ledger, records) = with_a_secret(&*store).await;
+async fn a_conflicting_redaction_writes_nothing(fixture: Fixture) {
+    let store = fixture.open().await;
+    let (ledger, records) = write_secret(&*store).await;
     let (announcement, rewritten) = redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
     let late = store.redact(&ledger, 1, &CommandId::from("redaction"), &announcement, &[rewritten]).await.unwrap();
     assert_eq!(late, Appended::Conflict { last_seq: 2 });
     assert_eq!(store.read_after(&ledger, 0, 10).await.unwrap(), records);
 }
 
-async fn a_text_is_found_by_parts_of_its_words_in_any_case(place: Place) {
-    let store = place.open().await;
-    let (ledger, _) = with_a_secret(&*store).await;
+async fn search_matches_substrings_ignoring_case(fixture: Fixture) {
+    let store = fixture.open().await;
+    let (ledger, _) = write_secret(&*store).await;
     for words in [vec!["KAFKA-17"], vec!["afka-17.exam"], vec!["stalls", "broker"]] {
         let words: Vec<String> = words.into_iter().map(str::to_owned).collect();
         let found = store.search(&words, 10).await.unwrap();
@@ -394,18 +394,18 @@ async fn a_text_is_found_by_parts_of_its_words_in_any_case(place: Place) {
     }
 }
 
-async fn an_index_that_differs_from_the_record_is_made_anew(place: Place) {
-    let store = place.open().await;
-    let (ledger, _) = with_a_secret(&*store).await;
+async fn reindexing_repairs_the_search_index(fixture: Fixture) {
+    let store = fixture.open().await;
+    let (ledger, _) = write_secret(&*store).await;
     assert_eq!(store.reindex(&ledger).await.unwrap(), 0);
-    place.execute("delete from docs").await.unwrap();
+    fixture.execute("delete from docs").await.unwrap();
     assert_eq!(store.reindex(&ledger).await.unwrap(), 2);
     assert_eq!(store.reindex(&ledger).await.unwrap(), 0);
     assert_eq!(store.search(&["stalls".to_owned()], 10).await.unwrap().len(), 1);
 }
 
 /// Seals events into records that continue from `head`.
-fn sealed(head: Head, ledger: &LedgerId, command: &str, events: &[Event]) -> Vec<Record> {
+fn seal_events(head: Head, ledger: &LedgerId, command: &str, events: &[Event]) -> Vec<Record> {
     let mut prev_hash = head.hash;
     let seal_next = |(event, seq): (&Event, u64)| {
         let at = Micros(START.0 + i64::try_from(seq).unwrap());

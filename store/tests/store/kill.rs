@@ -11,7 +11,7 @@ use std::collections::HashSet;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use store::bodies::{Bodies, FileBodies};
+use store::blobs::{BlobStore, FileBlobStore};
 use store::{Appended, DataFolder, Ledgers, SqliteStore};
 
 /// The environment variable that passes the data folder to the writer.
@@ -19,7 +19,7 @@ const FOLDER: &str = "INQUEST_KILL_FOLDER";
 const SLUG: &str = "lock-convoy";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_acknowledged_survives_a_kill() {
+async fn acknowledged_writes_survive_a_kill() {
     let rounds = setting("INQUEST_KILL_ROUNDS").map_or(50, |rounds| rounds.parse().unwrap());
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path()).await;
@@ -56,9 +56,9 @@ async fn write_until_killed() {
     }
 }
 
-async fn open(folder: &Path) -> (SqliteStore, FileBodies) {
+async fn open(folder: &Path) -> (SqliteStore, FileBlobStore) {
     let folder = DataFolder::create(folder).unwrap();
-    (SqliteStore::open(&folder).await.unwrap(), FileBodies::new(folder.bodies()))
+    (SqliteStore::open(&folder).await.unwrap(), FileBlobStore::new(folder.bodies()))
 }
 
 async fn prepare(folder: &Path) {
@@ -98,9 +98,9 @@ async fn check(folder: &Path) -> u64 {
     let ledger = store.find_ledger(&Slug::from(SLUG)).await.unwrap().unwrap();
     let records = store.read_after(&ledger, 0, u32::MAX).await.unwrap();
     let head = verify(&records).unwrap();
-    let named: HashSet<_> = records.iter().map(|record| (ledger.clone(), record.command.0.as_str().into())).collect();
-    bodies.sweep(&named).await.unwrap();
-    for (ledger, body) in &named {
+    let referenced: HashSet<_> = records.iter().map(|record| (ledger.clone(), record.command.0.as_str().into())).collect();
+    bodies.sweep(&referenced).await.unwrap();
+    for (ledger, body) in &referenced {
         assert_eq!(bodies.read(ledger, body).await.unwrap().len(), 4096);
     }
     for record in &records {

@@ -2,7 +2,7 @@
 
 #![expect(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, reason = "test helpers fail by panicking")]
 
-mod bodies;
+mod blobs;
 mod contract;
 mod kill;
 mod postgres;

@@ -1,0 +1,33 @@
+//! Names from release 0.1.0 that have changed. Inquest itself does not use them.
+
+#[cfg(feature = "backend")]
+pub mod backend {
+    pub use crate::backend::{IncidentSnapshot as Room, find_cookie as cookie_named};
+}
+
+pub mod plan {
+    pub use crate::plan::{DEFAULT_POINTS as USUAL_POINTS, choose_step as chosen_step};
+}
+
+pub mod records {
+    pub use crate::records::{
+        LeadershipParams as LeadershipAsk, LeadershipQueryForm as TakeForm, LeadershipSection as Sheet, MissingMinute as Missed,
+        ParsedPaste as PasteRead, QueueMapParams as QueueMapAsk, QueueMapQueryForm as TakeMapForm, QueueMapSubmission as MapTaken,
+        QueuedQuery as Waiting, RedactionScope as Redacted, ResultContent as Holds, SectionChart as SheetChart,
+        TimelineImportForm as TakeOverForm, TimestampedEntries as Timed, TimestampedRow as TimedRow,
+    };
+}
+
+impl crate::error::ApiError {
+    #[doc(hidden)]
+    pub fn todo(&self) -> String {
+        self.hint()
+    }
+}
+
+impl crate::records::LeadershipSection {
+    #[doc(hidden)]
+    pub fn show_the_same(&self, other: &Self) -> bool {
+        self.has_same_content(other)
+    }
+}

@@ -1,0 +1,44 @@
+//! Names from release 0.1.0 that have changed. Inquest itself does not use them.
+
+pub mod root {
+    pub use crate::{
+        CompletionItem as HelpItem, CompletionRequest as HelpAsk, QueryOutcome as Asked, QueryRejection as NotSent,
+        QueryRequest as AskRequest, QueuedQuery as Waiting, RequestPreview as RequestShown, parse_response as read_answer,
+    };
+}
+
+pub mod config {
+    pub use crate::config::Connection as Reach;
+}
+
+pub mod recording {
+    pub use crate::recording::RecordingStats as Recorded;
+}
+
+impl crate::config::Policy {
+    #[doc(hidden)]
+    pub fn in_words(&self) -> Vec<(String, String)> {
+        self.describe_limits()
+    }
+}
+
+impl crate::Sources {
+    #[doc(hidden)]
+    pub fn line_up(&self, source: &str) -> Vec<crate::QueuedQuery> {
+        self.list_queue(source)
+    }
+
+    #[doc(hidden)]
+    pub fn request_of(&self, source: &str, query: &evidence::query::Query) -> Option<crate::RequestPreview> {
+        self.preview_request(source, query)
+    }
+
+    #[doc(hidden)]
+    pub async fn help(
+        &self,
+        source: &str,
+        kind: crate::CompletionRequest,
+    ) -> Result<Vec<crate::CompletionItem>, evidence::reading::Reason> {
+        self.complete(source, kind).await
+    }
+}
