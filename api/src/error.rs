@@ -6,19 +6,19 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(tag = "error", rename_all = "snake_case")]
 pub enum ApiError {
-    #[error("nobody is signed in")]
+    #[error("you are not signed in")]
     SignIn,
     /// Not found or not accessible. The two cases are deliberately indistinguishable.
-    #[error("there is no such page for you")]
+    #[error("this page does not exist, or you do not have access")]
     Missing,
     /// The command was refused and nothing was written.
     #[error("{}: {}", .refusal.what, .refusal.why)]
     Refused { refusal: Refusal },
     /// An internal error. `reference` identifies the log line with the details.
-    #[error("the server could not do it (reference {reference})")]
+    #[error("an internal server error occurred (reference {reference})")]
     Failed { reference: String },
     /// The server was unreachable or its response could not be decoded.
-    #[error("the server was not reached: {detail}")]
+    #[error("the server could not be reached: {detail}")]
     Unreached { detail: String },
 }
 
@@ -33,9 +33,9 @@ impl ApiError {
     pub fn hint(&self) -> String {
         match self {
             Self::SignIn => "Sign in and try again; what you typed is kept.".to_owned(),
-            Self::Missing => "Check the address, or ask the coordinator for a link.".to_owned(),
+            Self::Missing => "Check the URL, or ask the coordinator for a link.".to_owned(),
             Self::Refused { refusal } => refusal.todo.clone(),
-            Self::Failed { .. } => "Try again. If it fails again, give the reference to whoever runs this server.".to_owned(),
+            Self::Failed { .. } => "Try again. If it fails again, give the reference to the server's administrator.".to_owned(),
             Self::Unreached { .. } => "What you typed is kept. Try again when the connection is back.".to_owned(),
         }
     }

@@ -236,8 +236,8 @@ impl RunStarted {
     /// The status message for the form.
     pub fn message(&self) -> String {
         match self {
-            Self::InLine { evidence, .. } => format!("In line as {evidence}."),
-            Self::NotSent { reason, .. } => format!("Not asked: {}. {}", reason.what, reason.todo),
+            Self::InLine { evidence, .. } => format!("Queued as {evidence}."),
+            Self::NotSent { reason, .. } => format!("Not sent: {}. {}", reason.what, reason.todo),
         }
     }
 }

@@ -24,7 +24,7 @@ pub fn distribution_json(distribution: &Distribution) -> Option<String> {
     let caption = match leadership.no_leader {
         _ if distribution.totals().is_none() => "partitions led (incomplete)".to_owned(),
         None | Some(0) => "partitions led".to_owned(),
-        Some(count) => format!("partitions led; without a leader, counted apart: {count}"),
+        Some(count) => format!("partitions led; partitions without a leader: {count}"),
     };
     let chart = single_grid_chart()
         .x_axis(bottom_axis(&caption, &Omissions::default()).type_(AxisType::Value))

@@ -217,7 +217,7 @@ fn leadership_labels_out_of_sync_brokers_and_counts_leaderless_partitions() {
     assert_eq!(option["series"][0]["data"], json!([1.0, 0.0]));
     assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], json!(0.5));
     assert_eq!(option["series"][0]["markLine"]["label"]["position"], "start");
-    assert_eq!(option["xAxis"]["name"], "partitions led; without a leader, counted apart: 1");
+    assert_eq!(option["xAxis"]["name"], "partitions led; partitions without a leader: 1");
 }
 
 fn side(from: i64, to: i64, series: &[Series]) -> Side<'_> {
@@ -284,7 +284,7 @@ fn each_of_several_series_keeps_its_name_and_colour_after_an_action() {
     let drawn: Vec<_> = (0..4).map(|index| &option["series"][index]).map(|one| (&one["name"], &one["lineStyle"])).collect();
     assert_eq!(drawn[..2], drawn[2..]);
     assert_eq!((drawn[0].0, drawn[1].0), (&json!("broker-d"), &json!("broker-e")));
-    assert_ne!(drawn[0].1["type"], drawn[1].1["type"], "told apart in grey too");
+    assert_ne!(drawn[0].1["type"], drawn[1].1["type"], "the lines differ in greyscale");
 }
 
 #[test]
@@ -371,7 +371,7 @@ fn a_broker_over_time_has_a_gap_where_it_did_not_report_and_one_scale() {
     assert_eq!(option["series"][0]["connectNulls"], false);
     assert_eq!(option["yAxis"]["max"], 1_700.0);
     assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], START.plus_secs(300).millis());
-    assert_eq!(option["series"][0]["markArea"]["data"][0][1]["xAxis"], times[2].millis(), "a stall goes on beyond the course");
+    assert_eq!(option["series"][0]["markArea"]["data"][0][1]["xAxis"], times[2].millis(), "the stall is clipped to the axis");
 }
 
 /// The exporter was unreachable between the second and the third reading, and after the last one.
@@ -569,9 +569,9 @@ fn an_annotation_circles_its_sample() {
 #[test]
 fn the_time_range_can_be_overridden() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    let range = Window { start: START.plus_secs(-600), end: START.plus_secs(30) };
+    let visible = Window { start: START.plus_secs(-600), end: START.plus_secs(30) };
     let axis = |option: String| serde_json::from_str::<Value>(&option).unwrap()["xAxis"].clone();
-    let moved = axis(with_time_range(option(&over_time).to_string(), Some(range)));
-    assert_eq!((&moved["min"], &moved["max"]), (&json!(range.start.millis()), &json!(range.end.millis())));
+    let moved = axis(with_time_range(option(&over_time).to_string(), Some(visible)));
+    assert_eq!((&moved["min"], &moved["max"]), (&json!(visible.start.millis()), &json!(visible.end.millis())));
     assert_eq!(axis(with_time_range(option(&over_time).to_string(), None)), option(&over_time)["xAxis"]);
 }

@@ -67,7 +67,7 @@ pub(super) async fn complete(target: &Target, clock: &Clock, kind: CompletionReq
     }
     let name = &target.config.name;
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| !stressed) else {
-        return Err(reason("stressed", format!("{name} is stressed; nothing is asked of it for completion"), "Write the query by hand."));
+        return Err(reason("stressed", format!("{name} is stressed, so autocompletion is disabled"), "Write the query by hand."));
     };
     let Some(_ticket) = target.queue.try_enter() else {
         // Serve stale names while queries use all permits.
@@ -141,7 +141,7 @@ pub(super) fn list_recorded_names(target: &Target, kind: &CompletionRequest) -> 
 }
 
 pub(super) fn unsupported(source: &str) -> Reason {
-    reason("wrong_language", format!("{source} has no such names"), "Choose a source of the other kind.")
+    reason("wrong_language", format!("{source} does not support this kind of autocompletion"), "Choose a source of the other kind.")
 }
 
 pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {

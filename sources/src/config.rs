@@ -116,12 +116,12 @@ impl Policy {
     /// Formats each limit as a label and a value.
     pub fn describe_limits(&self) -> Vec<(String, String)> {
         let mut limits = vec![
-            ("queries at once".to_owned(), self.permits.to_string()),
+            ("concurrent queries".to_owned(), self.permits.to_string()),
             ("time limit".to_owned(), format!("{} s", self.timeout.as_secs())),
             ("longest window".to_owned(), self.max_window_hours.map_or_else(|| "any".to_owned(), |hours| format!("{hours} h"))),
-            ("points a series".to_owned(), self.max_points.to_string()),
+            ("points per series".to_owned(), self.max_points.to_string()),
             ("series shown".to_owned(), self.max_series.to_string()),
-            ("largest answer".to_owned(), format!("{} MiB", self.max_body_mib)),
+            ("largest response".to_owned(), format!("{} MiB", self.max_body_mib)),
         ];
         if self.stressed {
             limits.push(("stressed".to_owned(), "one query at a time, no completion, no health checks".to_owned()));
@@ -150,7 +150,7 @@ impl SourceConfig {
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// The configuration file, or a file it refers to, cannot be read.
-    #[error("could not read {path}; check the path and the rights on it", path = path.display())]
+    #[error("could not read {path}; check the path and its permissions", path = path.display())]
     Unreadable {
         path: PathBuf,
         #[source]
@@ -178,7 +178,7 @@ pub enum ConfigError {
         #[source]
         source: RecordingError,
     },
-    #[error("source \"{name}\": no HTTP client for it; check ca_file and the system's certificates")]
+    #[error("source \"{name}\": could not create an HTTP client; check ca_file and the system's certificates")]
     Client {
         name: String,
         #[source]

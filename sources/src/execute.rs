@@ -88,8 +88,8 @@ pub(super) async fn execute(
         Ok(ticket) => ticket,
         Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
         Err(EnqueueError::Full) => {
-            let what = format!("{MAX_WAITING} queries wait for {} already", target.config.name);
-            let todo = "Wait until some have ended, or cancel some. Nothing was sent.";
+            let what = format!("{MAX_WAITING} queries are already queued for {}", target.config.name);
+            let todo = "Wait for some to finish, or cancel them. Nothing was sent.";
             return QueryOutcome::Refused(QueryRejection::new("line_full", what, "", todo).reason);
         }
     };
@@ -122,7 +122,7 @@ async fn run(target: &Target, inner: &Inner, request: &QueryRequest, bodies: &dy
     let executed_at = inner.clock.now();
     let started = Instant::now();
     let mut answer = Answer {
-        summary: Reading::could_not_ask("unreachable", "nothing was asked", "", "").summary(),
+        summary: Reading::could_not_ask("unreachable", "no request was sent", "", "").summary(),
         raw: None,
         executed_at,
         took_us: 0,
@@ -205,7 +205,7 @@ async fn fetch_and_store(
 }
 
 pub(super) fn invalid_request() -> FetchResult {
-    let failure = Some(Failure::Other("no request can be made of this query".to_owned()));
+    let failure = Some(Failure::Other("could not build a request for this query".to_owned()));
     FetchResult { status: None, media_type: String::new(), date: None, body: Vec::new(), failure }
 }
 
@@ -242,16 +242,16 @@ pub(super) async fn summarize_in_background(
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
-        let what = "the answer came, but this server failed to read it";
-        let todo = "Look at the raw answer, which is kept. Please report this.";
+        let what = "the response could not be parsed";
+        let todo = "The raw response was stored. Please report this bug.";
         (Reading::could_not_ask("reader_failed", what, "", todo).summary(), invalid_request())
     })
 }
 
 fn storage_failure(error: &BlobError) -> Reading {
-    tracing::error!(%error, cause = ?std::error::Error::source(error), "an answer could not be kept");
-    let todo = "Look at the space and the rights of this server's data folder, then run it again.";
-    Reading::could_not_ask("not_kept", "the answer came, but could not be stored", error.to_string(), todo)
+    tracing::error!(%error, cause = ?std::error::Error::source(error), "could not store a response");
+    let todo = "Check the data folder's free space and permissions, then run the query again.";
+    Reading::could_not_ask("not_kept", "the response could not be stored", error.to_string(), todo)
 }
 
 pub(super) fn micros_since(started: Instant) -> i64 {
@@ -262,16 +262,11 @@ pub(super) fn micros_since(started: Instant) -> i64 {
 pub(super) async fn fetch_for_recording(target: &Target, inner: &Inner, query: &Query) -> Result<CapturedResponse, QueryRejection> {
     policy::check(&target.config, query)?;
     if query.pieces().len() > 1 {
-        return Err(QueryRejection::new(
-            "recording",
-            "a query in pieces is not recorded",
-            "",
-            "Record its pieces as queries of their own.",
-        ));
+        return Err(QueryRejection::new("recording", "a split query cannot be recorded", "", "Record each piece as a separate query."));
     }
     let (Some(fetcher), Some(http_request)) = (&target.fetcher, target.driver().build_request(query)) else {
         let what = format!("{} is a recording itself", target.config.name);
-        return Err(QueryRejection::new("recording", what, "", "Record from a source that is really asked."));
+        return Err(QueryRejection::new("recording", what, "", "Record from a live source."));
     };
     let build = match target.health().build {
         Some(build) => Some(build),
@@ -280,7 +275,7 @@ pub(super) async fn fetch_for_recording(target: &Target, inner: &Inner, query: &
     // Recording is sequential, so it needs a permit but no queue position.
     let Some(_ticket) = target.queue.try_enter() else {
         let what = format!("{} is busy with other queries", target.config.name);
-        return Err(QueryRejection::new("busy", what, "", "Record when nobody else asks it."));
+        return Err(QueryRejection::new("busy", what, "", "Try again when the source is idle."));
     };
     let executed_at = inner.clock.now();
     let started = Instant::now();

@@ -204,7 +204,7 @@ impl Fetcher {
         let location = header_text(response.headers(), LOCATION.as_str());
         match response.url().join(&location) {
             Ok(url) => format!("{}{}", url.host_str().unwrap_or_default(), url.path()),
-            Err(_) => "an address that is none".to_owned(),
+            Err(_) => "an invalid URL".to_owned(),
         }
     }
 
@@ -238,7 +238,7 @@ fn describe_error(error: &reqwest::Error) -> String {
     let mut detail: Vec<String> = Vec::new();
     for cause in std::iter::successors(error.source(), |cause| (*cause).source()) {
         let text = cause.to_string();
-        if !detail.iter().any(|word| word.contains(&text)) {
+        if !detail.iter().any(|part| part.contains(&text)) {
             detail.push(text);
         }
     }

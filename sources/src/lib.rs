@@ -201,9 +201,9 @@ impl Sources {
     ///
     /// # Errors
     /// If the request is invalid, or the source is busy, stressed or failing.
-    pub async fn complete(&self, source: &str, ask: CompletionRequest) -> Result<Vec<CompletionItem>, Reason> {
+    pub async fn complete(&self, source: &str, kind: CompletionRequest) -> Result<Vec<CompletionItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
-        completion::complete(target, &self.0.clock, ask).await
+        completion::complete(target, &self.0.clock, kind).await
     }
 
     /// Checks a source's health. Returns the previous result if the source is busy or stressed.
@@ -250,7 +250,7 @@ impl Sources {
         let in_time = tokio::time::timeout(deadline, empty()).await.is_ok();
         self.0.stopping.cancel();
         if !in_time && tokio::time::timeout(CANCEL_TIMEOUT, empty()).await.is_err() {
-            tracing::warn!("some queries did not end; the next start ends them in the record");
+            tracing::warn!("some queries did not stop; they will be marked as ended at the next start");
         }
     }
 

@@ -35,7 +35,7 @@ pub(super) async fn fetch_and_store(
         let summary =
             if too_large { transport::reading(&target.config.name, &Failure::TooLarge { limit_bytes }).summary() } else { summary };
         if summary.outcome == Outcome::CouldNotAsk {
-            remark = Some(Remark::warning(format!("piece {} of {} was not answered: {}", index + 1, pieces.len(), reason(summary))));
+            remark = Some(Remark::warning(format!("piece {} of {} failed: {}", index + 1, pieces.len(), reason(summary))));
             break;
         }
         before.body.push(b'\n');

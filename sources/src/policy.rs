@@ -38,25 +38,25 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
     if ask.source_kind() != source.kind {
         return Err(QueryRejection::new(
             "wrong_language",
-            format!("{} does not take {}", source.name, ask.language()),
+            format!("{} does not support {}", source.name, ask.language()),
             "",
             "Choose a source of the other kind, or write the query in this one's language.",
         ));
     }
     if ask.text().len() > MAX_TEXT_BYTES {
-        let what = format!("the query has {} bytes; at most {MAX_TEXT_BYTES} are sent", ask.text().len());
+        let what = format!("the query has {} bytes; the limit is {MAX_TEXT_BYTES}", ask.text().len());
         return Err(QueryRejection::new("text_too_long", what, "", "Shorten the query."));
     }
     if window.start > window.end {
         let what = "the window ends before it starts";
         let detail = format!("{} to {}", window.start.rfc3339(), window.end.rfc3339());
-        return Err(QueryRejection::new("window", what, detail, "Exchange its two ends."));
+        return Err(QueryRejection::new("window", what, detail, "Swap the start and the end."));
     }
     let driver = driver_for(source.kind);
     driver.validate(source, query)?;
     let pieces = query.pieces();
     if pieces.len() > MAX_PIECES {
-        let what = format!("the query would be asked in more than {MAX_PIECES} pieces");
+        let what = format!("the query would be split into more than {MAX_PIECES} pieces");
         return Err(QueryRejection::new("too_many_pieces", what, "", "Choose longer pieces, a coarser step or a shorter window."));
     }
     // Limits apply per request, and the first piece is the longest.
@@ -64,8 +64,8 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
     if let Some(hours) = source.policy.max_window_hours
         && sent.secs() > i64::from(hours) * 3_600
     {
-        let what = format!("the window is {} long; {} takes at most {hours} h", format_length(sent), source.name);
-        let mut refusal = QueryRejection::new("window_too_long", what, "", "Ask for a shorter window, or in pieces.");
+        let what = format!("the window is {} long; {} allows at most {hours} h", format_length(sent), source.name);
+        let mut refusal = QueryRejection::new("window_too_long", what, "", "Choose a shorter window, or split the query.");
         refusal.offers = driver.suggest_split(source, query, max_window_secs(source));
         return Err(refusal);
     }

@@ -35,6 +35,7 @@ fn note_truncation(reading: &mut Reading, max_series: usize) {
         && series.len() > max_series
     {
         let limited = reading.truncated.take().map_or_else(String::new, |words| format!("; {words}"));
-        reading.truncated = Some(format!("the first {max_series} of {} series are shown, the raw answer holds all{limited}", series.len()));
+        reading.truncated =
+            Some(format!("the first {max_series} of {} series are shown; the raw response contains all of them{limited}", series.len()));
     }
 }

@@ -63,15 +63,15 @@ enum Line {
 /// An invalid recording. Line numbers are 1-based.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordingError {
-    #[error("line {line} of the recording is not one of its records; record it again")]
+    #[error("line {line} of the recording is invalid; record it again")]
     Line {
         line: usize,
         #[source]
         source: serde_json::Error,
     },
-    #[error("the first line does not say {{\"is\":\"recording\",\"format\":{FORMAT}}}; this is no recording, or one of a newer version")]
+    #[error("the first line is not {{\"is\":\"recording\",\"format\":{FORMAT}}}; the file is not a recording, or needs a newer version")]
     Format,
-    #[error("line {line} answers for source \"{name}\", which the recording does not describe before")]
+    #[error("line {line} refers to source \"{name}\", which no earlier line declares")]
     UnknownSource { line: usize, name: String },
 }
 
@@ -120,9 +120,9 @@ impl Recording {
         let nearest = nearest::describe(&candidates, query);
         Reading::could_not_ask(
             "not_recorded",
-            "the recording does not hold this query",
+            "the recording does not contain this query",
             format!("{source} is a recording of {} queries. The nearest: {nearest}.", candidates.len()),
-            "Ask one of these with the very text, window and step, or configure a real source.",
+            "Run one of these with the same text, window and step, or configure a real source.",
         )
     }
 

@@ -95,17 +95,17 @@ pub enum BlobError {
         source: io::Error,
     },
     /// A malformed ID, which could escape the directory.
-    #[error("\"{0}\" cannot be the id of a ledger or body")]
+    #[error("\"{0}\" is not a valid ledger or body ID")]
     NotAnId(String),
     /// The blob was never written, or was swept or redacted.
-    #[error("body {body} is not kept in this data folder")]
+    #[error("body {body} is missing from the data folder")]
     Missing { body: BodyId },
     #[error("body {body} is damaged: {what}; restore it from a backup")]
     Damaged { body: BodyId, what: String },
     #[error("could not get random bytes for the salt of a body")]
     Random(#[source] getrandom::Error),
     /// The writer thread ended because of an earlier failure or a shutdown.
-    #[error("the body was given up before it was finished")]
+    #[error("writing the body was aborted")]
     GivenUp,
 }
 

@@ -67,12 +67,12 @@ pub enum BundleError {
     #[error(transparent)]
     Body(#[from] BlobError),
     /// Verification failed. Contains the first problem.
-    #[error("the bundle is not whole: {0}")]
+    #[error("the bundle failed verification: {0}")]
     NotWhole(String),
-    #[error("another incident has the address {0}")]
+    #[error("another incident has the slug {0}")]
     SlugTaken(Slug),
     /// The ledger already exists with a different head.
-    #[error("this incident is here already, and goes on to event {0}")]
+    #[error("this incident already exists and ends at event {0}")]
     AlreadyHere(u64),
 }
 
@@ -147,12 +147,12 @@ pub fn find_problems(bundle: &Bundle) -> Vec<String> {
     }
     problems.extend(chain.finish().err().map(|broken| broken.to_string()));
     if chain.head.seq != bundle.head.seq || hex::encode(chain.head.hash) != bundle.head.hash {
-        problems.push(format!("it names event {} as its end, and ends with event {}", bundle.head.seq, chain.head.seq));
+        problems.push(format!("the declared head (event {}) does not match the last record (event {})", bundle.head.seq, chain.head.seq));
     }
     let referenced: BTreeMap<BodyId, BodyRef> = bundle.records.iter().filter_map(blob_ref).map(|raw| (raw.body.clone(), raw)).collect();
     for body in &bundle.bodies {
         match referenced.get(&body.body) {
-            None => problems.push(format!("no event names body {}", body.body)),
+            None => problems.push(format!("no event refers to body {}", body.body)),
             Some(raw) => problems.extend(check_blob(body, raw)),
         }
     }
@@ -169,7 +169,7 @@ fn check_blob(body: &BundledBody, raw: &BodyRef) -> Option<String> {
     };
     let digest = hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize());
     let is_intact = digest == raw.digest && u64::try_from(bytes.len()) == Ok(raw.size_bytes);
-    (!is_intact).then(|| format!("body {} does not give the digest that its event holds", body.body))
+    (!is_intact).then(|| format!("body {} does not match the digest in its event", body.body))
 }
 
 /// Imports the blobs, then the events. Does nothing if the ledger exists with the same head.

@@ -14,7 +14,7 @@ pub enum StoreError {
         attempted: &'static str,
         source: sqlx::Error,
     },
-    #[error("could not bring the tables of {database} to the version of this program")]
+    #[error("could not migrate the database {database}")]
     Migrate {
         /// Never includes the password.
         database: String,
@@ -27,7 +27,7 @@ pub enum StoreError {
         path: PathBuf,
         source: io::Error,
     },
-    #[error("{} holds no data of this program; name the folder that `inquest serve --data` uses", path.display())]
+    #[error("{} is not an Inquest data folder; specify the folder that `inquest serve --data` uses", path.display())]
     NoData { path: PathBuf },
     #[error("another server is using {data}; stop it first, or give this one a data folder of its own")]
     InUse {

@@ -17,7 +17,7 @@ pub struct DataFolder {
 /// An exclusive lock held by the serving process. Released on drop or when the process exits.
 #[derive(Debug)]
 pub struct WriterLock {
-    #[expect(dead_code, reason = "held, never read: what it holds is let go when it is dropped")]
+    #[expect(dead_code, reason = "releases the lock on drop")]
     handle: LockHandle,
 }
 

@@ -70,7 +70,7 @@ impl People {
             .bind(expires_at.0)
             .execute(&self.writer)
             .await
-            .map_err(StoreError::database("keep a join link"))?;
+            .map_err(StoreError::database("store a join link"))?;
         Ok(())
     }
 
@@ -124,7 +124,7 @@ impl People {
 
     /// Also increments the link's use count.
     pub async fn add_guest(&self, guest: &Guest) -> Result<(), StoreError> {
-        let attempted = "let a guest in";
+        let attempted = "add a guest";
         let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database(attempted))?;
         sqlx::query("insert into guests (actor_id, name, link_id, created_at_us) values ($1, $2, $3, $4)")
             .bind(&guest.actor.0)
@@ -161,7 +161,7 @@ impl People {
             .bind(upload.expires_at.0)
             .execute(&self.writer)
             .await
-            .map_err(StoreError::database("keep an upload token"))?;
+            .map_err(StoreError::database("store an upload token"))?;
         Ok(())
     }
 

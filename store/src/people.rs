@@ -141,7 +141,7 @@ impl People {
         .bind(session.last_seen_at.0)
         .execute(&self.writer)
         .await
-        .map_err(StoreError::database("keep a session"))?;
+        .map_err(StoreError::database("store a session"))?;
         Ok(())
     }
 

@@ -68,7 +68,7 @@ impl PostgresStore {
             .bind(&ledger.0)
             .fetch_optional(&mut *transaction)
             .await
-            .map_err(StoreError::database("read the end of a ledger"))?;
+            .map_err(StoreError::database("read the head of a ledger"))?;
         let head = rows::to_head(ledger, row)?;
         if head.seq != expected_seq {
             return Ok(Appended::Conflict { last_seq: head.seq });
@@ -87,13 +87,13 @@ impl PostgresStore {
                 .bind(&record.body)
                 .execute(&mut *transaction)
                 .await
-                .map_err(StoreError::database("take something out of an event"))?;
+                .map_err(StoreError::database("redact an event"))?;
             sqlx::query(rows::DELETE_DOC)
                 .bind(&ledger.0)
                 .bind(rows::to_column(record.seq)?)
                 .execute(&mut *transaction)
                 .await
-                .map_err(StoreError::database("take a text out of the search"))?;
+                .map_err(StoreError::database("remove text from the search index"))?;
         }
         for record in records.iter().chain(rewritten) {
             if let Some((thing, text)) = rows::to_search_doc(record) {
@@ -104,7 +104,7 @@ impl PostgresStore {
                     .bind(thing)
                     .execute(&mut *transaction)
                     .await
-                    .map_err(StoreError::database("make a text searchable"))?;
+                    .map_err(StoreError::database("update the search index"))?;
             }
         }
         sqlx::query(rows::INSERT_COMMAND)
@@ -115,7 +115,7 @@ impl PostgresStore {
             .execute(&mut *transaction)
             .await
             .map_err(StoreError::database("write a command"))?;
-        transaction.commit().await.map_err(StoreError::database("make events durable"))?;
+        transaction.commit().await.map_err(StoreError::database("commit events"))?;
         Ok(Appended::Written)
     }
 }
@@ -149,7 +149,7 @@ impl Ledgers for PostgresStore {
             .bind(&slug.0)
             .fetch_optional(&self.pool)
             .await
-            .map_err(StoreError::database("look up an address"))?;
+            .map_err(StoreError::database("look up a slug"))?;
         Ok(found.map(LedgerId))
     }
 
@@ -164,7 +164,7 @@ impl Ledgers for PostgresStore {
             .bind(&ledger.0)
             .fetch_optional(&self.pool)
             .await
-            .map_err(StoreError::database("read the end of a ledger"))?;
+            .map_err(StoreError::database("read the head of a ledger"))?;
         rows::to_head(ledger, row)
     }
 
@@ -182,8 +182,8 @@ impl Ledgers for PostgresStore {
     ) -> Result<Appended, StoreError> {
         let appended = self.write(ledger, expected_seq, command, records, rewritten).await?;
         // Old row versions remain until the table is vacuumed.
-        sqlx::query("vacuum events").execute(&self.pool).await.map_err(StoreError::database("clean the table of events"))?;
-        sqlx::query("vacuum docs").execute(&self.pool).await.map_err(StoreError::database("clean the table of texts"))?;
+        sqlx::query("vacuum events").execute(&self.pool).await.map_err(StoreError::database("vacuum the events table"))?;
+        sqlx::query("vacuum docs").execute(&self.pool).await.map_err(StoreError::database("vacuum the search index"))?;
         Ok(appended)
     }
 
@@ -205,7 +205,7 @@ impl Ledgers for PostgresStore {
     }
 
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError> {
-        let attempted = "make texts searchable anew";
+        let attempted = "rebuild the search index";
         let records = crate::bundle::read_all(self, ledger).await?;
         let mut transaction = self.pool.begin().await.map_err(StoreError::database(attempted))?;
         let indexed: Vec<(i64, String, String)> =
@@ -263,7 +263,7 @@ impl Ledgers for PostgresStore {
         )
         .fetch_one(&self.pool)
         .await
-        .map_err(StoreError::database("see whether others wrote"))
+        .map_err(StoreError::database("read the data version"))
     }
 
     async fn lock_writer(&self) -> Result<WriterLock, StoreError> {

@@ -160,7 +160,7 @@ pub(super) fn kind_column(kind: LedgerKind) -> &'static str {
 
 /// Converts a sequence number to the databases' signed integer type.
 pub(super) fn to_column(seq: u64) -> Result<i64, StoreError> {
-    i64::try_from(seq).map_err(|_| damaged(format!("seq {seq}"), "it is beyond what a database counts".to_owned()))
+    i64::try_from(seq).map_err(|_| damaged(format!("seq {seq}"), "it is out of range".to_owned()))
 }
 
 /// Checks that `records` continue from `head`, and returns their first and last sequence numbers.
@@ -177,7 +177,7 @@ pub(super) fn check_chain(ledger: &LedgerId, command: &CommandId, head: Head, re
         chain.follow(record).map_err(|broken| refused(broken.to_string()))?;
     }
     match records {
-        [] => Err(refused("there are none".to_owned())),
+        [] => Err(refused("the batch is empty".to_owned())),
         [first, ..] => Ok((first.seq, chain.head.seq)),
     }
 }

@@ -122,7 +122,7 @@ impl SqliteStore {
             .bind(&ledger.0)
             .fetch_optional(&mut *transaction)
             .await
-            .map_err(StoreError::database("read the end of a ledger"))?;
+            .map_err(StoreError::database("read the head of a ledger"))?;
         let head = rows::to_head(ledger, row)?;
         if head.seq != expected_seq {
             return Ok(Appended::Conflict { last_seq: head.seq });
@@ -141,13 +141,13 @@ impl SqliteStore {
                 .bind(&record.body)
                 .execute(&mut *transaction)
                 .await
-                .map_err(StoreError::database("take something out of an event"))?;
+                .map_err(StoreError::database("redact an event"))?;
             sqlx::query(rows::DELETE_DOC)
                 .bind(&ledger.0)
                 .bind(rows::to_column(record.seq)?)
                 .execute(&mut *transaction)
                 .await
-                .map_err(StoreError::database("take a text out of the search"))?;
+                .map_err(StoreError::database("remove text from the search index"))?;
         }
         for record in records.iter().chain(rewritten) {
             if let Some((thing, text)) = rows::to_search_doc(record) {
@@ -158,7 +158,7 @@ impl SqliteStore {
                     .bind(thing)
                     .execute(&mut *transaction)
                     .await
-                    .map_err(StoreError::database("make a text searchable"))?;
+                    .map_err(StoreError::database("update the search index"))?;
             }
         }
         sqlx::query(rows::INSERT_COMMAND)
@@ -169,7 +169,7 @@ impl SqliteStore {
             .execute(&mut *transaction)
             .await
             .map_err(StoreError::database("write a command"))?;
-        transaction.commit().await.map_err(StoreError::database("make events durable"))?;
+        transaction.commit().await.map_err(StoreError::database("commit events"))?;
         Ok(Appended::Written)
     }
 }
@@ -203,7 +203,7 @@ impl Ledgers for SqliteStore {
             .bind(&slug.0)
             .fetch_optional(&self.reader)
             .await
-            .map_err(StoreError::database("look up an address"))?;
+            .map_err(StoreError::database("look up a slug"))?;
         Ok(found.map(LedgerId))
     }
 
@@ -218,7 +218,7 @@ impl Ledgers for SqliteStore {
             .bind(&ledger.0)
             .fetch_optional(&self.reader)
             .await
-            .map_err(StoreError::database("read the end of a ledger"))?;
+            .map_err(StoreError::database("read the head of a ledger"))?;
         rows::to_head(ledger, row)
     }
 
@@ -275,7 +275,7 @@ impl Ledgers for SqliteStore {
     }
 
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError> {
-        let attempted = "make texts searchable anew";
+        let attempted = "rebuild the search index";
         let records = crate::bundle::read_all(self, ledger).await?;
         let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database(attempted))?;
         let indexed: Vec<(i64, String, String)> =
@@ -326,10 +326,7 @@ impl Ledgers for SqliteStore {
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {
-        sqlx::query_scalar("pragma data_version")
-            .fetch_one(&self.maintenance)
-            .await
-            .map_err(StoreError::database("see whether others wrote"))
+        sqlx::query_scalar("pragma data_version").fetch_one(&self.maintenance).await.map_err(StoreError::database("read the data version"))
     }
 
     async fn lock_writer(&self) -> Result<WriterLock, StoreError> {

@@ -353,7 +353,7 @@ fn take_form(streams: ViewFn) -> AnyView {
             Some(result) => format!("Recorded as {evidence}: {result}."),
             None => format!("Queued as {evidence}."),
         }),
-        Some(Ok(RunStarted::NotSent { reason, .. })) => Some(format!("Not asked: {}. {}", reason.what, reason.todo)),
+        Some(Ok(RunStarted::NotSent { reason, .. })) => Some(format!("Not sent: {}. {}", reason.what, reason.todo)),
         _ => None,
     };
     view! {

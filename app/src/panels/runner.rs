@@ -174,7 +174,7 @@ pub fn Runner(
             let answer = live.shown(|room| room.and_then(|room| Some(shown(&room.state, room.state.evidence.get(&evidence)?))));
             match answer.filter(|shown| shown.sign != Sign::Pending) {
                 Some(shown) => view! { {evidence.to_string()} ": " <OutcomeBadge shown/> }.into_any(),
-                None => format!("In line as {evidence}.").into_any(),
+                None => format!("Queued as {evidence}.").into_any(),
             }
         }
         _ if run.pending.get() => "Handing the query over.".into_any(),

@@ -112,5 +112,5 @@ async fn a_flipped_byte_is_found_and_named_wherever_it_is() {
     let missing = spoilt(&|bundle| drop(bundle.bodies.remove(4)));
     assert!(missing[0].contains(&name) && missing[0].contains("missing"), "{missing:?}");
     let cut = spoilt(&|bundle| drop(bundle.records.pop()));
-    assert!(cut.iter().any(|line| line.contains("as its end")), "{cut:?}");
+    assert!(cut.iter().any(|line| line.contains("the declared head")), "{cut:?}");
 }

@@ -123,7 +123,7 @@ pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Res
         let (line, table) = (line_of(table.span().start), table.into_inner());
         let location = Location { file: &file, line, name: table.name.clone(), folder: path.parent().unwrap_or(Path::new("")) };
         if sources.iter().any(|source| source.name == table.name) {
-            return Err(location.invalid("name", "is taken by an earlier source; names are unique"));
+            return Err(location.invalid("name", "is taken by an earlier source; names must be unique"));
         }
         sources.push(read_source(table, &location, environment)?);
     }
@@ -154,7 +154,7 @@ impl Location<'_> {
 fn read_source(table: SourceTable, location: &Location<'_>, environment: Environment<'_>) -> Result<SourceConfig, ConfigError> {
     let is_valid_name = (1..=64).contains(&table.name.chars().count()) && !table.name.contains(char::is_control);
     if !is_valid_name || table.name.trim() != table.name {
-        return Err(location.invalid("name", "has 1 to 64 characters, none of them a control character or a space at either end"));
+        return Err(location.invalid("name", "must have 1 to 64 characters, without control characters or surrounding spaces"));
     }
     let ui_urls = match table.ui_url {
         OneOrMore::One(text) => vec![text],
@@ -170,10 +170,10 @@ fn read_source(table: SourceTable, location: &Location<'_>, environment: Environ
             (!table.headers.is_empty(), "headers"),
         ];
         if let Some((_, key)) = live_only_keys.into_iter().find(|(given, _)| *given) {
-            return Err(location.invalid(key, "does not belong to kind \"recording\", which reaches no source"));
+            return Err(location.invalid(key, "is not allowed for kind \"recording\""));
         }
         let file =
-            table.file.ok_or_else(|| location.invalid("file", "is missing; kind \"recording\" names the file of recorded answers"))?;
+            table.file.ok_or_else(|| location.invalid("file", "is missing; kind \"recording\" needs a file of recorded responses"))?;
         let recording = Recording::from_bytes(&location.read(&file)?).map_err(|source| ConfigError::Recording {
             file: location.file.to_owned(),
             line: location.line,
@@ -188,13 +188,13 @@ fn read_source(table: SourceTable, location: &Location<'_>, environment: Environ
         return Ok(SourceConfig { ui_urls, policy, ..source });
     }
     if table.file.is_some() {
-        return Err(location.invalid("file", "belongs to kind \"recording\" only"));
+        return Err(location.invalid("file", "is allowed only for kind \"recording\""));
     }
     let kind = if table.kind == KindName::Search { SourceKind::Search } else { SourceKind::Prometheus };
     if kind == SourceKind::Prometheus && (!table.index.is_empty() || table.time_field.is_some()) {
-        return Err(location.invalid("index and time_field", "belong to kind \"search\" only"));
+        return Err(location.invalid("index and time_field", "are allowed only for kind \"search\""));
     }
-    let url = table.url.ok_or_else(|| location.invalid("url", "is missing; it is the base address of the source"))?;
+    let url = table.url.ok_or_else(|| location.invalid("url", "is missing; set it to the source's base URL"))?;
     Ok(SourceConfig {
         kind,
         reach: Connection::Live(Live {
@@ -215,15 +215,15 @@ fn read_source(table: SourceTable, location: &Location<'_>, environment: Environ
 /// Accepts HTTP and HTTPS URLs without credentials, query or fragment.
 fn read_url(text: &str) -> Result<Url, String> {
     // Errors do not quote the URL, because it may contain a password.
-    let url = Url::parse(text).map_err(|error| format!("is not an address ({error}); write it like http://127.0.0.1:9090"))?;
+    let url = Url::parse(text).map_err(|error| format!("is not a valid URL ({error}); for example, use http://127.0.0.1:9090"))?;
     if !matches!(url.scheme(), "http" | "https") {
-        return Err(format!("has the scheme \"{}\"; allowed are http and https", url.scheme()));
+        return Err(format!("has the scheme \"{}\"; use http or https", url.scheme()));
     }
     if !url.username().is_empty() || url.password().is_some() {
-        return Err("holds a user or password; put them under auth, the password into an environment variable".to_owned());
+        return Err("must not contain a user name or password; use the auth key instead".to_owned());
     }
     if url.query().is_some() || url.fragment().is_some() {
-        return Err("ends in ?… or #…; write the address without".to_owned());
+        return Err("must not have a query string or fragment".to_owned());
     }
     Ok(url)
 }
@@ -246,7 +246,7 @@ fn read_headers(headers: BTreeMap<String, String>, location: &Location<'_>) -> R
         let is_secret = SECRET.iter().any(|part| name.to_ascii_lowercase().contains(part));
         let known = HeaderName::from_bytes(name.as_bytes()).ok().filter(|name| !RESERVED.contains(name) && !is_secret);
         if known.is_none() || HeaderValue::from_str(value).is_err() {
-            let why = format!("holds \"{name}\", which is no header that can be set here; credentials belong under auth");
+            let why = format!("contains \"{name}\", which is invalid or not allowed; credentials belong under auth");
             return Err(location.invalid("headers", why));
         }
     }
@@ -256,7 +256,7 @@ fn read_headers(headers: BTreeMap<String, String>, location: &Location<'_>) -> R
 fn read_auth(auth: AuthTable, location: &Location<'_>, environment: Environment<'_>) -> Result<Auth, ConfigError> {
     let secret = |variable: String| match environment(&variable).filter(|value| !value.is_empty()) {
         Some(value) if value.bytes().all(|byte| (b' '..=b'~').contains(&byte)) => Ok(Secret::new(variable, value)),
-        Some(_) => Err(location.invalid("auth", format!("names ${variable}, which holds a line break or a character that is not ASCII"))),
+        Some(_) => Err(location.invalid("auth", format!("names ${variable}, which contains a control or non-ASCII character"))),
         None => Err(location.invalid("auth", format!("names ${variable}, which is not set; set it in the environment of this server"))),
     };
     Ok(match auth {
@@ -278,16 +278,16 @@ fn read_policy(table: &PolicyTable, location: &Location<'_>) -> Result<Policy, C
         stressed: table.stressed,
     };
     if policy.stressed && policy.permits != 1 {
-        return Err(location.invalid("policy.permits", "is 1 for a stressed source; leave it out"));
+        return Err(location.invalid("policy.permits", "must be 1 for a stressed source; leave it out"));
     }
     let is_valid_window = policy.max_window_hours.is_none_or(|hours| (1..=87_600).contains(&hours));
     let ranges = [
-        ("policy.permits", (1..=64).contains(&policy.permits), "is 1 to 64"),
-        ("policy.timeout_secs", (1..=600).contains(&policy.timeout.as_secs()), "is 1 to 600"),
-        ("policy.max_window_hours", is_valid_window, "is 1 to 87600; leave it out for any"),
-        ("policy.max_points", (2..=100_000).contains(&policy.max_points), "is 2 to 100000"),
-        ("policy.max_series", (1..=100_000).contains(&policy.max_series), "is 1 to 100000"),
-        ("policy.max_body_mib", (1..=1_024).contains(&policy.max_body_mib), "is 1 to 1024"),
+        ("policy.permits", (1..=64).contains(&policy.permits), "must be 1 to 64"),
+        ("policy.timeout_secs", (1..=600).contains(&policy.timeout.as_secs()), "must be 1 to 600"),
+        ("policy.max_window_hours", is_valid_window, "must be 1 to 87600; omit it for no limit"),
+        ("policy.max_points", (2..=100_000).contains(&policy.max_points), "must be 2 to 100000"),
+        ("policy.max_series", (1..=100_000).contains(&policy.max_series), "must be 1 to 100000"),
+        ("policy.max_body_mib", (1..=1_024).contains(&policy.max_body_mib), "must be 1 to 1024"),
     ];
     match ranges.into_iter().find(|(_, fits, _)| !fits) {
         Some((key, _, allowed)) => Err(location.invalid(key, allowed)),

@@ -43,13 +43,13 @@ impl SourceDriver for PrometheusDriver {
         if points <= i64::from(max_points) {
             return Ok(());
         }
-        let what = format!("a step of {step_secs} s makes {points} points a series; {} takes at most {max_points}", source.name);
-        let mut refusal = QueryRejection::new("too_many_points", what, "", "Choose a coarser step, or ask in pieces.");
+        let what = format!("a step of {step_secs} s makes {points} points per series; {} allows at most {max_points}", source.name);
+        let mut refusal = QueryRejection::new("too_many_points", what, "", "Choose a coarser step, or split the query.");
         let coarser = default_step(window, max_points);
         if count_points(window, coarser) <= i64::from(max_points) {
             let coarser_points = u32::try_from(count_points(window, coarser)).unwrap_or(max_points);
             refusal.offers.push(Offer {
-                words: format!("the whole window with a step of {}: {coarser_points} points a series", duration_text(coarser)),
+                words: format!("the whole window with a step of {}: {coarser_points} points per series", duration_text(coarser)),
                 query: Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: coarser, piece_secs: None }, window },
             });
         }

@@ -93,9 +93,9 @@ fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), Quer
         return Ok(());
     }
     time_field.clone_from(&source.time_field);
-    let what = format!("the window would not be applied; {} takes only searches with one", source.name);
-    let mut refusal = QueryRejection::new("no_window", what, "", "Ask within the window, by the time field of the source.");
-    refusal.offers.push(Offer { words: format!("the same within the window, by {}", source.time_field), query: within });
+    let what = format!("the window would not be applied; {} requires a time filter", source.name);
+    let mut refusal = QueryRejection::new("no_window", what, "", "Filter on the source's time field.");
+    refusal.offers.push(Offer { words: format!("the same search, limited to the window by {}", source.time_field), query: within });
     Err(refusal)
 }
 

@@ -20,9 +20,9 @@ pub struct RecordingStats {
 pub enum RecordError {
     #[error("query {place} of {source_name} was not sent: {}. {}", refused.reason.what, refused.reason.todo)]
     NotSent { place: usize, source_name: String, refused: Box<QueryRejection> },
-    #[error("query {place} of {source_name} could not be asked: {} ({}). {}", reason.what, reason.detail, reason.todo)]
+    #[error("query {place} of {source_name} failed: {} ({}). {}", reason.what, reason.detail, reason.todo)]
     CouldNotAsk { place: usize, source_name: String, reason: Box<Reason> },
-    #[error("the answer to query {place} of {source_name} is no UTF-8 text, which a recording cannot hold")]
+    #[error("the response to query {place} of {source_name} is not UTF-8 and cannot be recorded")]
     NotText { place: usize, source_name: String },
     #[error("could not write the recording to {}; check the folder and the space on the disk", path.display())]
     Write {

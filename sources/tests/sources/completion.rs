@@ -139,7 +139,7 @@ async fn repeated_failures_keep_the_first_timestamp() {
     let fixture = Fixture::prometheus("http://127.0.0.1:9", "");
     fixture.sources.probe("metrics").await;
     fixture.clock.set(START.plus_secs(30));
-    let HealthState::Fails { reason, since } = fixture.sources.probe("metrics").await.state else { panic!("it answers") };
+    let HealthState::Fails { reason, since } = fixture.sources.probe("metrics").await.state else { panic!("the probe succeeded") };
     assert_eq!((reason.code.as_str(), since), ("refused", START));
 }
 

@@ -68,7 +68,7 @@ fn an_unknown_kind_error_lists_valid_kinds() {
 #[test]
 fn a_source_without_a_url_is_refused() {
     let error = error_of(&format!("{SOURCE}\n[[source]]\nname = \"logs\"\nkind = \"search\"\n"));
-    assert_eq!(error, "inquest.toml line 6, source \"logs\": url is missing; it is the base address of the source");
+    assert_eq!(error, "inquest.toml line 6, source \"logs\": url is missing; set it to the source's base URL");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn duplicate_source_names_are_refused() {
 #[test]
 fn a_limit_out_of_range_is_refused_with_the_range() {
     let error = error_of(&format!("{SOURCE}policy = {{ timeout_secs = 0 }}\n"));
-    assert_eq!(error, "inquest.toml line 1, source \"metrics\": policy.timeout_secs is 1 to 600");
+    assert_eq!(error, "inquest.toml line 1, source \"metrics\": policy.timeout_secs must be 1 to 600");
 }
 
 #[test]

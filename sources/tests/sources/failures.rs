@@ -100,7 +100,7 @@ async fn an_oversized_response_is_aborted_and_its_start_stored() {
     assert_eq!(reason(&answer).what, "the response is larger than 32 MiB");
     let raw = answer.raw.unwrap();
     assert_eq!((raw.cut, raw.size_bytes), (true, 65_536));
-    assert!(taken.load(Ordering::SeqCst) < PIECES, "all of it was taken");
+    assert!(taken.load(Ordering::SeqCst) < PIECES, "the whole response was downloaded");
 }
 
 #[tokio::test]
@@ -122,7 +122,7 @@ async fn code_of_status(status: u16) -> String {
     let stub = Stub::start(move |_| answer(StatusCode::from_u16(status).unwrap(), "text/plain", "no")).await;
     let answer = Fixture::prometheus(&stub.url, "").answer().await;
     assert_eq!(answer.status, Some(status));
-    assert_eq!(stub.arrived().len(), 1, "asked again");
+    assert_eq!(stub.arrived().len(), 1, "the request was retried");
     reason(&answer).code.clone()
 }
 

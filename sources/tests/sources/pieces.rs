@@ -45,7 +45,7 @@ async fn a_failed_piece_keeps_earlier_pieces_and_adds_a_warning() {
     let answer = Fixture::prometheus(&stub.url, "").answer_to("metrics", split_query()).await;
     assert_eq!(answer.summary.outcome, Outcome::Value);
     assert_eq!(answer.summary.missing, ["no response for 10 Sep 2026 14:31:00 to 16:00:00 UTC, 1 of 2 pieces"]);
-    assert!(answer.summary.remarks[0].text.starts_with("piece 2 of 2 was not answered: "), "{:?}", answer.summary.remarks);
+    assert!(answer.summary.remarks[0].text.starts_with("piece 2 of 2 failed: "), "{:?}", answer.summary.remarks);
 }
 
 #[tokio::test]
@@ -60,7 +60,7 @@ async fn the_size_limit_applies_to_all_pieces_combined() {
     let padding = " ".repeat(700_000);
     let stub = Stub::start(move |arrived| json(one_point(arrived) + &padding)).await;
     let answer = Fixture::prometheus(&stub.url, "max_body_mib = 1").answer_to("metrics", split_query()).await;
-    assert_eq!(answer.summary.remarks[0].text, "piece 2 of 2 was not answered: the response is larger than 1 MiB");
+    assert_eq!(answer.summary.remarks[0].text, "piece 2 of 2 failed: the response is larger than 1 MiB");
 }
 
 #[test]

@@ -65,7 +65,7 @@ fn an_api_path_is_not_a_valid_index() {
 #[test]
 fn a_language_of_another_kind_is_refused() {
     let refusal = refused(&Fixture::search(UNUSED_URL), "logs", &range("up"));
-    assert_eq!(refusal.reason.what, "logs does not take PromQL");
+    assert_eq!(refusal.reason.what, "logs does not support PromQL");
 }
 
 #[test]
@@ -96,10 +96,10 @@ fn a_query_at_the_point_limit_passes() {
 #[test]
 fn the_first_suggestion_for_too_many_points_is_a_coarser_step() {
     let refusal = refused(&Fixture::prometheus(UNUSED_URL, "max_points = 180"), "metrics", &with_step(3, 60));
-    assert_eq!(refusal.reason.what, "a step of 60 s makes 181 points a series; metrics takes at most 180");
+    assert_eq!(refusal.reason.what, "a step of 60 s makes 181 points per series; metrics allows at most 180");
     assert_eq!(
         refusal.offers[0],
-        Offer { words: "the whole window with a step of 2m: 91 points a series".into(), query: with_step(3, 120) }
+        Offer { words: "the whole window with a step of 2m: 91 points per series".into(), query: with_step(3, 120) }
     );
 }
 
@@ -147,7 +147,7 @@ fn without_a_limit_any_window_passes() {
 #[test]
 fn a_window_above_the_limit_is_offered_in_pieces() {
     let refusal = refused(&Fixture::prometheus(UNUSED_URL, "max_window_hours = 2"), "metrics", &with_step(3, 60));
-    assert_eq!(refusal.reason.what, "the window is 3h long; metrics takes at most 2 h");
+    assert_eq!(refusal.reason.what, "the window is 3h long; metrics allows at most 2 h");
     assert_eq!(refusal.offers[0].query.pieces().len(), 2);
 }
 

@@ -100,8 +100,8 @@ async fn the_queue_is_full_at_64() {
     for number in 0..65 {
         enqueue(&fixture, request(&format!("E-{number}"), "a", "up")).await;
     }
-    let QueryOutcome::Refused(reason) = fixture.ask(request("E-65", "b", "up")).await else { panic!("taken") };
-    assert_eq!(reason.what, "64 queries wait for metrics already");
+    let QueryOutcome::Refused(reason) = fixture.ask(request("E-65", "b", "up")).await else { panic!("the query was accepted") };
+    assert_eq!(reason.what, "64 queries are already queued for metrics");
 }
 
 /// A blob store that panics on write.

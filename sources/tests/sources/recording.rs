@@ -77,7 +77,7 @@ async fn a_failed_query_is_not_recorded() {
     let live = Fixture::prometheus("http://127.0.0.1:9", "");
     let file = tempfile::NamedTempFile::new().unwrap();
     let error = record(&live.sources, &[("metrics".to_owned(), range("up"))], file.path()).await.unwrap_err();
-    assert!(error.to_string().starts_with("query 1 of metrics could not be asked: metrics refused the connection"), "{error}");
+    assert!(error.to_string().starts_with("query 1 of metrics failed: metrics refused the connection"), "{error}");
     assert_eq!(std::fs::read(file.path()).unwrap(), b"");
 }
 

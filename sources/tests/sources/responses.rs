@@ -72,7 +72,7 @@ async fn exceeding_the_series_limit_is_reported() {
     let answer = fixture.answer().await;
     assert_eq!(answer.summary.outcome, Outcome::Value);
     assert_eq!(answer.summary.series, 100_000);
-    assert_eq!(answer.summary.truncated.unwrap(), "the first 500 of 100000 series are shown, the raw answer holds all");
+    assert_eq!(answer.summary.truncated.unwrap(), "the first 500 of 100000 series are shown; the raw response contains all of them");
     assert_eq!(answer.raw.unwrap().size_bytes, size);
 }
 

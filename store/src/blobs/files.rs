@@ -135,7 +135,7 @@ impl BlobReader {
             return Err(self.stored.damaged(format!("{} bytes were written, {} can be read", self.sidecar.size_bytes, self.bytes_read)));
         }
         if hex::encode(self.digest.clone().finalize()) != self.sidecar.sha256 {
-            return Err(self.stored.damaged("its sha256 is not the one it was written with".to_owned()));
+            return Err(self.stored.damaged("its SHA-256 does not match".to_owned()));
         }
         Ok(())
     }
@@ -151,7 +151,7 @@ impl BlobLocation {
     fn sidecar(&self) -> Result<Sidecar, BlobError> {
         let path = self.folder.join(format!("{}.json", self.body));
         let bytes = fs::read(&path).map_err(|error| self.unreadable(&path, error))?;
-        serde_json::from_slice(&bytes).map_err(|error| self.damaged(format!("its description cannot be read ({error})")))
+        serde_json::from_slice(&bytes).map_err(|error| self.damaged(format!("its metadata cannot be read ({error})")))
     }
 
     fn open(&self) -> Result<BlobReader, BlobError> {
@@ -192,10 +192,10 @@ impl BlobLocation {
         let (sidecar, bytes) = self.read()?;
         let salt = hex::decode(&sidecar.salt).map_err(|error| self.damaged(format!("its salt cannot be read ({error})")))?;
         if bytes.len() as u64 != size_bytes {
-            return Err(self.damaged(format!("the ledger says {size_bytes} bytes, {} are kept", bytes.len())));
+            return Err(self.damaged(format!("the ledger records {size_bytes} bytes, but {} are stored", bytes.len())));
         }
         if hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize()) != digest {
-            return Err(self.damaged("its digest is not the one in the ledger".to_owned()));
+            return Err(self.damaged("its digest does not match the ledger".to_owned()));
         }
         Ok(())
     }

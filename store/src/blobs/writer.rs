@@ -97,7 +97,7 @@ fn write_blob(
     let sha256 = hex::encode(plain.finalize());
     let sidecar = Sidecar { salt: hex::encode(salt), sha256: sha256.clone(), size_bytes, media_type: media_type.clone(), cut };
     let mut sidecar_file = create_temp_file(&body, folder)?;
-    sidecar_file.write_all(&sidecar.to_bytes()).map_err(io_error("describe a body in", folder))?;
+    sidecar_file.write_all(&sidecar.to_bytes()).map_err(io_error("write metadata in", folder))?;
     // Rename the sidecar first, so that a visible blob is always readable.
     persist_file(sidecar_file, &folder.join(format!("{body}.json")))?;
     persist_file(finished, &folder.join(format!("{body}.zst")))?;
@@ -112,8 +112,8 @@ fn create_temp_file(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BlobE
 }
 
 fn persist_file(file: NamedTempFile, path: &Path) -> Result<(), BlobError> {
-    file.as_file().sync_all().map_err(io_error("make durable", path))?;
-    file.persist(path).map(drop).map_err(|error| io_error("name", path)(error.error))
+    file.as_file().sync_all().map_err(io_error("sync", path))?;
+    file.persist(path).map(drop).map_err(|error| io_error("rename a file to", path)(error.error))
 }
 
 /// Also syncs the parent, or a crash could lose the directory with its blobs.
@@ -126,7 +126,7 @@ fn create_durably(folder: &Path) -> Result<(), BlobError> {
 }
 
 fn sync_directory(folder: &Path) -> Result<(), BlobError> {
-    File::open(folder).and_then(|opened| opened.sync_all()).map_err(io_error("make durable", folder))
+    File::open(folder).and_then(|opened| opened.sync_all()).map_err(io_error("sync", folder))
 }
 
 pub(super) fn io_error(attempted: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BlobError {

@@ -352,7 +352,7 @@ async fn write_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
 fn redaction(head: Head, ledger: &LedgerId, records: &[Record]) -> (Vec<Record>, Record) {
     let rewritten = redact(&records[0], "hunter2-hunter2").unwrap().unwrap();
     let announced = Rewritten { seq: 1, digest: body_sha256(&rewritten) };
-    let event = Event::TextRedacted { rewritten: vec![announced], bodies: Vec::new(), why: "A password stood in it.".into() };
+    let event = Event::TextRedacted { rewritten: vec![announced], bodies: Vec::new(), why: "It contained a password.".into() };
     (seal_events(head, ledger, "redaction", &[event]), rewritten)
 }
 

@@ -106,7 +106,7 @@ async fn check(folder: &Path) -> u64 {
     for record in &records {
         let (first_seq, last_seq) = store.find_command(&ledger, &record.command).await.unwrap().unwrap();
         assert!((first_seq..=last_seq).contains(&record.seq));
-        assert!(last_seq <= head.seq, "a command is there as a whole or not at all");
+        assert!(last_seq <= head.seq, "commands are atomic");
     }
     store.close().await;
     head.seq
