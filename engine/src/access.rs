@@ -20,14 +20,16 @@ impl Engine {
         Ok(Session { me: Some(Me { actor: visitor.actor, name: visitor.name }), only: visitor.only, zone: None })
     }
 
-    /// Like [`authenticate`](Self::authenticate), for a connection that outlives its request: fails once the session has ended.
+    /// Like [`authenticate`](Self::authenticate), for a connection that outlives its request: fails
+    /// once the session has ended.
     pub(crate) async fn reauthenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
         let session = self.authenticate(token).await?;
         signed_in(&session)?;
         Ok(session)
     }
 
-    /// Identifies who uploads to an incident: the holder of the upload token if there is one, otherwise the session.
+    /// Identifies who uploads to an incident: the holder of the upload token if there is one,
+    /// otherwise the session.
     pub(crate) async fn authenticate_upload(
         &self,
         session: &Session,
@@ -35,10 +37,10 @@ impl Engine {
         token: Option<&str>,
     ) -> Result<(LedgerId, Actor), ApiError> {
         let Some(token) = token else {
-            let (ledger, ..) = self.readable(session, slug).await?;
+            let (ledger, ..) = self.authorize_read(session, slug).await?;
             return Ok((ledger, signed_in(session)?.actor.clone()));
         };
-        let upload = self.auth.upload(token, self.clock.now()).await.map_err(failed)?.ok_or(ApiError::SignIn)?;
+        let upload = self.auth.find_upload_token(token, self.clock.now()).await.map_err(failed)?.ok_or(ApiError::SignIn)?;
         let ledger = self.ledger_at(slug).await?;
         if upload.ledger == ledger { Ok((ledger, upload.actor)) } else { Err(ApiError::Missing) }
     }
@@ -55,9 +57,9 @@ impl Engine {
 
     /// Every source for an account; only the incident's sources for a guest.
     pub(super) async fn visible_sources(&self, session: &Session) -> Result<Vec<SourceCard>, ApiError> {
-        let Some(slug) = &session.only else { return Ok(self.cards(None)) };
-        let (ledger, state, _) = self.readable(session, slug).await?;
-        Ok(self.cards_for(&ledger, slug, &state))
+        let Some(slug) = &session.only else { return Ok(self.list_sources(None)) };
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        Ok(self.list_incident_sources(&ledger, slug, &state))
     }
 
     /// The visible sources with their URLs, for matching a pasted link.

@@ -1,130 +1,124 @@
-//! Who somebody is: passwords, sessions, join links and upload tokens. No HTTP here; what somebody may do is the ledger's to say.
+//! Authentication: passwords, sessions, join links and upload tokens. Permissions are in
+//! `ledger::may`.
 //!
-//! What is hard here: every event needs a real actor, and nothing that lets somebody in may be readable on disk. Secrets are
-//! random and leave this module once, to whoever they are for; the store keeps their sha256.
+//! No credential may be readable on disk. Secrets are random and returned once; the store keeps
+//! only their SHA-256.
 
+mod backoff;
 mod error;
 mod links;
 mod name;
 mod password;
-mod slowdown;
 mod token;
 
 pub use error::AuthError;
 
+use backoff::Backoff;
 use evidence::time::Micros;
 use ledger::actor::{Actor, Name, Names, Nature, Via};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use password::Passwords;
-use slowdown::SlowDown;
 use std::sync::Arc;
 use store::People;
 use store::links::{Guest, UploadRow};
 use store::people::{Person, SessionRow};
 use uuid::Uuid;
 
+#[doc(hidden)]
+pub use crate::compat::auth::*;
+
 const HOUR_US: i64 = 3_600_000_000;
 /// A session ends this long after its last use.
-const SESSION_US: i64 = 12 * HOUR_US;
-/// A session in use is written again no more often than this: not every request should cost a disk write.
-const TOUCH_US: i64 = 5 * 60_000_000;
+const IDLE_TIMEOUT_US: i64 = 12 * HOUR_US;
+/// Minimum time between extensions of a session, so that most requests need no disk write.
+const EXTEND_INTERVAL_US: i64 = 5 * 60_000_000;
 
-/// Lets people in and knows them again. Cheap to clone.
+/// Issues and verifies credentials. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Auth {
     people: People,
     passwords: Passwords,
-    slowdown: Arc<SlowDown>,
+    backoff: Arc<Backoff>,
 }
 
-/// An account to be made.
+/// An account to create.
 #[derive(Clone, Copy, Debug)]
 pub struct NewPerson<'a> {
     /// The name; trimmed, 1 to 80 characters.
     pub name: &'a str,
     /// May manage people and sources.
     pub admin: bool,
-    /// A program.
+    /// Whether the account belongs to a program.
     pub agent: bool,
 }
 
-/// How signing in ended. Has no `Debug`: the cookie is a secret.
+/// The outcome of a sign-in. Not `Debug`, because the cookie is a secret.
 pub enum SignIn {
-    /// They are in.
     Yes {
         /// The value of the session cookie.
         cookie: String,
     },
-    /// Name and password do not fit. Which of the two is not said: that would tell which names exist.
+    /// The name or the password is wrong. Saying which would reveal which names exist.
     No,
 }
 
-/// Somebody who just came in by a join link. Has no `Debug`: the cookie is a secret.
-pub struct Entered {
+/// The session of a guest who just followed a join link. Not `Debug`, because the cookie is a
+/// secret.
+pub struct GuestSession {
     /// The value of the session cookie.
     pub cookie: String,
-    /// The new actor.
     pub actor: ActorId,
-    /// The one ledger they may enter.
+    /// The only ledger the guest may access.
     pub ledger: LedgerId,
-    /// As what.
     pub role: Role,
 }
 
-/// Where a join link leads.
+/// The access that a join link grants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Invitation {
-    /// The one ledger.
     pub ledger: LedgerId,
-    /// Its address.
     pub slug: Slug,
-    /// As what one comes in.
     pub role: Role,
-    /// Until when one may come in, and stay.
+    /// When the link and its guests' sessions expire.
     pub expires_at: Micros,
 }
 
-/// Somebody with a valid session.
+/// An authenticated user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Visitor {
-    /// Who, and by which door.
     pub actor: Actor,
-    /// What they are called.
     pub name: Name,
-    /// The one incident a guest may enter; none for an account.
+    /// The only incident a guest may access; `None` for an account.
     pub only: Option<Slug>,
 }
 
-/// Whoever holds a valid upload token.
+/// The access that an upload token grants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Upload {
-    /// In whose name, by an upload to one stream.
+    /// The token's issuer, restricted to uploading to `stream`.
     pub actor: Actor,
-    /// The one ledger.
     pub ledger: LedgerId,
-    /// The one stream.
     pub stream: StreamKey,
 }
 
 impl Auth {
-    /// On the people of a store.
     pub fn new(people: People) -> Self {
-        Self { people, passwords: Passwords::default(), slowdown: Arc::default() }
+        Self { people, passwords: Passwords::default(), backoff: Arc::default() }
     }
 
-    /// Makes an account and answers its actor. The password has at least 10 characters.
+    /// Creates an account. The password must have at least 10 characters.
     pub async fn add_person(&self, new: NewPerson<'_>, password: &str, now: Micros) -> Result<ActorId, AuthError> {
         let actor = new_actor();
         name::parse(new.name)?;
         let password_hash = self.passwords.hash(password).await?;
-        self.keep_person(&actor, new, password_hash, now).await?;
+        self.insert_person(&actor, new, password_hash, now).await?;
         Ok(actor)
     }
 
-    /// Makes an account that no password opens, with an id that is given: for the people of the demo.
+    /// Creates a demo account with a fixed ID and no usable password.
     pub async fn add_without_password(&self, actor: &ActorId, new: NewPerson<'_>, now: Micros) -> Result<(), AuthError> {
-        self.keep_person(actor, new, password::UNUSABLE.to_owned(), now).await
+        self.insert_person(actor, new, password::UNUSABLE.to_owned(), now).await
     }
 
     /// Changes an account's password and signs it out everywhere.
@@ -133,7 +127,7 @@ impl Auth {
         Ok(self.people.set_password_hash(actor, &hash).await?)
     }
 
-    /// What everybody is called, guests included.
+    /// The display names of all accounts and guests.
     pub async fn names(&self) -> Result<Names, AuthError> {
         Ok(self.people.list_names().await?)
     }
@@ -142,39 +136,42 @@ impl Auth {
         Ok(!self.people.list_people().await?.is_empty())
     }
 
-    /// Opens a session for a name and its password. After a few wrong passwords the answer takes longer, up to five seconds.
+    /// Verifies a password and opens a session. Repeated failures delay the response by up to five
+    /// seconds.
     pub async fn sign_in(&self, name: &str, password: &str, now: Micros) -> Result<SignIn, AuthError> {
         let name = name.trim();
-        tokio::time::sleep(self.slowdown.attempt(name, now)).await;
+        tokio::time::sleep(self.backoff.attempt(name, now)).await;
         let person = self.people.find_person_by_name(name).await?;
-        // An unknown name takes as long as a wrong password, so that time does not tell which names exist.
-        let fits = self.passwords.verify(password, person.as_ref().map(|person| person.password_hash.as_str())).await?;
-        let Some(person) = person.filter(|_| fits) else { return Ok(SignIn::No) };
+        // An unknown name takes as long as a wrong password, so timing does not reveal which names
+        // exist.
+        let is_valid = self.passwords.verify(password, person.as_ref().map(|person| person.password_hash.as_str())).await?;
+        let Some(person) = person.filter(|_| is_valid) else { return Ok(SignIn::No) };
         let cookie = self.open_session(&person.actor, None, now, Micros(i64::MAX)).await?;
-        // Checked after the session is stored, so that a concurrent password change either ends the session or is seen here.
+        // Checked after the session is stored, so that a concurrent password change either ends the
+        // session or is seen here.
         if self.people.find_enabled_person(&person.actor).await? != Some(person) {
             self.end_session(&cookie).await?;
             return Ok(SignIn::No);
         }
-        self.slowdown.forget(name);
+        self.backoff.reset(name);
         Ok(SignIn::Yes { cookie })
     }
 
-    /// Opens a session for an account without its password, for the demo, where a visitor picks who they are. Answers the cookie's value.
+    /// Opens a session without a password, for the demo. Returns the cookie value.
     pub async fn session_for(&self, actor: &ActorId, now: Micros) -> Result<String, AuthError> {
         let person = self.people.find_person(actor).await?.ok_or_else(|| AuthError::NoSuchPerson { actor: actor.clone() })?;
         self.open_session(&person.actor, None, now, Micros(i64::MAX)).await
     }
 
-    /// Whose session a cookie's value is, if it is one and has not ended. Using it moves its end.
+    /// Resolves a cookie to its user and extends the session. `None` if it is unknown or expired.
     pub async fn session(&self, cookie: &str, now: Micros) -> Result<Option<Visitor>, AuthError> {
         let Some(sha256) = token::sha256_of(cookie) else { return Ok(None) };
         let Some(session) = self.people.find_session(&sha256).await?.filter(|session| session.expires_at > now) else { return Ok(None) };
         let (visitor, latest) = match &session.link {
-            None => (self.account(&session.actor).await?, Micros(i64::MAX)),
-            Some(link) => self.guest(&session.actor, link, now).await?,
+            None => (self.find_account(&session.actor).await?, Micros(i64::MAX)),
+            Some(link) => self.load_guest(&session.actor, link, now).await?,
         };
-        if visitor.is_some() && now.0.saturating_sub(session.last_seen_at.0) >= TOUCH_US {
+        if visitor.is_some() && now.0.saturating_sub(session.last_seen_at.0) >= EXTEND_INTERVAL_US {
             // Reading must keep working on a full disk. The next request tries again.
             if let Err(error) = self.people.extend_session(&sha256, now, session_end(now, latest)).await {
                 tracing::debug!(%error, "a session could not be extended");
@@ -183,7 +180,7 @@ impl Auth {
         Ok(visitor)
     }
 
-    /// Ends a session. A value that is no session's ends nothing.
+    /// Ends a session. Unknown cookies are ignored.
     pub async fn end_session(&self, cookie: &str) -> Result<(), AuthError> {
         match token::sha256_of(cookie) {
             Some(sha256) => Ok(self.people.remove_session(&sha256).await?),
@@ -191,32 +188,35 @@ impl Auth {
         }
     }
 
-    /// Makes a link by which anybody who has it comes into one ledger with one role. Answers its secret, which cannot be shown again.
+    /// Creates a join link for one ledger and role. Returns its secret, which cannot be retrieved
+    /// later.
     pub async fn make_link(&self, ledger: &LedgerId, role: Role, made_by: &ActorId, expires_at: Micros) -> Result<String, AuthError> {
         let (secret, secret_sha256) = token::random()?;
         self.people.add_link(&Uuid::now_v7().to_string(), &secret_sha256, ledger, role, made_by, expires_at).await?;
         Ok(secret)
     }
 
-    /// Where a join link leads, if it still works.
+    /// Looks up an active join link.
     pub async fn invitation(&self, secret: &str, now: Micros) -> Result<Option<Invitation>, AuthError> {
         let link = self.find_active_link(secret, now).await?;
         Ok(link.map(|link| Invitation { ledger: link.ledger, slug: link.slug, role: link.role, expires_at: link.expires_at }))
     }
 
-    /// Comes in by a join link under a name of one's own; none if the link does not work. The session ends with the link at the latest.
-    pub async fn enter_by_link(&self, secret: &str, name: &str, now: Micros) -> Result<Option<Entered>, AuthError> {
+    /// Creates a guest whose session lasts no longer than the link. `None` if the link is not
+    /// active.
+    pub async fn enter_by_link(&self, secret: &str, name: &str, now: Micros) -> Result<Option<GuestSession>, AuthError> {
         let name = name::parse(name)?;
         let Some(link) = self.find_active_link(secret, now).await? else { return Ok(None) };
         let actor = new_actor();
         self.people.add_guest(&Guest { actor: actor.clone(), name, link: link.link.clone(), created_at: now }).await?;
         let cookie = self.open_session(&actor, Some(link.link), now, link.expires_at).await?;
-        Ok(Some(Entered { cookie, actor, ledger: link.ledger, role: link.role }))
+        Ok(Some(GuestSession { cookie, actor, ledger: link.ledger, role: link.role }))
     }
 
-    /// Makes a token that can add files to one stream, in the name of whoever asked for it. Answers it, which cannot be shown again, and its
-    /// end: that of a guest's link at the latest.
-    pub async fn make_upload(
+    /// Creates a token that adds files to one stream on behalf of `made_by`. Returns the token,
+    /// which cannot be retrieved later, and its expiry, which is limited to the issuer's own
+    /// access.
+    pub async fn create_upload_token(
         &self,
         ledger: &LedgerId,
         stream: &StreamKey,
@@ -230,26 +230,27 @@ impl Auth {
         Ok((token, expires_at))
     }
 
-    /// Revokes all upload tokens of a stream, whoever made them. Answers how many were still good.
-    pub async fn end_uploads(&self, ledger: &LedgerId, stream: &StreamKey, now: Micros) -> Result<u64, AuthError> {
+    /// Revokes all upload tokens of a stream, regardless of issuer. Returns how many had not
+    /// expired.
+    pub async fn revoke_upload_tokens(&self, ledger: &LedgerId, stream: &StreamKey, now: Micros) -> Result<u64, AuthError> {
         Ok(self.people.remove_uploads(ledger, stream, now).await?)
     }
 
-    /// What an upload token allows, if it is one and has not ended.
-    pub async fn upload(&self, token: &str, now: Micros) -> Result<Option<Upload>, AuthError> {
+    /// Returns `None` if the token is unknown, expired or revoked.
+    pub async fn find_upload_token(&self, token: &str, now: Micros) -> Result<Option<Upload>, AuthError> {
         let Some(sha256) = token::sha256_of(token) else { return Ok(None) };
         let Some(upload) = self.people.find_upload(&sha256).await? else { return Ok(None) };
         if self.effective_expiry(&upload.made_by, upload.expires_at).await? <= now {
             return Ok(None);
         }
-        let maker = self.people.find_person(&upload.made_by).await?;
-        // Guests are people: a program gets an account.
-        let nature = maker.as_ref().map_or(Nature::Person, nature_of);
+        let issuer = self.people.find_person(&upload.made_by).await?;
+        // Guests are always people, because agents need an account.
+        let nature = issuer.as_ref().map_or(Nature::Person, nature_of);
         let actor = Actor { id: upload.made_by, nature, via: Via::Upload { stream: upload.stream.clone() } };
         Ok(Some(Upload { actor, ledger: upload.ledger, stream: upload.stream }))
     }
 
-    async fn keep_person(&self, actor: &ActorId, new: NewPerson<'_>, password_hash: String, now: Micros) -> Result<(), AuthError> {
+    async fn insert_person(&self, actor: &ActorId, new: NewPerson<'_>, password_hash: String, now: Micros) -> Result<(), AuthError> {
         let name = name::parse(new.name)?;
         let person =
             Person { actor: actor.clone(), name: name.clone(), password_hash, admin: new.admin, agent: new.agent, created_at: now };
@@ -258,14 +259,14 @@ impl Auth {
 
     async fn open_session(&self, actor: &ActorId, link: Option<String>, now: Micros, latest: Micros) -> Result<String, AuthError> {
         let (cookie, token_sha256) = token::random()?;
-        // Signing in is rare enough to clean up by the way.
+        // Sign-ins are rare enough to do the cleanup here.
         self.people.remove_expired(now).await?;
         let (actor, expires_at) = (actor.clone(), session_end(now, latest));
         self.people.add_session(&SessionRow { token_sha256, actor, link, created_at: now, expires_at, last_seen_at: now }).await?;
         Ok(cookie)
     }
 
-    async fn account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
+    async fn find_account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
         Ok(self.people.find_enabled_person(actor).await?.map(|person| Visitor {
             actor: Actor { id: person.actor.clone(), nature: nature_of(&person), via: Via::Account { admin: person.admin } },
             name: Name { name: person.name, by_link: false, agent: person.agent },
@@ -273,8 +274,8 @@ impl Auth {
         }))
     }
 
-    /// A guest, while their link lasts, and until when that is.
-    async fn guest(&self, actor: &ActorId, link: &str, now: Micros) -> Result<(Option<Visitor>, Micros), AuthError> {
+    /// Returns the guest, if their link is active, and the link's expiry.
+    async fn load_guest(&self, actor: &ActorId, link: &str, now: Micros) -> Result<(Option<Visitor>, Micros), AuthError> {
         let Some(link) = self.people.find_link(link).await? else { return Ok((None, now)) };
         let Some(link) = self.keep_if_active(link, now).await? else { return Ok((None, now)) };
         let visitor = self.people.find_guest(actor).await?.map(|guest| Visitor {
@@ -287,7 +288,7 @@ impl Auth {
 }
 
 fn session_end(now: Micros, latest: Micros) -> Micros {
-    Micros(now.0.saturating_add(SESSION_US)).min(latest)
+    Micros(now.0.saturating_add(IDLE_TIMEOUT_US)).min(latest)
 }
 
 fn nature_of(person: &Person) -> Nature {

@@ -1,5 +1,6 @@
-//! What the interface needs, answered by the engine. Every method authorises first.
+//! Implements [`Backend`] by authorizing the session and delegating to the engine.
 
+use super::refusal::refuse;
 use super::{Engine, failed};
 use crate::zones::zone;
 use api::backend::{Backend, Room, Session};
@@ -13,18 +14,17 @@ use async_trait::async_trait;
 use evidence::paste::Pasted;
 use evidence::time::{Micros, Window, Zone};
 use ledger::actor::Names;
-use ledger::command::{ActionCommand, Command, Made, WatchCommand};
+use ledger::command::{ActionCommand, Command, Made};
 use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::ratings::Ratings;
-use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use sources::HealthState;
 use std::sync::Arc;
 
-/// The longest an upload token is good: an incident may take weeks, and its pipelines should tell of every deploy.
-const TOKEN_HOURS: u32 = 30 * 24;
+/// Incidents can last weeks, and pipelines should report every deployment during that time.
+const MAX_TOKEN_HOURS: u32 = 30 * 24;
 
 #[async_trait]
 impl Backend for Engine {
@@ -51,7 +51,7 @@ impl Backend for Engine {
     }
 
     async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<Room, ApiError> {
-        let (ledger, now, names) = self.readable(session, slug).await?;
+        let (ledger, now, names) = self.authorize_read(session, slug).await?;
         let me = signed_in(session)?.clone();
         let state = match at {
             Some(at) if at < now.at => Arc::new(self.state_as_of(&ledger, at).await?),
@@ -68,7 +68,7 @@ impl Backend for Engine {
             command_seed: crate::ids::command().0,
             now: self.clock.now(),
             zone: session.zone.as_deref().and_then(|name| zone(name, self.clock.now())),
-            sources: self.cards_for(&ledger, slug, &now),
+            sources: self.list_incident_sources(&ledger, slug, &now),
             build: self.build.clone(),
             demo: self.demo_people().await,
         };
@@ -81,48 +81,40 @@ impl Backend for Engine {
     }
 
     async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<Made, ApiError> {
-        let (ledger, state, names) = self.readable(session, slug).await?;
-        if let Command::HandOver { to } = &command
-            && names.0.get(to).is_some_and(|name| name.agent)
-        {
-            return Err(refused("hand over command", "an agent does not coordinate", "Hand it over to a person.").into());
-        }
-        if let Command::Watch(WatchCommand::Pin { evidence, .. }) = &command {
-            self.check_watchable(&state, *evidence)?;
-        }
-        let made = Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command).await?.made;
-        Ok(made)
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
     }
 
     async fn state_after(&self, session: &Session, slug: &Slug, seq: u64) -> Result<State, ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
         Engine::state_after(self, &ledger, seq).await
     }
 
     async fn search(&self, session: &Session, text: &str) -> Result<Hits, ApiError> {
-        self.hits(session, text).await
+        self.search_incidents(session, text).await
     }
 
     async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<Redacted, ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
-        self.redaction_of(&signed_in(session)?.actor, &ledger, &form).await
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        self.preview_redaction(&signed_in(session)?.actor, &ledger, &form).await
     }
 
     async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<Redacted, ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
-        // Pages reload during a redaction, which cancels the request. The redaction must still run to its end.
+        // Pages reload during a redaction, which cancels the request. The redaction must still run
+        // to its end.
         tokio::spawn(async move { Engine::redact(&engine, &actor, &ledger, &command_id, &form).await }).await.map_err(failed)?
     }
 
     async fn run(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RunForm) -> Result<RunStarted, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::run(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
     async fn effect(&self, session: &Session, slug: &Slug, form: EffectForm) -> Result<Effect, ApiError> {
-        let (_, state, _) = self.readable(session, slug).await?;
-        self.effect_of(&state, &form)
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        self.parse_effect(&state, &form)
     }
 
     async fn measure(
@@ -133,26 +125,26 @@ impl Backend for Engine {
         action: ActionId,
         windows: (EvidenceId, EvidenceId),
     ) -> Result<Made, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
-        let (before, after) = self.measured(&ledger, &state, windows).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
         let command = Command::Action(ActionCommand::Measure { action, before, after });
         Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
     }
 
     async fn moved(&self, session: &Session, slug: &Slug, evidence: EvidenceId, windows: (Window, Window)) -> Result<String, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
-        Engine::moved(self, &ledger, &state, evidence, windows).await
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.describe_change(&ledger, &state, evidence, windows).await
     }
 
     async fn cancel(&self, session: &Session, slug: &Slug, command_id: CommandId, evidence: EvidenceId) -> Result<(), ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
         Engine::cancel(self, &signed_in(session)?.actor, &ledger, &command_id, evidence).await
     }
 
     async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<PasteRead, ApiError> {
         signed_in(session)?;
         let state = match slug {
-            Some(slug) => Some(self.readable(session, slug).await?.1),
+            Some(slug) => Some(self.authorize_read(session, slug).await?.1),
             None => None,
         };
         let stream_of = |source: &Option<String>| {
@@ -174,47 +166,47 @@ impl Backend for Engine {
     }
 
     async fn ratings(&self, session: &Session, slug: &Slug) -> Result<Ratings, ApiError> {
-        let (ledger, _, _) = self.readable(session, slug).await?;
+        let (ledger, _, _) = self.authorize_read(session, slug).await?;
         self.ratings_for(&ledger, &signed_in(session)?.actor.id).await
     }
 
     async fn result(&self, session: &Session, slug: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::result(self, &ledger, &state, evidence, &slug.0).await
     }
 
-    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, words: &str) -> Result<Timed, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
-        Engine::timed(self, &ledger, &state, evidence, words).await
+    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, filter: &str) -> Result<Timed, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.list_entries(&ledger, &state, evidence, filter).await
     }
 
     async fn take_over(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeOverForm) -> Result<Made, ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
-        Engine::take_over(self, &signed_in(session)?.actor, &ledger, &command_id, &form).await
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        self.import_entries(&signed_in(session)?.actor, &ledger, &command_id, &form).await
     }
 
     async fn feed_timeline(&self, session: &Session, slug: &Slug, command_id: CommandId, first: EvidenceId) -> Result<Made, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::feed_timeline(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, first).await
     }
 
     async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipAsk) -> Result<LeadershipPage, ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
         self.leadership_page(&ledger, state, ask).await
     }
 
     async fn take_leadership(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeForm) -> Result<RunStarted, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::take_leadership(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
     async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapAsk) -> Result<QueueMapPage, ApiError> {
-        let (ledger, ..) = self.readable(session, slug).await?;
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
         super::queue_map::page(self.bodies.as_ref(), &ledger, state, ask).await
     }
 
     async fn take_queue_map(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeMapForm) -> Result<MapTaken, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::take_queue_map(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
@@ -227,15 +219,15 @@ impl Backend for Engine {
         media_type: &str,
         bytes: &[u8],
     ) -> Result<Made, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         let Command::AddEvidence { stream, title, material, question, .. } = command else {
             return Err(ApiError::Missing);
         };
-        let without =
+        let without_body =
             Command::AddEvidence { stream: stream.clone(), title: title.clone(), material: material.clone(), raw: None, question };
-        // Rights first: nobody fills the disk who may not write.
-        may(&state, actor, Act::Write(&without))?;
+        // Authorize before writing anything to disk.
+        may(&state, actor, Act::Write(&without_body))?;
         let mut writer = self.bodies.begin(&ledger, media_type).await.map_err(failed)?;
         writer.write(bytes).await.map_err(failed)?;
         let raw = writer.finish(false).await.map_err(failed)?.0;
@@ -256,23 +248,21 @@ impl Backend for Engine {
     }
 
     async fn upload_token(&self, session: &Session, slug: &Slug, stream: &StreamKey, hours: u32) -> Result<UploadToken, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         state.stream(stream).ok_or(ApiError::Missing)?;
         may(&state, actor, Act::MakeUploadToken(stream))?;
-        if !(1..=TOKEN_HOURS).contains(&hours) {
-            return Err(refused("make the token", "a token is good for 1 to 720 hours", "Choose another time.").into());
+        if !(1..=MAX_TOKEN_HOURS).contains(&hours) {
+            return Err(refuse("create the token", "a token is valid for 1 to 720 hours", "Choose another duration."));
         }
         let latest = self.clock.now().plus_secs(i64::from(hours) * 3600);
-        let (token, expires) = self.auth.make_upload(&ledger, stream, &actor.id, latest).await.map_err(failed)?;
-        let address = format!("{}/i/{slug}/s/{stream}/upload", self.public_url);
+        let (token, expires) = self.auth.create_upload_token(&ledger, stream, &actor.id, latest).await.map_err(failed)?;
+        let url = format!("{}/i/{slug}/s/{stream}/upload", self.public_url);
         Ok(UploadToken {
-            curl: format!("curl -sS -T FILE -H 'Authorization: Bearer {token}' '{address}?name=FILE'"),
-            change: format!(
-                "curl -sS --data 'What was changed' -H 'Authorization: Bearer {token}' '{address}?name=change&timeline=changes'"
-            ),
+            curl: format!("curl -sS -T FILE -H 'Authorization: Bearer {token}' '{url}?name=FILE'"),
+            change: format!("curl -sS --data 'What was changed' -H 'Authorization: Bearer {token}' '{url}?name=change&timeline=changes'"),
             alerts: format!(
-                "webhook_configs:\n- url: '{address}?name=alerts.json&timeline=alerts'\n  http_config: {{authorization: {{credentials: '{token}'}}}}"
+                "webhook_configs:\n- url: '{url}?name=alerts.json&timeline=alerts'\n  http_config: {{authorization: {{credentials: '{token}'}}}}"
             ),
             command: format!("INQUEST_TOKEN={token} inquest add {slug} --stream {stream} --server {} FILE", self.public_url),
             expires,
@@ -280,9 +270,9 @@ impl Backend for Engine {
     }
 
     async fn end_upload_tokens(&self, session: &Session, slug: &Slug, stream: &StreamKey) -> Result<u64, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
-        self.auth.end_uploads(&ledger, stream, self.clock.now()).await.map_err(failed)
+        self.auth.revoke_upload_tokens(&ledger, stream, self.clock.now()).await.map_err(failed)
     }
 
     async fn sign_in(&self, name: &str, password: &str) -> Result<String, ApiError> {
@@ -321,8 +311,8 @@ impl Backend for Engine {
 }
 
 impl Engine {
-    /// An incident that this session may read; missing and forbidden are the same answer.
-    pub async fn readable(&self, session: &Session, slug: &Slug) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
+    /// Loads an incident that the session may read. A forbidden incident is reported as `Missing`.
+    pub async fn authorize_read(&self, session: &Session, slug: &Slug) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
         let me = signed_in(session)?;
         if session.only.as_ref().is_some_and(|only| only != slug) {
             return Err(ApiError::Missing);
@@ -334,14 +324,15 @@ impl Engine {
         Ok((ledger, state, names))
     }
 
-    /// The sources that an incident's streams ask, with the incident's own queries in line.
-    pub fn cards_for(&self, ledger: &LedgerId, slug: &Slug, state: &State) -> Vec<SourceCard> {
-        let asked = |card: &SourceCard| state.streams.iter().any(|stream| stream.source.as_ref() == Some(&card.name));
-        self.cards(Some((ledger, slug))).into_iter().filter(asked).collect()
+    /// Lists the sources of an incident's streams, with that incident's queued queries.
+    pub fn list_incident_sources(&self, ledger: &LedgerId, slug: &Slug, state: &State) -> Vec<SourceCard> {
+        let is_used = |card: &SourceCard| state.streams.iter().any(|stream| stream.source.as_ref() == Some(&card.name));
+        self.list_sources(Some((ledger, slug))).into_iter().filter(is_used).collect()
     }
 
-    /// All sources; of an incident with its queries in line. Other incidents' queries are not shown, but they hold their places.
-    pub fn cards(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceCard> {
+    /// Lists all sources, with the queued queries of `incident`. Other incidents' queries are
+    /// hidden but count towards queue positions.
+    pub fn list_sources(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceCard> {
         let line = |source: &str| {
             let Some((ledger, slug)) = incident else { return Vec::new() };
             let own = self.sources.line_up(source).into_iter().filter(|waiting| waiting.ledger == *ledger);
@@ -382,8 +373,4 @@ fn health_of(health: &sources::Health) -> Health {
 
 pub(super) fn signed_in(session: &Session) -> Result<&Me, ApiError> {
     session.me.as_ref().ok_or(ApiError::SignIn)
-}
-
-pub(super) fn refused(what: &str, why: &str, todo: &str) -> Refusal {
-    Refusal { kind: RefusalKind::Invalid, what: what.to_owned(), why: why.to_owned(), todo: todo.to_owned() }
 }

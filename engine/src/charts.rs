@@ -1,17 +1,18 @@
-//! The charts of an incident: as ECharts options for browsers, as SVG for pages without scripts and for files.
+//! The charts of an incident: as ECharts options for browsers, as SVG for pages without scripts and
+//! for files.
 
-use super::effects::naming;
+use super::effects::series_namer;
 use super::parsing::parse_body;
-use super::picks::query_of;
-use super::redact::is_gone;
-use super::results::{raw_of, reading_of, step_of};
+use super::readers::TextFile;
+use super::redact::is_redacted;
+use super::results::{parse_response, raw_of, step_of};
+use super::selection::query_of;
 use super::{Engine, failed, leadership};
-use crate::drawing::{Drawings, Size};
+use crate::drawing::{ChartRenderer, Size};
 use api::error::ApiError;
 use api::records::LeadershipAsk;
-use charts::{Asked, EffectChart, Noted, Side, chart_json, distribution_json, effect_json, on_clock, with_noted};
-use evidence::entries::{Entry, Overview, scan_entries};
-use evidence::kafka::{self, Distribution, KnownBrokers, Listing, LoggedRequest, logged_requests};
+use charts::{Asked, EffectChart, Noted, Side, chart_json, effect_json, on_clock, with_noted};
+use evidence::kafka;
 use evidence::promql;
 use evidence::query::Ask;
 use evidence::reading::{Data, Series};
@@ -25,41 +26,48 @@ use std::sync::Arc;
 use store::bodies::Bodies;
 
 impl Engine {
-    /// The ECharts option of a thing's chart as JSON, with what was noted on it unless it is to stand `alone`; `Missing` where there is
-    /// nothing to draw. Of a chart over time only what lies in `near` is shown, if that is given, with all the points that there is room for.
-    pub async fn chart(&self, ledger: &LedgerId, state: &State, id: AnyId, alone: bool, near: Option<Window>) -> Result<String, ApiError> {
-        let parse = option_of(self.bodies.as_ref(), ledger, state, id, near);
+    /// Builds an item's ECharts option as JSON; `Missing` if there is nothing to draw. `zoom`
+    /// limits a time chart to a window, at the highest resolution that fits.
+    pub async fn chart(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: AnyId,
+        omit_annotations: bool,
+        zoom: Option<Window>,
+    ) -> Result<String, ApiError> {
+        let parse = build_option(self.bodies.as_ref(), ledger, state, id, zoom);
         let option = match id {
-            AnyId::EvidenceId(id) => self.0.charts.get_or_parse(ledger, state, id, near.map(|near| (near.start, near.end)), parse).await?,
+            AnyId::EvidenceId(id) => self.0.charts.get_or_parse(ledger, state, id, zoom.map(|zoom| (zoom.start, zoom.end)), parse).await?,
             _ => parse.await?,
         };
-        let option = on_clock(option, near);
-        Ok(if alone { option } else { marked(state, id, option) })
+        let option = on_clock(option, zoom);
+        Ok(if omit_annotations { option } else { annotate(state, id, option) })
     }
 
-    /// The ECharts option of one series of a measured action's metric, with the noise of that series.
+    /// The ECharts option of one series of a measured action's metric, with the noise of that
+    /// series.
     pub async fn series_chart(&self, ledger: &LedgerId, state: &State, id: ActionId, series: &str) -> Result<String, ApiError> {
         effect_option(self.bodies.as_ref(), ledger, state, id, Some(series)).await
     }
 
-    /// An ECharts option as an SVG element.
-    pub async fn drawn(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {
-        self.0.drawings.draw(option, size).await.map_err(failed)
+    pub async fn render_svg(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {
+        self.0.renderer.draw(option, size).await.map_err(failed)
     }
 
-    /// The drawings of a document; see [`draw_all`].
-    pub async fn drawings(&self, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
-        draw_all(&self.0.drawings, self.bodies.as_ref(), ledger, state, document).await
+    /// See [`draw_all`].
+    pub async fn render_document_charts(&self, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
+        draw_all(&self.0.renderer, self.bodies.as_ref(), ledger, state, document).await
     }
 }
 
-/// Draws every chart of a document. One that can't be drawn is left out: its caption stands alone then.
-pub async fn draw_all(drawings: &Drawings, bodies: &dyn Bodies, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
+/// Renders every chart of a document. A chart that fails is omitted, leaving only its caption.
+pub async fn draw_all(renderer: &ChartRenderer, bodies: &dyn Bodies, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
     let mut charts = Charts::new();
     for id in charts_of(document) {
-        // Who leads is shown beside who stalls, as its own page has it.
+        // Rank brokers by leadership and stalls, as the leadership page does.
         let ranking = match id {
-            AnyId::EvidenceId(id) if is_moment_of_leadership(state, id) => {
+            AnyId::EvidenceId(id) if is_leadership_snapshot(state, id) => {
                 let ask = LeadershipAsk { of: id.to_string(), ..LeadershipAsk::default() };
                 leadership::ranking_option(bodies, ledger, state, ask).await.ok()
             }
@@ -67,13 +75,13 @@ pub async fn draw_all(drawings: &Drawings, bodies: &dyn Bodies, ledger: &LedgerI
         };
         let option = match ranking {
             Some(option) => Ok(option),
-            None => option_of(bodies, ledger, state, id, None).await.map(|option| marked(state, id, option)),
+            None => build_option(bodies, ledger, state, id, None).await.map(|option| annotate(state, id, option)),
         };
-        let drawn = match option {
-            Ok(option) => drawings.draw(option, Size::WIDE).await.map_err(failed),
+        let rendered = match option {
+            Ok(option) => renderer.draw(option, Size::WIDE).await.map_err(failed),
             Err(error) => Err(error),
         };
-        match drawn {
+        match rendered {
             Ok(drawing) => {
                 charts.insert(id, drawing);
             }
@@ -84,51 +92,50 @@ pub async fn draw_all(drawings: &Drawings, bodies: &dyn Bodies, ledger: &LedgerI
     charts
 }
 
-/// Whether evidence counts who leads at one time.
-fn is_moment_of_leadership(state: &State, id: EvidenceId) -> bool {
-    let asked = state.evidence.get(&id).and_then(|record| query_of(record));
-    asked.is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlInstant { .. }) && kafka::origin_of(query.ask.text()).is_some())
+/// Whether the evidence is an instant query of partition leadership.
+fn is_leadership_snapshot(state: &State, id: EvidenceId) -> bool {
+    let run = state.evidence.get(&id).and_then(|record| query_of(record));
+    run.is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlInstant { .. }) && kafka::origin_of(query.ask.text()).is_some())
 }
 
-/// The ECharts option of a thing's chart as JSON: of evidence what it says, of a measured action its effect. `Missing` where there is
-/// nothing to draw.
-async fn option_of(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, id: AnyId, near: Option<Window>) -> Result<String, ApiError> {
+/// Charts the result of evidence or the effect of a measured action; `Missing` if there is nothing
+/// to draw.
+async fn build_option(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, id: AnyId, zoom: Option<Window>) -> Result<String, ApiError> {
     match id {
-        AnyId::EvidenceId(id) => read(bodies, ledger, state, id, move |record, bytes| evidence_option(record, bytes, near)).await,
+        AnyId::EvidenceId(id) => parse_evidence(bodies, ledger, state, id, move |record, bytes| evidence_option(record, bytes, zoom)).await,
         AnyId::ActionId(id) => effect_option(bodies, ledger, state, id, None).await,
         _ => Err(ApiError::Missing),
     }
 }
 
-/// A chart with what stands across it.
-fn marked(state: &State, id: AnyId, option: String) -> String {
+fn annotate(state: &State, id: AnyId, option: String) -> String {
     let AnyId::EvidenceId(id) = id else { return option };
-    let (noted, further) = noted(state, id);
-    with_noted(option, &noted, further)
+    let (marks, omitted) = list_annotations(state, id);
+    with_noted(option, &marks, omitted)
 }
 
-/// The most actions and changes on a chart.
-const ACTS: usize = 20;
+/// Limit on the actions and changes marked on one chart.
+const MAX_MARKED_CHANGES: usize = 20;
 
-/// What stands across a chart: the moments that cite its evidence, and what was done to the system while it was read, actions before changes.
-/// What fell does not. With it, how many more there are.
-fn noted(state: &State, id: EvidenceId) -> (Vec<Noted>, usize) {
+/// Lists the unretracted timeline entries that cite the evidence, then the actions and changes in
+/// its window. Also returns how many were omitted.
+fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Noted>, usize) {
     let window = state.evidence.get(&id).and_then(|record| if let What::Run(run) = &record.what { Some(run.query.window) } else { None });
     let inside = |at: Micros| window.is_some_and(|window| window.start < at && at < window.end);
-    let stands = |id: AnyId| !state.fallen.contains_key(&id);
+    let is_active = |id: AnyId| !state.fallen.contains_key(&id);
     let cited_by = state.cited_by.get(&id.into());
     let cites = |id: AnyId| cited_by.is_some_and(|by| by.contains(&id));
     let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change && !cites(moment.id.into()));
-    let act = |id: AnyId, at, until| Noted { id, at, until, series: String::new() };
+    let mark = |id: AnyId, at, until| Noted { id, at, until, series: String::new() };
     let actions = state.actions.values().filter_map(|action| {
         let at = action.done.as_ref()?.at;
-        // A band as long as it was given to settle.
+        // The band covers the settling time.
         let settle_secs = action.expects.as_ref().map(|(_, effect)| i64::from(effect.settle_secs)).filter(|secs| *secs > 0);
-        Some(act(action.id.into(), at, settle_secs.map(|secs| at.plus_secs(secs))))
+        Some(mark(action.id.into(), at, settle_secs.map(|secs| at.plus_secs(secs))))
     });
-    let changes = changes.map(|moment| act(moment.id.into(), moment.occurred.at, None));
-    let is_shown = |act: &Noted| inside(act.at) && stands(act.id);
-    let (acts, further) = first_acts(actions.filter(is_shown), changes.filter(is_shown));
+    let changes = changes.map(|moment| mark(moment.id.into(), moment.occurred.at, None));
+    let is_shown = |mark: &Noted| inside(mark.at) && is_active(mark.id);
+    let (shown, omitted) = limit_changes(actions.filter(is_shown), changes.filter(is_shown));
     let moments = cited_by.into_iter().flatten().filter_map(|id| if let AnyId::MomentId(id) = id { state.moments.get(id) } else { None });
     let moments = moments.map(|moment| Noted {
         id: moment.id.into(),
@@ -136,64 +143,37 @@ fn noted(state: &State, id: EvidenceId) -> (Vec<Noted>, usize) {
         until: moment.occurred.until,
         series: moment.told.series.clone(),
     });
-    (moments.filter(|noted| stands(noted.id)).chain(acts).collect(), further)
+    (moments.filter(|mark| is_active(mark.id)).chain(shown).collect(), omitted)
 }
 
-/// As many actions and changes as a chart has room for, actions first, and how many more there are.
-fn first_acts(actions: impl Iterator<Item = Noted>, changes: impl Iterator<Item = Noted>) -> (Vec<Noted>, usize) {
-    let mut acts: Vec<Noted> = actions.chain(changes).collect();
-    let further = acts.len().saturating_sub(ACTS);
-    acts.truncate(ACTS);
-    (acts, further)
+/// Applies the limit, preferring actions. Also returns how many were omitted.
+fn limit_changes(actions: impl Iterator<Item = Noted>, changes: impl Iterator<Item = Noted>) -> (Vec<Noted>, usize) {
+    let mut shown: Vec<Noted> = actions.chain(changes).collect();
+    let omitted = shown.len().saturating_sub(MAX_MARKED_CHANGES);
+    shown.truncate(MAX_MARKED_CHANGES);
+    (shown, omitted)
 }
 
-/// The chart of an answer, or of a pasted text that is understood.
-fn evidence_option(record: &Evidence, bytes: &[u8], near: Option<Window>) -> Option<String> {
+/// Charts a query result or a recognized file.
+fn evidence_option(record: &Evidence, bytes: &[u8], zoom: Option<Window>) -> Option<String> {
     if let What::Material { .. } = record.what {
-        return distribution_json(&leadership_of(std::str::from_utf8(bytes).ok()?)?);
+        return TextFile::new(record, bytes)?.parse()?.chart();
     }
-    let (query, mut reading) = reading_of(record, bytes)?;
+    let (query, mut reading) = parse_response(record, bytes)?;
     kafka::led_alone(&mut reading, query.ask.text());
-    let asked = Asked {
+    let context = Asked {
         query,
         step_secs: step_of(query),
         unanswered: reading.unanswered,
-        near,
+        near: zoom,
         unit: &reading.headline.unit,
         description: &reading.sentence(),
     };
-    chart_json(&reading.data, &asked)
+    chart_json(&reading.data, &context)
 }
 
-/// What a pasted text says, where it is understood.
-pub(super) enum Understood {
-    /// Who leads how much, by `kafka-topics --describe` or rpk.
-    Leadership(Distribution),
-    /// Requests as a broker logged them.
-    Requests(Vec<LoggedRequest>),
-    /// Things with a time: a log, a chat, a table.
-    Entries(Overview),
-}
-
-/// Reads a pasted text that was recorded then; none if it is nothing that is known. Entries go to `visit`.
-pub(super) fn understood(bytes: &[u8], recorded: Micros, visit: impl FnMut(Entry)) -> Option<Understood> {
-    let text = std::str::from_utf8(bytes).ok()?;
-    if let Some(leadership) = leadership_of(text) {
-        return Some(Understood::Leadership(leadership));
-    }
-    let requests = logged_requests(text);
-    if requests.is_empty() {
-        scan_entries(text, recorded, visit).ok().map(Understood::Entries)
-    } else {
-        Some(Understood::Requests(requests))
-    }
-}
-
-fn leadership_of(text: &str) -> Option<Distribution> {
-    Some(Listing::parse(text)?.distribution(&KnownBrokers::default()))
-}
-
-/// The chart of what an action did to its metric, or to one series of it, by the name under which that was compared.
+/// Charts an action's metric before and after it. `series` selects one series by its name in the
+/// comparison.
 async fn effect_option(
     bodies: &dyn Bodies,
     ledger: &LedgerId,
@@ -205,12 +185,12 @@ async fn effect_option(
     let (Some(done), Some((_, effect)), Some((_, before, after))) = (&action.done, &action.expects, &action.measured) else {
         return Err(ApiError::Missing);
     };
-    let mut first = read(bodies, ledger, state, before.evidence, held).await?;
-    let mut second = read(bodies, ledger, state, after.evidence, held).await?;
+    let mut first = parse_evidence(bodies, ledger, state, before.evidence, parse_series_result).await?;
+    let mut second = parse_evidence(bodies, ledger, state, after.evidence, parse_series_result).await?;
     let (before, after) = match series {
         None => (before, after),
         Some(series) => {
-            let name_of = naming(&first.series, &second.series);
+            let name_of = series_namer(&first.series, &second.series);
             first.series.retain(|one| name_of(one) == series);
             second.series.retain(|one| name_of(one) == series);
             before.series.get(series).zip(after.series.get(series)).ok_or(ApiError::Missing)?
@@ -220,7 +200,7 @@ async fn effect_option(
         before: Side { window: first.window, series: &first.series },
         after: Side { window: second.window, series: &second.series },
         done: done.at,
-        // Each of several series has a noise of its own.
+        // Multiple series have no common noise band.
         noise: before.low.parse().ok().zip(before.high.parse().ok()).filter(|_| before.series.is_empty()),
         expected: (verdict_of(action) != Some(Verdict::StatedAfterwards)).then_some(effect.direction),
         unit: &first.unit,
@@ -238,32 +218,32 @@ async fn effect_option(
     option.ok_or(ApiError::Missing)
 }
 
-/// The series of an answer, and what is needed to read them.
-pub(super) struct Held {
+pub(super) struct SeriesResult {
     pub window: Window,
     pub series: Vec<Series>,
     pub unit: String,
     pub step_secs: Option<u32>,
 }
 
-pub(super) fn held(record: &Evidence, bytes: &[u8]) -> Option<Held> {
-    let (query, reading) = reading_of(record, bytes)?;
+pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
+    let (query, reading) = parse_response(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
-    Some(Held { window: query.window, series, unit: reading.headline.unit, step_secs: step_of(query) })
+    Some(SeriesResult { window: query.window, series, unit: reading.headline.unit, step_secs: step_of(query) })
 }
 
-/// Reads a body again and makes something of it, away from the threads that wait. `Missing` where there is no body or nothing to make.
-pub(super) async fn read<T: Send + 'static>(
+/// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
+/// is absent or redacted, or if `parse` returns `None`.
+pub(super) async fn parse_evidence<T: Send + 'static>(
     bodies: &dyn Bodies,
     ledger: &LedgerId,
     state: &State,
     id: EvidenceId,
-    make: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
+    parse: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
 ) -> Result<T, ApiError> {
     let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
-    let raw = raw_of(record).filter(|raw| !is_gone(state, &raw.body)).ok_or(ApiError::Missing)?;
+    let raw = raw_of(record).filter(|raw| !is_redacted(state, &raw.body)).ok_or(ApiError::Missing)?;
     let record = record.clone();
-    parse_body(bodies, ledger, raw, move |bytes| make(&record, bytes)).await?.ok_or(ApiError::Missing)
+    parse_body(bodies, ledger, raw, move |bytes| parse(&record, bytes)).await?.ok_or(ApiError::Missing)
 }
 
 #[cfg(test)]
@@ -272,12 +252,12 @@ mod tests {
     use ledger::id::MomentId;
 
     #[test]
-    fn many_deploys_hide_no_action_and_are_counted() {
+    fn actions_take_priority_and_omitted_changes_are_counted() {
         let mark = |id: AnyId| Noted { id, at: Micros(0), until: None, series: String::new() };
         let actions = (1..=3).map(|number| mark(ActionId(number).into()));
         let deploys = (1..=25).map(|number| mark(MomentId(number).into()));
-        let (shown, further) = first_acts(actions, deploys);
-        assert_eq!(shown.iter().filter(|noted| matches!(noted.id, AnyId::ActionId(_))).count(), 3);
-        assert_eq!((shown.len(), further), (20, 8));
+        let (shown, omitted) = limit_changes(actions, deploys);
+        assert_eq!(shown.iter().filter(|mark| matches!(mark.id, AnyId::ActionId(_))).count(), 3);
+        assert_eq!((shown.len(), omitted), (20, 8));
     }
 }

@@ -1,12 +1,12 @@
-//! What an answer or a file says happened when, taken over into the timeline.
+//! Imports timestamped entries from query results and files into the timeline.
 
 mod edits;
 mod spans;
 
 use super::Engine;
-use super::backend::refused;
-use super::charts::read;
-use super::results::{reading_of, step_of};
+use super::charts::parse_evidence;
+use super::refusal::refuse;
+use super::results::{parse_response, step_of};
 use crate::ids;
 use crate::zones::zone;
 use api::error::ApiError;
@@ -22,26 +22,26 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::state::{Evidence, Moment, Progress, State, What};
 use ledger::text::taken_over;
-use spans::{is_by_hand, lasted};
+use spans::{is_manually_corrected, update_span};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Engine {
-    /// What of an evidence has a time: those with these words in them, all without words.
-    pub async fn timed(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, words: &str) -> Result<Timed, ApiError> {
-        let words = words.trim().to_lowercase();
+    /// Lists the timestamped entries that contain `filter`, ignoring case.
+    pub async fn list_entries(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, filter: &str) -> Result<Timed, ApiError> {
+        let filter = filter.trim().to_lowercase();
         let search = move |record: &Evidence, bytes: &[u8]| {
             let mut matches = Matches::default();
-            let overview = visit_entries(record, bytes, |entry| matches.add(entry, &words))?;
+            let overview = visit_entries(record, bytes, |entry| matches.add(entry, &filter))?;
             Some(overview.map(|overview| (overview, matches)))
         };
         let (overview, matches) = self.parse_entries(ledger, state, evidence, &format!("read the times in {evidence}"), search).await?;
-        let there = There::of(state, false);
+        let existing = TimelineIndex::new(state, false);
         let row = |entry: &Entry| TimedRow {
             index: entry.index,
             occurred: occurred(entry, self.clock.now()),
             text: entry.text.clone(),
             who: entry.who.clone(),
-            there: there.lines.get(&(evidence, entry.index)).map(|moment| moment.id),
+            there: existing.lines.get(&(evidence, entry.index)).map(|moment| moment.id),
         };
         Ok(Timed {
             form: overview.form.to_owned(),
@@ -53,82 +53,88 @@ impl Engine {
         })
     }
 
-    /// Runs `parse` on the body of a piece of evidence. If it finds no entries, refuses `what` with the reason.
+    /// Runs `parse` on the body of a piece of evidence. If it finds no entries, refuses `operation` with
+    /// the reason.
     async fn parse_entries<T: Send + 'static>(
         &self,
         ledger: &LedgerId,
         state: &State,
         evidence: EvidenceId,
-        what: &str,
+        operation: &str,
         parse: impl FnOnce(&Evidence, &[u8]) -> Option<Result<T, Unread>> + Send + 'static,
     ) -> Result<T, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        let (why, todo) = match read(self.bodies.as_ref(), ledger, state, evidence, parse).await {
+        let (why, hint) = match parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse).await {
             Ok(Ok(found)) => return Ok(found),
             Ok(Err(unread)) => (unread.to_string(), unread.todo().to_owned()),
-            Err(ApiError::Missing) => untimed(record),
+            Err(ApiError::Missing) => explain_no_entries(record),
             Err(other) => return Err(other),
         };
-        Err(refused(what, &why, &todo).into())
+        Err(refuse(operation, &why, &hint))
     }
 
-    /// Puts entries of an evidence on the timeline: the chosen ones, or all. Those that are there already are not added again; if all are
-    /// wanted, neither are those that were retracted.
-    pub async fn take_over(&self, actor: &Actor, ledger: &LedgerId, command_id: &CommandId, form: &TakeOverForm) -> Result<Made, ApiError> {
-        let room = self.room(ledger).await?;
-        let state = room.lock().await.state.clone();
-        // Rights first: what is in the evidence is nobody's business who may not write.
+    /// Imports the selected entries, or all of them, skipping duplicates. Importing all also skips
+    /// entries that were retracted.
+    pub async fn import_entries(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        form: &TakeOverForm,
+    ) -> Result<Made, ApiError> {
+        let incident = self.load_incident(ledger).await?;
+        let state = incident.lock().await.state.clone();
+        // Authorize first, because errors below reveal the evidence's content.
         may(&state, actor, Act::Write(&Command::AddMoments { moments: Vec::new() }))?;
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
-        let what = format!("put entries of {} on the timeline", form.evidence);
-        let invalid = |why: &str, todo: &str| ApiError::from(refused(&what, why, todo));
-        let found = match self.parse_entries(ledger, &state, form.evidence, &what, entries_of).await {
-            // A query that is asked again finds nothing where nothing went on.
-            Err(ApiError::Refused { .. }) if form.all && is_whole_answer(record) => {
+        let operation = format!("put entries of {} on the timeline", form.evidence);
+        let invalid = |why: &str, hint: &str| refuse(operation.as_str(), why, hint);
+        let found = match self.parse_entries(ledger, &state, form.evidence, &operation, collect_entries).await {
+            // An empty result is normal when a feed is refreshed.
+            Err(ApiError::Refused { .. }) if form.all && is_complete_result(record) => {
                 return Ok(Made { seq: state.seq, hint: Some("Nothing new.".to_owned()), ..Made::default() });
             }
             found => found?,
         };
         let channel = match form.channel.trim() {
             "" => String::new(),
-            text => slack_channel(text).ok_or_else(|| {
-                invalid("that is no link to a Slack channel", "It reads like https://example.slack.com/archives/C012AB3CD.")
-            })?,
+            text => slack_channel(text)
+                .ok_or_else(|| invalid("the link is not a Slack channel URL", "Example: https://example.slack.com/archives/C012AB3CD."))?,
         };
-        let named = if found.zoned() { "" } else { form.zone.trim() };
+        let zone_name = if found.zoned() { "" } else { form.zone.trim() };
         let around = found.entries.first().map_or(Micros(0), |entry| entry.at);
-        let clock = read_zone(named, |name| zone(name, around))
-            .ok_or_else(|| invalid("its clock is no zone", "Write +02:00 or Europe/Berlin, or leave it empty for UTC."))?;
+        let time_zone = read_zone(zone_name, |name| zone(name, around))
+            .ok_or_else(|| invalid("the time zone is not recognized", "Write +02:00 or Europe/Berlin, or leave it empty for UTC."))?;
         let chosen: BTreeSet<u32> = form.lines.split([',', ' ']).filter_map(|number| number.trim().parse().ok()).collect();
         if chosen.is_empty() && !form.all {
-            return Err(invalid("none is chosen", "Tick what belongs on the timeline."));
+            return Err(invalid("no entries are selected", "Select the entries to import."));
         }
-        // From here on one at a time, with what others have put there meanwhile.
-        let _turn = room.taking_over.lock().await;
+        // Serialize imports and reload the state, to see entries that others just added.
+        let _import_guard = incident.import_lock.lock().await;
         let state = self.state(ledger).await?;
         let is_wanted = |entry: &&Entry| form.all || chosen.contains(&entry.index);
-        let (there, messages) = (There::of(&state, form.all), Messages::of(&state, form.all));
+        let (existing, messages) = (TimelineIndex::new(&state, form.all), Messages::new(&state, form.all));
         let whole = matches!(record.what, What::Run(_))
-            && found.entries.iter().all(|entry| is_wanted(&entry) || there.lines.contains_key(&(form.evidence, entry.index)));
+            && found.entries.iter().all(|entry| is_wanted(&entry) || existing.lines.contains_key(&(form.evidence, entry.index)));
         let now = self.clock.now();
-        // What a series holds at its first point may have begun before.
+        // A span that includes the first sample may have started before the window.
         let second_point = match &record.what {
             What::Run(run) => step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step))),
             What::Material { .. } => None,
         };
         let (mut moments, mut ended, mut edited, mut known) = (Vec::new(), Vec::new(), Vec::new(), 0);
         for entry in found.entries.iter().filter(is_wanted) {
-            let entry =
-                by_clock(entry, &clock).map_err(|error| invalid(&error.to_string(), "Choose the others, and add this one by hand."))?;
+            let entry = apply_zone(entry, &time_zone)
+                .map_err(|error| invalid(&error.to_string(), "Choose the others, and add this one by hand."))?;
             let occurred = occurred(&entry, now);
-            let goes_on = second_point.is_some_and(|second| entry.at < second);
-            let Some(moment) = there.find(form.evidence, &entry, goes_on) else {
-                if let Some(moment) = messages.before_edit(&entry, &found) {
+            let may_continue = second_point.is_some_and(|second| entry.at < second);
+            let Some(moment) = existing.find(form.evidence, &entry, may_continue) else {
+                if let Some(moment) = messages.find_original(&entry, &found) {
                     known += 1;
                     if is_newer(&entry, moment) && !state.fallen.contains_key(&moment.id.into()) {
                         let text = taken_over(&entry.text, |id| state.has(id));
-                        let anew = NewMoment { text, ..with_line(&state, moment, (form.evidence, entry.index)) };
-                        let edit = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(anew) });
+                        let revised = NewMoment { text, ..with_line(&state, moment, (form.evidence, entry.index)) };
+                        let edit = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) });
                         if may(&state, actor, Act::Write(&edit)).is_ok() {
                             edited.push((moment.id, edit));
                         }
@@ -136,7 +142,7 @@ impl Engine {
                     continue;
                 }
                 let link = entry.link_in(&channel);
-                let zone = if entry.local && !named.is_empty() { clock.name.clone() } else { String::new() };
+                let zone = if entry.local && !zone_name.is_empty() { time_zone.name.clone() } else { String::new() };
                 moments.push(NewMoment {
                     stream: Some(form.stream.clone()).filter(|stream| !stream.0.is_empty()),
                     evidence: vec![(form.evidence, Some(entry.index))],
@@ -147,38 +153,38 @@ impl Engine {
                 continue;
             };
             known += 1;
-            if let Some(occurred) = lasted(moment, occurred).filter(|_| !state.fallen.contains_key(&moment.id.into())) {
-                let anew = NewMoment { occurred, ..with_line(&state, moment, (form.evidence, entry.index)) };
-                let end = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(anew) });
-                // A token ends only what its own stream brought.
+            if let Some(occurred) = update_span(moment, occurred).filter(|_| !state.fallen.contains_key(&moment.id.into())) {
+                let revised = NewMoment { occurred, ..with_line(&state, moment, (form.evidence, entry.index)) };
+                let end = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) });
+                // An upload token may update only the entries of its own stream.
                 if may(&state, actor, Act::Write(&end)).is_ok() {
                     ended.push((moment.id, end));
                 }
             }
         }
         if moments.len() > MOST_MOMENTS {
-            let why = format!("{} of its entries are not there yet, and {MOST_MOMENTS} are taken at once", moments.len());
-            return Err(invalid(&why, "Choose those that matter on the page of the evidence."));
+            let why = format!("{} of its entries are new, but at most {MOST_MOMENTS} can be imported at once", moments.len());
+            return Err(invalid(&why, "Select the relevant entries on the evidence page."));
         }
-        let mut told = match (moments.is_empty(), found.zoned()) {
+        let mut summary = match (moments.is_empty(), found.zoned()) {
             (true, _) => "Nothing new.".to_owned(),
             (false, true) => format!("{}.", NewMoment::added(&moments)),
-            (false, false) => format!("{}; times without a zone were read as {}.", NewMoment::added(&moments), clock.name),
+            (false, false) => format!("{}; times without a zone were read as {}.", NewMoment::added(&moments), time_zone.name),
         };
-        for (count, words) in [(known, "Already there"), (ended.len(), "Updated"), (edited.len(), "Edited since")] {
+        for (count, label) in [(known, "Already there"), (ended.len(), "Updated"), (edited.len(), "Edited since")] {
             if count > 0 {
-                told.push_str(&format!(" {words}: {count}."));
+                summary.push_str(&format!(" {label}: {count}."));
             }
         }
-        for (moment, anew) in ended.into_iter().chain(edited) {
-            self.execute(actor, ledger, &ids::following(command_id, &moment.to_string()), &anew).await?;
+        for (moment, revised) in ended.into_iter().chain(edited) {
+            self.execute(actor, ledger, &ids::derive_command(command_id, &moment.to_string()), &revised).await?;
         }
         if moments.is_empty() {
-            return Ok(Made { seq: state.seq, hint: Some(told), ..Made::default() });
+            return Ok(Made { seq: state.seq, hint: Some(summary), ..Made::default() });
         }
         let done = self.execute(actor, ledger, command_id, &Command::AddMoments { moments }).await?;
-        let told = if done.repeated { "They were put there before.".to_owned() } else { told };
-        Ok(Made { hint: Some(told), ..done.made })
+        let summary = if done.repeated { "These entries were already imported.".to_owned() } else { summary };
+        Ok(Made { hint: Some(summary), ..done.made })
     }
 }
 
@@ -205,20 +211,19 @@ impl Matches {
 }
 
 /// Whether a source answered a query, and in full.
-fn is_whole_answer(record: &Evidence) -> bool {
+fn is_complete_result(record: &Evidence) -> bool {
     let What::Run(run) = &record.what else { return false };
     let Progress::Answered(answered) = &run.progress else { return false };
     matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero | Outcome::NoData) && answered.summary.missing.is_empty()
 }
 
-/// What of an answer or a file has a time.
-fn entries_of(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Unread>> {
+fn collect_entries(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Unread>> {
     let mut entries = Vec::new();
     let overview = visit_entries(record, bytes, |entry| entries.push(entry))?;
     Some(overview.map(|overview| Entries { form: overview.form, entries, left_out: overview.left_out }))
 }
 
-/// Like [`entries_of`], passing each entry to `visit` instead of keeping it.
+/// Like [`collect_entries`], passing each entry to `visit` instead of keeping it.
 fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) -> Option<Result<Overview, Unread>> {
     let found = match &record.what {
         What::Material { .. } => {
@@ -228,7 +233,7 @@ fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) 
             sentence
         }
         What::Run(_) => {
-            let (query, reading) = reading_of(record, bytes)?;
+            let (query, reading) = parse_response(record, bytes)?;
             match reading.data {
                 Data::Lines { lines, .. } => of_lines(&lines),
                 Data::Table(table) => of_table(&table),
@@ -246,16 +251,16 @@ fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) 
     (overview.count > 0).then_some(Ok(overview))
 }
 
-/// An entry by the clock that its time was read from, unless it names its zone itself.
-fn by_clock(entry: &Entry, clock: &Zone) -> Result<Entry, LocalError> {
+/// Interprets an entry's times in the given zone, unless they specify their own.
+fn apply_zone(entry: &Entry, time_zone: &Zone) -> Result<Entry, LocalError> {
     if !entry.local {
         return Ok(entry.clone());
     }
-    let until = entry.until.map(|until| clock.moment(until)).transpose()?;
-    Ok(Entry { at: clock.moment(entry.at)?, until, ..entry.clone() })
+    let until = entry.until.map(|until| time_zone.moment(until)).transpose()?;
+    Ok(Entry { at: time_zone.moment(entry.at)?, until, ..entry.clone() })
 }
 
-/// When an entry happened. What is to end later has not ended.
+/// An entry whose end lies in the future counts as ongoing.
 fn occurred(entry: &Entry, now: Micros) -> Occurred {
     let precision = match entry.within_secs {
         ..60 => Precision::Second,
@@ -266,75 +271,76 @@ fn occurred(entry: &Entry, now: Micros) -> Occurred {
     Occurred { at: entry.at, until: entry.until.filter(|_| !open), open, precision }
 }
 
-/// What stands on the timeline already: by the line it was taken from, and by what it said when.
+/// Existing timeline entries, indexed by cited line and by time and identity.
 #[derive(Default)]
-struct There<'a> {
+struct TimelineIndex<'a> {
     lines: BTreeMap<(EvidenceId, u32), &'a Moment>,
-    said: BTreeMap<(Micros, String), &'a Moment>,
+    versions: BTreeMap<(Micros, String), &'a Moment>,
 }
 
-impl<'a> There<'a> {
-    /// Of a state; with what was retracted, or without it.
-    fn of(state: &'a State, with_fallen: bool) -> Self {
-        let mut there = Self::default();
-        let (fallen, standing): (Vec<&Moment>, Vec<&Moment>) =
+impl<'a> TimelineIndex<'a> {
+    fn new(state: &'a State, include_retracted: bool) -> Self {
+        let mut existing = Self::default();
+        let (retracted, active): (Vec<&Moment>, Vec<&Moment>) =
             state.moments.values().map(AsRef::as_ref).partition(|moment| state.fallen.contains_key(&moment.id.into()));
-        // Of two that say the same, the one that stands is found.
-        for moment in fallen.into_iter().filter(|_| with_fallen).chain(standing) {
+        // Active entries are inserted last, so they win over retracted duplicates.
+        for moment in retracted.into_iter().filter(|_| include_retracted).chain(active) {
             for cite in &moment.cites {
                 if let (AnyId::EvidenceId(id), Some(line)) = (cite.id, cite.line) {
-                    there.lines.insert((id, line), moment);
+                    existing.lines.insert((id, line), moment);
                 }
             }
-            // Its source goes on saying what it said before somebody corrected it.
+            // Index earlier versions too, because the source still reports the uncorrected entry.
             let earlier = moment.earlier.iter().map(|(_, occurred, text)| (occurred.at, text));
             for (at, text) in earlier.chain([(moment.occurred.at, &moment.text)]) {
-                there.said.insert((at, name_of(&moment.told.id, text)), moment);
+                existing.versions.insert((at, identify(&moment.told.id, text)), moment);
             }
         }
-        there
+        existing
     }
 
-    /// The moment that an entry is, also where another answer brought it. One that `goes_on` may be there with an earlier time.
-    fn find(&self, evidence: EvidenceId, entry: &Entry, goes_on: bool) -> Option<&'a Moment> {
-        let key = (entry.at, name_of(&entry.id, &entry.text));
-        let is_it = |((at, name), moment): &(&(Micros, String), &&'a Moment)| {
-            // Also where somebody corrected its end since.
-            let said = moment.earlier.last().filter(|_| is_by_hand(moment)).map(|(_, occurred, _)| occurred);
-            let mut known = said.into_iter().chain([&moment.occurred]);
+    /// Finds an entry even if it was imported from other evidence. With `may_continue`, also
+    /// matches an earlier span that reaches it.
+    fn find(&self, evidence: EvidenceId, entry: &Entry, may_continue: bool) -> Option<&'a Moment> {
+        let key = (entry.at, identify(&entry.id, &entry.text));
+        let is_same_span = |((at, name), moment): &(&(Micros, String), &&'a Moment)| {
+            // Also consider the span as it was before a manual correction.
+            let uncorrected = moment.earlier.last().filter(|_| is_manually_corrected(moment)).map(|(_, occurred, _)| occurred);
+            let mut known = uncorrected.into_iter().chain([&moment.occurred]);
             let lasts = |occurred: &Occurred| occurred.open || occurred.until.is_some_and(|until| until >= entry.at);
             *at < entry.at && *name == key.1 && known.any(lasts)
         };
-        let earlier = || goes_on.then(|| self.said.iter().rev().find(is_it)).flatten().map(|(_, moment)| moment);
-        self.lines.get(&(evidence, entry.index)).or_else(|| self.said.get(&key)).or_else(earlier).copied()
+        let earlier = || may_continue.then(|| self.versions.iter().rev().find(is_same_span)).flatten().map(|(_, moment)| moment);
+        self.lines.get(&(evidence, entry.index)).or_else(|| self.versions.get(&key)).or_else(earlier).copied()
     }
 }
 
-/// What tells an entry from others of its time: its tool's own id, or its words without the marks that taking it over adds.
-fn name_of(id: &str, text: &str) -> String {
+/// Distinguishes simultaneous entries: by their external ID, or else by their text without the
+/// backticks that importing adds.
+fn identify(id: &str, text: &str) -> String {
     if id.is_empty() { text.replace('`', "").trim().to_owned() } else { id.to_owned() }
 }
 
-/// A moment as it is, and one more line that it rests on.
+/// Copies a timeline entry, adding a citation of one line.
 fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)) -> NewMoment {
-    let stands = moment.cites.iter().filter(|cite| cite.how == Weight::RestsOn && !state.fallen.contains_key(&cite.id));
-    let cited = stands.filter_map(|cite| if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None });
+    let supporting = moment.cites.iter().filter(|cite| cite.how == Weight::RestsOn && !state.fallen.contains_key(&cite.id));
+    let cited = supporting.filter_map(|cite| if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None });
     let evidence = cited.chain([(evidence, Some(line))]).collect();
     NewMoment { evidence, kind: moment.kind, ..NewMoment::at(moment.occurred, moment.text.clone()) }
 }
 
-/// Why nothing of an evidence can be put on the timeline, and what to do about it.
-fn untimed(record: &Evidence) -> (String, String) {
-    let (why, todo) = match &record.what {
+/// Returns the reason and a hint for the user.
+fn explain_no_entries(record: &Evidence) -> (String, String) {
+    let (why, hint) = match &record.what {
         What::Run(run) => match &run.progress {
-            Progress::Pending => ("it has not answered yet", "Wait for its answer."),
-            Progress::Ended { why, .. } => (why.as_str(), "Ask again."),
+            Progress::Pending => ("the query is still running", "Wait for its result."),
+            Progress::Ended { why, .. } => (why.as_str(), "Run the query again."),
             Progress::Answered(answered) => match &answered.summary.reason {
-                Some(reason) => return (format!("could not ask: {}", reason.what), reason.todo.clone()),
-                None => ("nothing in its answer has a time", "Ask for documents with a time, or for a series over a window."),
+                Some(reason) => return (format!("the query failed: {}", reason.what), reason.todo.clone()),
+                None => ("the result has no timestamps", "Query timestamped documents, or a series over a window."),
             },
         },
-        What::Material { .. } => ("nothing in it has a time that can be read", "Add what happened as moments, by hand or as lines."),
+        What::Material { .. } => ("it has no recognizable timestamps", "Add the timeline entries manually."),
     };
-    (why.to_owned(), todo.to_owned())
+    (why.to_owned(), hint.to_owned())
 }

@@ -1,11 +1,12 @@
-//! The write path: one way for every command of every door.
+//! The write path that all commands share.
 
-use super::rooms::{Folded, Room};
+use super::incident_cache::{CachedIncident, FoldedState};
+use super::refusal::refuse;
 use super::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::actor::{Actor, Nature, Via};
-use ledger::command::{Command, Made, NewIncident, SystemCommand};
+use ledger::command::{Command, Made, NewIncident, SystemCommand, WatchCommand};
 use ledger::decide::{decide, decide_system, made};
 use ledger::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, slug_of};
@@ -15,55 +16,67 @@ use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use store::{Appended, LedgerKind};
 
-/// How often a command is decided anew when somebody else wrote in between.
-const ATTEMPTS: u32 = 5;
+/// Limit on attempts when a concurrent writer causes a conflict.
+const MAX_ATTEMPTS: u32 = 5;
 
-/// What became of a command.
+/// The result of an accepted command.
 #[derive(Clone, Debug)]
 pub struct Executed {
-    /// What it made.
+    /// The created IDs and the new sequence number.
     pub made: Made,
-    /// It had been carried out before: a repeat of the same command id.
+    /// Whether a command with the same ID had already been executed.
     pub repeated: bool,
 }
 
 impl Engine {
-    /// Carries a command out, or refuses it with the reason. What this answers is on disk.
+    /// Authorizes, validates and executes a command. On success, its events are durable.
     pub async fn execute(&self, actor: &Actor, ledger: &LedgerId, command_id: &CommandId, command: &Command) -> Result<Executed, ApiError> {
         check_command_id(command_id)?;
-        let room = self.room(ledger).await?;
-        let mut folded = room.lock().await;
-        for _ in 0..ATTEMPTS {
+        let incident = self.load_incident(ledger).await?;
+        let mut folded = incident.lock().await;
+        for _ in 0..MAX_ATTEMPTS {
             if let Some(span) = self.store.find_command(ledger, command_id).await.map_err(failed)? {
-                return Ok(Executed { made: self.made_before(ledger, &folded.state, span).await?, repeated: true });
+                return Ok(Executed { made: self.load_previous_result(ledger, &folded.state, span).await?, repeated: true });
             }
             let at = folded.state.at.max(self.clock.now());
             let permit = may(&folded.state, actor, Act::Write(command))?;
+            self.check_external_rules(&folded.state, command).await?;
             let decision = decide(&folded.state, &permit, command, at)?;
-            // Without events it is so already: nothing to write.
-            if decision.events.is_empty() || self.append(&room, &mut folded, &actor.id, command_id, at, &decision.events).await? {
+            // A command that changes nothing produces no events.
+            if decision.events.is_empty() || self.append(&incident, &mut folded, &actor.id, command_id, at, &decision.events).await? {
                 let mut made = made(&folded.state, &decision.events);
                 made.hint = decision.hint;
                 return Ok(Executed { made, repeated: false });
             }
-            self.catch_up(&room, &mut folded).await?;
+            self.catch_up(&incident, &mut folded).await?;
         }
-        Err(crowded().into())
+        Err(write_conflict().into())
     }
 
-    /// Opens a new ledger with its first command. A taken address gets the next free number.
+    /// Checks the rules that depend on accounts or source settings, which `decide` cannot see.
+    async fn check_external_rules(&self, state: &State, command: &Command) -> Result<(), ApiError> {
+        match command {
+            Command::HandOver { to } => self.check_can_coordinate(to).await,
+            Command::Watch(WatchCommand::Pin { evidence, .. }) => self.check_watchable(state, *evidence),
+            _ => Ok(()),
+        }
+    }
+
+    async fn check_can_coordinate(&self, actor: &ActorId) -> Result<(), ApiError> {
+        let names = self.auth.names().await.map_err(failed)?;
+        if names.0.get(actor).is_some_and(|name| name.agent) {
+            return Err(refuse("hand over command", "an agent does not coordinate", "Hand it over to a person."));
+        }
+        Ok(())
+    }
+
+    /// Creates a ledger and executes its first command. A slug that is taken gets a numeric suffix.
     pub async fn open_incident(&self, actor: &Actor, command_id: &CommandId, command: &Command) -> Result<Slug, ApiError> {
         check_command_id(command_id)?;
         let Command::OpenIncident(NewIncident { title, .. }) = command else {
-            return Err(Refusal {
-                kind: RefusalKind::Invalid,
-                what: "open an incident".to_owned(),
-                why: "the command does not open one".to_owned(),
-                todo: "Send the form of a new incident.".to_owned(),
-            }
-            .into());
+            return Err(refuse("open an incident", "the command does not open one", "Submit the new incident form."));
         };
-        // Decided on nothing first, so that a refusal leaves no empty ledger behind.
+        // Validate against an empty state first, so that a refusal leaves no empty ledger behind.
         let permit = may(&State::default(), actor, Act::Write(command))?;
         decide(&State::default(), &permit, command, self.clock.now())?;
         let base = match slug_of(title) {
@@ -82,36 +95,37 @@ impl Engine {
                 return Ok(slug);
             }
         }
-        Err(crowded().into())
+        Err(write_conflict().into())
     }
 
-    /// Makes an empty incident ledger; false if the address is taken.
+    /// Creates an empty incident ledger. Returns `false` if the slug is taken.
     pub async fn create(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, ApiError> {
         let created = self.store.create_ledger(ledger, LedgerKind::Incident, slug, self.clock.now()).await.map_err(failed)?;
         Ok(created == store::Created::Yes)
     }
 
-    /// Writes what the server itself has to say: an answer, the end of a run. Never refused, but the store may fail.
+    /// Executes a server-issued command, such as recording a query result. It needs no
+    /// authorization.
     pub async fn record(&self, ledger: &LedgerId, command: &SystemCommand) -> Result<(), ApiError> {
-        let room = self.room(ledger).await?;
-        let mut folded = room.lock().await;
-        let actor = system();
+        let incident = self.load_incident(ledger).await?;
+        let mut folded = incident.lock().await;
+        let actor = system_actor();
         let command_id = crate::ids::command();
         loop {
             let at = folded.state.at.max(self.clock.now());
             let events = decide_system(&folded.state, command);
-            if events.is_empty() || self.append(&room, &mut folded, &actor.id, &command_id, at, &events).await? {
+            if events.is_empty() || self.append(&incident, &mut folded, &actor.id, &command_id, at, &events).await? {
                 return Ok(());
             }
-            self.catch_up(&room, &mut folded).await?;
+            self.catch_up(&incident, &mut folded).await?;
         }
     }
 
     /// Appends events that follow the folded state; false on a conflict.
     async fn append(
         &self,
-        room: &Room,
-        folded: &mut Folded,
+        incident: &CachedIncident,
+        folded: &mut FoldedState,
         actor: &ActorId,
         command_id: &CommandId,
         at: Micros,
@@ -125,7 +139,7 @@ impl Engine {
             let nonce = crate::ids::nonce().map_err(failed)?;
             let envelope = Envelope {
                 prev_hash: prev,
-                ledger: room.ledger.clone(),
+                ledger: incident.ledger.clone(),
                 seq,
                 at,
                 wall: self.clock.now(),
@@ -136,17 +150,17 @@ impl Engine {
             prev = record.hash;
             records.push(record);
         }
-        match self.store.append(&room.ledger, expected, command_id, &records).await.map_err(failed)? {
+        match self.store.append(&incident.ledger, expected, command_id, &records).await.map_err(failed)? {
             Appended::Written => {
-                room.advance(folded, &records);
-                self.0.watches.follow(&room.ledger, &folded.state);
+                incident.advance(folded, &records);
+                self.0.watches.sync(&incident.ledger, &folded.state);
                 Ok(true)
             }
             Appended::Conflict { .. } | Appended::Repeated { .. } => Ok(false),
         }
     }
 
-    async fn made_before(&self, ledger: &LedgerId, state: &State, (first, last): (u64, u64)) -> Result<Made, ApiError> {
+    async fn load_previous_result(&self, ledger: &LedgerId, state: &State, (first, last): (u64, u64)) -> Result<Made, ApiError> {
         let count = u32::try_from(last.saturating_sub(first) + 1).unwrap_or(u32::MAX);
         let records = self.store.read_after(ledger, first.saturating_sub(1), count).await.map_err(failed)?;
         let events: Vec<Event> = records
@@ -161,38 +175,28 @@ impl Engine {
 }
 
 /// Inquest itself as an actor.
-pub(super) fn system() -> Actor {
+pub(super) fn system_actor() -> Actor {
     Actor { id: ActorId::from(crate::ids::SYSTEM), nature: Nature::System, via: Via::CommandLine }
 }
 
 pub(super) fn check_command_id(command_id: &CommandId) -> Result<(), ApiError> {
-    let fits = (8..=80).contains(&command_id.0.len()) && command_id.0.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-    if fits {
+    let is_valid = (8..=80).contains(&command_id.0.len()) && command_id.0.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+    if is_valid {
         return Ok(());
     }
-    Err(Refusal {
-        kind: RefusalKind::Invalid,
-        what: "take the command".to_owned(),
-        why: "its command id is not 8 to 80 letters, digits and dashes".to_owned(),
-        todo: "Reload the page and send the form again.".to_owned(),
-    }
-    .into())
+    let why = "its command id is not 8 to 80 letters, digits and dashes";
+    Err(refuse("accept the command", why, "Reload the page and send the form again."))
 }
 
-pub(super) fn crowded() -> Refusal {
+pub(super) fn write_conflict() -> Refusal {
     Refusal {
         kind: RefusalKind::Conflict,
         what: "write".to_owned(),
-        why: format!("others wrote at the same moment, {ATTEMPTS} times in a row"),
+        why: format!("others wrote at the same moment, {MAX_ATTEMPTS} times in a row"),
         todo: "Send it again; nothing was written.".to_owned(),
     }
 }
 
-pub(super) fn too_large(error: &TooLarge) -> Refusal {
-    Refusal {
-        kind: RefusalKind::Invalid,
-        what: "write".to_owned(),
-        why: error.to_string(),
-        todo: "Shorten it, or add the long part as a file.".to_owned(),
-    }
+pub(super) fn too_large(error: &TooLarge) -> ApiError {
+    refuse("write", error.to_string(), "Shorten it, or add the long part as a file.")
 }

@@ -1,8 +1,8 @@
-//! Queries that feed the timeline, asked again up to now.
+//! Refreshes the queries that feed the timeline.
 
 use super::Engine;
-use super::backend::refused;
-use super::runs::Asking;
+use super::refusal::refuse;
+use super::runs::QueryRequest;
 use crate::ids;
 use api::error::ApiError;
 use api::records::{RunStarted, TakeOverForm};
@@ -17,32 +17,33 @@ use ledger::state::{State, What};
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// How long whoever asks waits to hear what came of it. Proxies give up after a minute.
-const WAIT: Duration = Duration::from_secs(50);
+/// Proxies typically time out after a minute.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(50);
 
-/// Puts what an answer holds on the timeline as soon as it is on record, and tells whoever waits for it.
-pub(super) struct TakeOver {
+/// An import that runs as soon as its query's result is recorded.
+pub(super) struct PendingImport {
     actor: Actor,
     command_id: CommandId,
     kind: MomentKind,
     stream: StreamKey,
-    told: oneshot::Sender<Result<Made, ApiError>>,
+    reply: oneshot::Sender<Result<Made, ApiError>>,
 }
 
-impl TakeOver {
-    pub async fn carry_out(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
-        let Self { actor, command_id, kind, stream, told } = self;
+impl PendingImport {
+    pub async fn run(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
+        let Self { actor, command_id, kind, stream, reply } = self;
         let form = TakeOverForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
-        let taken = engine.take_over(&actor, ledger, &command_id, &form).await;
-        if let Err(Err(error)) = told.send(taken) {
-            // The answer is kept in any case, and its page offers the same by hand.
-            tracing::info!(%ledger, %evidence, %error, "an answer brought nothing for the timeline, and nobody waited to hear it");
+        let imported = engine.import_entries(&actor, ledger, &command_id, &form).await;
+        if let Err(Err(error)) = reply.send(imported) {
+            // The result is stored, so it can still be imported from its page.
+            tracing::info!(%ledger, %evidence, %error, "a timeline import failed after its request had ended");
         }
     }
 }
 
 impl Engine {
-    /// Asks a query again that feeds the timeline, up to now, and puts there what is new, as the same kind. Answers what came of it.
+    /// Reruns a feed's query up to the present and imports the new entries. `first` is the feed's
+    /// first run.
     pub async fn feed_timeline(
         &self,
         actor: &Actor,
@@ -52,24 +53,24 @@ impl Engine {
     ) -> Result<Made, ApiError> {
         let feed = feeds(state).into_iter().find(|feed| feed.first == first).ok_or(ApiError::Missing)?;
         let Some(What::Run(run)) = state.evidence.get(&feed.evidence).map(|record| &record.what) else { return Err(ApiError::Missing) };
-        let (told, taken) = oneshot::channel();
-        let then = TakeOver {
+        let (reply, imported) = oneshot::channel();
+        let then = PendingImport {
             actor: actor.clone(),
-            command_id: ids::following(command_id, "timeline"),
+            command_id: ids::derive_command(command_id, "timeline"),
             kind: feed.kind,
             stream: feed.stream.clone(),
-            told,
+            reply,
         };
         let mut query = Query { ask: run.query.ask.clone(), window: Window { start: feed.from, end: self.clock.now() } };
         if let Ask::PromqlRange { piece_secs, .. } = &mut query.ask {
             *piece_secs = None;
         }
-        // After a long time it may take several requests, which are one record.
+        // A long window may need several requests, which are recorded as one run.
         if let Some(not_sent) = self.find_refusal(&run.source, &query).await? {
             let in_pieces = |offer: &Query| matches!(offer.ask, Ask::PromqlRange { piece_secs: Some(_), .. });
             query = not_sent.offers.into_iter().map(|offer| offer.query).find(in_pieces).unwrap_or(query);
         }
-        let asking = Asking {
+        let request = QueryRequest {
             stream: feed.stream,
             source: run.source.clone(),
             query,
@@ -79,24 +80,24 @@ impl Engine {
             expects: None,
             then: Some(then),
         };
-        let evidence = match self.put_in_line(actor, (ledger, state), command_id, asking).await? {
+        let evidence = match self.enqueue(actor, (ledger, state), command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,
-            RunStarted::NotSent { reason, .. } => return Err(refused("ask again", &reason.what, &reason.todo).into()),
+            RunStarted::NotSent { reason, .. } => return Err(refuse("rerun the query", &reason.what, &reason.todo)),
         };
-        let mut made = match tokio::time::timeout(WAIT, taken).await {
+        let mut made = match tokio::time::timeout(REPLY_TIMEOUT, imported).await {
             Ok(Ok(made)) => made?,
-            // Its turn has not come yet, or this was sent twice and the first of them hears it.
+            // The query is still pending, or this is a retry and the original request gets the
+            // reply.
             Ok(Err(_)) | Err(_) => {
-                let hint = format!(
-                    "Asked as {evidence}, which has not answered yet. New entries will appear here; if it fails, its page says why."
-                );
+                let hint =
+                    format!("Queued as {evidence}, which has no result yet. New entries will appear here; if it fails, its page says why.");
                 return Ok(Made { seq: state.seq, hint: Some(hint), ..Made::default() });
             }
         };
         let now = self.state(ledger).await?;
         if let Some(at) = feeds(&now).into_iter().find(|feed| feed.first == first).and_then(|feed| feed.crowded) {
             let more = format!(
-                " {evidence} is full of lines of {} UTC, and there may be more: search that time with a larger size. The next run begins after it.",
+                " {evidence} reached its size limit with lines from {} UTC, and there may be more: search that time with a larger size. The next run begins after it.",
                 at.day_time()
             );
             made.hint.get_or_insert_default().push_str(&more);

@@ -1,10 +1,14 @@
-//! Fresh ids and randomness: the one place that makes them.
+//! Generates IDs and nonces.
 
 use ledger::id::{ActorId, CommandId, LedgerId};
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
-/// The id of the ledger that a command opens: the same for a repeat of the same command by the same actor, so that it opens one incident.
+#[doc(hidden)]
+pub use crate::compat::ids::*;
+
+/// Derives a new ledger's ID from its opening command, so that a retry does not open a second
+/// incident.
 pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
     let digest = Sha256::new().chain_update(&actor.0).chain_update([0]).chain_update(&command.0).finalize();
     let mut bytes = [0; 16];
@@ -15,28 +19,29 @@ pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
 /// The actor id of Inquest itself: start-up, the runner of queries, the command line.
 pub const SYSTEM: &str = "inquest";
 
-/// A command of the server itself.
+/// Generates a unique command ID.
 pub fn command() -> CommandId {
     CommandId(Uuid::now_v7().to_string())
 }
 
-/// What a person tells whoever reads the log: short enough to say aloud.
+/// Generates a reference that links an error message to the log. Short enough to read aloud.
 pub fn reference() -> String {
     let id = Uuid::new_v4().simple().to_string();
     id.chars().take(8).collect()
 }
 
-/// 32 random bytes for an event's nonce, from the operating system.
+/// Generates an event's nonce.
 ///
 /// # Errors
-/// If the operating system gives none; nothing may be written then.
+/// Fails if the operating system provides no randomness. The event must not be written then.
 pub fn nonce() -> Result<[u8; 32], getrandom::Error> {
     let mut nonce = [0; 32];
     getrandom::fill(&mut nonce)?;
     Ok(nonce)
 }
 
-/// The id of a command that follows from another: repeated with it, and none of its own making. Both together are not longer than an id may be.
-pub fn following(command: &CommandId, step: &str) -> CommandId {
+/// Derives the ID of a follow-up command, so that retries stay idempotent. The parent ID is
+/// truncated to leave room for `step`.
+pub fn derive_command(command: &CommandId, step: &str) -> CommandId {
     CommandId(format!("{:.70}-{step}", command.0))
 }

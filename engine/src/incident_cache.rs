@@ -1,7 +1,7 @@
-//! States in memory, and the tail of events that live readers share.
+//! Caches incident states and buffers recent events for live subscribers.
 //!
-//! A state is never the truth: it is what the store held at its seq. Every use first folds what is new in the store,
-//! so that a write by the command line or another process is seen.
+//! The store is the source of truth. Every access first applies new events from it, so writes by
+//! other processes are seen.
 
 use super::{Engine, failed};
 use api::error::ApiError;
@@ -15,51 +15,47 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{Mutex as AsyncMutex, watch};
 
-/// How many bytes of folded events are kept in memory over all rooms; the least recently used go first.
+/// Limit on the total event size of cached incidents. The least recently used are evicted first.
 const CACHE_BYTES: usize = 32 * 1024 * 1024;
-/// How many of the last events a room keeps ready for live readers. Who is further behind reads from the store.
+/// Events buffered per incident. Subscribers that are further behind read from the store.
 const TAIL_LENGTH: usize = 1024;
-/// How many events are read from the store at once.
-const PAGE: u32 = 2000;
+/// Events per read from the store.
+const PAGE_SIZE: u32 = 2000;
 
-/// All rooms that are in memory.
 #[derive(Default)]
-pub(super) struct Rooms {
-    /// Locked for moments only, never across an await.
-    rooms: Mutex<HashMap<LedgerId, Kept>>,
+pub(super) struct IncidentCache {
+    /// Never held across an await.
+    incidents: Mutex<HashMap<LedgerId, CacheEntry>>,
 }
 
-struct Kept {
-    room: Arc<Room>,
-    used: u64,
+struct CacheEntry {
+    incident: Arc<CachedIncident>,
+    last_used: u64,
 }
 
-/// One incident in memory.
-pub struct Room {
-    /// Which.
+/// An incident's current state and recent events.
+pub struct CachedIncident {
     pub ledger: LedgerId,
-    /// The fold and the hash it continues from. Locked while one command decides and appends, so that a room has one writer at a time here.
-    folded: AsyncMutex<Folded>,
-    /// Held while entries are compared with the timeline and put there: what two bring at once is there once.
-    pub(super) taking_over: AsyncMutex<()>,
-    /// The last events, as text for live readers.
+    /// Held while a command is decided and appended, so this process has one writer per incident.
+    folded: AsyncMutex<FoldedState>,
+    /// Held during a timeline import, so that concurrent imports create no duplicates.
+    pub(super) import_lock: AsyncMutex<()>,
     tail: Tail,
-    /// Bytes of the folded events: what this room counts for in the cache.
+    /// The total size of the applied events, used as the cache weight.
     bytes: std::sync::atomic::AtomicUsize,
 }
 
-/// The fold of a room.
+/// The result of applying all events so far.
 #[derive(Clone, Default)]
-pub(super) struct Folded {
-    /// The state.
+pub(super) struct FoldedState {
     pub state: Arc<State>,
-    /// How people rated evidence: beside the state, since a reader sees only part of it.
+    /// Kept outside the state, because each user may see only some ratings.
     pub ratings: Arc<Ratings>,
     /// The hash of the last record.
     pub hash: [u8; 32],
 }
 
-/// The shared end of a ledger.
+/// A ledger's most recent events as JSON, with ratings withheld.
 pub struct Tail {
     lines: Mutex<VecDeque<(u64, Arc<str>)>>,
     last: watch::Sender<u64>,
@@ -70,12 +66,12 @@ impl Tail {
         Self { lines: Mutex::default(), last: watch::Sender::new(0) }
     }
 
-    /// Tells when there is something after a seq.
+    /// Subscribes to the latest sequence number.
     pub fn watch(&self) -> watch::Receiver<u64> {
         self.last.subscribe()
     }
 
-    /// How many live readers there are.
+    /// The number of live subscribers.
     pub fn readers(&self) -> usize {
         self.last.receiver_count()
     }
@@ -101,25 +97,24 @@ impl Tail {
     }
 }
 
-impl Room {
-    /// The tail that live readers follow.
+impl CachedIncident {
     pub fn tail(&self) -> &Tail {
         &self.tail
     }
 
-    /// Forgets everything, because something was taken out of it.
-    pub(super) fn forget(&self, folded: &mut Folded) {
-        *folded = Folded::default();
+    /// Clears the cached state and buffered events after a redaction.
+    pub(super) fn invalidate(&self, folded: &mut FoldedState) {
+        *folded = FoldedState::default();
         self.tail.lines.lock().unwrap_or_else(PoisonError::into_inner).clear();
         self.bytes.store(0, std::sync::atomic::Ordering::Relaxed);
     }
 
-    pub(super) async fn lock(&self) -> tokio::sync::MutexGuard<'_, Folded> {
+    pub(super) async fn lock(&self) -> tokio::sync::MutexGuard<'_, FoldedState> {
         self.folded.lock().await
     }
 
-    /// Folds entries that continue the state, keeps them for live readers and tells these.
-    pub(super) fn advance(&self, folded: &mut Folded, records: &[Record]) {
+    /// Applies and buffers the next records, then notifies subscribers.
+    pub(super) fn advance(&self, folded: &mut FoldedState, records: &[Record]) {
         let Some(last) = records.last() else { return };
         let state = Arc::make_mut(&mut folded.state);
         let ratings = Arc::make_mut(&mut folded.ratings);
@@ -138,118 +133,120 @@ impl Room {
 }
 
 impl Engine {
-    /// The room of a ledger, up to date with the store.
-    pub async fn room(&self, ledger: &LedgerId) -> Result<Arc<Room>, ApiError> {
-        let (room, fresh) = self.kept_room(ledger);
-        let mut folded = room.lock().await;
-        self.catch_up(&room, &mut folded).await?;
+    /// Returns the cached incident, brought up to date with the store.
+    pub async fn load_incident(&self, ledger: &LedgerId) -> Result<Arc<CachedIncident>, ApiError> {
+        let (incident, fresh) = self.get_or_insert_incident(ledger);
+        let mut folded = incident.lock().await;
+        self.catch_up(&incident, &mut folded).await?;
         let state = folded.state.clone();
         drop(folded);
-        self.0.watches.follow(ledger, &state);
+        self.0.watches.sync(ledger, &state);
         if fresh {
             self.end_orphans(ledger, &state);
         }
-        self.forget_oldest(ledger);
-        Ok(room)
+        self.evict_idle_incidents(ledger);
+        Ok(incident)
     }
 
-    /// The state of a ledger as the store has it now.
+    /// Loads a ledger's current state.
     pub async fn state(&self, ledger: &LedgerId) -> Result<Arc<State>, ApiError> {
-        let room = self.room(ledger).await?;
-        let folded = room.lock().await;
+        let incident = self.load_incident(ledger).await?;
+        let folded = incident.lock().await;
         Ok(folded.state.clone())
     }
 
-    /// The state of a ledger as it was at a time: the fold of what was recorded at or before it, and of the first event at least.
+    /// Replays the events recorded at or before `at`, always including the first.
     pub async fn state_as_of(&self, ledger: &LedgerId, at: Micros) -> Result<State, ApiError> {
-        self.folded_while(ledger, |record, seq| record.at <= at || seq == 0).await
+        self.replay_while(ledger, |record, seq| record.at <= at || seq == 0).await
     }
 
-    /// The state of a ledger after one of its events.
+    /// Replays the events up to and including sequence number `upto`.
     pub async fn state_after(&self, ledger: &LedgerId, upto: u64) -> Result<State, ApiError> {
-        self.folded_while(ledger, |record, _| record.seq <= upto).await
+        self.replay_while(ledger, |record, _| record.seq <= upto).await
     }
 
-    /// Folds a ledger from its first event on for as long as a record and the seq folded so far say so.
-    async fn folded_while(&self, ledger: &LedgerId, goes_on: impl Fn(&Record, u64) -> bool + Send + Sync) -> Result<State, ApiError> {
+    /// Replays a ledger while `include` accepts the next record and the current sequence number.
+    async fn replay_while(&self, ledger: &LedgerId, include: impl Fn(&Record, u64) -> bool + Send + Sync) -> Result<State, ApiError> {
         let mut state = State::default();
         loop {
-            let records = self.store.read_after(ledger, state.seq, PAGE).await.map_err(failed)?;
+            let records = self.store.read_after(ledger, state.seq, PAGE_SIZE).await.map_err(failed)?;
             for record in &records {
-                if !goes_on(record, state.seq) {
+                if !include(record, state.seq) {
                     return Ok(state);
                 }
                 apply(&mut state, &decode(record));
             }
-            if records.len() < PAGE as usize {
+            if records.len() < PAGE_SIZE as usize {
                 return Ok(state);
             }
         }
     }
 
-    /// The ratings of a ledger that somebody may see.
-    pub async fn ratings_for(&self, ledger: &LedgerId, who: &ActorId) -> Result<Ratings, ApiError> {
-        let room = self.room(ledger).await?;
-        let ratings = room.lock().await.ratings.clone();
-        Ok(ratings.visible_to(who))
+    /// The ratings that one user may see.
+    pub async fn ratings_for(&self, ledger: &LedgerId, viewer: &ActorId) -> Result<Ratings, ApiError> {
+        let incident = self.load_incident(ledger).await?;
+        let ratings = incident.lock().await.ratings.clone();
+        Ok(ratings.visible_to(viewer))
     }
 
-    /// Folds what the store has beyond the room's state.
-    pub(super) async fn catch_up(&self, room: &Room, folded: &mut Folded) -> Result<(), ApiError> {
+    /// Applies the stored events that are newer than the cached state.
+    pub(super) async fn catch_up(&self, incident: &CachedIncident, folded: &mut FoldedState) -> Result<(), ApiError> {
         loop {
-            let records = self.store.read_after(&room.ledger, folded.state.seq, PAGE).await.map_err(failed)?;
-            room.advance(folded, &records);
-            if records.len() < PAGE as usize {
+            let records = self.store.read_after(&incident.ledger, folded.state.seq, PAGE_SIZE).await.map_err(failed)?;
+            incident.advance(folded, &records);
+            if records.len() < PAGE_SIZE as usize {
                 return Ok(());
             }
         }
     }
 
-    fn kept_room(&self, ledger: &LedgerId) -> (Arc<Room>, bool) {
-        let mut rooms = self.0.rooms.rooms.lock().unwrap_or_else(PoisonError::into_inner);
-        let used = rooms.values().map(|kept| kept.used).max().unwrap_or(0) + 1;
-        if let Some(kept) = rooms.get_mut(ledger) {
-            kept.used = used;
-            return (kept.room.clone(), false);
+    fn get_or_insert_incident(&self, ledger: &LedgerId) -> (Arc<CachedIncident>, bool) {
+        let mut incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+        let last_used = incidents.values().map(|entry| entry.last_used).max().unwrap_or(0) + 1;
+        if let Some(entry) = incidents.get_mut(ledger) {
+            entry.last_used = last_used;
+            return (entry.incident.clone(), false);
         }
-        let room = Arc::new(Room {
+        let incident = Arc::new(CachedIncident {
             ledger: ledger.clone(),
             folded: AsyncMutex::default(),
-            taking_over: AsyncMutex::default(),
+            import_lock: AsyncMutex::default(),
             tail: Tail::new(),
             bytes: 0.into(),
         });
-        rooms.insert(ledger.clone(), Kept { room: room.clone(), used });
-        (room, true)
+        incidents.insert(ledger.clone(), CacheEntry { incident: incident.clone(), last_used });
+        (incident, true)
     }
 
-    /// Lets go of the least recently used rooms above the limit; never of one that somebody reads live or that runs a query.
-    fn forget_oldest(&self, just_used: &LedgerId) {
-        let mut rooms = self.0.rooms.rooms.lock().unwrap_or_else(PoisonError::into_inner);
-        let size = |kept: &Kept| kept.room.bytes.load(std::sync::atomic::Ordering::Relaxed);
-        while rooms.values().map(size).sum::<usize>() > CACHE_BYTES {
-            let idle =
-                rooms.iter().filter(|(id, kept)| *id != just_used && kept.room.tail.readers() == 0 && Arc::strong_count(&kept.room) == 1);
-            let Some(oldest) = idle.min_by_key(|(_, kept)| kept.used).map(|(id, _)| id.clone()) else { return };
-            rooms.remove(&oldest);
+    /// Evicts the least recently used incidents above the limit, except those in use or with
+    /// subscribers.
+    fn evict_idle_incidents(&self, just_used: &LedgerId) {
+        let mut incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+        let size = |entry: &CacheEntry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed);
+        while incidents.values().map(size).sum::<usize>() > CACHE_BYTES {
+            let idle = incidents
+                .iter()
+                .filter(|(id, entry)| *id != just_used && entry.incident.tail.readers() == 0 && Arc::strong_count(&entry.incident) == 1);
+            let Some(oldest) = idle.min_by_key(|(_, entry)| entry.last_used).map(|(id, _)| id.clone()) else { return };
+            incidents.remove(&oldest);
         }
     }
 
-    /// Live readers over all rooms, and bytes of folded events in memory.
-    pub fn room_figures(&self) -> (usize, usize) {
-        let rooms = self.0.rooms.rooms.lock().unwrap_or_else(PoisonError::into_inner);
-        let readers = rooms.values().map(|kept| kept.room.tail.readers()).sum();
-        (readers, rooms.values().map(|kept| kept.room.bytes.load(std::sync::atomic::Ordering::Relaxed)).sum())
+    /// Returns the number of live subscribers and the cache size in bytes.
+    pub fn cache_metrics(&self) -> (usize, usize) {
+        let incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+        let readers = incidents.values().map(|entry| entry.incident.tail.readers()).sum();
+        (readers, incidents.values().map(|entry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed)).sum())
     }
 
-    /// Sees what other processes (the command line) wrote into rooms that somebody reads live.
-    pub async fn refresh_live_rooms(&self) {
+    /// Picks up other processes' writes to incidents that have subscribers.
+    pub async fn refresh_live_incidents(&self) {
         let live: Vec<LedgerId> = {
-            let rooms = self.0.rooms.rooms.lock().unwrap_or_else(PoisonError::into_inner);
-            rooms.iter().filter(|(_, kept)| kept.room.tail.readers() > 0).map(|(id, _)| id.clone()).collect()
+            let incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
+            incidents.iter().filter(|(_, entry)| entry.incident.tail.readers() > 0).map(|(id, _)| id.clone()).collect()
         };
         for ledger in live {
-            if let Err(error) = self.room(&ledger).await {
+            if let Err(error) = self.load_incident(&ledger).await {
                 tracing::warn!(%ledger, %error, "could not look for new events");
             }
         }

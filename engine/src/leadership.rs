@@ -1,4 +1,5 @@
-//! The Leadership page. It selects and loads recorded evidence for the analyses in [`evidence::kafka`], and queries no source.
+//! The Leadership page. It selects and loads recorded evidence for the analyses in
+//! [`evidence::kafka`], and queries no source.
 
 mod chart;
 mod chosen;
@@ -26,10 +27,10 @@ use self::ranked::PerBroker;
 use self::reading::LeadershipReading;
 use self::views::View;
 pub(super) use self::views::Views;
-use super::charts::read;
-use super::clusters::of_others;
-use super::picks::{query_of, series_of, words_of};
+use super::charts::parse_evidence;
+use super::clusters::find_other_clusters;
 use super::results::step_of;
+use super::selection::{format_label, query_of, series_of};
 use api::error::ApiError;
 use api::records::{Choice, LeadershipAsk, LeadershipPage, Sheet};
 use evidence::kafka::{
@@ -49,14 +50,16 @@ use store::bodies::Bodies;
 const PASTES: usize = 20;
 /// Signals that are tried until one names brokers.
 const TRIED: usize = 8;
-/// Readings within so many seconds are of the same minute: numbers of different times are not compared.
+/// Readings this close together count as simultaneous: numbers of different times are not
+/// compared.
 const CLOSE_SECS: i64 = 300;
 /// Fewer times than this are no history.
 const HISTORY: usize = 3;
 /// Rows of a table that the page shows; its file has all.
 const ROWS: usize = 100;
 
-/// Makes the page, with what its charts and tables are read from; what was not chosen is chosen here, and said.
+/// Builds the page and the data behind its charts and tables. The page reports the defaults it
+/// used.
 async fn page(
     bodies: &dyn Bodies,
     ledger: &LedgerId,
@@ -76,7 +79,7 @@ async fn page(
         None => Vec::new(),
     };
     let shown_by = findings_on(state, &dumps);
-    let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: words_of(record) };
+    let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     let pick = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
         state.evidence.values().rev().filter(|one| is_active(state, one.id) && wanted(one)).map(choice).collect()
     };
@@ -109,15 +112,15 @@ async fn page(
     ))
 }
 
-/// What other answers of the same minute count of replicas that are not where they should be.
+/// Replica problems reported by other results from the same time.
 struct Replicas {
-    /// Partitions that nobody leads.
+    /// Leaderless partitions.
     leaderless: Option<(EvidenceId, Number)>,
     /// Partitions without all their followers, by the broker that leads them.
     lacking: Option<Lacking>,
 }
 
-/// What leaders miss of their followers.
+/// Missing followers per leader.
 struct Lacking {
     id: EvidenceId,
     missing: Missing,
@@ -130,16 +133,17 @@ impl Lacking {
     }
 }
 
-/// Who stalled when, by one piece of evidence.
+/// Broker stalls found in one piece of evidence.
 pub(super) struct Stalled {
     pub id: EvidenceId,
     pub signal: Signal,
-    /// How far its samples are apart.
+    /// The interval between samples.
     pub step_secs: u32,
     pub stalls: Vec<Stall>,
 }
 
-/// The stalls in a window, by the evidence that covers most brokers for longest and shows any. Evidence in `apart` is ignored.
+/// The stalls in a window, by the evidence that covers most brokers for longest and shows any.
+/// Evidence in `apart` is ignored.
 pub(super) async fn stalls_in(
     bodies: &dyn Bodies,
     ledger: &LedgerId,
@@ -156,7 +160,7 @@ pub(super) async fn stalls_in(
     let candidates: BTreeSet<(u64, EvidenceId)> = state.evidence.values().filter_map(score).collect();
     let mut without_stalls = None;
     for (_, id) in candidates.into_iter().rev().take(TRIED) {
-        let Ok((query, series)) = read(bodies, ledger, state, id, series_of).await else { continue };
+        let Ok((query, series)) = parse_evidence(bodies, ledger, state, id, series_of).await else { continue };
         let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
         let stalled = Stalled { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
         if !stalled.stalls.is_empty() {
@@ -172,7 +176,7 @@ struct Loader<'a> {
     bodies: &'a dyn Bodies,
     ledger: &'a LedgerId,
     state: &'a State,
-    /// What is of another cluster than the reading that was chosen.
+    /// Evidence from clusters other than the selected reading's.
     apart: BTreeSet<EvidenceId>,
 }
 
@@ -183,10 +187,11 @@ impl<'a> Loader<'a> {
 
     /// The evidence that goes with a reading.
     fn beside(&self, id: EvidenceId) -> Self {
-        Self { apart: of_others(self.state, id), ..*self }
+        Self { apart: find_other_clusters(self.state, id), ..*self }
     }
 
-    /// The page's content, or `None` without leader data, and notices about readings that could not be shown.
+    /// The page's content, or `None` without leader data, and notices about readings that could not
+    /// be shown.
     async fn view(&self, ask: LeadershipAsk, readings: &[EvidenceId], now: Micros) -> Result<(Option<View>, Vec<String>), ApiError> {
         let selection = self.select_reading(chosen::parse_id(&ask.of)?, chosen::parse_time(&ask.at, now)?, readings).await?;
         let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
@@ -196,21 +201,22 @@ impl<'a> Loader<'a> {
     }
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
-        read(self.bodies, self.ledger, self.state, id, LeadershipReading::read).await.ok()
+        parse_evidence(self.bodies, self.ledger, self.state, id, LeadershipReading::read).await.ok()
     }
 
     async fn series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
-        read(self.bodies, self.ledger, self.state, id, series_of).await.ok()
+        parse_evidence(self.bodies, self.ledger, self.state, id, series_of).await.ok()
     }
 
-    /// The evidence that counts who leads: pinned first, then the newest.
+    /// Evidence with leader counts: pinned first, then newest first.
     async fn readings(&self) -> Vec<EvidenceId> {
         let mut found = Vec::new();
         let mut pastes = 0;
         for record in self.state.evidence.values().rev() {
             let is_one = match &record.what {
                 What::Run(run) => match query_of(record).filter(|(query, _)| origin_of(query.ask.text()).is_some()) {
-                    // A single series may be a total or one broker's count, and NaN padding may be all there is.
+                    // A single series may be a total or one broker's count, and NaN padding may be
+                    // all there is.
                     Some((_, series)) if series == 1 || run.query.ask.text().contains("NaN") => {
                         self.load_reading(record.id).await.is_some()
                     }
@@ -219,7 +225,7 @@ impl<'a> Loader<'a> {
                 What::Material { .. } if pastes < PASTES && is_text(record) => {
                     pastes += 1;
                     let is_listing = |_: &Evidence, bytes: &[u8]| Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(());
-                    read(self.bodies, self.ledger, self.state, record.id, is_listing).await.is_ok()
+                    parse_evidence(self.bodies, self.ledger, self.state, record.id, is_listing).await.is_ok()
                 }
                 What::Material { .. } => false,
             };
@@ -231,7 +237,8 @@ impl<'a> Loader<'a> {
         found
     }
 
-    /// The reading to draw over time: the selected one if it has a history, else the first that has.
+    /// The reading to draw over time: the selected one if it has a history, else the first that
+    /// has.
     async fn first_history(&self, ids: &[EvidenceId], selected: LeadershipReading) -> Option<LeadershipReading> {
         if selected.times().len() >= HISTORY {
             return Some(selected);
@@ -250,14 +257,14 @@ impl<'a> Loader<'a> {
         None
     }
 
-    /// The evidence that says whether the source of a history was reached meanwhile.
+    /// Finds evidence of scrape health during a history's window.
     async fn scrapes(&self, window: Window) -> Option<(EvidenceId, Query, Vec<Series>)> {
         let id = *self.closest(window.start, is_scrapes).first()?;
         let (query, series) = self.series(id).await?;
         query.window.overlaps(window).then_some((id, query, series))
     }
 
-    /// How many partitions nobody led at a time, as far as an answer of that time counts them.
+    /// The number of leaderless partitions, if a result from that time reports it.
     async fn leaderless(&self, at: Micros) -> Option<(EvidenceId, Number)> {
         let id = *self.closest(at, counts_leaderless).first()?;
         let (_, series) = self.series(id).await?;
@@ -286,7 +293,7 @@ impl<'a> Loader<'a> {
         found.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// The closest evidence of a kind that has a number for so many brokers.
+    /// The closest evidence of a kind with values for at least `brokers` brokers.
     async fn closest_signal(&self, at: Micros, wanted: fn(&Evidence) -> bool, brokers: usize) -> Option<PerBroker> {
         for id in self.closest(at, wanted).into_iter().take(TRIED) {
             if let Some(read) = self.per_broker(id, at).await.filter(|read| read.values.len() >= brokers) {
@@ -304,7 +311,7 @@ impl<'a> Loader<'a> {
     }
 }
 
-/// Whether nobody retracted a piece of evidence.
+/// Whether the evidence has not been retracted.
 fn is_active(state: &State, id: EvidenceId) -> bool {
     !state.fallen.contains_key(&id.into())
 }

@@ -1,7 +1,11 @@
-//! The incident rooms: states, the write path, the query path.
+//! Authorizes and executes commands, queries and analyses, independently of any transport.
 //!
-//! Write path: state (cached, plus what is new in the store) -> `may` -> `decide` -> append with the expected seq -> nudge.
-//! Query path: the same for `AskQuery`, which mints the evidence id; then the source's lane, the fetch, the reading, and `QueryAnswered`.
+//! A command loads the current state, passes `may` and `decide`, is appended at the expected
+//! sequence number, and notifies subscribers. A query starts as the command `AskQuery`, which
+//! allocates its evidence ID. It is then queued, fetched, parsed and recorded as `QueryAnswered`.
+//!
+//! Methods that take a session or an actor authorize it. Methods that take only a ledger or a state
+//! expect them to come from [`Engine::authorize_read`].
 
 mod access;
 pub mod auth;
@@ -9,42 +13,50 @@ mod backend;
 mod charts;
 mod clusters;
 mod compat;
+mod completion;
 pub mod csv;
+mod downloads;
 pub mod drawing;
 mod effects;
 mod entries;
 mod execute;
 mod feeds;
-mod house;
 pub mod ids;
+mod incident_cache;
 mod leadership;
 mod links;
 mod listing;
+mod metric_lookup;
 mod parsing;
 mod paste;
-mod people;
-mod picks;
 mod queue_map;
+mod readers;
 mod redact;
+mod refusal;
 mod results;
-mod rooms;
 mod runs;
 mod search;
+mod selection;
 mod setup;
+mod sign_in;
+mod startup;
+mod subscription;
 pub mod system_ledger;
-mod taking;
+mod upload;
 mod watch;
 mod zones;
 
 pub use charts::draw_all;
-pub use effects::{compared, series_of};
+pub use effects::{compare_windows, series_of};
 pub use execute::Executed;
-pub use redact::is_gone;
+pub use incident_cache::{CachedIncident, Tail};
+pub use redact::is_redacted;
 pub use results::raw_of;
-pub use rooms::{Room, Tail};
+pub use subscription::{LiveStatus, Subscription, SubscriptionEnd};
+pub use upload::{NewUpload, UploadError, UploadReceipt};
 
 use crate::auth::Auth;
-use crate::drawing::Drawings;
+use crate::drawing::ChartRenderer;
 use api::error::ApiError;
 use api::records::DemoPerson;
 use api::records::ResultView;
@@ -56,38 +68,38 @@ use std::sync::{Arc, OnceLock};
 use store::Ledgers;
 use store::bodies::Bodies;
 
-/// Everything a request can reach. Cheap to clone.
+#[doc(hidden)]
+pub use crate::compat::root::*;
+
+/// The entry point for all requests. Cheap to clone.
 #[derive(Clone)]
 pub struct Engine(Arc<Inner>);
 
-/// What an [`Engine`] is made of.
+/// The dependencies and settings of an [`Engine`].
 pub struct Parts {
     /// Ledgers and events.
     pub store: Arc<dyn Ledgers>,
-    /// Bodies of evidence.
+    /// The blob store for raw responses and files.
     pub bodies: Arc<dyn Bodies>,
-    /// People, sessions, links, tokens.
     pub auth: Auth,
-    /// Configured sources.
     pub sources: Sources,
-    /// The time.
     pub clock: Clock,
-    /// The build of the browser's code.
+    /// The build ID of the web assets.
     pub build: String,
-    /// The address people use, for links; without a trailing slash.
+    /// The base URL for links, without a trailing slash.
     pub public_url: String,
-    /// Visitors may be whoever they pick; loopback only.
+    /// Lets visitors act as any demo user. Safe only on loopback.
     pub demo: bool,
 }
 
 struct Inner {
     parts: Parts,
-    rooms: rooms::Rooms,
+    cache: incident_cache::IncidentCache,
     purge: redact::PurgeStatus,
     runs: runs::Runs,
     watches: watch::Watches,
-    drawings: Drawings,
     setup_link: setup::SetupLink,
+    renderer: ChartRenderer,
     demo_users: OnceLock<Vec<DemoPerson>>,
     results: parsing::ParseCache<Slug, ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
@@ -104,16 +116,16 @@ impl std::ops::Deref for Engine {
 }
 
 impl Engine {
-    /// Puts the parts together. Nothing is read yet: rooms are loaded when somebody enters.
+    /// Performs no I/O: incidents are loaded on first use.
     pub fn new(parts: Parts) -> Self {
         Self(Arc::new(Inner {
             parts,
-            rooms: rooms::Rooms::default(),
+            cache: incident_cache::IncidentCache::default(),
             purge: redact::PurgeStatus::default(),
             runs: runs::Runs::default(),
             watches: watch::Watches::default(),
-            drawings: Drawings::default(),
             setup_link: setup::SetupLink::default(),
+            renderer: ChartRenderer::default(),
             demo_users: OnceLock::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
@@ -131,7 +143,7 @@ impl Engine {
         self.0.demo_users.get().cloned().unwrap_or_default()
     }
 
-    /// The ledger at an address; `Missing` if there is none.
+    /// Resolves a slug; `Missing` if it is unknown.
     pub async fn ledger_at(&self, slug: &Slug) -> Result<LedgerId, ApiError> {
         self.store.find_ledger(slug).await.map_err(failed)?.ok_or(ApiError::Missing)
     }
@@ -143,7 +155,8 @@ impl Engine {
     }
 }
 
-/// A failure of the server itself: the reader gets a reference, the log gets the chain of causes.
+/// Logs an internal error with its causes, and returns an error that shows the user only a
+/// reference.
 pub fn failed(error: impl std::error::Error) -> ApiError {
     let reference = crate::ids::reference();
     let mut causes = error.to_string();

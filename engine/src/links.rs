@@ -1,6 +1,7 @@
 //! Join links: creating, listing, revoking and following them.
 
-use super::backend::{refused, signed_in};
+use super::backend::signed_in;
+use super::refusal::refuse;
 use super::{Engine, failed};
 use crate::auth::AuthError;
 use api::backend::Session;
@@ -21,7 +22,7 @@ impl Engine {
         let ledger = self.authorize_link_management(session, slug).await?;
         if role == Role::Coordinator || !(1..=MAX_LINK_HOURS).contains(&hours) {
             let why = format!("a link admits investigators, responders or readers, for 1 to {MAX_LINK_HOURS} hours");
-            return Err(refused("could not create the link", &why, "Choose another role or duration.").into());
+            return Err(refuse("could not create the link", &why, "Choose another role or duration."));
         }
         let issuer = &signed_in(session)?.actor.id;
         let requested = self.clock.now().plus_secs(i64::from(hours) * 3600);
@@ -51,7 +52,7 @@ impl Engine {
         let link = self.require_active_link(secret).await?;
         self.check_admits_guests(&link).await?;
         let guest = match self.auth.enter_by_link(secret, name, self.clock.now()).await {
-            Err(error @ AuthError::BadName { .. }) => return Err(refused(JOIN_FAILED, &error.to_string(), "Enter another name.").into()),
+            Err(error @ AuthError::BadName { .. }) => return Err(refuse(JOIN_FAILED, error.to_string(), "Enter another name.")),
             entered => entered.map_err(failed)?.ok_or_else(inactive_link)?,
         };
         let actor = Actor { id: guest.actor, nature: Nature::Person, via: Via::Link { role: guest.role } };
@@ -59,7 +60,8 @@ impl Engine {
         Ok((guest.cookie, link.slug))
     }
 
-    /// A link never changes an account's rights. An invitation to contribute makes it a member, as its first write would.
+    /// A link never changes an account's rights. An invitation to contribute makes it a member, as
+    /// its first write would.
     pub(super) async fn admit_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError> {
         let actor = &session.account().ok_or(ApiError::SignIn)?.actor;
         let link = self.require_active_link(secret).await?;
@@ -71,12 +73,13 @@ impl Engine {
         Ok(link.slug)
     }
 
-    /// Closing an incident suspends its links. One created afterwards, for example to review the post-mortem, works.
+    /// Closing an incident suspends its links. One created afterwards, for example to review the
+    /// post-mortem, works.
     async fn check_admits_guests(&self, link: &LinkRow) -> Result<(), ApiError> {
         let state = self.state(&link.ledger).await?;
         let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
         if closed.is_some_and(|(closed, _)| link.created_at().is_none_or(|created| created <= closed.at)) {
-            return Err(refused(JOIN_FAILED, "the incident is closed", "Ask the coordinator for a new link.").into());
+            return Err(refuse(JOIN_FAILED, "the incident is closed", "Ask the coordinator for a new link."));
         }
         Ok(())
     }
@@ -86,12 +89,12 @@ impl Engine {
     }
 
     async fn authorize_link_management(&self, session: &Session, slug: &Slug) -> Result<LedgerId, ApiError> {
-        let (ledger, state, _) = self.readable(session, slug).await?;
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeLink)?;
         Ok(ledger)
     }
 }
 
 fn inactive_link() -> ApiError {
-    refused(JOIN_FAILED, "the link is unknown, expired or revoked", "Ask the coordinator for a new link.").into()
+    refuse(JOIN_FAILED, "the link is unknown, expired or revoked", "Ask the coordinator for a new link.")
 }

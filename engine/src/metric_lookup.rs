@@ -1,19 +1,23 @@
 //! Shared steps of the pages that query a source for Kafka metrics.
 
 use super::Engine;
+use super::refusal::refuse;
 use api::error::ApiError;
 use api::records::RunForm;
 use evidence::reading::Reason;
 use ledger::id::StreamKey;
-use ledger::refusal::{Refusal, RefusalKind};
 use sources::LookupScope;
 
-/// Metric names are looked up this far before the window, so that an exporter that has stopped is still found.
+/// The operation named in refusals.
+pub(super) const QUERY_METRICS: &str = "query the metrics";
+/// Metric names are looked up this far before the window, so that an exporter that has stopped is
+/// still found.
 const NAME_LOOK_BACK_SECS: i64 = 86_400;
 
 impl Engine {
-    /// The names of the Kafka metrics in a scope. The caller has checked that the actor may query the source.
-    pub(super) async fn metric_names(&self, scope: LookupScope<'_>) -> Result<Vec<String>, ApiError> {
+    /// The names of the Kafka metrics in a scope. The caller has checked that the actor may query
+    /// the source.
+    pub(super) async fn list_metric_names(&self, scope: LookupScope<'_>) -> Result<Vec<String>, ApiError> {
         let names = self.sources.list_kafka_metrics(scope.looking_back(NAME_LOOK_BACK_SECS)).await;
         names.map_err(|reason| refuse_failed_lookup(scope.source, reason))
     }
@@ -21,10 +25,10 @@ impl Engine {
 
 pub(super) fn refuse_failed_lookup(source: &str, reason: Reason) -> ApiError {
     let why = [reason.what, reason.detail].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(": ");
-    refused(format!("{source} did not say which metrics it has: {why}"), &reason.todo)
+    refuse(QUERY_METRICS, format!("{source} did not say which metrics it has: {why}"), &reason.todo)
 }
 
-/// A run in PromQL from `from` to `to`, as a person would fill it in; an empty `step` is chosen by the window.
+/// Builds the form for a PromQL query. An empty `step` is derived from the window.
 pub(super) fn promql_run(stream: StreamKey, text: String, from: String, to: String, step: String) -> RunForm {
     RunForm {
         stream,
@@ -41,9 +45,4 @@ pub(super) fn promql_run(stream: StreamKey, text: String, from: String, to: Stri
         control_of: None,
         expects: None,
     }
-}
-
-/// Why a reading was not taken, and what to do.
-pub(super) fn refused(why: String, todo: &str) -> ApiError {
-    Refusal { kind: RefusalKind::Invalid, what: "take the reading".to_owned(), why, todo: todo.to_owned() }.into()
 }

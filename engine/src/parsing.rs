@@ -1,4 +1,5 @@
-//! Bounds the memory spent on stored bodies: few are parsed at a time, and the small results are cached.
+//! Bounds the memory spent on stored bodies: few are parsed at a time, and the small results are
+//! cached.
 
 use super::failed;
 use api::error::ApiError;
@@ -45,7 +46,8 @@ pub(super) async fn parse_body<T: Send + 'static>(
 struct Key<P> {
     ledger: LedgerId,
     evidence: EvidenceId,
-    /// Only a redaction changes answered evidence. Counting them also retires a value whose parse overlapped with one.
+    /// Only a redaction changes answered evidence. Counting them also retires a value whose parse
+    /// overlapped with one.
     redactions: usize,
     parameters: P,
 }

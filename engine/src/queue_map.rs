@@ -4,9 +4,9 @@ mod clients;
 mod loader;
 mod take;
 
-use super::clusters::of_others;
+use super::clusters::find_other_clusters;
 use super::leadership::{Stalled, dumps_near, stalls_in};
-use super::picks::{unreadable, words_of};
+use super::selection::{format_label, invalid_parameter};
 use api::error::ApiError;
 use api::records::{Choice, QueueMapAsk, QueueMapPage};
 use clients::may_be_client_latency;
@@ -25,7 +25,8 @@ const PAGE: &str = "queue map";
 /// The most results offered as client latency.
 const MAX_CLIENT_CHOICES: usize = 40;
 
-/// Builds the page. Windows that `ask` leaves open are chosen here and reported in the page's own `ask`.
+/// Builds the page. Windows that `ask` leaves open are chosen here and reported in the page's own
+/// `ask`.
 pub(super) async fn page(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, ask: QueueMapAsk) -> Result<QueueMapPage, ApiError> {
     let loader = Loader { bodies, ledger, state };
     let candidates = loader.list_candidates();
@@ -42,7 +43,7 @@ pub(super) async fn page(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, 
     let broker = Some(page.ask.broker.trim()).filter(|broker| !broker.is_empty());
     let Some(map) = queue_map(broker, &incident.metrics, healthy.map(|healthy| &healthy.metrics), client.as_ref()) else {
         return match broker {
-            Some(broker) => Err(unreadable("the broker", PAGE, &format!("{} has no timer of \"{broker}\"", incident.id))),
+            Some(broker) => Err(invalid_parameter("the broker", PAGE, &format!("{} has no timer of \"{broker}\"", incident.id))),
             None => Ok(QueueMapPage { about: format!("Not enough data. No broker has samples in {}.", incident.window.text()), ..page }),
         };
     };
@@ -52,7 +53,7 @@ pub(super) async fn page(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, 
 }
 
 fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapAsk) -> QueueMapPage {
-    let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: words_of(record) };
+    let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     QueueMapPage {
         ask,
         readings: candidates.iter().filter_map(|candidate| state.evidence.get(&candidate.id)).map(choice).collect(),
@@ -112,7 +113,7 @@ async fn add_related_items(page: &mut QueueMapPage, loader: &Loader<'_>, inciden
 async fn describe_other_stalls(loader: &Loader<'_>, incident: &Loaded) -> Option<(EvidenceId, String)> {
     let Loader { bodies, ledger, state } = *loader;
     let always = Window { start: Micros(0), end: Micros(i64::MAX) };
-    let Stalled { id, stalls, .. } = stalls_in(bodies, ledger, state, &of_others(state, incident.id), always).await?;
+    let Stalled { id, stalls, .. } = stalls_in(bodies, ledger, state, &find_other_clusters(state, incident.id), always).await?;
     let others: Vec<Stall> = stalls.into_iter().filter(|stall| !stall.window.overlaps(incident.window)).collect();
     (!others.is_empty()).then(|| (id, stalls_sentence(&others)))
 }
@@ -122,8 +123,8 @@ fn find_filed_questions(state: &State, checks: &[Check]) -> Vec<(String, Questio
     checks.iter().filter_map(find).collect()
 }
 
-/// The default stream for a manual check: the one named after dumps if dumps are needed, otherwise a stream without a source, preferring the
-/// last to have received a file.
+/// The default stream for a manual check: the one named after dumps if dumps are needed, otherwise
+/// a stream without a source, preferring the last to have received a file.
 fn choose_manual_stream(state: &State, checks: &[Check]) -> Option<StreamKey> {
     let needs_dumps = checks.iter().any(|check| check.ask.contains("thread dumps"));
     let for_dumps = state.streams.iter().find(|stream| needs_dumps && stream.name.to_lowercase().contains("dump"));

@@ -1,17 +1,17 @@
-//! What an answer holds, read again from its body: the table under a chart, the chart, the lines.
+//! Builds the preview of a query result or file from its stored body.
 
-use super::charts::{Understood, understood};
 use super::parsing::parse_body;
-use super::redact::is_gone;
+use super::readers::TextFile;
+use super::redact::is_redacted;
 use super::{Engine, failed};
 use api::error::ApiError;
 use api::records::{Holds, ResultView, SeriesRow};
 use charts::{has_chart, telling_names};
 use evidence::dsl::bucket_secs;
-use evidence::kafka::{led_alone, requests_sentence, stages_table};
+use evidence::kafka::led_alone;
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
-use evidence::reading::{Cell, Column, ColumnRole, Data, Line, Reading, Series, Table, Total};
+use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table};
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
@@ -19,21 +19,20 @@ use ledger::state::{Evidence, Progress, State, What};
 use sources::read_answer;
 use std::collections::BTreeSet;
 
-/// Rows of a table that a page shows; the whole is behind "raw".
-const ROWS: usize = 200;
-/// Series whose values are shown side by side at most.
-const SIDE_BY_SIDE: usize = 8;
-/// Times at which they are shown at most; the file has them all.
-const TIMES: usize = 30;
-/// Bytes of the raw answer that a page shows.
-const RAW_HEAD: usize = 4096;
+/// Rows in a preview. Downloads are complete.
+pub(super) const MAX_PREVIEW_ROWS: usize = 200;
+/// Results with more series get no table of values by time.
+const MAX_PIVOT_SERIES: usize = 8;
+/// Rows in the table of values by time.
+const MAX_PIVOT_ROWS: usize = 30;
+const RAW_PREVIEW_BYTES: usize = 4096;
 
 impl Engine {
-    /// What an evidence's answer holds, cut to what a page shows.
+    /// Builds the preview of a piece of evidence.
     pub async fn result(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, slug: &str) -> Result<ResultView, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?.clone();
         let raw = raw_of(&record).cloned();
-        if raw.as_ref().is_some_and(|raw| is_gone(state, &raw.body)) {
+        if raw.as_ref().is_some_and(|raw| is_redacted(state, &raw.body)) {
             let holds = Holds::TakenOut;
             return Ok(ResultView {
                 evidence,
@@ -51,11 +50,11 @@ impl Engine {
             What::Material { .. } => None,
         };
         let (curl, link_out) = shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
-        let picture = format!("/i/{slug}/{evidence}/raw");
-        let Some(raw) = raw else { return Ok(ResultView { curl, link_out, ..parse_result(&record, &[], picture) }) };
+        let image_url = format!("/i/{slug}/{evidence}/raw");
+        let Some(raw) = raw else { return Ok(ResultView { curl, link_out, ..parse_result(&record, &[], image_url) }) };
         let parse = async {
             let sha256 = Some(self.bodies.facts(ledger, &raw.body).await.map_err(failed)?.sha256);
-            let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| parse_result(&record, bytes, picture)).await?;
+            let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| parse_result(&record, bytes, image_url)).await?;
             Ok(ResultView { curl, link_out, sha256, ..view })
         };
         self.0.results.get_or_parse(ledger, state, evidence, Slug(slug.to_owned()), parse).await
@@ -63,29 +62,20 @@ impl Engine {
 }
 
 /// Fills in the parts of a result that come from its body.
-fn parse_result(record: &Evidence, bytes: &[u8], picture: String) -> ResultView {
-    let mut lines = Vec::new();
-    let content = match record.what {
-        What::Run(_) => None,
-        What::Material { .. } if is_empty_request_log(record, bytes) => Some(Understood::Requests(Vec::new())),
-        What::Material { .. } => understood(bytes, record.recorded.at, |entry| {
-            if lines.len() < ROWS {
-                lines.push(entry.to_line());
-            }
-        }),
+fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultView {
+    let parsed = TextFile::new(record, bytes).and_then(|file| file.parse());
+    let sentence = parsed.as_ref().map_or_else(String::new, |parsed| parsed.summarize());
+    let holds = match &record.what {
+        What::Run(_) => preview_response(record, bytes),
+        What::Material { raw: None, .. } => Holds::Nothing,
+        What::Material { material: Material::Picture { .. }, .. } => Holds::Picture { address: image_url },
+        What::Material { .. } => parsed.map_or(Holds::Text, |parsed| parsed.preview()),
     };
-    let holds = holds_of(record, bytes, picture, content.as_ref(), lines);
-    let sentence = match content {
-        Some(Understood::Leadership(leadership)) => leadership.describe(),
-        Some(Understood::Requests(requests)) => requests_sentence(&requests),
-        Some(Understood::Entries(overview)) => overview.describe(),
-        None => String::new(),
-    };
-    let (raw_head, raw_bytes) = (text_head(bytes, RAW_HEAD), bytes.len() as u64);
+    let (raw_head, raw_bytes) = (text_head(bytes, RAW_PREVIEW_BYTES), bytes.len() as u64);
     ResultView { evidence: record.id, holds, sentence, raw_head, raw_bytes, curl: None, link_out: None, sha256: None }
 }
 
-/// The bytes of a piece of evidence, if it has any.
+/// The reference to the evidence's stored body, if it has one.
 pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
     match &evidence.what {
         What::Run(run) => match &run.progress {
@@ -96,40 +86,28 @@ pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
     }
 }
 
-/// What a run's answer says, read again from its bytes.
-pub(super) fn reading_of<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
+/// Parses a stored response; `None` unless the evidence is an answered query.
+pub(super) fn parse_response<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
     let What::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
     Some((&run.query, read_answer(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
 }
 
-fn holds_of(record: &Evidence, bytes: &[u8], picture: String, said: Option<&Understood>, lines: Vec<Line>) -> Holds {
-    if let What::Material { material, raw, .. } = &record.what {
-        return match (material, raw, said) {
-            (Material::Picture { .. }, Some(_), _) => Holds::Picture { address: picture },
-            (_, Some(_), Some(Understood::Entries(overview))) => {
-                Holds::Lines { lines, total: Total::Exact(overview.count as u64), zoned: overview.zoned }
-            }
-            (_, Some(_), Some(Understood::Leadership(leadership))) => table_of(leadership.table(), true),
-            (_, Some(_), Some(Understood::Requests(requests))) => table_of(stages_table(requests), false),
-            (_, Some(_), None) => Holds::Text,
-            (_, None, _) => Holds::Nothing,
-        };
-    }
-    let Some((query, mut reading)) = reading_of(record, bytes) else { return Holds::Nothing };
+fn preview_response(record: &Evidence, bytes: &[u8]) -> Holds {
+    let Some((query, mut reading)) = parse_response(record, bytes) else { return Holds::Nothing };
     let total = reading.data.counts().0;
     let rows: Vec<SeriesRow> = match &reading.data {
-        Data::Series { series } => series.iter().take(ROWS).map(|one| series_row(one, query)).collect(),
+        Data::Series { series } => series.iter().take(MAX_PREVIEW_ROWS).map(|one| series_row(one, query)).collect(),
         _ => Vec::new(),
     };
-    // From here on it is what the chart draws, which can be less than the answer has.
+    // The rest describes the chart, which may show only part of the result.
     led_alone(&mut reading, query.ask.text());
     let chart = has_chart(&reading.data);
     match reading.data {
         Data::Nothing => Holds::Nothing,
         Data::Series { series } => {
-            let (by_time, times) = by_time(&series);
+            let (by_time, times) = pivot_by_time(&series);
             Holds::Series { rows, total, chart, by_time, times }
         }
         Data::Table(mut table) => {
@@ -148,17 +126,14 @@ fn holds_of(record: &Evidence, bytes: &[u8], picture: String, said: Option<&Unde
 
 /// Also frees the spare capacity, which the cache would not count.
 fn keep_first_rows<T>(rows: &mut Vec<T>) {
-    rows.truncate(ROWS);
+    rows.truncate(MAX_PREVIEW_ROWS);
     rows.shrink_to_fit();
 }
 
-fn table_of(table: Table, chart: bool) -> Holds {
-    Holds::Table { total: table.rows.len() as u64, table, chart }
-}
-
-/// The values of few series side by side, at times evenly spread up to the newest, and how many times there are in all.
-fn by_time(series: &[Series]) -> (Option<Table>, u64) {
-    if series.len() > SIDE_BY_SIDE {
+/// Builds a table with one column per series, at evenly spaced times ending with the newest. Also
+/// returns the total number of timestamps.
+fn pivot_by_time(series: &[Series]) -> (Option<Table>, u64) {
+    if series.len() > MAX_PIVOT_SERIES {
         return (None, 0);
     }
     let times: BTreeSet<Micros> = series.iter().flat_map(|one| &one.points).map(|point| point.at).collect();
@@ -166,14 +141,14 @@ fn by_time(series: &[Series]) -> (Option<Table>, u64) {
         return (None, 0);
     }
     let value = |one: &Series, at: Micros| {
-        let place = one.points.binary_search_by_key(&at, |point| point.at).ok()?;
-        one.points.get(place).map(|point| Cell::Number(point.value.clone()))
+        let index = one.points.binary_search_by_key(&at, |point| point.at).ok()?;
+        one.points.get(index).map(|point| Cell::Number(point.value.clone()))
     };
     let row = |at: &Micros| {
         let values = series.iter().map(|one| value(one, *at).unwrap_or(Cell::None));
         std::iter::once(Cell::Time(*at)).chain(values).collect()
     };
-    let mut rows: Vec<Vec<Cell>> = times.iter().rev().step_by(times.len().div_ceil(TIMES)).map(row).collect();
+    let mut rows: Vec<Vec<Cell>> = times.iter().rev().step_by(times.len().div_ceil(MAX_PIVOT_ROWS)).map(row).collect();
     rows.reverse();
     let names = telling_names(series).into_iter().map(|name| Column::new(name, ColumnRole::Value));
     let columns = std::iter::once(Column::new("time", ColumnRole::Key)).chain(names).collect();
@@ -196,7 +171,7 @@ fn series_row(series: &Series, query: &Query) -> SeriesRow {
     }
 }
 
-/// The seconds between the points that were asked for, where they are a fixed number.
+/// The query's step in seconds, if it is fixed.
 pub(super) fn step_of(query: &Query) -> Option<u32> {
     match &query.ask {
         Ask::PromqlRange { step_secs, .. } => Some(*step_secs),
@@ -205,14 +180,7 @@ pub(super) fn step_of(query: &Query) -> Option<u32> {
     }
 }
 
-/// Whether a file without a line is a request log of Kafka, by its name: what is not in it says something of its level, not of requests.
-fn is_empty_request_log(record: &Evidence, bytes: &[u8]) -> bool {
-    let What::Material { title, material, raw: Some(_) } = &record.what else { return false };
-    let file = if let Material::File { name } = material { name.as_str() } else { "" };
-    bytes.trim_ascii().is_empty() && [title.as_str(), file].iter().any(|name| name.contains("request") && name.contains("log"))
-}
-
-/// The first bytes as text, cut where a character ends.
+/// Decodes the first `limit` bytes, dropping a truncated last character.
 fn text_head(bytes: &[u8], limit: usize) -> String {
     let head = bytes.get(..limit).unwrap_or(bytes);
     let text = String::from_utf8_lossy(head);
@@ -226,12 +194,12 @@ mod tests {
     use evidence::reading::Point;
 
     #[test]
-    fn values_stand_side_by_side_at_times_up_to_the_newest_and_a_gap_has_none() {
+    fn the_pivot_ends_at_the_newest_time_and_leaves_gaps_empty() {
         let series = |pod: &str, from: i64| {
             let point = |minute: i64| Point { at: Micros::from_secs(60 * minute), value: Number::count(minute.unsigned_abs()) };
             Series::new(vec![("pod".to_owned(), pod.to_owned())], (from..=100).map(point).collect(), 0)
         };
-        let (table, times) = by_time(&[series("a", 1), series("b", 90)]);
+        let (table, times) = pivot_by_time(&[series("a", 1), series("b", 90)]);
         let table = table.unwrap();
         let names: Vec<&str> = table.columns.iter().map(|column| column.name.as_str()).collect();
         // Every fourth of 100 minutes.

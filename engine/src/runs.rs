@@ -1,7 +1,9 @@
-//! The query path: a form becomes an absolute query, the query a record, the record a run in its source's lane.
+//! Runs queries: resolves the form, records the query, queues it at its source and records the
+//! result.
 
 use super::execute::Executed;
-use super::feeds::TakeOver;
+use super::feeds::PendingImport;
+use super::refusal::refuse;
 use super::{Engine, failed};
 use api::error::ApiError;
 use api::plan::{Step, plan};
@@ -22,26 +24,27 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// How long after a failed attempt an answer is written again; doubled each time.
-const FIRST_PAUSE: Duration = Duration::from_millis(250);
-/// The longest such pause: short enough for another attempt while the server shuts down.
-const LONGEST_PAUSE: Duration = Duration::from_secs(10);
+const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
+/// Delay before retrying a failed write of a result. Doubles with each attempt.
+const FIRST_RETRY_DELAY: Duration = Duration::from_millis(250);
+/// Short enough for another attempt during shutdown.
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// The runs of this process, so that they can be stopped.
 #[derive(Default)]
 pub(super) struct Runs {
-    /// Locked for moments only, never across an await.
+    /// Never held across an await.
     open: Mutex<HashMap<(LedgerId, EvidenceId), OpenRun>>,
-    /// The runs themselves, so that the end can wait for them.
+    /// Lets shutdown wait for the runs.
     tasks: TaskTracker,
 }
 
-/// A run whose end is not on record yet.
+/// A run whose outcome is not recorded yet.
 struct OpenRun {
     source: String,
     stream: StreamKey,
     cancel: CancellationToken,
-    /// Since when it has been over and could not be written.
+    /// When saving the outcome first failed.
     unsaved: Option<Micros>,
 }
 
@@ -50,11 +53,11 @@ impl Runs {
         self.open.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The runs of a source whose answers could not be written yet, as the line of that source shows them.
+    /// Lists a source's finished but unsaved runs as queue entries.
     pub fn unsaved(&self, ledger: &LedgerId, slug: &Slug, source: &str) -> Vec<Waiting> {
         let open = self.open();
-        let own = open.iter().filter(|((of, _), run)| of == ledger && run.source == source);
-        let shown = |((_, evidence), run): (&(LedgerId, EvidenceId), &OpenRun)| {
+        let own = open.iter().filter(|((run_ledger, _), run)| run_ledger == ledger && run.source == source);
+        let to_queue_entry = |((_, evidence), run): (&(LedgerId, EvidenceId), &OpenRun)| {
             Some(Waiting {
                 slug: slug.clone(),
                 evidence: *evidence,
@@ -64,12 +67,11 @@ impl Runs {
                 unsaved: true,
             })
         };
-        own.filter_map(shown).collect()
+        own.filter_map(to_queue_entry).collect()
     }
 }
 
-/// A query that is about to be asked.
-pub(super) struct Asking {
+pub(super) struct QueryRequest {
     pub stream: StreamKey,
     pub source: String,
     pub query: Query,
@@ -77,12 +79,13 @@ pub(super) struct Asking {
     pub rerun_of: Option<EvidenceId>,
     pub control_of: Option<EvidenceId>,
     pub expects: Option<Expecting>,
-    /// What is done with the answer.
-    pub then: Option<TakeOver>,
+    /// Runs once the outcome is recorded.
+    pub then: Option<PendingImport>,
 }
 
 impl Engine {
-    /// Puts a query in its source's line, or says why not and what would pass.
+    /// Queues a query. If it violates the source's policy, returns the reason and permitted
+    /// alternatives.
     pub async fn run(
         &self,
         actor: &Actor,
@@ -91,22 +94,22 @@ impl Engine {
         form: RunForm,
     ) -> Result<RunStarted, ApiError> {
         let source = source_of(state, &form.stream)?;
-        let query = self.query_of(&form, &source)?;
+        let query = self.resolve_query(&form, &source)?;
         let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
-        let asking = Asking { stream, source, query, question, rerun_of, control_of, expects, then: None };
-        self.put_in_line(actor, (ledger, state), command_id, asking).await
+        let query_request = QueryRequest { stream, source, query, question, rerun_of, control_of, expects, then: None };
+        self.enqueue(actor, (ledger, state), command_id, query_request).await
     }
 
-    /// The same for a query that is absolute already.
-    pub(super) async fn put_in_line(
+    /// Like [`run`](Self::run), for a query that is already resolved.
+    pub(super) async fn enqueue(
         &self,
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
-        asking: Asking,
+        query_request: QueryRequest,
     ) -> Result<RunStarted, ApiError> {
-        let Asking { stream, source, query, question, rerun_of, control_of, expects, then } = asking;
-        let policy = self.card(&source)?.policy.iter().map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ");
+        let QueryRequest { stream, source, query, question, rerun_of, control_of, expects, then } = query_request;
+        let policy = self.find_source(&source)?.policy.iter().map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ");
         let ask = Command::AskQuery {
             stream: stream.clone(),
             source: source.clone(),
@@ -117,7 +120,7 @@ impl Engine {
             control_of,
             expects,
         };
-        // Rights come before advice: who may not ask learns nothing of the source's limits.
+        // Authorize first, because a policy refusal reveals the source's limits.
         may(state, actor, Act::Write(&ask))?;
         if let Some(not_sent) = self.find_refusal(&source, &query).await? {
             let reason = not_sent.reason.clone();
@@ -126,8 +129,8 @@ impl Engine {
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let Executed { made, repeated } = self.execute(actor, ledger, command_id, &ask).await?;
-        let minted = made.ids.iter().find_map(|id| if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None });
-        let evidence = minted.ok_or_else(|| failed(std::io::Error::other("an accepted query made no evidence id")))?;
+        let created = made.ids.iter().find_map(|id| if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None });
+        let evidence = created.ok_or_else(|| failed(std::io::Error::other("an accepted query made no evidence id")))?;
         if !repeated {
             let request = AskRequest {
                 source,
@@ -142,15 +145,16 @@ impl Engine {
         Ok(RunStarted::InLine { evidence, query })
     }
 
-    /// Checks a query against its source's policy. This parses the query, so it runs on a blocking thread.
+    /// Checks a query against its source's policy. This parses the query, so it runs on a blocking
+    /// thread.
     pub(super) async fn find_refusal(&self, source: &str, query: &Query) -> Result<Option<NotSent>, ApiError> {
         let (sources, source, query) = (self.sources.clone(), source.to_owned(), query.clone());
         tokio::task::spawn_blocking(move || sources.check(&source, &query).err()).await.map_err(failed)
     }
 
-    /// Stops a run. One that this process does not know has ended already, or is ended here.
+    /// Records a cancellation, and aborts the run if it belongs to this process.
     pub async fn cancel(&self, actor: &Actor, ledger: &LedgerId, command_id: &CommandId, evidence: EvidenceId) -> Result<(), ApiError> {
-        // Recorded first: whatever the source still says is late, and said so.
+        // Record first, so that a response that still arrives is marked as late.
         self.execute(actor, ledger, command_id, &Command::CancelQuery { evidence }).await?;
         if let Some(run) = self.0.runs.open().get(&(ledger.clone(), evidence)) {
             run.cancel.cancel();
@@ -158,7 +162,7 @@ impl Engine {
         Ok(())
     }
 
-    fn start(&self, evidence: EvidenceId, request: AskRequest, then: Option<TakeOver>) {
+    fn start(&self, evidence: EvidenceId, request: AskRequest, then: Option<PendingImport>) {
         let key = (request.ledger.clone(), evidence);
         let cancel = CancellationToken::new();
         let run = OpenRun { source: request.source.clone(), stream: request.stream.clone(), cancel: cancel.clone(), unsaved: None };
@@ -192,27 +196,27 @@ impl Engine {
             engine.record_end(&key, &command).await;
             engine.0.runs.open().remove(&key);
             if let Some(then) = then {
-                then.carry_out(&engine, &key.0, evidence).await;
+                then.run(&engine, &key.0, evidence).await;
             }
         });
     }
 
-    /// Writes how a run ended. A store that fails, on a full disk for example, must not cost the answer: it is tried until it is written,
-    /// and the page says so meanwhile. Others can write between the attempts.
+    /// Records a run's outcome, retrying until it succeeds so that a full disk loses no result.
+    /// Meanwhile the run is shown as unsaved and other writes proceed.
     async fn record_end(&self, key: &(LedgerId, EvidenceId), command: &SystemCommand) {
         let (ledger, evidence) = key;
-        let mut pause = FIRST_PAUSE;
+        let mut delay = FIRST_RETRY_DELAY;
         while let Err(error) = self.record(ledger, command).await {
-            tracing::error!(%ledger, %evidence, %error, ?pause, "the end of a run could not be written; trying again after a pause");
+            tracing::error!(%ledger, %evidence, %error, ?delay, "the end of a run could not be written; trying again after a pause");
             if let Some(run) = self.0.runs.open().get_mut(key) {
                 run.unsaved.get_or_insert(self.clock.now());
             }
-            tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(LONGEST_PAUSE);
+            tokio::time::sleep(delay).await;
+            delay = (delay * 2).min(MAX_RETRY_DELAY);
         }
     }
 
-    /// Ends what an earlier process left open: its runs died with it.
+    /// Ends the runs that a previous process left pending.
     pub(super) fn end_orphans(&self, ledger: &LedgerId, state: &State) {
         let open = self.0.runs.open();
         let pending = |evidence: &&Arc<Evidence>| matches!(&evidence.what, What::Run(run) if run.progress == Progress::Pending);
@@ -225,12 +229,12 @@ impl Engine {
         }
     }
 
-    /// Runs that wait or are under way in this process.
+    /// The number of queued and running queries in this process.
     pub fn open_runs(&self) -> usize {
         self.0.runs.open().len()
     }
 
-    /// Waits until every run has been recorded, or the time is over.
+    /// Waits until every run is recorded, for at most `limit`.
     pub async fn wait_for_runs(&self, limit: Duration) {
         self.0.runs.tasks.close();
         if tokio::time::timeout(limit, self.0.runs.tasks.wait()).await.is_err() {
@@ -238,25 +242,26 @@ impl Engine {
         }
     }
 
-    pub(super) fn card(&self, source: &str) -> Result<SourceCard, ApiError> {
+    pub(super) fn find_source(&self, source: &str) -> Result<SourceCard, ApiError> {
         self.sources.cards().into_iter().find(|card| card.name == source).ok_or_else(|| no_source(source))
     }
 
-    /// Makes a form absolute. Nothing is changed silently: what comes out is what is shown and recorded.
-    pub(super) fn query_of(&self, form: &RunForm, source: &str) -> Result<Query, ApiError> {
+    /// Resolves relative times and defaults. The result is exactly the query that is shown and
+    /// recorded.
+    pub(super) fn resolve_query(&self, form: &RunForm, source: &str) -> Result<Query, ApiError> {
         let now = self.clock.now();
-        let card = self.card(source)?;
-        // The very code that made the sentence in the form.
+        let card = self.find_source(source)?;
+        // The form's preview uses the same function.
         let plan = plan(&form.language, &form.from, &form.to, &form.step, now, card.max_points)
-            .map_err(|error| invalid("read the window and the step", &error.to_string()))?;
+            .map_err(|error| refuse("read the window and the step", error.to_string(), CORRECT_AND_RETRY))?;
         let text = form.text.clone();
         if text.trim().is_empty() {
-            return Err(invalid("run the query", "it is empty"));
+            return Err(refuse("run the query", "it is empty", CORRECT_AND_RETRY));
         }
         let index = if form.index.trim().is_empty() { card.index.clone() } else { form.index.trim().to_owned() };
         let time_field = match form.time_field.trim() {
             "" => card.time_field.clone(),
-            // As pasted: the body speaks for itself.
+            // Send the body as pasted, without adding a time filter.
             "-" => String::new(),
             own => own.to_owned(),
         };
@@ -269,12 +274,16 @@ impl Engine {
             (SourceKind::Search, "lucene") => {
                 let size = match form.size.trim() {
                     "" => 20,
-                    size => size.parse().map_err(|_| invalid("read the number of lines", &format!("\"{size}\" is not a number")))?,
+                    size => size
+                        .parse()
+                        .map_err(|_| refuse("read the number of lines", format!("\"{size}\" is not a number"), CORRECT_AND_RETRY))?,
                 };
                 Ask::QueryString { index, text, time_field, size }
             }
             (SourceKind::Search, "esql") => Ask::Esql { text, time_field },
-            (_, language) => return Err(invalid("run the query", &format!("{source} does not take the language \"{language}\""))),
+            (_, language) => {
+                return Err(refuse("run the query", format!("{source} does not support the language \"{language}\""), CORRECT_AND_RETRY));
+            }
         };
         Ok(Query { ask, window: plan.window })
     }
@@ -285,7 +294,10 @@ pub(super) fn source_of(state: &State, stream: &StreamKey) -> Result<String, Api
         let todo = "Choose one of the incident's streams.".to_owned();
         Refusal { kind: RefusalKind::Missing, what: "run the query".to_owned(), why: format!("there is no stream {stream}"), todo }
     })?;
-    stream.source.clone().ok_or_else(|| invalid("run the query", &format!("the stream {} has no source to ask", stream.name)))
+    stream
+        .source
+        .clone()
+        .ok_or_else(|| refuse("run the query", format!("the stream {} has no source to query", stream.name), CORRECT_AND_RETRY))
 }
 
 fn no_source(source: &str) -> ApiError {
@@ -293,12 +305,7 @@ fn no_source(source: &str) -> ApiError {
         kind: RefusalKind::Missing,
         what: "run the query".to_owned(),
         why: format!("the source {source} is not configured on this server"),
-        todo: "Ask whoever runs this server to add it to the configuration file.".to_owned(),
+        todo: "Ask the server's administrator to add it to the configuration file.".to_owned(),
     };
     refusal.into()
-}
-
-fn invalid(what: &str, why: &str) -> ApiError {
-    let todo = "Correct it and run again; nothing was sent.".to_owned();
-    Refusal { kind: RefusalKind::Invalid, what: what.to_owned(), why: why.to_owned(), todo }.into()
 }

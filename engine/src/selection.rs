@@ -1,31 +1,31 @@
-//! Choosing among the evidence of an incident: what pages that are made of evidence share.
+//! Evidence selection shared by the analysis pages.
 
-use super::results::reading_of;
+use super::refusal::refuse;
+use super::results::parse_response;
 use api::error::ApiError;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Outcome, Series};
 use ledger::id::EvidenceId;
-use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{Evidence, Progress, What};
 
-/// The query and the number of series of an answered run in PromQL.
+/// The query and series count of a PromQL run that returned data.
 pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
     let What::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
-    let asked = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
-    let told = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero) && answered.raw.is_some();
-    (asked && told).then_some((&run.query, answered.summary.series))
+    let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
+    let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero) && answered.raw.is_some();
+    (is_promql && has_data).then_some((&run.query, answered.summary.series))
 }
 
-/// The query and all series of an answer: a large cluster has one for each of tens of thousands of partitions.
+/// Parses all series without a limit: a large cluster has tens of thousands, one per partition.
 pub(super) fn series_of(record: &Evidence, bytes: &[u8]) -> Option<(Query, Vec<Series>)> {
-    let (query, reading) = reading_of(record, bytes)?;
+    let (query, reading) = parse_response(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some((query.clone(), series))
 }
 
-/// What a choice of evidence reads as.
-pub(super) fn words_of(record: &Evidence) -> String {
+/// The label of a piece of evidence in a selection list.
+pub(super) fn format_label(record: &Evidence) -> String {
     match &record.what {
         What::Material { title, .. } => format!("{}: {title}", record.id),
         What::Run(run) => {
@@ -38,19 +38,18 @@ pub(super) fn words_of(record: &Evidence) -> String {
     }
 }
 
-/// The evidence that a page's address names; none if it names none.
-pub(super) fn named(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiError> {
+/// Parses a URL parameter; `None` if it is empty.
+pub(super) fn parse_evidence_id(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiError> {
     match text.trim() {
         "" => Ok(None),
         text => {
             let why = || format!("\"{text}\" is not an evidence ID (example: E-17)");
-            text.parse().map(Some).map_err(|_| unreadable("the evidence", page, &why()))
+            text.parse().map(Some).map_err(|_| invalid_parameter("the evidence", page, &why()))
         }
     }
 }
 
-/// What of a page's address can't be read, and why.
-pub(super) fn unreadable(what: &str, page: &str, why: &str) -> ApiError {
-    let todo = "Change the selection.".to_owned();
-    Refusal { kind: RefusalKind::Invalid, what: format!("read {what} of the {page} page"), why: why.to_owned(), todo }.into()
+/// The error for an invalid URL parameter of an analysis page.
+pub(super) fn invalid_parameter(what: &str, page: &str, why: &str) -> ApiError {
+    refuse(format!("read {what} of the {page} page"), why, "Change the selection.")
 }

@@ -1,7 +1,7 @@
 //! Creates the first administrator through a one-time link.
 
 use crate::auth::{AuthError, NewPerson};
-use crate::backend::refused;
+use crate::refusal::refuse;
 use crate::{Engine, failed, ids, system_ledger};
 use api::error::ApiError;
 use ledger::house::HouseEvent;
@@ -30,17 +30,15 @@ impl Engine {
         // Held until the account exists, so that concurrent requests cannot both succeed.
         let expected = self.0.setup_link.0.lock().await;
         if *expected != Some(Sha256::digest(secret).into()) || self.auth.has_accounts().await.map_err(failed)? {
-            return Err(
-                refused(ACTION, "this setup link is no longer valid", "Sign in, or use the link that the server printed last.").into()
-            );
+            return Err(refuse(ACTION, "this setup link is no longer valid", "Sign in, or use the link that the server printed last."));
         }
         let now = self.clock.now();
         let created = self.auth.add_person(NewPerson { name, admin: true, agent: false }, password, now).await;
         let actor = created.map_err(|error| match error {
             AuthError::Store(_) | AuthError::Random(_) => failed(error),
-            _ => refused(ACTION, &error.to_string(), "Correct it and try again.").into(),
+            _ => refuse(ACTION, error.to_string(), "Correct it and try again."),
         })?;
-        system_ledger::note(self.store.as_ref(), now, &HouseEvent::PersonAdded { actor: actor.clone() }).await.map_err(failed)?;
+        system_ledger::append(self.store.as_ref(), now, &HouseEvent::PersonAdded { actor: actor.clone() }).await.map_err(failed)?;
         self.auth.session_for(&actor, now).await.map_err(failed)
     }
 }

@@ -1,22 +1,20 @@
 //! Signing in: by password, and in the demo by picking a person.
 
-use super::backend::refused;
+use super::refusal::refuse;
 use super::{Engine, failed};
 use crate::auth::SignIn;
 use api::error::ApiError;
 
 impl Engine {
-    /// Checks a password and begins a session; answers the cookie's value.
+    /// Verifies a password and returns the session cookie's value.
     pub(super) async fn sign_in_person(&self, name: &str, password: &str) -> Result<String, ApiError> {
         match self.auth.sign_in(name, password, self.clock.now()).await.map_err(failed)? {
             SignIn::Yes { cookie } => Ok(cookie),
-            SignIn::No => {
-                Err(refused("sign in", "name and password do not fit", "Check both. `inquest user add` makes an account.").into())
-            }
+            SignIn::No => Err(refuse("sign in", "the name or password is incorrect", "Check both. `inquest user add` creates an account.")),
         }
     }
 
-    /// Only in the demo: begins a session as one of its people.
+    /// Opens a session as a demo user; `Missing` outside demo mode.
     pub(super) async fn become_demo_person(&self, person: &str) -> Result<String, ApiError> {
         let known = self.demo && self.demo_users().iter().any(|one| one.actor.0 == person);
         if !known {

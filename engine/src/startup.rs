@@ -1,7 +1,7 @@
-//! What belongs to no incident, and the housekeeping at start.
+//! Housekeeping at server startup.
 
 use super::{Engine, failed};
-use crate::system_ledger::note;
+use crate::system_ledger::append;
 use api::error::ApiError;
 use ledger::apply::Content;
 use ledger::house::HouseEvent;
@@ -11,14 +11,14 @@ use store::bodies::{named_by, taken_out};
 
 impl Engine {
     /// Records that the server came up, with the digest of its configuration.
-    pub async fn note_start(&self, config_digest: &str) -> Result<(), ApiError> {
+    pub async fn record_start(&self, config_digest: &str) -> Result<(), ApiError> {
         let sources = self.sources.cards().into_iter().map(|card| card.name).collect();
         let version = env!("CARGO_PKG_VERSION").to_owned();
         let event = HouseEvent::ServerStarted { version, config_digest: config_digest.to_owned(), sources };
-        note(self.store.as_ref(), self.clock.now(), &event).await.map_err(failed)
+        append(self.store.as_ref(), self.clock.now(), &event).await.map_err(failed)
     }
 
-    /// Removes bodies that no event names; answers how many.
+    /// Removes bodies that no event references. Returns how many were removed.
     pub async fn sweep_bodies(&self) -> Result<u64, ApiError> {
         let mut known = HashSet::new();
         for row in self.store.list_ledgers().await.map_err(failed)? {
@@ -32,9 +32,9 @@ impl Engine {
                     if let Some(raw) = named_by(&event) {
                         known.insert((row.ledger.clone(), raw.body.clone()));
                     }
-                    // What was taken out and not removed, because the server died between the two.
-                    for gone in taken_out(&event) {
-                        known.remove(&(row.ledger.clone(), gone.clone()));
+                    // A crash can leave a redacted body on disk.
+                    for redacted in taken_out(&event) {
+                        known.remove(&(row.ledger.clone(), redacted.clone()));
                     }
                 }
             }

@@ -1,4 +1,5 @@
-//! The house ledger: what belongs to no incident. Written by the server and by the command line alike.
+//! The system ledger holds events that belong to no incident. Both the server and the CLI write to
+//! it.
 
 use evidence::time::Micros;
 use ledger::house::HouseEvent;
@@ -6,32 +7,28 @@ use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::record::{Envelope, TooLarge, seal};
 use store::{Appended, LedgerKind, Ledgers, StoreError};
 
-/// The address of the house ledger. No incident can have it: theirs hold no underscore.
+#[doc(hidden)]
+pub use crate::compat::system_ledger::*;
+
+/// Cannot collide with incident slugs, which have no underscores.
 const SLUG: &str = "_house";
-/// Its id; one for each data folder.
+/// The same in every data folder.
 const ID: &str = "00000000-0000-7000-8000-000000000000";
 
-/// Why something could not be noted.
 #[derive(Debug, thiserror::Error)]
-pub enum HouseError {
-    /// The store failed.
+pub enum SystemLedgerError {
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// The system gave no random bytes.
     #[error("could not get random bytes for an event")]
     Random(#[from] getrandom::Error),
-    /// It does not fit an event.
     #[error(transparent)]
     TooLarge(#[from] TooLarge),
 }
 
-/// Appends an event to the house ledger, which is made on its first event.
-///
-/// # Errors
-/// [`HouseError`]; nothing was written then.
-pub async fn note(store: &dyn Ledgers, now: Micros, event: &HouseEvent) -> Result<(), HouseError> {
+/// Appends an event, creating the ledger on first use. Nothing is appended on error.
+pub async fn append(store: &dyn Ledgers, now: Micros, event: &HouseEvent) -> Result<(), SystemLedgerError> {
     let ledger = LedgerId::from(ID);
-    // Taken already means that it is there.
+    // Does nothing if the ledger exists.
     store.create_ledger(&ledger, LedgerKind::House, &Slug::from(SLUG), now).await?;
     loop {
         let head = store.head(&ledger).await?;

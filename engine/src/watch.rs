@@ -1,7 +1,7 @@
-//! The watch: one query of an incident that is asked again and again.
+//! Periodically reruns an incident's watched query.
 //!
-//! It passes the governor like every other query and waits in line behind people; a stressed source is not watched. A reading keeps the
-//! headline and no bytes: what has to be cited is run, and is evidence of its own.
+//! Watches obey the source's policy and queue, and skip stressed sources. Only the summary is
+//! stored; citing a value requires a regular run.
 
 use super::{Engine, failed};
 use api::error::ApiError;
@@ -17,21 +17,20 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// How often the watches are looked at.
-const LOOK: Duration = Duration::from_secs(1);
-/// When a watch is read again that could not be recorded, in seconds.
-const AFTER_FAILURE_SECS: i64 = 60;
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Delay before retrying a watch whose result could not be recorded.
+const RETRY_DELAY_SECS: i64 = 60;
 
-/// The watches of this process: when each is due. One that is being asked is due at the end of time.
+/// The watched evidence of each incident, and when it is next due.
 #[derive(Default)]
 pub(super) struct Watches(Mutex<HashMap<LedgerId, (EvidenceId, Micros)>>);
 
-/// Never: while it is being asked.
-const NEVER: Micros = Micros(i64::MAX);
+/// The due time of a watch that is currently running.
+const RUNNING: Micros = Micros(i64::MAX);
 
 impl Watches {
-    /// Takes over what the state of a ledger says.
-    pub(super) fn follow(&self, ledger: &LedgerId, state: &State) {
+    /// Updates the schedule to match a ledger's state.
+    pub(super) fn sync(&self, ledger: &LedgerId, state: &State) {
         let mut due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
         match state.watch.as_ref().filter(|_| open) {
@@ -43,7 +42,7 @@ impl Watches {
                 let entry = due.entry(ledger.clone()).or_insert((watch.evidence, if first { watch.pinned.at } else { next }));
                 if entry.0 != watch.evidence {
                     *entry = (watch.evidence, watch.pinned.at);
-                } else if entry.1 != NEVER {
+                } else if entry.1 != RUNNING {
                     entry.1 = if first { watch.pinned.at } else { next };
                 }
             }
@@ -55,13 +54,13 @@ impl Watches {
         let ready = due.iter_mut().filter(|(_, (_, at))| *at <= now);
         ready
             .map(|(ledger, (evidence, at))| {
-                *at = NEVER;
+                *at = RUNNING;
                 (ledger.clone(), *evidence)
             })
             .collect()
     }
 
-    fn again(&self, ledger: &LedgerId, evidence: EvidenceId, at: Micros) {
+    fn reschedule(&self, ledger: &LedgerId, evidence: EvidenceId, at: Micros) {
         let mut due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(entry) = due.get_mut(ledger).filter(|entry| entry.0 == evidence) {
             entry.1 = at;
@@ -70,41 +69,41 @@ impl Watches {
 }
 
 impl Engine {
-    /// Refuses to watch a source that is protected.
+    /// Refuses to watch a source that is marked as stressed.
     pub(super) fn check_watchable(&self, state: &State, evidence: EvidenceId) -> Result<(), ApiError> {
         let Some(What::Run(run)) = state.evidence.get(&evidence).map(|found| &found.what) else { return Ok(()) };
         if !self.sources.is_stressed(&run.source) {
             return Ok(());
         }
-        let why = format!("{} is under stress: it is asked as seldom as possible", run.source);
-        let todo = "Run the query by hand when you need it.";
-        Err(Refusal::new(RefusalKind::Conflict, format!("watching {evidence}"), why, todo).into())
+        let why = format!("{} is under stress: automatic queries are disabled", run.source);
+        let hint = "Run the query by hand when you need it.";
+        Err(Refusal::new(RefusalKind::Conflict, format!("watching {evidence}"), why, hint).into())
     }
 
-    /// Asks what is due, until the server stops. To be spawned once.
+    /// Runs due watches forever. Spawn it once.
     pub async fn keep_watching(self) {
         match self.store.list_ledgers().await {
-            // A room that is loaded says by itself what it watches.
+            // Loading an incident schedules its watch.
             Ok(rows) => {
                 for row in rows.into_iter().filter(|row| row.kind == store::LedgerKind::Incident) {
                     if let Err(error) = self.state(&row.ledger).await {
-                        tracing::warn!(ledger = %row.ledger, %error, "the watch of an incident could not be looked at");
+                        tracing::warn!(ledger = %row.ledger, %error, "could not load an incident's watch");
                     }
                 }
             }
-            Err(error) => tracing::warn!(%error, "the watches of the incidents could not be looked at"),
+            Err(error) => tracing::warn!(%error, "could not list incidents for their watches"),
         }
-        let mut look = tokio::time::interval(LOOK);
-        look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticker = tokio::time::interval(POLL_INTERVAL);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            look.tick().await;
+            ticker.tick().await;
             for (ledger, evidence) in self.0.watches.take_due(self.clock.now()) {
                 let engine = self.clone();
                 tokio::spawn(async move {
                     if let Err(error) = engine.read_watch(&ledger, evidence).await {
                         tracing::warn!(%ledger, %evidence, %error, "the watch could not be read");
-                        // A watch that fell silent would look like one that has nothing to say.
-                        engine.0.watches.again(&ledger, evidence, engine.clock.now().plus_secs(AFTER_FAILURE_SECS));
+                        // Otherwise the watch would stop without anyone noticing.
+                        engine.0.watches.reschedule(&ledger, evidence, engine.clock.now().plus_secs(RETRY_DELAY_SECS));
                     }
                 });
             }
@@ -121,7 +120,7 @@ impl Engine {
         {
             let request = AskRequest {
                 source: run.source.clone(),
-                query: moved_to(&run.query, self.clock.now()),
+                query: shift_to(&run.query, self.clock.now()),
                 ledger: ledger.clone(),
                 evidence: evidence.to_string(),
                 stream: found.stream.clone(),
@@ -135,13 +134,13 @@ impl Engine {
                 self.record(ledger, &SystemCommand::ReadWatch { evidence, executed_at, summary }).await?;
             }
         }
-        self.0.watches.again(ledger, evidence, next);
+        self.0.watches.reschedule(ledger, evidence, next);
         Ok(())
     }
 }
 
 /// The same query over a window of the same length that ends now.
-fn moved_to(query: &Query, now: Micros) -> Query {
+fn shift_to(query: &Query, now: Micros) -> Query {
     let length = query.window.end.0.saturating_sub(query.window.start.0);
     let window = Window { start: Micros(now.0.saturating_sub(length)), end: now };
     Query { ask: query.ask.clone(), window }

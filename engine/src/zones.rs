@@ -1,13 +1,13 @@
-//! Zones of the world by their names, for people who read a local time beside UTC.
+//! Looks up IANA time zones.
 
 use chrono::{DateTime, Offset, TimeDelta, TimeZone, Utc};
 use chrono_tz::Tz;
 use evidence::time::{Micros, Zone};
 
-/// How long before and after a time the changes of its clocks are known, in weeks: ten years.
+/// Offset transitions are computed for ten years in each direction.
 const WEEKS: i64 = 520;
 
-/// A zone with the changes of its clocks around a time; none if there is no zone of that name.
+/// Returns a zone with its offset transitions near `around`; `None` if the name is unknown.
 pub fn zone(name: &str, around: Micros) -> Option<Zone> {
     let zone: Tz = name.trim().parse().ok()?;
     // Clocks change on a full minute.
@@ -18,7 +18,7 @@ pub fn zone(name: &str, around: Micros) -> Option<Zone> {
     for _ in 0..2 * WEEKS {
         let next = at.checked_add_signed(TimeDelta::weeks(1))?;
         if offset(next) != offset(at) {
-            let change = turn(at, next, offset);
+            let change = find_transition(at, next, offset);
             offsets.push((Micros(change.timestamp_micros()), offset(change)));
         }
         at = next;
@@ -27,7 +27,7 @@ pub fn zone(name: &str, around: Micros) -> Option<Zone> {
 }
 
 /// The first minute of the new offset.
-fn turn(mut before: DateTime<Utc>, mut after: DateTime<Utc>, offset: impl Fn(DateTime<Utc>) -> i32) -> DateTime<Utc> {
+fn find_transition(mut before: DateTime<Utc>, mut after: DateTime<Utc>, offset: impl Fn(DateTime<Utc>) -> i32) -> DateTime<Utc> {
     while after - before > TimeDelta::minutes(1) {
         let middle = before + TimeDelta::minutes((after - before).num_minutes() / 2);
         if offset(middle) == offset(before) { before = middle } else { after = middle }
@@ -44,7 +44,7 @@ mod tests {
     const AT: Micros = Micros(1_789_046_280_000_000);
 
     #[test]
-    fn the_clocks_of_a_zone_change_when_its_country_says() {
+    fn offsets_follow_daylight_saving_rules() {
         let berlin = zone("Europe/Berlin", AT).expect("a zone");
         assert_eq!(berlin.day_time(AT), "10 Sep 2026 15:18:00 +02:00");
         // 25 October 2026, 01:00 UTC: summer time ends in the European Union.
@@ -55,10 +55,10 @@ mod tests {
     }
 
     #[test]
-    fn a_local_time_is_one_moment_or_says_why_not() {
+    fn ambiguous_and_skipped_local_times_are_rejected() {
         let berlin = zone("Europe/Berlin", AT).expect("a zone");
         assert_eq!(berlin.read("15:18", AT), Ok(AT));
-        assert_eq!(berlin.read("15:19", AT), Ok(AT.plus_secs(60 - 86_400)), "up to the time that is given: the day before");
+        assert_eq!(berlin.read("15:19", AT), Ok(AT.plus_secs(60 - 86_400)), "a later time of day means yesterday");
         assert_eq!(berlin.read("2026-09-10 15:18:00", AT), Ok(AT));
         assert_eq!(berlin.read("2026-10-25 02:30", AT), Err(LocalError::Twice("Europe/Berlin".into())));
         assert_eq!(berlin.read("2026-03-29 02:30", AT), Err(LocalError::Skipped("Europe/Berlin".into())));

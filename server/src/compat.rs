@@ -7,3 +7,7 @@ pub use ::store::{self, bodies, bundle};
 pub(crate) mod http {
     pub use ::assets::chart_script as drawing_code;
 }
+
+pub(crate) mod export {
+    pub use crate::http::export::render as written;
+}

@@ -326,7 +326,7 @@ test("a chart's file names the finding or the question, what it holds, its sourc
   const words = [...file.matchAll(/<text[^>]*>([^<]*)/g)].map(([, text]) => text);
   assert.match(words[0], /^[FQ]-\d+: /);
   assert.ok(words.some((text) => text.startsWith("8 series")), words.join("\n"));
-  assert.match(words.at(-1), /^E-55 of lock-convoy, asked of \S+, Inquest$/);
+  assert.match(words.at(-1), /^E-55 of lock-convoy, queried from \S+, Inquest$/);
 });
 
 test("a small chart is copied as a picture and saved as a file too", async () => {

@@ -1,23 +1,23 @@
-//! Wrong passwords make the next answer for that name slower. Nobody is locked out: whoever knows the password gets in, later.
+//! Delays sign-in after wrong passwords. Accounts are never locked.
 
 use evidence::time::Micros;
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-/// Attempts that cost nothing: typing errors.
+/// Attempts without a delay, to allow for typos.
 const FREE_ATTEMPTS: u32 = 3;
 const FIRST_DELAY: Duration = Duration::from_millis(250);
 const MAX_DELAY: Duration = Duration::from_secs(5);
-/// Attempts are forgotten this long after the last.
-const MEMORY_US: i64 = 15 * 60_000_000;
-/// Names remembered at a time. Beyond it every further name waits the longest: flooding must not buy speed.
+/// The count resets this long after the last attempt.
+const RESET_AFTER_US: i64 = 15 * 60_000_000;
+/// Names beyond this limit get the maximum delay, so flooding the table gains nothing.
 const MAX_NAMES: usize = 10_000;
 
 /// Attempts per name, in memory only.
 #[derive(Debug, Default)]
-pub(super) struct SlowDown {
-    /// Held for a look-up at a time, never across a wait.
+pub(super) struct Backoff {
+    /// Never held across an await.
     attempts: Mutex<HashMap<String, Attempts>>,
 }
 
@@ -27,15 +27,16 @@ struct Attempts {
     last: Micros,
 }
 
-impl SlowDown {
-    /// Counts an attempt, before it is known how it ends, and says how long it must wait. Many at once wait longer and longer, too.
+impl Backoff {
+    /// Counts an attempt and returns its delay. Counting before verification also slows concurrent
+    /// attempts.
     pub(super) fn attempt(&self, name: &str, now: Micros) -> Duration {
         let mut attempts = self.attempts.lock().unwrap_or_else(PoisonError::into_inner);
         if attempts.len() >= MAX_NAMES {
-            attempts.retain(|_, attempt| remembered(attempt, now));
+            attempts.retain(|_, attempt| is_recent(attempt, now));
         }
-        let key = key_of(name);
-        let before = attempts.get(&key).filter(|attempt| remembered(attempt, now)).map_or(0, |attempt| attempt.count);
+        let key = normalize(name);
+        let before = attempts.get(&key).filter(|attempt| is_recent(attempt, now)).map_or(0, |attempt| attempt.count);
         if before == 0 && attempts.len() >= MAX_NAMES {
             return MAX_DELAY;
         }
@@ -43,25 +44,25 @@ impl SlowDown {
         delay_after(before)
     }
 
-    /// Forgets a name's attempts: the password was right.
-    pub(super) fn forget(&self, name: &str) {
-        self.attempts.lock().unwrap_or_else(PoisonError::into_inner).remove(&key_of(name));
+    /// Resets the count after a successful sign-in.
+    pub(super) fn reset(&self, name: &str) {
+        self.attempts.lock().unwrap_or_else(PoisonError::into_inner).remove(&normalize(name));
     }
 }
 
-fn remembered(attempt: &Attempts, now: Micros) -> bool {
-    now.0.saturating_sub(attempt.last.0) < MEMORY_US
+fn is_recent(attempt: &Attempts, now: Micros) -> bool {
+    now.0.saturating_sub(attempt.last.0) < RESET_AFTER_US
 }
 
-/// In lower case, as names are compared, and short, whatever was typed.
-fn key_of(name: &str) -> String {
+/// Names are case-insensitive. Truncating bounds memory use.
+fn normalize(name: &str) -> String {
     name.to_lowercase().chars().take(80).collect()
 }
 
 fn delay_after(attempts: u32) -> Duration {
     match attempts.checked_sub(FREE_ATTEMPTS) {
         None => Duration::ZERO,
-        Some(further) => FIRST_DELAY.saturating_mul(2_u32.saturating_pow(further)).min(MAX_DELAY),
+        Some(excess) => FIRST_DELAY.saturating_mul(2_u32.saturating_pow(excess)).min(MAX_DELAY),
     }
 }
 
@@ -69,51 +70,51 @@ fn delay_after(attempts: u32) -> Duration {
 mod tests {
     use super::*;
 
-    fn delays(slowdown: &SlowDown, name: &str, attempts: usize, now: Micros) -> Vec<u128> {
-        (0..attempts).map(|_| slowdown.attempt(name, now).as_millis()).collect()
+    fn delays(backoff: &Backoff, name: &str, attempts: usize, now: Micros) -> Vec<u128> {
+        (0..attempts).map(|_| backoff.attempt(name, now).as_millis()).collect()
     }
 
     #[test]
     fn three_attempts_are_free_and_then_each_takes_twice_as_long_up_to_five_seconds() {
-        assert_eq!(delays(&SlowDown::default(), "ada", 10, Micros(0)), [0, 0, 0, 250, 500, 1000, 2000, 4000, 5000, 5000]);
+        assert_eq!(delays(&Backoff::default(), "ada", 10, Micros(0)), [0, 0, 0, 250, 500, 1000, 2000, 4000, 5000, 5000]);
     }
 
     #[test]
-    fn case_does_not_start_again() {
-        let slowdown = SlowDown::default();
-        delays(&slowdown, "ada", 3, Micros(0));
-        assert_eq!(delays(&slowdown, "ADA", 1, Micros(0)), [250]);
+    fn changing_case_does_not_reset_the_delay() {
+        let backoff = Backoff::default();
+        delays(&backoff, "ada", 3, Micros(0));
+        assert_eq!(delays(&backoff, "ADA", 1, Micros(0)), [250]);
     }
 
     #[test]
     fn one_name_does_not_slow_another() {
-        let slowdown = SlowDown::default();
-        delays(&slowdown, "ada", 5, Micros(0));
-        assert_eq!(delays(&slowdown, "grace", 1, Micros(0)), [0]);
+        let backoff = Backoff::default();
+        delays(&backoff, "ada", 5, Micros(0));
+        assert_eq!(delays(&backoff, "grace", 1, Micros(0)), [0]);
     }
 
     #[test]
-    fn the_right_password_starts_again() {
-        let slowdown = SlowDown::default();
-        delays(&slowdown, "ada", 5, Micros(0));
-        slowdown.forget("Ada");
-        assert_eq!(delays(&slowdown, "ada", 1, Micros(0)), [0]);
+    fn a_successful_sign_in_resets_the_delay() {
+        let backoff = Backoff::default();
+        delays(&backoff, "ada", 5, Micros(0));
+        backoff.reset("Ada");
+        assert_eq!(delays(&backoff, "ada", 1, Micros(0)), [0]);
     }
 
     #[test]
-    fn a_quarter_of_an_hour_starts_again() {
-        let slowdown = SlowDown::default();
-        delays(&slowdown, "ada", 5, Micros(0));
-        assert_eq!(delays(&slowdown, "ada", 1, Micros(MEMORY_US)), [0]);
+    fn the_delay_resets_after_fifteen_minutes() {
+        let backoff = Backoff::default();
+        delays(&backoff, "ada", 5, Micros(0));
+        assert_eq!(delays(&backoff, "ada", 1, Micros(RESET_AFTER_US)), [0]);
     }
 
     #[test]
-    fn a_flood_of_names_does_not_forget_one() {
-        let slowdown = SlowDown::default();
-        delays(&slowdown, "ada", 5, Micros(0));
+    fn flooding_does_not_evict_a_name() {
+        let backoff = Backoff::default();
+        delays(&backoff, "ada", 5, Micros(0));
         for number in 0..MAX_NAMES {
-            slowdown.attempt(&number.to_string(), Micros(0));
+            backoff.attempt(&number.to_string(), Micros(0));
         }
-        assert_eq!(delays(&slowdown, "ada", 1, Micros(0)), [1000]);
+        assert_eq!(delays(&backoff, "ada", 1, Micros(0)), [1000]);
     }
 }

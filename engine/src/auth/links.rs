@@ -1,4 +1,5 @@
-//! The lifetime of join links. A link is active until it expires, is revoked, or its issuer loses access.
+//! The lifetime of join links. A link is active until it expires, is revoked, or its issuer loses
+//! access.
 
 use super::{Auth, AuthError, token};
 use evidence::time::Micros;
@@ -29,7 +30,8 @@ impl Auth {
         Ok(active)
     }
 
-    /// Ends a link, its guests' sessions, and the links and tokens they issued. Returns `false` if the ledger has no such link.
+    /// Ends a link, its guests' sessions, and the links and tokens they issued. Returns `false` if
+    /// the ledger has no such link.
     pub(crate) async fn revoke_link(&self, ledger: &LedgerId, link: &str) -> Result<bool, AuthError> {
         Ok(self.people.revoke_link(ledger, link).await?)
     }

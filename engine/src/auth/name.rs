@@ -1,10 +1,10 @@
-//! Names of people.
+//! Validation of display names.
 
 use super::AuthError;
 
 const MAX_CHARS: usize = 80;
 
-/// A name as it is kept: trimmed, 1 to 80 characters, nothing invisible in it.
+/// Trims a name and requires 1 to 80 visible characters.
 pub(super) fn parse(raw: &str) -> Result<String, AuthError> {
     let name = raw.trim();
     if name.is_empty() {
@@ -19,10 +19,10 @@ pub(super) fn parse(raw: &str) -> Result<String, AuthError> {
     Ok(name.to_owned())
 }
 
-/// Control characters, and marks that turn or hide text: with them one name can look like another.
-fn is_invisible(letter: char) -> bool {
-    letter.is_control()
-        || matches!(letter, '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
+/// Control, bidirectional and zero-width characters, which can make one name look like another.
+fn is_invisible(character: char) -> bool {
+    character.is_control()
+        || matches!(character, '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
 #[cfg(test)]
@@ -39,17 +39,17 @@ mod tests {
     }
 
     #[test]
-    fn eighty_characters_fit_whatever_their_bytes() {
+    fn the_length_limit_counts_characters() {
         check(&"ö".repeat(80), Some(&"ö".repeat(80)));
     }
 
     #[test]
-    fn eighty_one_do_not() {
+    fn a_name_over_the_limit_is_refused() {
         check(&"a".repeat(81), None);
     }
 
     #[test]
-    fn blanks_are_no_name() {
+    fn a_blank_name_is_refused() {
         check(" \t ", None);
     }
 
@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_that_turn_text_around_are_refused() {
+    fn bidirectional_overrides_are_refused() {
         check("Ada\u{202e}nimda", None);
     }
 }

@@ -7,30 +7,30 @@ use argon2::{Algorithm, Argon2, Params, Version};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// Memory of one hashing, in KiB.
+/// Memory cost of one hash.
 const MEMORY_KIB: u32 = 19 * 1024;
 /// Passes over that memory.
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
-/// Hashings at a time: each holds a core and its memory, and anybody can ask for one.
-const AT_A_TIME: usize = 2;
+/// Each hash occupies a core and its memory, and anonymous users can trigger one.
+const MAX_CONCURRENT_HASHES: usize = 2;
 
 const MIN_CHARS: usize = 10;
 const MAX_BYTES: usize = 1024;
 
-/// A hash that no password gives, for accounts without one and for names that are not there. Its parameters are those above, so
-/// that comparing with it takes as long.
+/// Matches no password; used for unknown names and passwordless accounts. It has the parameters
+/// above, so verifying it takes the usual time.
 pub(super) const UNUSABLE: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/// Hashes and compares passwords, a few at a time and never on the threads that serve requests.
+/// Hashes and verifies passwords on blocking threads, with limited concurrency.
 #[derive(Clone, Debug)]
 pub(super) struct Passwords {
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 impl Default for Passwords {
     fn default() -> Self {
-        Self { turns: Arc::new(Semaphore::new(AT_A_TIME)) }
+        Self { permits: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)) }
     }
 }
 
@@ -44,7 +44,7 @@ impl Passwords {
             return Err(AuthError::BadPassword { why: "it has more than 1,024 bytes" });
         }
         let password = password.to_owned();
-        self.in_turn(move || {
+        self.run_limited(move || {
             let mut salt = [0; 16];
             getrandom::fill(&mut salt)?;
             let hash: PasswordHash = hasher()?.hash_password_with_salt(password.as_bytes(), &salt).map_err(AuthError::Hash)?;
@@ -53,13 +53,13 @@ impl Passwords {
         .await
     }
 
-    /// Whether a password fits a hash. Without a hash it does not, after the same work.
+    /// Without a hash, does the same work and returns `false`.
     pub(super) async fn verify(&self, password: &str, hash: Option<&str>) -> Result<bool, AuthError> {
         if password.len() > MAX_BYTES {
             return Ok(false);
         }
         let (password, hash) = (password.to_owned(), hash.unwrap_or(UNUSABLE).to_owned());
-        self.in_turn(move || match hasher()?.verify_password(password.as_bytes(), hash.as_str()) {
+        self.run_limited(move || match hasher()?.verify_password(password.as_bytes(), hash.as_str()) {
             Ok(()) => Ok(true),
             Err(Error::PasswordInvalid) => Ok(false),
             Err(error) => Err(AuthError::Hash(error)),
@@ -67,12 +67,12 @@ impl Passwords {
         .await
     }
 
-    async fn in_turn<T: Send + 'static>(&self, work: impl FnOnce() -> Result<T, AuthError> + Send + 'static) -> Result<T, AuthError> {
-        let turn = Arc::clone(&self.turns).acquire_owned().await.map_err(|_| AuthError::Stopping)?;
-        // The turn goes with the work: a request that is given up must not let more hashings run than are allowed.
+    async fn run_limited<T: Send + 'static>(&self, work: impl FnOnce() -> Result<T, AuthError> + Send + 'static) -> Result<T, AuthError> {
+        let permit = Arc::clone(&self.permits).acquire_owned().await.map_err(|_| AuthError::Stopping)?;
+        // The thread holds the permit because it keeps running if the request is cancelled.
         let hashing = tokio::task::spawn_blocking(move || {
             let outcome = work();
-            drop(turn);
+            drop(permit);
             outcome
         });
         hashing.await.unwrap_or(Err(AuthError::Stopping))
@@ -89,10 +89,10 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn the_unusable_hash_has_todays_parameters_and_nothing_fits_it() {
+    async fn the_unusable_hash_has_current_parameters_and_matches_nothing() {
         assert!(!Passwords::default().verify("", None).await.unwrap());
-        let today = Passwords::default().hash("correct horse battery").await.unwrap();
+        let current = Passwords::default().hash("correct horse battery").await.unwrap();
         let parameters = |hash: &str| hash.split('$').take(4).collect::<Vec<_>>().join("$");
-        assert_eq!(parameters(UNUSABLE), parameters(&today));
+        assert_eq!(parameters(UNUSABLE), parameters(&current));
     }
 }

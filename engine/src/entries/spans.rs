@@ -1,21 +1,21 @@
-//! What went on when its source was asked: the source says later how long.
+//! Updates the end of an imported span when its source reports more.
 
 use ledger::event::Occurred;
 use ledger::state::Moment;
 
-/// When a moment was, as its source says now, if that is more than is on record: it has ended, or went on after the answer that brought it.
-/// An end that somebody corrected stays.
-pub(super) fn lasted(moment: &Moment, said: Occurred) -> Option<Occurred> {
-    let (known, end) = (moment.occurred, said.until.unwrap_or(said.at));
+/// Returns the new span if an ongoing entry has ended or a closed one lasted longer. A manually
+/// corrected end is kept.
+pub(super) fn update_span(moment: &Moment, reported: Occurred) -> Option<Occurred> {
+    let (known, end) = (moment.occurred, reported.until.unwrap_or(reported.at));
     let known_end = known.until.unwrap_or(known.at);
-    // What begins after its end was read by another clock.
-    let is_longer = said.at <= known_end && (said.open || known_end < end);
-    let is_news = if known.open { !said.open } else { is_longer && !is_by_hand(moment) };
-    is_news.then_some(Occurred { until: Some(end).filter(|end| !said.open && *end > known.at), open: said.open, ..known })
+    // A report that starts after the known end was read in a different time zone.
+    let is_longer = reported.at <= known_end && (reported.open || known_end < end);
+    let has_changed = if known.open { !reported.open } else { is_longer && !is_manually_corrected(moment) };
+    has_changed.then_some(Occurred { until: Some(end).filter(|end| !reported.open && *end > known.at), open: reported.open, ..known })
 }
 
-/// Whether somebody corrected a moment: each time its source said more, it got one more line to rest on.
-pub(super) fn is_by_hand(moment: &Moment) -> bool {
+/// Every automatic update cites one more line, so a version without one is a manual correction.
+pub(super) fn is_manually_corrected(moment: &Moment) -> bool {
     let lines = moment.cites.iter().filter(|cite| cite.line.is_some()).count();
     moment.corrected.is_some() && lines <= moment.earlier.len()
 }
@@ -28,7 +28,7 @@ mod tests {
     use ledger::id::{EvidenceId, MomentId};
     use ledger::state::Stamp;
 
-    /// From minute 10 on; without an end it goes on.
+    /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.
     fn until(end: Option<i64>) -> Occurred {
         let occurred = Occurred::point(Micros::from_secs(600), Precision::Second);
         Occurred { until: end.map(|mins| Micros::from_secs(60 * mins)), open: end.is_none(), ..occurred }
@@ -50,34 +50,34 @@ mod tests {
     }
 
     #[test]
-    fn what_went_on_has_ended_or_lasted_longer_than_its_answer() {
-        assert_eq!(lasted(&moment(until(None)), until(Some(40))), Some(until(Some(40))));
-        assert_eq!(lasted(&moment(until(Some(30))), until(Some(40))), Some(until(Some(40))));
-        assert_eq!(lasted(&moment(until(Some(30))), until(None)), Some(until(None)));
+    fn a_span_is_closed_or_extended() {
+        assert_eq!(update_span(&moment(until(None)), until(Some(40))), Some(until(Some(40))));
+        assert_eq!(update_span(&moment(until(Some(30))), until(Some(40))), Some(until(Some(40))));
+        assert_eq!(update_span(&moment(until(Some(30))), until(None)), Some(until(None)));
         for known in [None, Some(40)] {
-            assert_eq!(lasted(&moment(until(known)), until(known)), None, "nothing new");
+            assert_eq!(update_span(&moment(until(known)), until(known)), None, "nothing new");
         }
         let later = Occurred::point(Micros::from_secs(7_800), Precision::Second);
-        assert_eq!(lasted(&moment(until(Some(30))), later), None, "by another clock");
+        assert_eq!(update_span(&moment(until(Some(30))), later), None, "read in another time zone");
     }
 
     #[test]
-    fn what_its_source_made_longer_once_can_last_longer_still() {
+    fn a_span_can_be_extended_repeatedly() {
         let line = |evidence| Cite { id: EvidenceId(evidence).into(), line: Some(1), how: Weight::RestsOn };
         let known = moment(until(Some(30)));
         let earlier = vec![(known.recorded.clone(), until(Some(20)), known.text.clone())];
         let updated = Moment { cites: vec![line(1), line(2)], earlier, corrected: Some(known.recorded.clone()), ..known };
-        assert_eq!(lasted(&updated, until(Some(40))), Some(until(Some(40))));
+        assert_eq!(update_span(&updated, until(Some(40))), Some(until(Some(40))));
     }
 
     #[test]
-    fn an_end_that_somebody_corrected_stays() {
+    fn a_manually_corrected_end_is_kept() {
         let known = moment(until(Some(30)));
         let line = |line| Cite { id: EvidenceId(1).into(), line, how: Weight::RestsOn };
         let earlier = vec![(known.recorded.clone(), until(None), known.text.clone())];
-        // They cite the evidence that shows it.
+        // The correction cites evidence, but no line.
         let cites = vec![line(Some(1)), line(None)];
         let corrected = Moment { corrected: Some(known.recorded.clone()), earlier, cites, ..known };
-        assert_eq!(lasted(&corrected, until(Some(40))), None);
+        assert_eq!(update_span(&corrected, until(Some(40))), None);
     }
 }

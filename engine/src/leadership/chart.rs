@@ -14,7 +14,7 @@ use ledger::id::LedgerId;
 use ledger::state::State;
 use store::bodies::Bodies;
 
-/// Who leads beside who stalls, as the page has it: for documents.
+/// The page's ranking chart, for use in documents.
 pub(crate) async fn ranking_option(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, ask: LeadershipAsk) -> Result<String, ApiError> {
     let loader = Loader::new(bodies, ledger, state);
     let id = parse_id(&ask.of)?.ok_or(ApiError::Missing)?;
@@ -24,7 +24,7 @@ pub(crate) async fn ranking_option(bodies: &dyn Bodies, ledger: &LedgerId, state
 }
 
 impl Chosen {
-    /// One chart as an ECharts option: `part` says which, `broker` whose.
+    /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.
     pub fn chart(&self, part: &str, broker: &str) -> Option<String> {
         match part {
             "ranking" => self.ranking_chart(),

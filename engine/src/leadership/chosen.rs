@@ -1,7 +1,7 @@
 //! Loads the evidence that the URL selects, and picks defaults for the rest.
 
 use super::super::failed;
-use super::super::picks::{self, query_of};
+use super::super::selection::{self, query_of};
 use super::disagreement::Disagreement;
 use super::dumps::findings_on;
 use super::history::History;
@@ -19,18 +19,19 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window, parse_moment};
 use ledger::id::EvidenceId;
 
-/// Without a history, stalls are looked for so many seconds around the minute.
+/// Without a history, stalls are searched this far around the selected time.
 const AROUND_SECS: i64 = 3_600;
 
 /// Readings with findings that are looked at for another set of partitions.
 const SETS: usize = 4;
 
-/// Whether two totals are of different partitions: by more than a tenth. Less is made by partitions that had no leader for a while.
+/// Whether two totals are of different partitions: by more than a tenth. Less is made by partitions
+/// that had no leader for a while.
 fn is_other_set(one: u64, other: u64) -> bool {
     one.abs_diff(other) > one.max(other) / 10
 }
 
-/// What was chosen, read.
+/// The selected evidence, parsed.
 pub(super) struct Chosen {
     pub ask: LeadershipAsk,
     /// The state that it was chosen from.
@@ -38,23 +39,23 @@ pub(super) struct Chosen {
     pub of: Snapshot,
     pub known: KnownBrokers,
     pub ranking: Option<Ranked>,
-    /// The signal that is chosen where nobody chooses: documents rank by it.
+    /// The default signal, which documents rank by.
     pub usual: Option<EvidenceId>,
     pub with: Option<Snapshot>,
     pub history: Option<History>,
-    /// What happened or was done during the history.
+    /// Annotations within the history's window.
     pub marks: Vec<Marked>,
-    /// How much more there was.
+    /// The number of omitted annotations.
     pub unmarked: usize,
     /// When the source of the history was reached, as far as that is on record.
     pub scrapes: Option<(EvidenceId, Query, Vec<Series>)>,
-    /// Who stalled when, as far as that is on record.
+    /// Broker stalls, if any evidence shows them.
     pub stalled: Option<Stalled>,
-    /// The evidence that says which topics a consumer group reads, where those were chosen.
+    /// The evidence that lists the selected consumer group's topics.
     pub group: Option<EvidenceId>,
-    /// The minute that was asked for and is not shown.
+    /// Set if the requested time is not the one shown.
     pub missed: Option<Missed>,
-    /// What can't be compared, and why.
+    /// Limitations of the comparison.
     pub remarks: Vec<String>,
     /// The closest time at which the total is known.
     pub nearest_complete: Option<Micros>,
@@ -68,14 +69,16 @@ impl Chosen {
         self.stalled.as_ref().map_or(&[], |stalled| &stalled.stalls)
     }
 
-    /// The query of the address of one of the page's charts or tables. It names the state, so that nothing later is in them.
+    /// The query of the address of one of the page's charts or tables. It names the state, so that
+    /// nothing later is in them.
     pub fn address(&self, part: &[(&str, &str)]) -> String {
         query_text(&self.ask, self.seq, part)
     }
 }
 
 impl Loader<'_> {
-    /// Loads what belongs with a reading and writes the defaults into `ask`. Also returns a loader limited to the reading's cluster.
+    /// Loads what belongs with a reading and writes the defaults into `ask`. Also returns a loader
+    /// limited to the reading's cluster.
     pub(super) async fn choose(
         &self,
         reading: LeadershipReading,
@@ -114,7 +117,8 @@ impl Loader<'_> {
         let ranking = by.map(|by| Ranked::new(&of.distribution, &known, at, by, second));
         let with = self.compared(&reading, &topics, &ask, &known, now).await?;
         of.partitions = with.as_ref().and_then(|_| reading.partitions(at));
-        // An answer can have a million samples: the one that counts at the minute, which often is the history too, is not read again.
+        // A result can have a million samples, so reuse the selected reading if it is also the
+        // history.
         let over = match self.pick(&ask.over)? {
             Pick::Any => loader.first_history(readings, reading).await,
             Pick::Nothing => None,
@@ -174,7 +178,7 @@ impl Loader<'_> {
         Ok((chosen, loader))
     }
 
-    /// What is said of a minute that was asked for and is not the one shown.
+    /// Explains that the time shown differs from the one requested.
     fn missed(&self, of: EvidenceId, (asked, shown): (Micros, Micros), readings: &[EvidenceId]) -> Missed {
         let has_it = |id: &&EvidenceId| {
             let window = self.state.evidence.get(*id).and_then(|record| query_of(record)).map(|(query, _)| query.window);
@@ -183,7 +187,7 @@ impl Loader<'_> {
         Missed { of, asked, shown, other: readings.iter().find(has_it).copied() }
     }
 
-    /// Why a count of partitions may not be what it seems.
+    /// Caveats about the partition counts.
     fn limits(&self, reading: &LeadershipReading, topics: &str, group: Option<EvidenceId>) -> Vec<String> {
         let id = reading.id;
         let mut limits = Vec::new();
@@ -201,7 +205,7 @@ impl Loader<'_> {
         limits
     }
 
-    /// Reads what the brokers are ranked by at a time; `loader` is the evidence that goes with the reading.
+    /// Loads the ranking signals at a time. `loader` is limited to the reading's cluster.
     async fn signals(&self, loader: &Self, ask: &LeadershipAsk, at: Micros) -> Result<Signals, ApiError> {
         let by_default = match loader.closest_signal(at, ranks, 3).await {
             Some(signal) if is_close(signal.at, at) => Some(signal),
@@ -227,13 +231,13 @@ impl Loader<'_> {
             Pick::Nothing => None,
             Pick::One(id) => self.per_broker(id, at).await,
         }
-        // The state of another minute is none of this one.
+        // Values from another time do not apply.
         .filter(|read| Some(read.id) != signal && is_close(read.at, at));
         let beside = second.as_ref().map(|second| second.id).or(beside.id());
         Ok(Signals { usual, by, signal, second, beside })
     }
 
-    /// Who led at the time or by the evidence that was chosen to compare with; none if neither was.
+    /// The snapshot to compare with, selected by time or by evidence; `None` if neither is set.
     async fn compared(
         &self,
         reading: &LeadershipReading,
@@ -256,7 +260,8 @@ impl Loader<'_> {
         })
     }
 
-    /// The findings that rest on a count of other partitions: brokers may stand in another order there, and both are right.
+    /// Findings based on a different set of partitions, which may validly rank the brokers
+    /// differently.
     async fn counted_apart(&self, readings: &[EvidenceId], of: &Snapshot, topics: &Topics) -> Vec<String> {
         let mut remarks = Vec::new();
         let Some(here) = of.distribution.totals().map(Totals::led) else { return remarks };
@@ -274,7 +279,7 @@ impl Loader<'_> {
         remarks
     }
 
-    /// What a field of the address chooses. What was retracted since is chosen again.
+    /// Resolves a URL parameter. Retracted evidence falls back to the default.
     fn pick(&self, field: &str) -> Result<Pick, ApiError> {
         if field == NOTHING {
             return Ok(Pick::Nothing);
@@ -283,15 +288,15 @@ impl Loader<'_> {
     }
 }
 
-/// What the brokers are ranked by, and judged by beside it.
+/// The metrics used to rank and assess brokers.
 struct Signals {
-    /// What ranks them where nobody chooses.
+    /// The default ranking signal.
     usual: Option<EvidenceId>,
     by: Option<PerBroker>,
-    /// The evidence of `by`, or what was chosen and names no brokers.
+    /// The evidence behind `by`, or a selection that names no brokers.
     signal: Option<EvidenceId>,
     second: Option<PerBroker>,
-    /// The evidence of `second`, or what was chosen, though nothing is judged by it.
+    /// The evidence behind `second`, or a selection that could not be used.
     beside: Option<EvidenceId>,
 }
 
@@ -311,16 +316,16 @@ impl Pick {
 }
 
 pub(super) fn parse_id(text: &str) -> Result<Option<EvidenceId>, ApiError> {
-    picks::named(text, "leadership")
+    selection::parse_evidence_id(text, "leadership")
 }
 
 pub(super) fn parse_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
     match text.trim() {
         "" => Ok(None),
-        text => parse_moment(text, now).map(Some).map_err(|error| unreadable("the time", &error.to_string())),
+        text => parse_moment(text, now).map(Some).map_err(|error| invalid_parameter("the time", &error.to_string())),
     }
 }
 
-pub(super) fn unreadable(what: &str, why: &str) -> ApiError {
-    picks::unreadable(what, "leadership", why)
+pub(super) fn invalid_parameter(what: &str, why: &str) -> ApiError {
+    selection::invalid_parameter(what, "leadership", why)
 }

@@ -21,7 +21,8 @@ const SAME_TIME_SECS: i64 = 60;
 pub(super) struct Disagreement {
     other: EvidenceId,
     differences: Vec<Difference>,
-    /// The side that is tool output, if either is. Otherwise the sides are kafka_exporter and the brokers.
+    /// The side that is tool output, if either is. Otherwise the sides are kafka_exporter and the
+    /// brokers.
     listing: Option<EvidenceId>,
     /// `None` if either total is unknown.
     same_total: Option<bool>,
@@ -29,7 +30,8 @@ pub(super) struct Disagreement {
 }
 
 impl Disagreement {
-    /// Whether both sides are meant to count the same partitions, so that the headline must mention it.
+    /// Whether both sides are meant to count the same partitions, so that the headline must mention
+    /// it.
     pub fn is_direct(&self) -> bool {
         self.is_paired || self.same_total == Some(true)
     }
@@ -51,7 +53,8 @@ impl Disagreement {
 }
 
 impl Loader<'_> {
-    /// Compares the selected reading with other sources for the same time. Readings of selected topics are not compared.
+    /// Compares the selected reading with other sources for the same time. Readings of selected
+    /// topics are not compared.
     pub(super) async fn find_disagreements(&self, chosen: &Chosen, readings: &[EvidenceId]) -> Vec<Disagreement> {
         let provenance = |id: EvidenceId| self.state.evidence.get(&id).and_then(|record| counts_all(record));
         let Some(ours) = provenance(chosen.of.id).filter(|_| chosen.ask.topics.trim().is_empty()) else { return Vec::new() };

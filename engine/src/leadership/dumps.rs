@@ -1,6 +1,6 @@
 //! Thread dumps on record: they show what request handlers wait for.
 
-use super::super::charts::read;
+use super::super::charts::parse_evidence;
 use super::PASTES;
 use super::kinds::is_text;
 use evidence::kafka::called;
@@ -12,12 +12,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::bodies::Bodies;
 
-/// Dumps that were filed further away than this are of another stall. Many are filed hours after they were taken.
+/// Dumps that were filed further away than this are of another stall. Many are filed hours after
+/// they were taken.
 const NEAR_SECS: u64 = 12 * 3_600;
-/// What a JVM writes below the name of every thread.
+/// Appears below every thread name in a JVM thread dump.
 const THREAD: &str = "java.lang.Thread.State:";
 
-/// The thread dumps among pasted texts and files that were recorded around a time, oldest first; of one broker only, if one is given.
+/// The thread dumps among pasted texts and files that were recorded around a time, oldest first; of
+/// one broker only, if one is given.
 pub(crate) async fn dumps_near(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, at: Micros, broker: Option<&str>) -> Vec<EvidenceId> {
     let may_be = |record: &&Arc<Evidence>| {
         let is_near = record.recorded.at.0.abs_diff(at.0) <= NEAR_SECS * 1_000_000;
@@ -28,7 +30,7 @@ pub(crate) async fn dumps_near(bodies: &dyn Bodies, ledger: &LedgerId, state: &S
     };
     let mut found = Vec::new();
     for record in state.evidence.values().rev().filter(may_be).take(PASTES) {
-        if read(bodies, ledger, state, record.id, is_dump).await.is_ok() {
+        if parse_evidence(bodies, ledger, state, record.id, is_dump).await.is_ok() {
             found.push(record.id);
         }
     }
@@ -40,7 +42,8 @@ fn is_dump(_: &Evidence, bytes: &[u8]) -> Option<()> {
     String::from_utf8_lossy(bytes).contains(THREAD).then_some(())
 }
 
-/// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker A`, `broker-a-1.txt`.
+/// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker
+/// A`, `broker-a-1.txt`.
 fn names_broker(record: &Evidence, broker: &str) -> bool {
     let What::Material { title, material, .. } = &record.what else { return false };
     let file = if let Material::File { name } = material { name.as_str() } else { "" };
@@ -51,7 +54,7 @@ fn names_broker(record: &Evidence, broker: &str) -> bool {
     words(&format!("{title} {file}")).contains(&words(&called(broker)))
 }
 
-/// The findings that rest on some of this evidence and stand.
+/// The unretracted findings that depend on any of this evidence.
 pub(super) fn findings_on(state: &State, evidence: &[EvidenceId]) -> Vec<AnyId> {
     let citing = evidence.iter().filter_map(|id| state.cited_by.get(&(*id).into())).flatten();
     let findings = citing.filter(|id| matches!(id, AnyId::FindingId(_)) && !state.fallen.contains_key(*id));

@@ -1,7 +1,8 @@
-//! Selects the reading to show, and falls back between kafka_exporter and the brokers when one of them has too little data.
+//! Selects the reading to show, and falls back between kafka_exporter and the brokers when one of
+//! them has too little data.
 
-use super::super::clusters::of_others;
-use super::chosen::unreadable;
+use super::super::clusters::find_other_clusters;
+use super::chosen::invalid_parameter;
 use super::kinds::counts_all;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
@@ -20,7 +21,8 @@ pub(super) struct Selection {
 }
 
 impl Loader<'_> {
-    /// Selects the requested reading, else a pinned one, else the newest. An older reading never stands in for a newest one without data.
+    /// Selects the requested reading, else a pinned one, else the newest. An older reading never
+    /// stands in for a newest one without data.
     pub(super) async fn select_reading(
         &self,
         requested: Option<EvidenceId>,
@@ -34,7 +36,7 @@ impl Loader<'_> {
         let reading = self.load_first(if wanted.is_some() { wanted.as_slice() } else { readings }).await;
         let Some(id) = wanted.or(reading.as_ref().map(|reading| reading.id)) else { return Ok(Selection { reading, notices: Vec::new() }) };
         if reading.is_none() && requested.is_some() && describe_failure(self.state, id).is_none() {
-            return Err(unreadable("the evidence", &format!("{id} has no leader data")));
+            return Err(invalid_parameter("the evidence", &format!("{id} has no leader data")));
         }
         let pair =
             self.state.evidence.keys().rev().copied().find(|other| is_active(self.state, *other) && are_paired(self.state, id, *other));
@@ -50,7 +52,8 @@ impl Loader<'_> {
         Ok(Selection { reading: Some(fallback), notices })
     }
 
-    /// Loads `other` if it has a total closer to the time than `current` has, or if `current` has no data.
+    /// Loads `other` if it has a total closer to the time than `current` has, or if `current` has
+    /// no data.
     async fn load_better(
         &self,
         current: Option<&LeadershipReading>,
@@ -84,7 +87,7 @@ pub(super) fn are_paired(state: &State, one: EvidenceId, other: EvidenceId) -> b
     let provenance = |id| counts_all(state.evidence.get(&id)?);
     scope(one).is_some_and(|own| Some(own) == scope(other))
         && provenance(one).zip(provenance(other)).is_some_and(|(one, other)| one != other)
-        && !of_others(state, one).contains(&other)
+        && !find_other_clusters(state, one).contains(&other)
 }
 
 /// `None` unless this is a leadership query that failed or found nothing.

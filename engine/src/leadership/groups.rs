@@ -1,8 +1,9 @@
-//! The topics that a consumer group reads, by its description on record: pasted output of a tool, or a reading of its lag.
+//! The topics that a consumer group reads, by its description on record: pasted output of a tool,
+//! or a reading of its lag.
 
-use super::super::charts::read;
-use super::super::picks::series_of;
-use super::chosen::unreadable;
+use super::super::charts::parse_evidence;
+use super::super::selection::series_of;
+use super::chosen::invalid_parameter;
 use super::kinds::names_groups;
 use super::reading::Topics;
 use super::{Loader, PASTES};
@@ -12,18 +13,19 @@ use ledger::id::EvidenceId;
 use ledger::state::{Evidence, What};
 use std::sync::Arc;
 
-/// What stands before the name of a group where topics are chosen: no topic has a colon in its name.
+/// Marks a consumer group in the topic filter. Topic names cannot contain a colon.
 const PREFIX: &str = "group:";
 
 impl Loader<'_> {
-    /// The set of topics that was asked for; if it is that of a consumer group, with the newest evidence that describes the group.
+    /// Resolves the topic filter. For a consumer group, also returns the newest evidence that
+    /// describes it.
     pub(super) async fn topics(&self, text: &str) -> Result<(Topics, Option<EvidenceId>), ApiError> {
         let Some(group) = text.trim().strip_prefix(PREFIX).map(str::trim) else {
-            return Topics::parse(text).map(|topics| (topics, None)).map_err(|why| unreadable("the topics", &why));
+            return Topics::parse(text).map(|topics| (topics, None)).map_err(|why| invalid_parameter("the topics", &why));
         };
         let may_tell = |record: &&Arc<Evidence>| names_groups(record) && !self.state.fallen.contains_key(&record.id.into());
         for record in self.state.evidence.values().rev().filter(may_tell).take(PASTES) {
-            let groups = read(self.bodies, self.ledger, self.state, record.id, groups_of).await;
+            let groups = parse_evidence(self.bodies, self.ledger, self.state, record.id, groups_of).await;
             if let Some(topics) = groups.ok().and_then(|mut groups| groups.remove(group)) {
                 return Ok((Topics::Named(topics), Some(record.id)));
             }
@@ -32,7 +34,7 @@ impl Loader<'_> {
             "no evidence says which topics the consumer group \"{group}\" reads: paste the output of kafka-consumer-groups --describe in a \
              stream, or query its kafka_consumergroup_lag"
         );
-        Err(unreadable("the topics", &why))
+        Err(invalid_parameter("the topics", &why))
     }
 }
 

@@ -61,7 +61,8 @@ pub(super) fn advise_without_data(notices: &[String]) -> String {
     if notices.is_empty() { String::new() } else { WIDEN_WINDOW.to_owned() }
 }
 
-/// Actions and changes between a stall's last sample and the first sample without it. They need not have caused its end.
+/// Actions and changes between a stall's last sample and the first sample without it. They need not
+/// have caused its end.
 pub(super) fn ended_with(state: &State, stalls: &[Stall]) -> Vec<AnyId> {
     let as_one_ended = |at: Micros| stalls.iter().any(|stall| stall.over_at.is_some_and(|over_at| stall.window.end <= at && at <= over_at));
     let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change);

@@ -13,7 +13,7 @@ const SHIFTS: usize = 6;
 /// One broker over time.
 pub(super) struct OverTime {
     pub name: String,
-    /// What it led at each time; none: it did not report.
+    /// The leader count at each time; `None` where the broker did not report.
     led: Vec<Option<u64>>,
     /// When it stalled.
     stalls: Vec<Stall>,
@@ -21,10 +21,10 @@ pub(super) struct OverTime {
     pub said: String,
 }
 
-/// What each broker led at each time.
+/// Leader counts per broker over time.
 pub(super) struct History {
     pub id: EvidenceId,
-    /// Where it comes from, in words.
+    /// A description of the data's origin.
     pub words: String,
     pub window: Window,
     pub brokers: Vec<OverTime>,
@@ -32,7 +32,7 @@ pub(super) struct History {
     pub names_topics: bool,
     /// When many partitions changed their leader: the first reading that shows it.
     pub shifts: Vec<Micros>,
-    /// When there is nothing of anybody, although it was asked for.
+    /// Parts of the queried window without data for any broker.
     pub silent: Vec<Window>,
     times: Vec<Micros>,
     /// The even share; NaN where the total is unknown.
@@ -92,15 +92,17 @@ impl History {
     }
 }
 
-/// The stretches of a window without any reading: between two that are more than a step apart, before the first, and after the last.
+/// The stretches of a window without any reading: between two that are more than a step apart,
+/// before the first, and after the last.
 fn silent(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
     let ends = [&[window.start][..], times, &[window.end]].concat();
     let stretches = ends.windows(2).filter_map(|two| Some(Window { start: *two.first()?, end: *two.last()? }));
     stretches.filter(|stretch| 2 * (stretch.end.0 - stretch.start.0) > 3 * i64::from(step_secs) * 1_000_000).collect()
 }
 
-/// The times at which the counts changed by at least one led partition in a hundred, the largest changes. Only brokers that reported both
-/// before and after tell: a missed report moves no partition.
+/// The times at which the counts changed by at least one led partition in a hundred, the largest
+/// changes. Only brokers that reported both before and after tell: a missed report moves no
+/// partition.
 fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
     let mut found = Vec::new();
     for (place, at) in times.iter().enumerate().skip(1) {

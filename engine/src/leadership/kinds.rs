@@ -1,6 +1,6 @@
-//! Which evidence can say what on the leadership page.
+//! Classifies evidence by its use on the leadership page.
 
-use super::super::picks::query_of;
+use super::super::selection::query_of;
 use evidence::kafka::{Missing, Origin, RequestQueryKind, Signal, asks_for_moves, asks_for_scrapes, has_context, origin_of};
 use evidence::promql;
 use evidence::query::Ask;
@@ -12,7 +12,7 @@ pub(super) fn is_text(record: &Evidence) -> bool {
     matches!(&record.what, What::Material { material: Material::Paste | Material::File { .. }, raw: Some(_), .. })
 }
 
-/// Whether evidence may say which topics a consumer group reads.
+/// Whether the evidence may list a consumer group's topics.
 pub(super) fn names_groups(record: &Evidence) -> bool {
     is_text(record) || query_of(record).is_some_and(|(query, _)| names_lag(query.ask.text()))
 }
@@ -25,7 +25,8 @@ pub(super) enum Provenance {
     Tool,
 }
 
-/// The source of evidence that may count all topics; `None` for a query that selects topics or a consumer group.
+/// The source of evidence that may count all topics; `None` for a query that selects topics or a
+/// consumer group.
 pub(super) fn counts_all(record: &Evidence) -> Option<Provenance> {
     if is_text(record) {
         return Some(Provenance::Tool);
@@ -40,39 +41,41 @@ fn names_lag(query: &str) -> bool {
     promql::metric_names(query).iter().any(|name| name.contains("consumergroup"))
 }
 
-/// Whether evidence says which broker has which address.
+/// Whether the evidence maps brokers to addresses.
 pub(super) fn is_names(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| promql::metric_names(query.ask.text()).iter().any(|name| name.ends_with("kafka_broker_info")))
 }
 
-/// Whether evidence says when the source of the leaders was reached.
+/// Whether the evidence shows when the leadership exporter was scraped.
 pub(super) fn is_scrapes(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| asks_for_scrapes(query.ask.text()))
 }
 
-/// Whether evidence says when leadership moved or partitions were reassigned.
+/// Whether the evidence records leadership moves or reassignments.
 pub(super) fn is_moves(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| asks_for_moves(query.ask.text()))
 }
 
-/// Whether evidence has several series of something that is no count of leaders.
+/// Whether the evidence has several series of a metric other than leader counts.
 pub(super) fn is_signal(record: &Evidence) -> bool {
     let counts_none = query_of(record).is_some_and(|(query, series)| series > 2 && origin_of(query.ask.text()).is_none());
     counts_none && !is_for_queue_map(record) && !is_names(record) && !is_scrapes(record) && !is_moves(record)
 }
 
-/// Whether brokers are ranked by it without being told to: it is a signal of a stall, of several brokers.
+/// Whether the evidence is a default for ranking: a stall signal that covers several brokers.
 pub(super) fn ranks(record: &Evidence) -> bool {
     is_signal(record) && is_stall(record, |signal| !matches!(signal, Signal::Other(_)))
 }
 
-/// Whether the state of a broker shows in it: idle processors, of any number of brokers. The length of the queue is left to be chosen: on
-/// pods that are controllers too it reads zero whatever it is.
+/// Whether the state of a broker shows in it: idle processors, of any number of brokers. The length
+/// of the queue is left to be chosen: on pods that are controllers too it reads zero whatever it
+/// is.
 pub(super) fn judges(record: &Evidence) -> bool {
     is_stall(record, |signal| *signal == Signal::ProcessorIdle)
 }
 
-/// Whether evidence shows over time which of several brokers stall. One metric alone: of a mixed answer nobody knows which sample is which.
+/// Whether the evidence shows broker stalls over time. It must have a single metric, because mixed
+/// samples cannot be told apart.
 pub(super) fn shows_stalls(record: &Evidence) -> bool {
     let over_time =
         query_of(record).is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlRange { .. }) && measures_one_metric(query.ask.text()));
@@ -94,7 +97,7 @@ fn is_for_queue_map(record: &Evidence) -> bool {
     matches!(kind, Some(RequestQueryKind::Complete | RequestQueryKind::Scrapes))
 }
 
-/// Whether evidence counts partitions that nobody leads.
+/// Whether the evidence counts leaderless partitions.
 pub(super) fn counts_leaderless(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| Missing::of(query.ask.text()) == Some(Missing::Offline))
 }

@@ -1,4 +1,4 @@
-//! What charts over time are marked with: what was done or happened meanwhile.
+//! Annotates time charts with actions and timeline entries.
 
 use super::super::results::step_of;
 use super::Loader;
@@ -14,12 +14,12 @@ use std::sync::Arc;
 /// Marks of a chart.
 const MARKS: usize = 20;
 
-/// What is marked and when, with words where the thing itself says less.
+/// An annotated item, its time, and a label if the item's own text is not enough.
 pub(super) type Marked = (AnyId, Micros, String);
 
 impl Loader<'_> {
-    /// What was done or happened in a window, in the order of time, and how much more there was: actions are marked first, then turns,
-    /// changes and pinned moments, then moves of leadership.
+    /// Lists the annotations of a window in time order, and how many were omitted. Priority:
+    /// actions are marked first, then turns, changes and pinned moments, then moves of leadership.
     pub(super) async fn marks(&self, window: Window) -> (Vec<Marked>, usize) {
         let within = |at: Micros| window.start <= at && at <= window.end;
         let done = self.state.actions.values().filter_map(|action| Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new())));
@@ -32,7 +32,7 @@ impl Loader<'_> {
         marks.extend(telling.iter().map(|moment| words(moment)));
         marks.extend(self.moves(window).await.unwrap_or_default());
         let all = marks.len() + others.len();
-        // All of them or none: a part would be nobody's choice.
+        // Mark all or none, because a subset would be arbitrary.
         if telling.len() + others.len() <= MARKS {
             marks.extend(others.iter().map(|moment| words(moment)));
         }
@@ -42,7 +42,7 @@ impl Loader<'_> {
         (marks, left_out)
     }
 
-    /// When leadership moved in a window, by a reading of that. What was taken over is said by moments.
+    /// Leadership moves measured in a window. Imported moves appear as timeline entries instead.
     async fn moves(&self, window: Window) -> Option<Vec<Marked>> {
         let id = *self.closest(window.start, is_moves).first()?;
         let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());

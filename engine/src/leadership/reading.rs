@@ -1,6 +1,7 @@
-//! Leadership parsed from one piece of evidence: a Prometheus response, or the output of `kafka-topics --describe` or rpk.
+//! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
+//! `kafka-topics --describe` or rpk.
 
-use super::super::results::{reading_of, step_of};
+use super::super::results::{parse_response, step_of};
 use evidence::capture_time;
 use evidence::kafka::{Distribution, KnownBrokers, Led, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
@@ -11,14 +12,14 @@ use std::collections::BTreeSet;
 
 /// The longest expression for a set of topics, in bytes.
 const TOPICS_BYTES: usize = 500;
-/// What its compiled form may take, in bytes.
+/// Size limit of the compiled topic pattern.
 const COMPILED_BYTES: usize = 1 << 20;
 
 pub(super) struct LeadershipReading {
     pub id: EvidenceId,
     /// Names the source: "from the brokers (...)".
     pub description: String,
-    /// What the source says it omitted; may be empty.
+    /// The source's warning about omitted data; may be empty.
     pub left_out: String,
     /// The window and the step in seconds of a range query.
     pub range: Option<(Window, u32)>,
@@ -51,7 +52,7 @@ impl LeadershipReading {
             let content = Content::Listing(listing, taken_at.unwrap_or(record.recorded.at));
             return Some(Self { id, description, left_out: String::new(), range: None, content });
         }
-        let (query, reading) = reading_of(record, bytes)?;
+        let (query, reading) = parse_response(record, bytes)?;
         let led = Led::from_reading(query, &reading)?;
         let left_out = reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");
         let source = match led.origin {

@@ -1,6 +1,6 @@
 //! The sheets of the leadership page.
 
-use super::super::picks::query_of;
+use super::super::selection::query_of;
 use super::chosen::Chosen;
 use super::disagreement::{self, DISAGREE};
 use super::history::History;
@@ -16,7 +16,7 @@ use evidence::time::duration_text;
 use ledger::id::EvidenceId;
 
 impl Loader<'_> {
-    /// The sheets in order, with whole tables.
+    /// The page's sections in order, with untruncated tables.
     pub(super) async fn sheets(&self, chosen: &Chosen) -> Vec<Sheet> {
         let replicas = Replicas {
             leaderless: self.leaderless(chosen.of.at).await,
@@ -44,8 +44,8 @@ impl Loader<'_> {
         sheets
     }
 
-    /// What a document holds of pinned evidence, where that is not what the page shows. It makes its own choices: all topics, and the signal
-    /// of the same time.
+    /// Describes how a document would show pinned evidence, if that differs from the page.
+    /// Documents use all topics and the default signal.
     fn pin_shows(&self, chosen: &Chosen, id: EvidenceId) -> String {
         let asked = self.state.evidence.get(&id).and_then(|record| query_of(record)).map(|(query, _)| &query.ask);
         let ranked_by = chosen.ranking.as_ref().map(|ranked| ranked.id);
@@ -62,7 +62,7 @@ impl Loader<'_> {
     }
 }
 
-/// What each broker led over time, as small charts on one scale.
+/// Leader counts over time, as one small chart per broker on a shared scale.
 fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
     let chart = |name: &str, said: &str| {
         let query = chosen.address(&[("part", "broker"), ("broker", name)]);
@@ -119,7 +119,7 @@ fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
     }
 }
 
-/// How much each rack or node leads.
+/// Leader counts per rack or node.
 fn group_sheet(chosen: &Chosen) -> Option<Sheet> {
     let totals = chosen.of.distribution.totals()?;
     let (table, heaviest) = (totals.group_table()?, totals.heaviest_group());
@@ -131,7 +131,7 @@ fn group_sheet(chosen: &Chosen) -> Option<Sheet> {
     Some(Sheet { title: "By rack or node".to_owned(), about, said, table: Some(table), cites: vec![chosen.of.id], ..Sheet::default() })
 }
 
-/// Whether the source of the history was reached: where it was not, nothing is known of who led.
+/// Scrape health during the history. Leadership is unknown where scrapes failed.
 fn scrapes_sheet(chosen: &Chosen) -> Option<Sheet> {
     let (id, query, series) = chosen.scrapes.as_ref()?;
     let said = scrapes_sentence(&scrapes(series, query));
@@ -218,7 +218,7 @@ fn build_ranking_table(distribution: &Distribution, ranked: &Ranked) -> Table {
     table
 }
 
-/// Adds to a table of these brokers what they miss of their followers, where that is known; answers by which evidence.
+/// Adds each broker's missing followers to the table, if known. Returns the evidence used.
 fn add_lacking(table: &mut Table, brokers: &[String], replicas: &Replicas) -> Option<EvidenceId> {
     let lacking = replicas.lacking.as_ref()?;
     table.columns.push(Column::new(lacking.missing.words(), ColumnRole::Count));
@@ -229,7 +229,7 @@ fn add_lacking(table: &mut Table, brokers: &[String], replicas: &Replicas) -> Op
     Some(lacking.id)
 }
 
-/// What changed between two minutes.
+/// Leadership changes between two snapshots.
 fn change_sheet(one: &Snapshot, other: &Snapshot) -> Sheet {
     let (from, to) = if one.at <= other.at { (one, other) } else { (other, one) };
     let (before, after) = (from.distribution.counts(), to.distribution.counts());

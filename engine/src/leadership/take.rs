@@ -1,10 +1,11 @@
 //! Takes a reading: looks up the source's metric names, then queues the queries.
 
 use super::super::Engine;
-use super::super::clusters::only_series;
+use super::super::clusters::parse_matchers;
+use super::super::metric_lookup::{QUERY_METRICS, promql_run};
 use super::super::runs::source_of;
-use super::super::taking::{promql_run, refused};
 use crate::ids;
+use crate::refusal::refuse;
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan};
 use api::records::{RunStarted, TakeForm};
@@ -29,10 +30,10 @@ impl Engine {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
         let wanted = parse_wanted(&form.what)?;
-        let only = Only { topics: form.topics.trim(), group: form.group.trim(), series: only_series(&form.only)? };
+        let only = Only { topics: form.topics.trim(), group: form.group.trim(), series: parse_matchers(&form.only)? };
         let (window, step_secs) = self.resolve_window(&form, wanted, &source)?;
         let scope = LookupScope { ledger, stream: &form.stream, source: &source, matchers: only.series, window };
-        let names = self.metric_names(scope).await?;
+        let names = self.list_metric_names(scope).await?;
         let queries = build_queries(wanted, &names, only, step_secs);
         let (preferred, others) = queries.split_last().ok_or_else(|| refuse_missing_metric(scope, wanted, only))?;
         for query in &queries {
@@ -41,12 +42,13 @@ impl Engine {
         let step = step_secs.map_or_else(|| INSTANT.to_owned(), |secs| secs.to_string());
         let run = |text: &String| promql_run(form.stream.clone(), text.clone(), window.start.rfc3339(), window.end.rfc3339(), step.clone());
         for (index, query) in others.iter().enumerate() {
-            self.run(actor, (ledger, state), &ids::following(command_id, &index.to_string()), run(query)).await?;
+            self.run(actor, (ledger, state), &ids::derive_command(command_id, &index.to_string()), run(query)).await?;
         }
         self.run(actor, (ledger, state), command_id, run(preferred)).await
     }
 
-    /// Makes the form's times absolute once, so that all queries of a reading share them. The step is `None` for an instant.
+    /// Makes the form's times absolute once, so that all queries of a reading share them. The step
+    /// is `None` for an instant.
     fn resolve_window(&self, form: &TakeForm, wanted: Wanted, source: &str) -> Result<(Window, Option<u32>), ApiError> {
         let step = match wanted {
             _ if form.from.trim().is_empty() => INSTANT,
@@ -54,8 +56,8 @@ impl Engine {
             Wanted::Moves => "5m",
             _ => "",
         };
-        let plan = plan("promql", &form.from, &form.to, step, self.clock.now(), self.card(source)?.max_points)
-            .map_err(|error| refused(error.to_string(), "Correct the time."))?;
+        let plan = plan("promql", &form.from, &form.to, step, self.clock.now(), self.find_source(source)?.max_points)
+            .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
         Ok(match plan.step {
             Step::Every { secs, .. } => (plan.window, Some(secs)),
             Step::Instant | Step::None => (Window { start: plan.window.end, end: plan.window.end }, None),
@@ -76,11 +78,12 @@ fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
         "noleader" => Wanted::NoLeader,
         "followers" => Wanted::Followers,
         "moves" => Wanted::Moves,
-        other => return Err(refused(format!("\"{other}\" is not a known reading"), "Choose one from the list.")),
+        other => return Err(refuse(QUERY_METRICS, format!("\"{other}\" is not a known reading"), "Choose one from the list.")),
     })
 }
 
-/// The query's main Kafka metric. Leader counts are listed under every naming scheme, since a second scheme may be a second cluster.
+/// The query's main Kafka metric. Leader counts are listed under every naming scheme, since a
+/// second scheme may be a second cluster.
 fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
     match promql::metric_names(query).into_iter().find(|metric| names.contains(metric)) {
         Some(metric) if has_leader_counts(&metric) => names.iter().filter(|name| has_leader_counts(name)).cloned().collect(),
@@ -90,7 +93,8 @@ fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
 
 fn refuse_missing_metric(scope: LookupScope<'_>, wanted: Wanted, only: Only<'_>) -> ApiError {
     let selection = if only == Only::default() { "" } else { " for this selection" };
-    refused(
+    refuse(
+        QUERY_METRICS,
         format!("{} has no {}{selection} around {} UTC", scope.source, wanted.words(), scope.window.end.day_time()),
         "Choose another time, or paste the output of kafka-topics --describe into a stream.",
     )

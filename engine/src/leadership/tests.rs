@@ -1,5 +1,5 @@
-//! The page, made of evidence that is written here. Figures are those of the account of the incident, or counted apart in the recorded
-//! output of Kafka's tools.
+//! The page, made of evidence that is written here. Figures are those of the account of the
+//! incident, or counted apart in the recorded output of Kafka's tools.
 
 use super::*;
 use api::records::{Missed, NOTHING};
@@ -64,7 +64,7 @@ impl Room {
         self.add(What::Run(Box::new(run)), end)
     }
 
-    /// Series over time: the labels of each with its values, of which an empty one is missing.
+    /// Each series is its labels and values; an empty value is a gap.
     async fn over_time(&mut self, text: &str, series: &[(Value, &[&str])]) -> EvidenceId {
         let last = i64::try_from(series[0].1.len()).unwrap() - 1;
         let window = Window { start: START, end: START.plus_secs(STEP * last) };
@@ -172,7 +172,7 @@ async fn a_finding_that_rests_on_a_count_of_other_partitions_is_named() {
 }
 
 #[tokio::test]
-async fn what_a_tool_printed_before_and_after_is_no_contradiction() {
+async fn listings_from_different_times_do_not_disagree() {
     let mut room = Room::new();
     let of = room.paste(BEFORE, START).await;
     room.paste(AFTER, START.plus_secs(60)).await;
@@ -197,7 +197,7 @@ async fn the_set_of_topics_holds_over_time_too() {
 }
 
 #[tokio::test]
-async fn a_history_that_names_no_topics_says_that_it_counts_all() {
+async fn a_history_without_topic_labels_notes_that_it_counts_all_topics() {
     let mut room = Room::new();
     room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let of = room.paste(BEFORE, START).await;
@@ -205,14 +205,15 @@ async fn a_history_that_names_no_topics_says_that_it_counts_all() {
 }
 
 #[tokio::test]
-async fn a_missed_report_is_no_shift_of_leadership() {
+async fn a_missed_scrape_is_not_a_leadership_shift() {
     let mut room = Room::new();
     let of = room.over_time(COUNTS, &[(broker("1"), &["981", "981", "981"]), (broker("2"), &["980", "", "980"])]).await;
     let page = room.page(of, "").await;
     assert!(history(&page).said.ends_with("No large shift of leadership."), "{}", history(&page).said);
 }
 
-/// The leadership-only reassignment of the account ends at 15:49; here it is five minutes after the start.
+/// The leadership-only reassignment of the account ends at 15:49; here it is five minutes after the
+/// start.
 #[tokio::test]
 async fn a_shift_of_leadership_is_named_and_marked() {
     let mut room = Room::new();
@@ -244,7 +245,8 @@ async fn the_headline_names_the_stalled_broker_and_its_share() {
     assert!(history(&page).said.starts_with("broker 1 was blocked 10 Sep 13:20 to 13:30 or later."));
 }
 
-/// Leadership is even after 15:50 in the account, and another broker is blocked: counts and idle shares of that time.
+/// Leadership is even after 15:50 in the account, and another broker is blocked: counts and idle
+/// shares of that time.
 async fn even_leadership(room: &mut Room) -> (EvidenceId, EvidenceId) {
     let of = room.over_time(COUNTS, &[(broker("1"), &["984"; 3]), (broker("2"), &["980"; 3]), (broker("3"), &["978"; 3])]).await;
     let text = "kafka_network_processor_idle_percent";
@@ -253,7 +255,7 @@ async fn even_leadership(room: &mut Room) -> (EvidenceId, EvidenceId) {
 }
 
 #[tokio::test]
-async fn a_minute_at_which_another_broker_stalls_than_the_one_that_leads_most_says_so() {
+async fn a_stall_outside_the_top_leader_is_reported() {
     let mut room = Room::new();
     let (of, _) = even_leadership(&mut room).await;
     assert_eq!(room.page(of, "").await.sheets[0].title, "Who leads most does not stall most at 13:10");
@@ -293,7 +295,7 @@ async fn the_topics_of_a_consumer_group_on_record_are_a_set() {
 }
 
 #[tokio::test]
-async fn a_consumer_group_that_nothing_describes_is_said_with_what_would_and_stays_typed() {
+async fn an_unknown_consumer_group_gets_a_hint_and_keeps_the_input() {
     let mut room = Room::new();
     let of = room.paste(BEFORE, START).await;
     let page = room.page(of, "group:billing").await;
@@ -309,7 +311,7 @@ async fn a_view_that_was_begun_before_something_was_taken_out_is_not_kept() {
     let views = Views::default();
     let begun = views.generation();
     let (page, view) = room.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
-    views.forget();
+    views.clear();
     let key = (room.ledger.clone(), room.state.seq, page.ask);
     views.keep(begun, key.clone(), view);
     assert!(views.place(key).get().is_none());
@@ -373,7 +375,7 @@ async fn nothing_can_be_chosen_and_stays_chosen() {
 }
 
 #[tokio::test]
-async fn a_chart_that_leaves_the_page_names_what_it_shows() {
+async fn an_exported_chart_has_a_caption() {
     let mut room = Room::new();
     even_leadership(&mut room).await;
     let of = room.paste(BEFORE, START).await.to_string();
@@ -385,7 +387,7 @@ async fn a_chart_that_leaves_the_page_names_what_it_shows() {
 
 /// Nothing came back between 13:05 and 13:20, nor after 13:25.
 #[tokio::test]
-async fn times_in_which_nobody_reported_are_hatched_and_said_to_be_unknown() {
+async fn periods_without_data_are_hatched_and_labelled_unknown() {
     let mut room = Room::new();
     let values = ["60", "60", "", "", "40", "40", "", ""];
     let of = room.over_time(COUNTS, &[(broker("1"), &values), (broker("2"), &values)]).await;
@@ -468,7 +470,7 @@ async fn pasted_output_contradicts_a_metric_of_as_many_partitions_only() {
 }
 
 #[tokio::test]
-async fn a_pin_says_what_the_post_mortem_shows_instead() {
+async fn a_pin_notes_how_the_post_mortem_will_differ() {
     let mut room = Room::new();
     let (of, _) = even_leadership(&mut room).await;
     let paste = room.paste(BEFORE, START).await;
@@ -478,7 +480,7 @@ async fn a_pin_says_what_the_post_mortem_shows_instead() {
 }
 
 #[tokio::test]
-async fn what_moved_names_brokers_as_the_rest_of_the_page_does() {
+async fn the_change_table_uses_the_same_broker_names_as_the_page() {
     let mut room = Room::new();
     let info = |id: &str| json!({ "__name__": "kafka_broker_info", "id": id, "address": format!("kafka-{id}.example:9092") });
     room.over_time("kafka_broker_info", &[(info("1"), &["1"; 3]), (info("2"), &["1"; 3]), (info("3"), &["1"; 3])]).await;

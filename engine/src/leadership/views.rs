@@ -1,10 +1,7 @@
-//! The last pages, so that their charts and tables are taken from them and not each made anew.
-//!
-//! An address of a chart or table names the state and everything that was chosen: what it leads to never changes, but for what is taken out of
-//! the record.
+//! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
 use super::super::Engine;
-use super::super::csv::{file_of, of_table};
+use super::super::csv::{format_table, write_rows};
 use super::chosen::Chosen;
 use super::{Loader, page};
 use api::error::ApiError;
@@ -16,23 +13,22 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::OnceCell;
 
-/// Pages that are kept.
-const KEPT: usize = 8;
+const MAX_CACHED_VIEWS: usize = 8;
 
-/// What the charts and tables of a page are taken from.
+/// The data behind a page's charts and tables.
 pub struct View {
     pub(super) chosen: Chosen,
-    /// With whole tables.
+    /// Their tables are not truncated.
     pub(super) sheets: Vec<Sheet>,
 }
 
 impl View {
-    /// A chart as an ECharts option; `part` says which, `broker` whose.
+    /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.
     pub fn chart(&self, part: &str, broker: &str) -> Result<String, ApiError> {
         self.chosen.chart(part, broker).ok_or(ApiError::Missing)
     }
 
-    /// The title of a chart, and what it shows by which evidence, as its sheet says it.
+    /// A chart's title and attribution, taken from its section.
     pub fn caption(&self, part: &str, broker: &str) -> (String, String) {
         let parts: Vec<(&str, &str)> = [("part", part), ("broker", broker)].into_iter().filter(|(_, value)| !value.is_empty()).collect();
         let query = self.chosen.address(&parts);
@@ -45,53 +41,53 @@ impl View {
 
     /// The whole table of a sheet as CSV.
     pub fn table(&self, sheet: usize) -> Result<Vec<u8>, ApiError> {
-        file_of(of_table(self.sheets.get(sheet).and_then(|sheet| sheet.table.as_ref()).ok_or(ApiError::Missing)?))
+        write_rows(format_table(self.sheets.get(sheet).and_then(|sheet| sheet.table.as_ref()).ok_or(ApiError::Missing)?))
     }
 }
 
-/// A ledger, its seq, and what was asked for.
+/// A ledger, its sequence number and the page's parameters.
 type Key = (LedgerId, u64, LeadershipAsk);
-/// Empty until the view was made: whoever asks meanwhile waits for it.
+/// Empty until the view is built. Concurrent requests wait for it.
 type Place = Arc<OnceCell<Arc<View>>>;
 
 /// The views of the last pages.
 #[derive(Default)]
-pub struct Views(Mutex<Kept>);
+pub struct Views(Mutex<ViewCache>);
 
 #[derive(Default)]
-struct Kept {
+struct ViewCache {
     /// Oldest first.
     places: VecDeque<(Key, Place)>,
-    /// How often all were forgotten.
+    /// How often the cache has been cleared.
     generation: u64,
 }
 
 impl Views {
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn cache(&self) -> MutexGuard<'_, ViewCache> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(super) fn place(&self, key: Key) -> Place {
-        let mut kept = self.kept();
-        if let Some((_, place)) = kept.places.iter().find(|(other, _)| *other == key) {
+        let mut cache = self.cache();
+        if let Some((_, place)) = cache.places.iter().find(|(other, _)| *other == key) {
             return place.clone();
         }
-        if kept.places.len() == KEPT {
-            kept.places.pop_front();
+        if cache.places.len() == MAX_CACHED_VIEWS {
+            cache.places.pop_front();
         }
         let place = Place::default();
-        kept.places.push_back((key, place.clone()));
+        cache.places.push_back((key, place.clone()));
         place
     }
 
-    /// What [`Self::keep`] needs to know of the time before a view was made.
+    /// Read before building a view, so that [`Self::keep`] can detect a redaction in between.
     pub(super) fn generation(&self) -> u64 {
-        self.kept().generation
+        self.cache().generation
     }
 
-    /// Keeps a view, unless all were forgotten since it was begun: it may hold what was taken out.
+    /// Caches a view unless the cache was cleared while it was built: it may contain redacted text.
     pub(super) fn keep(&self, begun: u64, key: Key, view: View) {
-        // In this order: a place that is forgotten from here on is found by nobody.
+        // The order matters: a slot cleared after this point can no longer be found.
         let place = self.place(key);
         if self.generation() == begun {
             // The same page may be there already.
@@ -99,11 +95,11 @@ impl Views {
         }
     }
 
-    /// Forgets every view: something was taken out of the record, and may stand in one.
-    pub fn forget(&self) {
-        let mut kept = self.kept();
-        kept.places.clear();
-        kept.generation += 1;
+    /// Must be called after a redaction, because cached views may contain the redacted text.
+    pub fn clear(&self) {
+        let mut cache = self.cache();
+        cache.places.clear();
+        cache.generation += 1;
     }
 }
 
@@ -118,7 +114,8 @@ impl Engine {
         Ok(page)
     }
 
-    /// What a chart or table of the page is taken from; without a seq, as it is now. `Missing` for a state that is still to come.
+    /// Returns the page's data at `seq`, by default the latest. `Missing` if `seq` is in the
+    /// future.
     pub async fn leadership_view(
         &self,
         ledger: &LedgerId,
@@ -166,12 +163,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_has_one_view_until_something_is_taken_out_of_the_record() {
+    fn a_view_is_cached_until_a_redaction() {
         let views = Views::default();
         let place = || views.place((LedgerId("0199-test".to_owned()), 7, LeadershipAsk::default()));
         let first = place();
         let same = Arc::ptr_eq(&first, &place());
-        views.forget();
+        views.clear();
         assert_eq!((same, Arc::ptr_eq(&first, &place())), (true, false));
     }
 }

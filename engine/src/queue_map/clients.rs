@@ -2,10 +2,10 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use crate::charts::{Held, read};
+use crate::charts::{SeriesResult, parse_evidence};
 use crate::effects::within;
-use crate::picks::{named, query_of, unreadable};
-use crate::results::reading_of;
+use crate::results::parse_response;
+use crate::selection::{invalid_parameter, parse_evidence_id, query_of};
 use api::error::ApiError;
 use api::records::QueueMapAsk;
 use evidence::kafka::{ClientLatency, RequestQueryKind};
@@ -23,9 +23,9 @@ impl Loader<'_> {
         incident: Window,
         healthy: Option<Window>,
     ) -> Result<Option<ClientLatency>, ApiError> {
-        let Some(of) = named(&ask.client, PAGE)? else { return Ok(None) };
+        let Some(of) = parse_evidence_id(&ask.client, PAGE)? else { return Ok(None) };
         // One result may span both windows.
-        let before = match named(&ask.client_healthy, PAGE)?.filter(|before| *before != of) {
+        let before = match parse_evidence_id(&ask.client_healthy, PAGE)?.filter(|before| *before != of) {
             Some(before) => Some(self.load_series(before).await?),
             None => None,
         };
@@ -35,9 +35,9 @@ impl Loader<'_> {
         Ok(Some(ClientLatency::new(&healthy, &within(&latency.series, incident), &latency.unit)))
     }
 
-    async fn load_series(&self, id: EvidenceId) -> Result<Held, ApiError> {
-        let latency = read(self.bodies, self.ledger, self.state, id, parse_series).await;
-        latency.map_err(|_| unreadable("the client latency", PAGE, &format!("{id} has no series over time")))
+    async fn load_series(&self, id: EvidenceId) -> Result<SeriesResult, ApiError> {
+        let latency = parse_evidence(self.bodies, self.ledger, self.state, id, parse_series).await;
+        latency.map_err(|_| invalid_parameter("the client latency", PAGE, &format!("{id} has no series over time")))
     }
 }
 
@@ -50,14 +50,14 @@ pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
     }
 }
 
-fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Held> {
-    let (query, reading) = reading_of(record, bytes)?;
+fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
+    let (query, reading) = parse_response(record, bytes)?;
     let series = match reading.data {
         Data::Series { series } => series,
         Data::Table(table) => table_to_series(&table),
         _ => return None,
     };
-    (!series.is_empty()).then_some(Held { window: query.window, series, unit: reading.headline.unit, step_secs: None })
+    (!series.is_empty()).then_some(SeriesResult { window: query.window, series, unit: reading.headline.unit, step_secs: None })
 }
 
 /// Converts a date histogram to one series per value column and combination of keys.

@@ -1,10 +1,10 @@
 //! Selects and loads the two windows that the queue map compares.
 
 use super::PAGE;
-use crate::charts::read;
-use crate::clusters::of_others;
-use crate::picks::{named, query_of, series_of, unreadable};
-use crate::results::reading_of;
+use crate::charts::parse_evidence;
+use crate::clusters::find_other_clusters;
+use crate::results::parse_response;
+use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapAsk};
 use evidence::kafka::{RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
@@ -63,7 +63,8 @@ pub(super) struct Pair {
 }
 
 impl Loader<'_> {
-    /// Unretracted candidates in order of preference: complete readings, then pinned ones, then the latest window.
+    /// Unretracted candidates in order of preference: complete readings, then pinned ones, then the
+    /// latest window.
     pub(super) fn list_candidates(&self) -> Vec<Candidate> {
         let active = self.state.evidence.values().filter(|record| !self.state.fallen.contains_key(&record.id.into()));
         let mut candidates: Vec<Candidate> = active.filter_map(|record| Candidate::new(record)).collect();
@@ -114,7 +115,7 @@ impl Loader<'_> {
     }
 
     fn list_baselines(&self, incident: &Loaded, mut candidates: Vec<Candidate>) -> Vec<Candidate> {
-        let other_clusters = of_others(self.state, incident.id);
+        let other_clusters = find_other_clusters(self.state, incident.id);
         let must_be_outside = self.is_outside_incident(incident.window);
         candidates.retain(|Candidate { id, window, .. }| {
             let is_apart = window.end <= incident.window.start || incident.window.end <= window.start;
@@ -125,8 +126,8 @@ impl Loader<'_> {
     }
 
     async fn load_named(&self, field: &str, description: &str) -> Result<Option<Loaded>, ApiError> {
-        let Some(id) = named(field, PAGE)? else { return Ok(None) };
-        let error = || unreadable(description, PAGE, &format!("{id} has no request timers over a window"));
+        let Some(id) = parse_evidence_id(field, PAGE)? else { return Ok(None) };
+        let error = || invalid_parameter(description, PAGE, &format!("{id} has no request timers over a window"));
         self.load(id).await.map(Some).ok_or_else(error)
     }
 
@@ -142,8 +143,8 @@ impl Loader<'_> {
 
     /// A complete reading loads even if it is empty, because that means every scrape failed.
     async fn load(&self, id: EvidenceId) -> Option<Loaded> {
-        let loaded = read(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            let (query, reading) = reading_of(record, bytes)?;
+        let loaded = parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
+            let (query, reading) = parse_response(record, bytes)?;
             let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
             let metrics = RequestMetrics::read_response(query, series);
             let is_usable = !metrics.brokers().is_empty() || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
@@ -153,9 +154,10 @@ impl Loader<'_> {
         loaded.await.ok()
     }
 
-    /// The first list of scrapes that was queried after the reading, in the same stream and cluster, and surrounds its window.
+    /// The first list of scrapes that was queried after the reading, in the same stream and
+    /// cluster, and surrounds its window.
     pub(super) async fn load_nearby_scrapes(&self, incident: &Loaded) -> Option<ScrapeTimes> {
-        let (stream, other_clusters) = (&self.state.evidence.get(&incident.id)?.stream, of_others(self.state, incident.id));
+        let (stream, other_clusters) = (&self.state.evidence.get(&incident.id)?.stream, find_other_clusters(self.state, incident.id));
         let (id, step_secs) = self.state.evidence.values().find_map(|record| {
             let (query, _) = query_of(record)?;
             let Ask::PromqlRange { step_secs, .. } = query.ask else { return None };
@@ -165,7 +167,7 @@ impl Loader<'_> {
                 .then_some((record.id, step_secs))
         })?;
         let parse = move |record: &Evidence, bytes: &[u8]| Some(ScrapeTimes::read(&series_of(record, bytes)?.1, step_secs));
-        read(self.bodies, self.ledger, self.state, id, parse).await.ok()
+        parse_evidence(self.bodies, self.ledger, self.state, id, parse).await.ok()
     }
 }
 

@@ -1,10 +1,11 @@
 //! Runs the queries of a queue map reading.
 
 use crate::Engine;
-use crate::clusters::only_series;
+use crate::clusters::parse_matchers;
 use crate::ids;
-use crate::runs::{Asking, source_of};
-use crate::taking::{promql_run, refused};
+use crate::metric_lookup::{QUERY_METRICS, promql_run};
+use crate::refusal::refuse;
+use crate::runs::{QueryRequest, source_of};
 use api::error::ApiError;
 use api::records::{MapTaken, RunStarted, TakeMapForm};
 use evidence::kafka::{REQUESTS, RequestSelection};
@@ -17,7 +18,8 @@ use ledger::state::State;
 use sources::LookupScope;
 
 impl Engine {
-    /// Queues a query for each window, and one that lists the scrapes around the incident. Only the stream's owner may do this.
+    /// Queues a query for each window, and one that lists the scrapes around the incident. Only the
+    /// stream's owner may do this.
     pub async fn take_queue_map(
         &self,
         actor: &Actor,
@@ -28,13 +30,14 @@ impl Engine {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
         let (incident, healthy) = self.parse_map_windows(&form, &source)?;
-        let scope = LookupScope { ledger, stream: &form.stream, source: &source, matchers: only_series(&form.only)?, window: incident };
+        let scope = LookupScope { ledger, stream: &form.stream, source: &source, matchers: parse_matchers(&form.only)?, window: incident };
         let selection = self.select_request_metrics(&form, scope).await?;
-        let max_points = self.card(&source)?.max_points;
+        let max_points = self.find_source(&source)?.max_points;
         let enqueue = |name: &str, query: Query| {
-            let (stream, source, command_id) = (form.stream.clone(), source.clone(), ids::following(command_id, name));
-            let asking = Asking { stream, source, query, question: None, rerun_of: None, control_of: None, expects: None, then: None };
-            async move { self.put_in_line(actor, (ledger, state), &command_id, asking).await }
+            let (stream, source, command_id) = (form.stream.clone(), source.clone(), ids::derive_command(command_id, name));
+            let request =
+                QueryRequest { stream, source, query, question: None, rerun_of: None, control_of: None, expects: None, then: None };
+            async move { self.enqueue(actor, (ledger, state), &command_id, request).await }
         };
         let mut taken = MapTaken::default();
         let started = enqueue("incident", selection.build_query(incident, max_points)).await?;
@@ -43,7 +46,8 @@ impl Engine {
             let started = enqueue("healthy", selection.build_query(healthy, max_points)).await?;
             taken.healthy = report("healthy", started, &mut taken.said);
         }
-        // The wider window only improves a suggestion, so it is skipped where the source's policy forbids it.
+        // The wider window only improves a suggestion, so it is skipped where the source's policy
+        // forbids it.
         let scrapes = selection.build_scrapes_query(incident, max_points);
         if taken.of.is_some() && self.sources.check(&source, &scrapes).is_ok() {
             enqueue("scrapes", scrapes).await?;
@@ -54,22 +58,25 @@ impl Engine {
     fn parse_map_windows(&self, form: &TakeMapForm, source: &str) -> Result<(Window, Option<Window>), ApiError> {
         let parse = |from: &str, to: &str| {
             let run = promql_run(form.stream.clone(), "up".to_owned(), from.to_owned(), to.to_owned(), String::new());
-            self.query_of(&run, source).map(|query| query.window)
+            self.resolve_query(&run, source).map(|query| query.window)
         };
         let healthy = match [&form.healthy_from, &form.healthy_to].map(|end| end.trim().is_empty()) {
             [true, true] => None,
             [false, false] => Some(parse(&form.healthy_from, &form.healthy_to)?),
-            _ => return Err(refused("the healthy window has only one end".to_owned(), "Enter both its start and its end, or neither.")),
+            _ => {
+                return Err(refuse(QUERY_METRICS, "the healthy window has only one end", "Enter both its start and its end, or neither."));
+            }
         };
         Ok((parse(&form.from, &form.to)?, healthy))
     }
 
     async fn select_request_metrics(&self, form: &TakeMapForm, scope: LookupScope<'_>) -> Result<RequestSelection, ApiError> {
         let LookupScope { source, matchers, .. } = scope;
-        let names = self.metric_names(scope).await?;
+        let names = self.list_metric_names(scope).await?;
         let requests = if form.requests.is_empty() { REQUESTS.to_vec() } else { form.requests.iter().map(String::as_str).collect() };
         let selection = RequestSelection::new(&names, &requests, matchers).ok_or_else(|| {
-            refused(
+            refuse(
+                QUERY_METRICS,
                 format!("{source} has no request timers (such as kafka_network_requestmetrics_localtimems), idle times or queue lengths"),
                 "Export them with the rules on this page, or write the query by hand in the stream.",
             )

@@ -1,4 +1,4 @@
-//! The page, made of evidence that is written here: which window counts as healthy, and what stands beside the answer.
+//! Tests baseline selection and related items on synthetic evidence.
 
 use super::*;
 use evidence::query::{Ask, Query};
@@ -78,12 +78,13 @@ impl Room {
         });
     }
 
-    /// Reads the timers of half an hour in which requests wait so long for a handler, and as long for what it does.
+    /// Reads the timers of half an hour in which requests wait so long for a handler, and as long
+    /// for what it does.
     async fn read_timers(&mut self, window: Window, ms: f64) {
         self.read_timers_of(window, &[("broker-a", ms)]).await;
     }
 
-    /// The same of several brokers.
+    /// Records request timers for several brokers.
     async fn read_timers_of(&mut self, window: Window, brokers: &[(&str, f64)]) {
         let timers = brokers.iter().flat_map(|(broker, ms)| {
             [("requestqueue", "0.75"), ("requestqueue", "0.99"), ("local", "0.75"), ("local", "0.99")].map(|(stage, quantile)| {
@@ -122,7 +123,7 @@ fn moved(page: &QueueMapPage) -> bool {
 }
 
 #[tokio::test]
-async fn a_stall_is_no_measure_for_the_healthy_window_after_it() {
+async fn a_stall_is_not_the_baseline_for_a_later_healthy_window() {
     let mut room = Room::new(None);
     room.read_timers(from(13, 30), STALLED_MS).await;
     room.read_timers(from(16, 30), HEALTHY_MS).await;
@@ -131,7 +132,7 @@ async fn a_stall_is_no_measure_for_the_healthy_window_after_it() {
 }
 
 #[tokio::test]
-async fn who_says_which_window_is_healthy_is_taken_at_their_word() {
+async fn an_explicit_healthy_window_is_used() {
     let mut room = Room::new(None);
     room.read_timers(from(13, 30), STALLED_MS).await;
     room.read_timers(from(16, 30), HEALTHY_MS).await;
@@ -174,7 +175,7 @@ async fn a_window_that_is_not_answered_yet_is_waited_for() {
 }
 
 #[tokio::test]
-async fn thread_dumps_of_the_broker_stand_beside_the_question_for_them() {
+async fn thread_dumps_of_the_broker_are_listed_with_their_question() {
     let mut room = Room::new(None);
     room.read_timers(from(9, 0), HEALTHY_MS).await;
     room.read_timers(from(10, 0), STALLED_MS).await;

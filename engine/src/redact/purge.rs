@@ -1,4 +1,5 @@
-//! Erases redacted content from the database files. Another program's read transaction or a full disk can delay this.
+//! Erases redacted content from the database files. Another program's read transaction or a full
+//! disk can delay this.
 
 use crate::Engine;
 use api::backend::Session;
@@ -43,7 +44,8 @@ impl Engine {
         applies.then(|| format!("Redacted text may still be on the server's disk: {CAUSE}. {REMEDY}"))
     }
 
-    /// Fails if redacted content is still on disk, leaving it to [`keep_purging`](Self::keep_purging).
+    /// Fails if redacted content is still on disk, leaving it to
+    /// [`keep_purging`](Self::keep_purging).
     pub(super) async fn confirm_purged(&self) -> Result<(), ApiError> {
         if self.purge(ATTEMPTS).await {
             return Ok(());

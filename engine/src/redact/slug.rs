@@ -1,6 +1,8 @@
-//! An incident's slug is derived from its first title, so redacting that title also changes the slug.
+//! An incident's slug is derived from its first title, so redacting that title also changes the
+//! slug.
 
-use super::invalid;
+use super::REDACTION_FAILED;
+use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::apply::Content;
@@ -22,7 +24,7 @@ impl Engine {
                 return Ok(());
             }
         }
-        Err(invalid("the incident's URL contains the text and could not be changed", "Redact a longer part of the title.").into())
+        Err(refuse(REDACTION_FAILED, "the incident's URL contains the text and could not be changed", "Redact a longer part of the title."))
     }
 }
 

@@ -1,18 +1,20 @@
-//! The engine in trouble: a store that fails, a server that went away in mid-query, bodies that take their time.
+//! Command rules, and behaviour under store failures, restarts and slow reads.
 
 use api::backend::{Backend, Session};
 use api::error::ApiError;
 use api::records::{LeadershipAsk, Me, RedactForm, RunForm, RunStarted, TakeOverForm};
-use engine::auth::Auth;
-use engine::{Engine, Parts, raw_of};
+use engine::auth::{Auth, NewPerson};
+use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, ids, raw_of};
+use futures::StreamExt;
 use ledger::actor::{Actor, Name, Nature, Via};
-use ledger::command::{Command, Made, NewIncident, NewStream};
+use ledger::command::{Command, Made, NewIncident, NewStream, WatchCommand};
 use ledger::event::{Material, MomentKind, QueryEnd};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
+use ledger::may::{Act, may};
 use ledger::state::{Progress, What};
-use sources::Sources;
 use sources::clock::Clock;
 use sources::config::Config;
+use sources::{HelpAsk, Sources};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor, SqliteConnection};
 use std::fs::{self, File, OpenOptions};
@@ -26,13 +28,14 @@ use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
 /// Far longer than anything here takes.
-const LIMIT: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// Two partitions, as `kafka-topics --describe` prints them.
 const LEADERS: &str =
     "\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: a\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
 
-/// A solo incident of Ada's with one stream. Its source refuses every connection, which is an answer too: could not ask.
-struct Place {
+/// Ada's solo incident with one stream. Its source refuses connections, so queries are recorded as
+/// failed.
+struct Fixture {
     engine: Engine,
     ada: Session,
     slug: Slug,
@@ -41,11 +44,11 @@ struct Place {
     _folder: TempDir,
 }
 
-impl Place {
+impl Fixture {
     async fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = DataFolder::create(folder.path()).unwrap();
-        let engine = engine(&data).await;
+        let engine = start_engine(&data).await;
         let actor = Actor { id: ActorId::from("ada"), nature: Nature::Person, via: Via::Account { admin: false } };
         let stream = NewStream { name: "metrics".into(), source: Some("metrics".into()), owner: Some(actor.id.clone()) };
         let incident = NewIncident {
@@ -62,6 +65,20 @@ impl Place {
         let name = Name { name: "Ada".into(), by_link: false, agent: false };
         let ada = Session { me: Some(Me { actor, name }), only: None, zone: None };
         Self { engine, ada, slug, ledger, data, _folder: folder }
+    }
+
+    fn actor(&self) -> &Actor {
+        &self.ada.me.as_ref().unwrap().actor
+    }
+
+    async fn add_member(&self, name: &str, nature: Nature) -> ActorId {
+        let actor = Actor { id: name.into(), nature, via: Via::Account { admin: false } };
+        let person = NewPerson { name, admin: false, agent: actor.nature == Nature::Agent };
+        self.engine.auth.add_without_password(&actor.id, person, self.engine.clock.now()).await.unwrap();
+        let state = self.engine.state(&self.ledger).await.unwrap();
+        let role = may(&state, &actor, Act::ReadIncident).unwrap().role();
+        self.engine.execute(&actor, &self.ledger, &ids::command(), &Command::Join { role }).await.unwrap();
+        actor.id
     }
 
     async fn run_query(&self) -> EvidenceId {
@@ -86,9 +103,9 @@ impl Place {
         }
     }
 
-    /// How a run ends, once that is on record.
-    async fn end_of(&self, engine: &Engine, evidence: EvidenceId) -> Progress {
-        let mut events = engine.room(&self.ledger).await.unwrap().tail().watch();
+    /// Waits until a run's outcome is recorded.
+    async fn wait_for_outcome(&self, engine: &Engine, evidence: EvidenceId) -> Progress {
+        let mut events = engine.load_incident(&self.ledger).await.unwrap().tail().watch();
         let ended = async {
             loop {
                 let state = engine.state(&self.ledger).await.unwrap();
@@ -98,40 +115,41 @@ impl Place {
                 }
             }
         };
-        tokio::time::timeout(LIMIT, ended).await.expect("the end of the run is on record")
+        tokio::time::timeout(TIMEOUT, ended).await.expect("the end of the run is on record")
     }
 
     async fn database(&self) -> SqliteConnection {
         SqliteConnectOptions::new().filename(self.data.database()).connect().await.unwrap()
     }
 
-    /// Lets the store refuse every answer, until the trigger is dropped.
-    async fn refuse_answers(&self) -> SqliteConnection {
+    /// Makes the store reject query results until the trigger is dropped.
+    async fn reject_results(&self) -> SqliteConnection {
         let mut database = self.database().await;
         let trigger = "create trigger refuse_answers before insert on events when new.kind = 'query.answered' begin select raise(abort, 'disk full'); end";
         database.execute(trigger).await.unwrap();
         database
     }
 
-    /// Waits until the line of the source shows an answer that could not be written.
-    async fn unsaved_shown(&self) {
+    /// Waits until the source's queue shows an unsaved result.
+    async fn wait_until_unsaved(&self) {
         let shown = async {
-            while !self.engine.cards(Some((&self.ledger, &self.slug))).iter().flat_map(|card| &card.line).any(|run| run.unsaved) {
+            while !self.engine.list_sources(Some((&self.ledger, &self.slug))).iter().flat_map(|card| &card.line).any(|run| run.unsaved) {
                 tokio::task::yield_now().await;
             }
         };
-        tokio::time::timeout(LIMIT, shown).await.expect("the page is told that the answer is not saved");
+        tokio::time::timeout(TIMEOUT, shown).await.expect("the page is told that the answer is not saved");
     }
 
     async fn paste(&self, command: &str, text: &str) -> EvidenceId {
         let (stream, material) = (StreamKey::from("metrics"), Material::Paste);
         let paste = Command::AddEvidence { stream, title: "a paste".into(), material, raw: None, question: None };
         let adding = self.engine.add_bytes(&self.ada, &self.slug, command.into(), paste, "text/plain", text.as_bytes());
-        let made = tokio::time::timeout(LIMIT, adding).await.expect("nothing holds up who writes").unwrap();
+        let made = tokio::time::timeout(TIMEOUT, adding).await.expect("writes are not blocked").unwrap();
         made.ids.first().unwrap().to_string().parse().unwrap()
     }
 
-    /// Makes a pipe of an evidence's file: whoever reads it waits until it was written again. Answers its path and what it held.
+    /// Replaces a body with a FIFO, which blocks its reader. Returns the path and the original
+    /// content.
     async fn make_pipe(&self, evidence: EvidenceId) -> (PathBuf, Vec<u8>) {
         let state = self.engine.state(&self.ledger).await.unwrap();
         let body = &raw_of(state.evidence.get(&evidence).unwrap()).unwrap().body;
@@ -142,22 +160,25 @@ impl Place {
         (file, bytes)
     }
 
-    /// Puts everything in an evidence on the timeline.
-    async fn take_over(&self, command: &str, evidence: EvidenceId) -> Result<Made, ApiError> {
+    async fn import_all(&self, command: &str, evidence: EvidenceId) -> Result<Made, ApiError> {
         let (kind, stream) = (MomentKind::Moment, StreamKey::from("metrics"));
         let form = TakeOverForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
         Backend::take_over(&self.engine, &self.ada, &self.slug, command.into(), form).await
     }
 }
 
-/// Opens a pipe to write into it, once somebody reads it.
+/// Opens a FIFO for writing, which waits for a reader.
 async fn open_pipe(pipe: PathBuf) -> File {
     tokio::task::spawn_blocking(move || OpenOptions::new().write(true).open(pipe)).await.unwrap().unwrap()
 }
 
-async fn engine(data: &DataFolder) -> Engine {
-    let config = "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:1\"\n";
-    let config = Config::parse(config, Path::new("inquest.toml"), &|_| None).unwrap();
+async fn start_engine(data: &DataFolder) -> Engine {
+    start_engine_with(data, "").await
+}
+
+async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
+    let config = format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:1\"\n{source_settings}");
+    let config = Config::parse(&config, Path::new("inquest.toml"), &|_| None).unwrap();
     let store = SqliteStore::open(data).await.unwrap();
     let clock = Clock::system();
     Engine::new(Parts {
@@ -172,38 +193,103 @@ async fn engine(data: &DataFolder) -> Engine {
     })
 }
 
+#[tokio::test]
+async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
+    let fixture = Fixture::new().await;
+    let to_agent = Command::HandOver { to: fixture.add_member("robot", Nature::Agent).await };
+    let error = fixture.engine.execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent).await.unwrap_err();
+    assert!(error.to_string().contains("an agent does not coordinate"), "{error}");
+    let to_person = Command::HandOver { to: fixture.add_member("grace", Nature::Person).await };
+    fixture.engine.execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person).await.unwrap();
+}
+
+#[tokio::test]
+async fn execute_refuses_to_watch_a_stressed_source() {
+    let fixture = Fixture::new().await;
+    let evidence = fixture.run_query().await;
+    fixture.wait_for_outcome(&fixture.engine, evidence).await;
+    let stressed = start_engine_with(&fixture.data, "policy = { stressed = true }\n").await;
+    let watch = Command::Watch(WatchCommand::Pin { evidence, every_secs: 60 });
+    let error = stressed.execute(fixture.actor(), &fixture.ledger, &ids::command(), &watch).await.unwrap_err();
+    assert!(error.to_string().contains("under stress"), "{error}");
+}
+
+#[tokio::test]
+async fn downloads_completions_and_uploads_require_access_to_the_incident() {
+    let fixture = Fixture::new().await;
+    let evidence = fixture.paste("first-paste", LEADERS).await;
+    let (engine, slug, stream) = (&fixture.engine, &fixture.slug, StreamKey::from("metrics"));
+    assert!(engine.download_raw(&fixture.ada, slug, evidence).await.is_ok());
+    let anonymous = Session { me: None, only: None, zone: None };
+    let outsider = Session { only: Some("another-incident".into()), ..fixture.ada.clone() };
+    for (session, expected) in [(anonymous, ApiError::SignIn), (outsider, ApiError::Missing)] {
+        let errors = [
+            engine.download_raw(&session, slug, evidence).await.err(),
+            engine.download_bundle(&session, slug).await.err(),
+            engine.read_log(&session, slug, 0, 0, 10).await.err(),
+            engine.list_completions(&session, slug, &stream, HelpAsk::MetricNames).await.err(),
+        ];
+        assert!(errors.iter().all(|error| error.as_ref() == Some(&expected)), "{errors:?}");
+        let upload = NewUpload {
+            command_id: ids::command(),
+            stream: stream.clone(),
+            name: "server.log".into(),
+            title: String::new(),
+            media_type: "text/plain".into(),
+            is_image: false,
+            taken_at: String::new(),
+            import_as: None,
+            zone: String::new(),
+        };
+        let result = engine.upload(&session, None, slug, upload, futures::stream::empty().boxed()).await;
+        assert!(matches!(&result, Err(UploadError::Api(error)) if *error == expected), "{result:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_subscription_delivers_nothing_after_sign_out() {
+    let fixture = Fixture::new().await;
+    let grace = fixture.add_member("grace", Nature::Person).await;
+    let cookie = fixture.engine.auth.session_for(&grace, fixture.engine.clock.now()).await.unwrap();
+    let subscription = fixture.engine.subscribe(Some(cookie.as_str()), &fixture.slug).await.unwrap();
+    let last = subscription.read_after(0).await.unwrap().last().unwrap().0;
+    fixture.engine.auth.end_session(&cookie).await.unwrap();
+    fixture.paste("first-paste", LEADERS).await;
+    assert!(matches!(subscription.read_after(last).await, Err(SubscriptionEnd::Failed(ApiError::SignIn))));
+}
+
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_that_could_not_be_written_is_written_later() {
-    let place = Place::new().await;
-    let mut database = place.refuse_answers().await;
-    let evidence = place.run_query().await;
-    place.unsaved_shown().await;
+async fn a_failed_result_write_is_retried() {
+    let fixture = Fixture::new().await;
+    let mut database = fixture.reject_results().await;
+    let evidence = fixture.run_query().await;
+    fixture.wait_until_unsaved().await;
     database.execute("drop trigger refuse_answers").await.unwrap();
-    let end = place.end_of(&place.engine, evidence).await;
+    let end = fixture.wait_for_outcome(&fixture.engine, evidence).await;
     assert!(matches!(end, Progress::Answered(_)), "{end:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_run_that_an_earlier_server_left_open_is_ended() {
-    let place = Place::new().await;
-    let _database = place.refuse_answers().await;
-    let evidence = place.run_query().await;
-    place.unsaved_shown().await;
-    let next = engine(&place.data).await;
-    let end = place.end_of(&next, evidence).await;
+    let fixture = Fixture::new().await;
+    let _database = fixture.reject_results().await;
+    let evidence = fixture.run_query().await;
+    fixture.wait_until_unsaved().await;
+    let next = start_engine(&fixture.data).await;
+    let end = fixture.wait_for_outcome(&next, evidence).await;
     assert!(matches!(end, Progress::Ended { how: QueryEnd::ServerStopped, .. }), "{end:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_added_while_a_redaction_reads_is_neither_held_up_nor_missed() {
-    let place = Place::new().await;
-    let first = place.paste("first-paste", "password=hunter2").await;
-    let (file, bytes) = place.make_pipe(first).await;
+async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
+    let fixture = Fixture::new().await;
+    let first = fixture.paste("first-paste", "password=hunter2").await;
+    let (file, bytes) = fixture.make_pipe(first).await;
     let form = RedactForm { text: "hunter2".into(), evidence: None, why: "A password.".into() };
-    let redacting = Backend::redact(&place.engine, &place.ada, &place.slug, "redact-it".into(), form);
+    let redacting = Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form);
     let meanwhile = async {
         let mut pipe = open_pipe(file).await;
-        let second = place.paste("second-paste", "hunter2 again").await;
+        let second = fixture.paste("second-paste", "hunter2 again").await;
         pipe.write_all(&bytes).unwrap();
         second
     };
@@ -212,46 +298,46 @@ async fn what_is_added_while_a_redaction_reads_is_neither_held_up_nor_missed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_puts_entries_on_the_timeline_waits_for_no_other_file() {
-    let place = Place::new().await;
-    let slow = place.paste("first-paste", "2020-09-10 13:18:00 blocked\n2020-09-10 13:19:00 paged").await;
-    let quick = place.paste("second-paste", "2020-09-10 13:20:00 seen\n2020-09-10 13:21:00 asked").await;
-    let (file, bytes) = place.make_pipe(slow).await;
+async fn a_slow_file_does_not_block_another_import() {
+    let fixture = Fixture::new().await;
+    let slow = fixture.paste("first-paste", "2020-09-10 13:18:00 blocked\n2020-09-10 13:19:00 paged").await;
+    let quick = fixture.paste("second-paste", "2020-09-10 13:20:00 seen\n2020-09-10 13:21:00 asked").await;
+    let (file, bytes) = fixture.make_pipe(slow).await;
     let meanwhile = async {
         let mut pipe = open_pipe(file).await;
-        let taken = tokio::time::timeout(LIMIT, place.take_over("take-second", quick)).await;
+        let imported = tokio::time::timeout(TIMEOUT, fixture.import_all("take-second", quick)).await;
         pipe.write_all(&bytes).unwrap();
-        taken
+        imported
     };
-    let (first, second) = tokio::join!(place.take_over("take-first", slow), meanwhile);
+    let (first, second) = tokio::join!(fixture.import_all("take-first", slow), meanwhile);
     assert_eq!(first.unwrap().ids.len(), 2);
     assert_eq!(second.expect("nobody waits for the other file").unwrap().ids.len(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leadership_chart_of_a_state_that_is_still_to_come_is_missing() {
-    let place = Place::new().await;
-    place.paste("first-paste", LEADERS).await;
-    let state = place.engine.state(&place.ledger).await.unwrap();
-    let view = async |seq| place.engine.leadership_view(&place.ledger, &state, Some(seq), LeadershipAsk::default()).await;
+async fn a_leadership_chart_of_a_future_state_is_missing() {
+    let fixture = Fixture::new().await;
+    fixture.paste("first-paste", LEADERS).await;
+    let state = fixture.engine.state(&fixture.ledger).await.unwrap();
+    let view = async |seq| fixture.engine.leadership_view(&fixture.ledger, &state, Some(seq), LeadershipAsk::default()).await;
     assert!(view(state.seq).await.is_ok());
     assert_eq!(view(state.seq + 1).await.err(), Some(ApiError::Missing));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_taken_out_is_on_no_leadership_chart_even_if_the_record_cannot_be_read_then() {
-    let place = Place::new().await;
-    let evidence = place.paste("first-paste", LEADERS).await;
-    let state = place.engine.state(&place.ledger).await.unwrap();
-    let view = async || place.engine.leadership_view(&place.ledger, &state, None, LeadershipAsk::default()).await;
+async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
+    let fixture = Fixture::new().await;
+    let evidence = fixture.paste("first-paste", LEADERS).await;
+    let state = fixture.engine.state(&fixture.ledger).await.unwrap();
+    let view = async || fixture.engine.leadership_view(&fixture.ledger, &state, None, LeadershipAsk::default()).await;
     assert!(view().await.is_ok());
-    // The event of the redaction gets a hash that is none.
-    let mut database = place.database().await;
+    // Corrupt the hash of the redaction event.
+    let mut database = fixture.database().await;
     database.execute("drop trigger events_are_not_edited").await.unwrap();
     let trigger = "create trigger damage after insert on events when new.kind = 'text.redacted' begin update events set hash = x'00' where ledger_id = new.ledger_id and seq = new.seq; end";
     database.execute(trigger).await.unwrap();
     let form = RedactForm { text: String::new(), evidence: Some(evidence), why: "A name.".into() };
-    let redacted = Backend::redact(&place.engine, &place.ada, &place.slug, "redact-it".into(), form).await;
+    let redacted = Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form).await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
     assert!(view().await.is_err());
 }

@@ -1,4 +1,4 @@
-//! What sources and files say happened when, put on the timeline: once, with its end, and never again after it was retracted.
+//! Timeline imports: deduplication, updated end times and retracted entries.
 
 use super::room::{START, parse};
 use super::stub::{Stub, answer, json};
@@ -23,22 +23,21 @@ use store::bodies::FileBodies;
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
-/// An incident of one person, whose stream `logs` asks a search engine.
+/// A solo incident with one stream and source, both named `logs`.
 struct Incident {
     engine: Engine,
     ledger: LedgerId,
     ada: Actor,
-    /// Goes with the incident.
     _folder: TempDir,
 }
 
 impl Incident {
     async fn open(url: &str) -> Self {
-        Self::on(&format!("kind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n")).await
+        Self::open_with_source(&format!("kind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n")).await
     }
 
-    /// On a source with these settings.
-    async fn on(source: &str) -> Self {
+    /// `source` holds the source's settings as TOML.
+    async fn open_with_source(source: &str) -> Self {
         let root = tempfile::tempdir().unwrap();
         let folder = DataFolder::create(root.path()).unwrap();
         let store = SqliteStore::open(&folder).await.unwrap();
@@ -69,24 +68,23 @@ impl Incident {
         Self { engine, ledger, ada, _folder: root }
     }
 
-    async fn act(&self, command: Command) -> Vec<AnyId> {
+    async fn execute(&self, command: Command) -> Vec<AnyId> {
         self.engine.execute(&self.ada, &self.ledger, &ids::command(), &command).await.unwrap().made.ids
     }
 
-    /// Searches for deploys since noon, two lines at most, and puts all that comes on the timeline.
-    async fn feeds(&self) -> EvidenceId {
-        self.fed_by("lucene", "deployed", ["2026-09-10 12:00", "now", ""]).await
+    /// Searches for at most two deployments since noon and imports them.
+    async fn import_deployments(&self) -> EvidenceId {
+        self.query_and_import("lucene", "deployed", ["2026-09-10 12:00", "now", ""]).await
     }
 
-    /// Asks a query from one time to another, with a step, and puts all that comes on the timeline.
-    async fn fed_by(&self, language: &str, text: &str, window: [&str; 3]) -> EvidenceId {
-        let evidence = self.asks(language, text, window, None).await;
-        self.takes(&self.ada, evidence, "").await;
+    /// `window` holds the start, end and step.
+    async fn query_and_import(&self, language: &str, text: &str, window: [&str; 3]) -> EvidenceId {
+        let evidence = self.run_query(language, text, window, None).await;
+        self.import_all(&self.ada, evidence, "").await;
         evidence
     }
 
-    /// Asks a query, or one again that was asked before.
-    async fn asks(&self, language: &str, text: &str, [from, to, step]: [&str; 3], rerun_of: Option<EvidenceId>) -> EvidenceId {
+    async fn run_query(&self, language: &str, text: &str, [from, to, step]: [&str; 3], rerun_of: Option<EvidenceId>) -> EvidenceId {
         let form = RunForm {
             stream: "logs".into(),
             language: language.to_owned(),
@@ -108,28 +106,27 @@ impl Incident {
         *self.engine.state(&self.ledger).await.unwrap().evidence.last_key_value().unwrap().0
     }
 
-    /// Asks a query again that feeds the timeline; answers what is told.
-    async fn asks_again(&self, first: EvidenceId) -> Result<String, ApiError> {
+    /// Returns the message shown to the user.
+    async fn refresh_feed(&self, first: EvidenceId) -> Result<String, ApiError> {
         let state = self.engine.state(&self.ledger).await.unwrap();
         let made = self.engine.feed_timeline(&self.ada, (&self.ledger, &state), &ids::command(), first).await?;
         Ok(made.hint.unwrap())
     }
 
-    /// A file of the stream.
-    async fn file(&self, text: &str) -> EvidenceId {
+    async fn add_file(&self, text: &str) -> EvidenceId {
         let mut writer = self.engine.bodies.begin(&self.ledger, "text/plain").await.unwrap();
         writer.write(text.as_bytes()).await.unwrap();
         let raw = Some(writer.finish(false).await.unwrap().0);
         let material = Material::File { name: "file".to_owned() };
         let command = Command::AddEvidence { stream: "logs".into(), title: "A file".to_owned(), material, raw, question: None };
-        match self.act(command).await[..] {
+        match self.execute(command).await[..] {
             [AnyId::EvidenceId(id)] => id,
             ref other => panic!("{other:?}"),
         }
     }
 
-    /// Puts everything in an evidence on the timeline; answers what is told.
-    async fn takes(&self, actor: &Actor, evidence: EvidenceId, zone: &str) -> String {
+    /// Returns the message shown to the user.
+    async fn import_all(&self, actor: &Actor, evidence: EvidenceId, zone: &str) -> String {
         let form = TakeOverForm {
             evidence,
             lines: String::new(),
@@ -139,22 +136,22 @@ impl Incident {
             channel: String::new(),
             stream: "logs".into(),
         };
-        self.engine.take_over(actor, &self.ledger, &ids::command(), &form).await.unwrap().hint.unwrap()
+        self.engine.import_entries(actor, &self.ledger, &ids::command(), &form).await.unwrap().hint.unwrap()
     }
 
-    /// Each moment with its begin and its end in minutes after 12:00; an open one has no end and says so.
+    /// Each entry's text, start and end in minutes after 12:00, and whether it is ongoing.
     async fn moments(&self) -> Vec<(String, i64, Option<i64>, bool)> {
         let mins = |at: Micros| (at.secs() - START.secs()) / 60 + 60;
         let state = self.engine.state(&self.ledger).await.unwrap();
-        let told = state.moments.values().map(|moment| {
+        let output = state.moments.values().map(|moment| {
             let occurred = moment.occurred;
             (moment.text.clone(), mins(occurred.at), occurred.until.map(mins), occurred.open)
         });
-        told.collect()
+        output.collect()
     }
 }
 
-/// A search engine that holds these lines, each with its minute after 12:00, and answers as Elasticsearch 8 does.
+/// An Elasticsearch 8 stub that serves these lines, each at its minute after 12:00.
 async fn search_engine(lines: Arc<Mutex<Vec<(i64, &'static str)>>>) -> Stub {
     Stub::start(move |request| {
         let lines = lines.lock().unwrap().clone();
@@ -182,34 +179,34 @@ async fn search_engine(lines: Arc<Mutex<Vec<(i64, &'static str)>>>) -> Stub {
 }
 
 #[tokio::test]
-async fn a_search_that_is_asked_again_brings_what_is_new_and_nothing_that_was_retracted() {
+async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
     let lines = Arc::new(Mutex::new(vec![(10, "deployed A"), (20, "deployed B"), (30, "deployed C")]));
     let stub = search_engine(lines.clone()).await;
     let incident = Incident::open(&stub.url).await;
-    let first = incident.feeds().await;
+    let first = incident.import_deployments().await;
     let retract =
         Command::RetractClaim { claim: MomentId(2).into(), killed_by: vec![first], why: "A test.".to_owned(), believed: String::new() };
-    incident.act(retract).await;
-    assert_eq!(incident.asks_again(first).await.unwrap(), "Added 1 moment, 10 Sep 12:30 UTC. Already there: 1.");
+    incident.execute(retract).await;
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:30 UTC. Already there: 1.");
     lines.lock().unwrap().push((40, "deployed D"));
-    assert_eq!(incident.asks_again(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC. Already there: 1.");
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC. Already there: 1.");
     let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["deployed A", "deployed B", "deployed C", "deployed D"]);
     lines.lock().unwrap().clear();
-    let failed = incident.asks_again(first).await.unwrap_err();
-    assert!(failed.to_string().contains("could not ask"), "{failed}");
+    let failed = incident.refresh_feed(first).await.unwrap_err();
+    assert!(failed.to_string().contains("the query failed"), "{failed}");
 }
 
 #[tokio::test]
-async fn a_search_that_brings_one_time_only_says_so_and_goes_on_after_it() {
+async fn a_result_filled_by_one_timestamp_warns_and_the_feed_advances() {
     let lines = Arc::new(Mutex::new(vec![(10, "deployed A"), (20, "deployed B"), (20, "deployed C"), (20, "deployed D")]));
     let stub = search_engine(lines.clone()).await;
     let incident = Incident::open(&stub.url).await;
-    let first = incident.feeds().await;
-    let told = incident.asks_again(first).await.unwrap();
-    assert!(told.contains("E-2 is full of lines of 10 Sep 2026 12:20:00 UTC"), "{told}");
+    let first = incident.import_deployments().await;
+    let output = incident.refresh_feed(first).await.unwrap();
+    assert!(output.contains("E-2 reached its size limit with lines from 10 Sep 2026 12:20:00 UTC"), "{output}");
     lines.lock().unwrap().push((40, "deployed E"));
-    assert_eq!(incident.asks_again(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC.");
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC.");
 }
 
 /// Prometheus with one alert that fires over these minutes after 12:00.
@@ -220,11 +217,11 @@ async fn prometheus(fires: RangeInclusive<i64>) -> Stub {
 async fn prometheus_with(fires: Arc<Mutex<RangeInclusive<i64>>>) -> Stub {
     Stub::start(move |request| {
         let fires = fires.lock().unwrap().clone();
-        let asked = |key: &str| {
+        let parameter = |key: &str| {
             let found = url::form_urlencoded::parse(request.body.as_bytes()).find(|(name, _)| name == key);
             found.and_then(|(_, value)| value.parse::<i64>().ok())
         };
-        let (Some(start), Some(end)) = (asked("start"), asked("end")) else {
+        let (Some(start), Some(end)) = (parameter("start"), parameter("end")) else {
             return json(r#"{"status":"success","data":{"version":"3.5.0"}}"#);
         };
         let times = (start..=end).step_by(60).filter(|at| fires.contains(&((at - START.secs()) / 60 + 60)));
@@ -237,11 +234,12 @@ async fn prometheus_with(fires: Arc<Mutex<RangeInclusive<i64>>>) -> Stub {
 }
 
 #[tokio::test]
-async fn a_series_is_asked_on_from_its_last_answer_in_pieces_if_that_is_long_ago_and_what_went_on_is_one_entry() {
+async fn a_long_refresh_is_split_and_extends_the_existing_entry() {
     let stub = prometheus(42..=55).await;
-    let incident = Incident::on(&format!("kind = \"prometheus\"\nurl = \"{}\"\npolicy = {{ max_points = 10 }}\n", stub.url)).await;
-    let first = incident.fed_by("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:48", "60"]).await;
-    assert_eq!(incident.asks_again(first).await.unwrap(), "Nothing new. Already there: 1. Updated: 1.");
+    let incident =
+        Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\npolicy = {{ max_points = 10 }}\n", stub.url)).await;
+    let first = incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:48", "60"]).await;
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Nothing new. Already there: 1. Updated: 1.");
     let times: Vec<_> = incident.moments().await.into_iter().map(|(_, from, until, open)| (from, until, open)).collect();
     assert_eq!(times, [(42, Some(55), false)]);
 }
@@ -249,20 +247,20 @@ async fn a_series_is_asked_on_from_its_last_answer_in_pieces_if_that_is_long_ago
 #[tokio::test]
 async fn an_alert_that_ended_long_ago_is_nothing_new() {
     let stub = prometheus(42..=44).await;
-    let incident = Incident::on(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
-    let first = incident.fed_by("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:52", "60"]).await;
-    assert_eq!(incident.asks_again(first).await.unwrap(), "Nothing new.");
+    let incident = Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
+    let first = incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:52", "60"]).await;
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Nothing new.");
 }
 
 #[tokio::test]
-async fn an_alert_comes_also_after_somebody_ran_the_query_again_for_a_later_hour() {
+async fn a_manual_rerun_of_a_later_window_leaves_no_gap() {
     let fires = Arc::new(Mutex::new(5..=6));
     let stub = prometheus_with(fires.clone()).await;
-    let incident = Incident::on(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
-    let first = incident.fed_by("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:10", "60"]).await;
+    let incident = Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
+    let first = incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:10", "60"]).await;
     *fires.lock().unwrap() = 20..=22;
-    incident.asks("promql", "ALERTS", ["2026-09-10 12:30", "2026-09-10 12:40", "60"], Some(first)).await;
-    assert_eq!(incident.asks_again(first).await.unwrap(), "Added 1 moment, 10 Sep 12:20 UTC.");
+    incident.run_query("promql", "ALERTS", ["2026-09-10 12:30", "2026-09-10 12:40", "60"], Some(first)).await;
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:20 UTC.");
     let times: Vec<_> = incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
     assert_eq!(times, [(5, Some(6)), (20, Some(22))]);
 }
@@ -272,17 +270,17 @@ async fn an_alert_comes_also_after_somebody_ran_the_query_again_for_a_later_hour
 async fn an_alert_that_fires_again_is_another_entry() {
     let fires = Arc::new(Mutex::new(10..=60));
     let stub = prometheus_with(fires.clone()).await;
-    let incident = Incident::on(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
-    incident.fed_by("promql", "ALERTS", ["2026-09-10 12:00", "now", "60"]).await;
+    let incident = Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
+    incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "now", "60"]).await;
     *fires.lock().unwrap() = 10..=20;
-    incident.fed_by("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:30", "60"]).await;
+    incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:30", "60"]).await;
     *fires.lock().unwrap() = 45..=50;
-    incident.fed_by("promql", "ALERTS", ["2026-09-10 12:45", "2026-09-10 12:55", "60"]).await;
+    incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:45", "2026-09-10 12:55", "60"]).await;
     let times: Vec<_> = incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
     assert_eq!(times, [(10, Some(20)), (45, Some(50))]);
 }
 
-/// What Alertmanager posts of one alert on each of these brokers.
+/// An Alertmanager payload with one alert per broker.
 fn webhook(status: &str, ends: &str, brokers: &[&str]) -> String {
     let alert = |broker: &&str| {
         format!(
@@ -294,32 +292,32 @@ fn webhook(status: &str, ends: &str, brokers: &[&str]) -> String {
 }
 
 #[tokio::test]
-async fn an_alert_is_there_once_for_each_broker_and_ends_when_it_is_resolved() {
+async fn an_alert_has_one_entry_per_broker_and_ends_when_resolved() {
     let incident = Incident::open("http://127.0.0.1:9").await;
-    // Alertmanager comes with an upload token.
+    // Alertmanager authenticates with an upload token.
     let token = Actor { via: Via::Upload { stream: "logs".into() }, ..incident.ada.clone() };
     let never = "0001-01-01T00:00:00Z";
     for post in
         [webhook("firing", never, &["1"]), webhook("firing", never, &["1", "2"]), webhook("resolved", "2026-09-10T12:50:00Z", &["1"])]
     {
-        let evidence = incident.file(&post).await;
-        incident.takes(&token, evidence, "").await;
+        let evidence = incident.add_file(&post).await;
+        incident.import_all(&token, evidence, "").await;
     }
     let alert = |broker: u8| format!("Alert QueueFull: Requests wait (broker {broker})");
     assert_eq!(incident.moments().await, [(alert(1), 10, Some(50), false), (alert(2), 10, None, true)]);
 }
 
 #[tokio::test]
-async fn only_times_without_a_zone_are_read_by_the_clock_that_is_given() {
+async fn the_given_zone_applies_only_to_times_without_one() {
     let incident = Incident::open("http://127.0.0.1:9").await;
     let log = "2026-09-10 14:10:00,000 WARN blocked\n[2026-09-10T14:20:00.000+0200] Pause";
-    let evidence = incident.file(log).await;
-    let told = incident.takes(&incident.ada, evidence, "+02:00").await;
-    assert_eq!(told, "Added 2 moments, 10 Sep 12:10 to 12:20 UTC; times without a zone were read as +02:00.");
+    let evidence = incident.add_file(log).await;
+    let output = incident.import_all(&incident.ada, evidence, "+02:00").await;
+    assert_eq!(output, "Added 2 moments, 10 Sep 12:10 to 12:20 UTC; times without a zone were read as +02:00.");
 }
 
 #[tokio::test]
-async fn a_message_that_was_edited_since_is_said_anew_and_not_added_again() {
+async fn an_edited_message_updates_its_entry() {
     let incident = Incident::open("http://127.0.0.1:9").await;
     let export = |text: &str, edited: &str| {
         // Written at 12:10.
@@ -327,22 +325,22 @@ async fn a_message_that_was_edited_since_is_said_anew_and_not_added_again() {
         format!(r#"[{message},{{"type":"message","user":"U2","text":"lunch?","ts":"1789042200.000100"}}]"#)
     };
     let edited = export("Broker B blocks", r#","edited":{"ts":"1789042800.000000"}"#);
-    let mut told = Vec::new();
+    let mut output = Vec::new();
     for text in [export("Broker A blocks", ""), edited.clone(), edited] {
-        let evidence = incident.file(&text).await;
-        told.push(incident.takes(&incident.ada, evidence, "").await);
+        let evidence = incident.add_file(&text).await;
+        output.push(incident.import_all(&incident.ada, evidence, "").await);
     }
     let expected =
         ["Added 2 moments, 10 Sep 12:10 UTC.", "Nothing new. Already there: 2. Edited since: 1.", "Nothing new. Already there: 2."];
-    assert_eq!(told, expected);
+    assert_eq!(output, expected);
     let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["Broker B blocks", "lunch?"]);
 }
 
 #[tokio::test]
-async fn one_line_that_names_its_time_happened_then() {
+async fn a_single_line_is_imported_at_its_own_timestamp() {
     let incident = Incident::open("http://127.0.0.1:9").await;
-    let evidence = incident.file("2026-09-10T12:18:00Z orders 1.4 deployed").await;
-    incident.takes(&incident.ada, evidence, "").await;
+    let evidence = incident.add_file("2026-09-10T12:18:00Z orders 1.4 deployed").await;
+    incident.import_all(&incident.ada, evidence, "").await;
     assert_eq!(incident.moments().await, [("orders 1.4 deployed".to_owned(), 18, None, false)]);
 }

@@ -49,7 +49,8 @@ fn parse_labels(selector: &str) -> Vec<(String, String)> {
     labels.map(|(label, value)| (label.to_owned(), value.trim_matches('"').to_owned())).collect()
 }
 
-/// Fails on any wrong verdict, and if fewer than nine in ten are right while at most 30% of the scrapes are lost.
+/// Fails on any wrong verdict, and if fewer than nine in ten are right while at most 30% of the
+/// scrapes are lost.
 fn check_verdicts(incident_start: i64, healthy_start: i64, expected: Option<(&str, Stage)>) {
     let openmetrics = lab::data::metrics::openmetrics();
     let [incident, healthy] = [incident_start, healthy_start].map(|start| Samples::parse(&openmetrics, start, 28));

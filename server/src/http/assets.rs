@@ -1,4 +1,4 @@
-//! The browser's code, embedded. Its address holds the build, so it may be kept for ever.
+//! Serves the embedded web assets. Their URLs contain the build ID, so they can be cached forever.
 
 use app::pages::late::Parts;
 use assets::{EmbeddedFile, Site};
@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Names the build: a digest over names and contents of all assets, 16 hex digits.
+/// A digest of the names and contents of all assets, as 16 hex digits.
 pub fn build_id() -> String {
     let mut names: Vec<_> = Site::iter().filter(|name| !name.ends_with(".br") && !name.ends_with(".gz")).collect();
     names.sort();
@@ -24,24 +24,24 @@ pub fn build_id() -> String {
     digest.finalize().iter().take(8).map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The files of the parts that pages fetch when they are first shown, by address. None in a build without the browser's code.
+/// The URLs of the lazily loaded wasm modules. Empty in a build without web assets.
 pub fn parts(package: &str) -> Parts {
     let list = Site::get("parts.json").and_then(|file| serde_json::from_slice::<BTreeMap<String, Vec<String>>>(&file.data).ok());
-    let address = |file: String| format!("/{package}/{file}.wasm");
-    let parts = list.unwrap_or_default().into_iter().map(|(part, files)| (part, files.into_iter().map(address).collect()));
+    let to_url = |file: String| format!("/{package}/{file}.wasm");
+    let parts = list.unwrap_or_default().into_iter().map(|(part, files)| (part, files.into_iter().map(to_url).collect()));
     Parts(Arc::new(parts.collect()))
 }
 
-/// One asset. An address of another build is answered too: what is there may be newer, and the page says so by itself. But a part fits
-/// only the module that it was split off: in another it would write over its memory.
+/// Serves an asset even for another build's URL, because the page detects upgrades itself. Split
+/// wasm modules are the exception: they would corrupt the memory of another build's main module.
 pub async fn asset(State(engine): State<Engine>, Path((build, file)): Path<(String, String)>, headers: HeaderMap) -> Response {
     if build != engine.build && (file.starts_with("split_") || file.starts_with("chunk_")) {
         return (StatusCode::NOT_FOUND, "This part belongs to another build. Load the page again.\n").into_response();
     }
     let accepts = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let takes = |coding: &str| accepts.split(',').any(|one| one.split(';').next().is_some_and(|name| name.trim() == coding));
+    let is_accepted = |coding: &str| accepts.split(',').any(|one| one.split(';').next().is_some_and(|name| name.trim() == coding));
     for (coding, suffix) in [("br", ".br"), ("gzip", ".gz")] {
-        if takes(coding)
+        if is_accepted(coding)
             && let Some(found) = Site::get(&format!("{file}{suffix}"))
         {
             return serve(&file, found, Some(coding));

@@ -1,4 +1,4 @@
-//! Bodies of evidence and what is drawn from them, under their incident's address after the incident's check.
+//! Serves raw evidence, charts and CSV tables.
 
 use super::AppState;
 use api::backend::Session;
@@ -10,8 +10,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use charts::{as_small, on_clock};
-use engine::drawing::{Size, as_file, as_picture, framed};
-use engine::{is_gone, raw_of};
+use engine::drawing::{Size, add_title_and_caption, to_standalone_svg, to_themed_svg};
 use evidence::time::{Micros, Window};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
@@ -23,19 +22,16 @@ use ledger::view::evidence::chart_title;
 use serde::Deserialize;
 use std::io;
 
-/// The raw answer. An HTML answer must not run: it is text, and it is sandboxed.
+/// Serves a stored body. Everything but images is sandboxed plain text, so HTML cannot run.
 pub async fn raw(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path((slug, id)): Path<(Slug, EvidenceId)>,
 ) -> Response {
     let found = async {
-        let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
-        let record = room.evidence.get(&id).ok_or(ApiError::Missing)?;
-        let raw = raw_of(record).filter(|raw| !is_gone(&room, &raw.body)).ok_or(ApiError::Missing)?;
-        let mut chunks = state.engine.bodies.stream(&ledger, &raw.body).await.map_err(engine::failed)?;
+        let (declared_type, mut chunks) = state.engine.download_raw(&session, &slug, id).await?;
         let first = chunks.try_next().await.map_err(engine::failed)?.unwrap_or_default();
-        let media_type = picture_type(&raw.media_type, &first).unwrap_or("text/plain; charset=utf-8");
+        let media_type = verify_image_type(&declared_type, &first).unwrap_or("text/plain; charset=utf-8");
         Ok::<_, ApiError>((media_type, stream_download(stream::iter([Ok(first)]).chain(chunks))))
     };
     match found.await {
@@ -49,77 +45,73 @@ pub async fn raw(
             bytes,
         )
             .into_response(),
-        Err(error) => answer(&error),
+        Err(error) => error_response(&error),
     }
 }
 
-/// How a chart is wanted.
 #[derive(Clone, Default, Deserialize)]
-pub struct Wanted {
-    /// As a file for other programs instead of a picture of the page.
+pub struct ChartParams {
+    /// Download a standalone file instead of an inline image.
     #[serde(default)]
     file: bool,
-    /// Without what was noted on it: a page of the past must not show what came later.
+    /// Omit annotations, because a historical view must not show later ones.
     #[serde(default)]
     alone: bool,
-    /// From when the clock runs, UTC milliseconds; absent: from the window that was asked for.
+    /// Start of the time axis in Unix milliseconds. Defaults to the query's window.
     from: Option<i64>,
-    /// Until when.
     to: Option<i64>,
-    /// Small, with the range of the values from then on as a band: the noise before an action. UTC milliseconds.
+    /// Start of the baseline window in Unix milliseconds. Selects a small chart with the baseline's
+    /// value range as a band.
     noise_from: Option<i64>,
-    /// Until when that is.
     noise_to: Option<i64>,
-    /// Small, and of an action's metric this series alone.
+    /// Selects a small chart of one series of an action's metric.
     #[serde(default)]
     series: String,
 }
 
-impl Wanted {
+impl ChartParams {
     fn size(&self) -> Size {
         if self.noise_from.is_some() || !self.series.is_empty() { Size::SMALL } else { Size::WIDE }
     }
 }
 
-/// The clock from one time to another, UTC milliseconds.
-fn clock(from: Option<i64>, to: Option<i64>) -> Option<Window> {
+fn window_from_millis(from: Option<i64>, to: Option<i64>) -> Option<Window> {
     let micros = |millis: i64| Micros(millis.saturating_mul(1_000));
-    Some(Window { start: micros(from?), end: micros(to?) }).filter(|clock| clock.start < clock.end)
+    Some(Window { start: micros(from?), end: micros(to?) }).filter(|window| window.start < window.end)
 }
 
-/// The ECharts option of a thing's chart, as it is wanted.
-async fn option_of(
+async fn build_option(
     state: &AppState,
     ledger: &LedgerId,
-    room: &ledger::state::State,
+    incident: &ledger::state::State,
     id: AnyId,
-    wanted: &Wanted,
+    params: &ChartParams,
 ) -> Result<String, ApiError> {
-    let near = clock(wanted.from, wanted.to);
+    let zoom = window_from_millis(params.from, params.to);
     let option = match id {
-        AnyId::ActionId(id) if !wanted.series.is_empty() => {
-            on_clock(state.engine.series_chart(ledger, room, id, &wanted.series).await?, near)
+        AnyId::ActionId(id) if !params.series.is_empty() => {
+            on_clock(state.engine.series_chart(ledger, incident, id, &params.series).await?, zoom)
         }
-        _ => state.engine.chart(ledger, room, id, wanted.alone, near).await?,
+        _ => state.engine.chart(ledger, incident, id, params.alone, zoom).await?,
     };
-    Ok(if wanted.size() == Size::SMALL { as_small(option, clock(wanted.noise_from, wanted.noise_to)) } else { option })
+    Ok(if params.size() == Size::SMALL { as_small(option, window_from_millis(params.noise_from, params.noise_to)) } else { option })
 }
 
-/// The ECharts option of a thing's chart.
+/// Serves an item's chart as an ECharts option.
 pub async fn chart(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path((slug, id)): Path<(Slug, AnyId)>,
-    Query(wanted): Query<Wanted>,
+    Query(params): Query<ChartParams>,
 ) -> Response {
-    let drawn = async {
-        let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
-        option_of(&state, &ledger, &room, id, &wanted).await
+    let result = async {
+        let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
+        build_option(&state, &ledger, &incident, id, &params).await
     };
-    match drawn.await {
-        // Moments that cite it are drawn too, and come at any time.
+    match result.await {
+        // Not cached, because annotations can be added at any time.
         Ok(json) => ([(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "private, no-cache")], json).into_response(),
-        Err(error) => answer(&error),
+        Err(error) => error_response(&error),
     }
 }
 
@@ -129,71 +121,70 @@ pub async fn table(
     Extension(session): Extension<Session>,
     Path((slug, id)): Path<(Slug, EvidenceId)>,
 ) -> Response {
-    let made = async {
-        let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
-        state.engine.stream_csv(&ledger, &room, id).await.map(stream_download)
+    let result = async {
+        let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
+        state.engine.stream_csv(&ledger, &incident, id).await.map(stream_download)
     };
-    match made.await {
-        Ok(file) => csv_file(&format!("{slug}-{id}"), file),
-        Err(error) => answer(&error),
+    match result.await {
+        Ok(file) => csv_response(&format!("{slug}-{id}"), file),
+        Err(error) => error_response(&error),
     }
 }
 
-/// A thing's chart as SVG: for pages before their scripts run, and as a file.
+/// Serves an item's chart as SVG, for downloads and for pages without scripts.
 pub async fn drawing(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path((slug, id)): Path<(Slug, AnyId)>,
-    Query(wanted): Query<Wanted>,
+    Query(params): Query<ChartParams>,
 ) -> Response {
-    let drawn = async {
-        let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
-        let option = option_of(&state, &ledger, &room, id, &wanted).await?;
-        let file = wanted.file.then(|| {
-            // A page of the past must not show what came later, as a finding may have.
-            let title = if wanted.alone { None } else { title_of(&room, id) };
-            (title.unwrap_or_default(), format!("{id} of {slug}{}, Inquest", asked_of(&room, id)), format!("{slug}-{id}"))
+    let result = async {
+        let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
+        let option = build_option(&state, &ledger, &incident, id, &params).await?;
+        let file = params.file.then(|| {
+            // The title may come from a later finding, which a historical view must not show.
+            let title = if params.alone { None } else { title_of(&incident, id) };
+            (title.unwrap_or_default(), format!("{id} of {slug}{}, Inquest", describe_source(&incident, id)), format!("{slug}-{id}"))
         });
-        drawn_as(&state, option, wanted.size(), file).await
+        render_response(&state, option, params.size(), file).await
     };
-    drawn.await.unwrap_or_else(|error| answer(&error))
+    result.await.unwrap_or_else(|error| error_response(&error))
 }
 
-/// What a chart says in one line: of evidence a finding or a question, of an action what it did.
-fn title_of(room: &ledger::state::State, id: AnyId) -> Option<String> {
+/// The related finding or question for evidence; the measured effect for an action.
+fn title_of(incident: &ledger::state::State, id: AnyId) -> Option<String> {
     match id {
-        AnyId::EvidenceId(id) => chart_title(room, id),
-        AnyId::ActionId(id) => room.actions.get(&id).map(|action| one_line(&effect_title(&action.text, &effect_words(action)), 200)),
+        AnyId::EvidenceId(id) => chart_title(incident, id),
+        AnyId::ActionId(id) => incident.actions.get(&id).map(|action| one_line(&effect_title(&action.text, &effect_words(action)), 200)),
         _ => None,
     }
 }
 
-/// The source that a chart's evidence was asked of, if it was asked.
-fn asked_of(room: &ledger::state::State, id: AnyId) -> String {
-    let record = if let AnyId::EvidenceId(id) = id { room.evidence.get(&id) } else { None };
+/// A caption suffix that names the queried source, if any.
+fn describe_source(incident: &ledger::state::State, id: AnyId) -> String {
+    let record = if let AnyId::EvidenceId(id) = id { incident.evidence.get(&id) } else { None };
     match record.map(|record| &record.what) {
-        Some(What::Run(run)) => format!(", asked of {}", run.source),
+        Some(What::Run(run)) => format!(", queried from {}", run.source),
         Some(What::Material { .. }) | None => String::new(),
     }
 }
 
-/// Which chart or table of the leadership page is wanted, and how.
+/// Selects a chart or table of the leadership page.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub struct LeadershipPart {
-    /// Which chart.
+pub struct LeadershipParams {
+    /// The chart's name.
     part: String,
-    /// Whose, if it is a broker's.
+    /// The broker, for per-broker charts.
     broker: String,
-    /// Which sheet's table.
+    /// The index of the section that contains the table.
     sheet: usize,
-    /// The state that the page was made of; absent: that of now.
+    /// The sequence number that the page was built from. Defaults to the latest.
     seq: Option<u64>,
-    /// As a file for other programs.
+    /// Download a standalone file instead of an inline image.
     file: bool,
-    /// From when the clock of a chart over time runs, UTC milliseconds; absent: as long as its evidence.
+    /// Start of the time axis in Unix milliseconds. Defaults to the evidence's window.
     from: Option<i64>,
-    /// Until when.
     to: Option<i64>,
     #[serde(flatten)]
     ask: LeadershipAsk,
@@ -204,98 +195,105 @@ pub async fn leadership_chart(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(wanted): Query<LeadershipPart>,
+    Query(params): Query<LeadershipParams>,
 ) -> Response {
-    match leadership_option(&state, &session, &slug, &wanted).await {
+    match leadership_option(&state, &session, &slug, &params).await {
         Ok((json, _)) => ([(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "private, no-cache")], json).into_response(),
-        Err(error) => answer(&error),
+        Err(error) => error_response(&error),
     }
 }
 
-/// The same as SVG.
+/// Serves a chart of the leadership page as SVG.
 pub async fn leadership_drawing(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(wanted): Query<LeadershipPart>,
+    Query(params): Query<LeadershipParams>,
 ) -> Response {
-    let drawn = async {
-        let (option, (title, source)) = leadership_option(&state, &session, &slug, &wanted).await?;
-        let size = if wanted.part == "broker" { Size::SMALL } else { Size::WIDE };
-        let file = wanted.file.then(|| (title, format!("{source} of {slug}, Inquest"), format!("{slug}-leadership")));
-        drawn_as(&state, option, size, file).await
+    let result = async {
+        let (option, (title, source)) = leadership_option(&state, &session, &slug, &params).await?;
+        let size = if params.part == "broker" { Size::SMALL } else { Size::WIDE };
+        let file = params.file.then(|| (title, format!("{source} of {slug}, Inquest"), format!("{slug}-leadership")));
+        render_response(&state, option, size, file).await
     };
-    drawn.await.unwrap_or_else(|error| answer(&error))
+    result.await.unwrap_or_else(|error| error_response(&error))
 }
 
-/// A chart of the leadership page, with its title and what it shows by which evidence.
+/// Returns the ECharts option with its title and attribution.
 async fn leadership_option(
     state: &AppState,
     session: &Session,
     slug: &Slug,
-    wanted: &LeadershipPart,
+    params: &LeadershipParams,
 ) -> Result<(String, (String, String)), ApiError> {
-    let (ledger, room, _) = state.engine.readable(session, slug).await?;
-    let view = state.engine.leadership_view(&ledger, &room, wanted.seq, wanted.ask.clone()).await?;
-    let option = on_clock(view.chart(&wanted.part, &wanted.broker)?, clock(wanted.from, wanted.to));
-    Ok((option, view.caption(&wanted.part, &wanted.broker)))
+    let (ledger, incident, _) = state.engine.authorize_read(session, slug).await?;
+    let view = state.engine.leadership_view(&ledger, &incident, params.seq, params.ask.clone()).await?;
+    let option = on_clock(view.chart(&params.part, &params.broker)?, window_from_millis(params.from, params.to));
+    Ok((option, view.caption(&params.part, &params.broker)))
 }
 
-/// The whole of one of the page's tables as CSV.
+/// Serves a complete table of the leadership page as CSV.
 pub async fn leadership_table(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(wanted): Query<LeadershipPart>,
+    Query(params): Query<LeadershipParams>,
 ) -> Response {
-    let made = async {
-        let (ledger, room, _) = state.engine.readable(&session, &slug).await?;
-        state.engine.leadership_view(&ledger, &room, wanted.seq, wanted.ask).await?.table(wanted.sheet)
+    let result = async {
+        let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
+        state.engine.leadership_view(&ledger, &incident, params.seq, params.ask).await?.table(params.sheet)
     };
-    match made.await {
-        Ok(file) => csv_file(&format!("{slug}-leadership"), file),
-        Err(error) => answer(&error),
+    match result.await {
+        Ok(file) => csv_response(&format!("{slug}-leadership"), file),
+        Err(error) => error_response(&error),
     }
 }
 
-/// A chart as a picture of the page; or as a file, given its title, where it comes from and its name, which says what it shows.
-async fn drawn_as(state: &AppState, option: String, size: Size, file: Option<(String, String, String)>) -> Result<Response, ApiError> {
-    let Some((title, source, name)) = file else { return Ok(svg(&state.engine.drawn(option, size).await?, None)) };
-    // What a chart shows in words stands in its option, for people who can't see it.
-    let said: serde_json::Value = serde_json::from_str(&option).unwrap_or_default();
-    let says = said.pointer("/aria/label/description").and_then(|says| says.as_str()).unwrap_or_default();
-    let drawing = state.engine.drawn(option, size).await?;
-    Ok(svg(&framed(&drawing, &title, says, &source), Some(name)))
+/// Renders an inline image, or a captioned download if `file` gives a title, attribution and file
+/// name.
+async fn render_response(
+    state: &AppState,
+    option: String,
+    size: Size,
+    file: Option<(String, String, String)>,
+) -> Result<Response, ApiError> {
+    let Some((title, source, name)) = file else { return Ok(svg_response(&state.engine.render_svg(option, size).await?, None)) };
+    // Reuse the screen reader description as the caption.
+    let parsed: serde_json::Value = serde_json::from_str(&option).unwrap_or_default();
+    let description = parsed.pointer("/aria/label/description").and_then(|description| description.as_str()).unwrap_or_default();
+    let drawing = state.engine.render_svg(option, size).await?;
+    Ok(svg_response(&add_title_and_caption(&drawing, &title, description, &source), Some(name)))
 }
 
-/// The status has been sent by the time a chunk fails, so the error is logged and the transfer is aborted.
+/// The status has been sent by the time a chunk fails, so the error is logged and the transfer is
+/// aborted.
 pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(chunks: impl Stream<Item = io::Result<Chunk>> + Send + 'static) -> Body {
     Body::from_stream(chunks.map_err(engine::failed))
 }
 
-/// Rows as a file of a name.
-pub fn csv_file(name: &str, file: impl IntoResponse) -> Response {
-    let how = format!("attachment; filename=\"{name}.csv\"");
-    ([(header::CONTENT_TYPE, "text/csv; charset=utf-8".to_owned()), (header::CONTENT_DISPOSITION, how)], file).into_response()
+/// Responds with the attachment `{name}.csv`.
+pub fn csv_response(name: &str, file: impl IntoResponse) -> Response {
+    let disposition = format!("attachment; filename=\"{name}.csv\"");
+    ([(header::CONTENT_TYPE, "text/csv; charset=utf-8".to_owned()), (header::CONTENT_DISPOSITION, disposition)], file).into_response()
 }
 
-/// A drawing as a picture of the page, or as a file of a name.
-pub fn svg(drawing: &str, file: Option<String>) -> Response {
-    let (text, how) = match file {
-        Some(name) => (as_file(drawing), format!("attachment; filename=\"{name}.svg\"")),
-        None => (as_picture(drawing), "inline".to_owned()),
+/// Responds with an inline image, or with an attachment if `file` gives a name.
+pub fn svg_response(drawing: &str, file: Option<String>) -> Response {
+    let (text, disposition) = match file {
+        Some(name) => (to_standalone_svg(drawing), format!("attachment; filename=\"{name}.svg\"")),
+        None => (to_themed_svg(drawing), "inline".to_owned()),
     };
     let headers = [
         (header::CONTENT_TYPE, "image/svg+xml".to_owned()),
         (header::CACHE_CONTROL, "private, no-cache".to_owned()),
         (header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'; style-src 'unsafe-inline'".to_owned()),
-        (header::CONTENT_DISPOSITION, how),
+        (header::CONTENT_DISPOSITION, disposition),
     ];
     (headers, text).into_response()
 }
 
-/// A picture's media type, if both its label and its first bytes say so.
-fn picture_type(media_type: &str, bytes: &[u8]) -> Option<&'static str> {
+/// Returns an image's media type only if its magic bytes match the declared type.
+fn verify_image_type(media_type: &str, bytes: &[u8]) -> Option<&'static str> {
     match media_type {
         "image/png" if bytes.starts_with(b"\x89PNG\r\n\x1a\n") => Some("image/png"),
         "image/jpeg" if bytes.starts_with(b"\xff\xd8\xff") => Some("image/jpeg"),
@@ -305,12 +303,11 @@ fn picture_type(media_type: &str, bytes: &[u8]) -> Option<&'static str> {
     }
 }
 
-/// An error as a plain answer, for routes that are no server functions.
-pub fn answer(error: &ApiError) -> Response {
+/// A plain-text error, for routes other than server functions.
+pub fn error_response(error: &ApiError) -> Response {
     (status_of(error), format!("{error}\n{}\n", error.todo())).into_response()
 }
 
-/// The status an error stands for.
 pub fn status_of(error: &ApiError) -> StatusCode {
     match error {
         // Webhook senders retry only after a 5xx.
@@ -323,7 +320,7 @@ pub fn status_of(error: &ApiError) -> StatusCode {
             RefusalKind::Invalid => StatusCode::UNPROCESSABLE_ENTITY,
             RefusalKind::Conflict | RefusalKind::ReadOnly => StatusCode::CONFLICT,
         },
-        // A server function answers "unreached" when the arguments it was sent can't be read.
+        // Server functions report malformed arguments as `Unreached`.
         ApiError::Unreached { .. } => StatusCode::BAD_REQUEST,
         ApiError::Failed { .. } => StatusCode::INTERNAL_SERVER_ERROR,
     }

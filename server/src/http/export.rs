@@ -1,7 +1,7 @@
-//! The post-mortem as a file, and the bundle.
+//! Downloads of the post-mortem and the incident bundle.
 
 use super::AppState;
-use super::evidence::{answer, stream_download};
+use super::evidence::{error_response, stream_download};
 use api::backend::Session;
 use api::error::ApiError;
 use axum::Extension;
@@ -9,27 +9,28 @@ use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use engine::drawing::{as_file, captioned};
+use engine::drawing::{add_caption, to_standalone_svg};
 use ledger::event::Profile;
 use ledger::id::Slug;
 use ledger::post_mortem::{Charts, Document, Imprint, chart_file, drawings_of, for_profile, html, markdown, post_mortem};
 use ledger::state::State as Incident;
 use serde::Deserialize;
-use store::bundle::{load_outline, stream_bundle};
 
-/// The style of the HTML file: it holds all it needs.
+#[doc(hidden)]
+pub use crate::compat::export::*;
+
+/// Inlined, so that the HTML export is self-contained.
 const STYLE: &str = concat!(include_str!("../../../style/tokens.css"), include_str!("../../../style/export.css"));
 
-/// What an export is written as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
     /// The post-mortem as Markdown.
     Md,
-    /// The same with its charts: a tar archive of `post-mortem.md` and `charts/`.
+    /// A tar archive of `post-mortem.md` and `charts/`.
     Tar,
     /// The post-mortem as one HTML file.
     Html,
-    /// The bundle: ledger and bodies.
+    /// The incident bundle: all events and raw evidence.
     Json,
 }
 
@@ -43,12 +44,11 @@ impl Format {
         }
     }
 
-    /// Whether it holds the charts of the post-mortem.
     pub fn has_charts(self) -> bool {
         matches!(self, Self::Html | Self::Tar)
     }
 
-    fn ending(self) -> &'static str {
+    fn extension(self) -> &'static str {
         match self {
             Self::Md => "md",
             Self::Tar => "tar",
@@ -58,26 +58,26 @@ impl Format {
     }
 }
 
-/// The post-mortem for somebody; none while the incident is not open.
+/// Builds the post-mortem for an audience; `None` if the ledger has no incident yet.
 pub fn document(state: &Incident, profile: Profile) -> Option<Document> {
     Some(for_profile(post_mortem(state)?, profile, state))
 }
 
-/// Writes a post-mortem; none for the bundle, which is no post-mortem.
-/// `exporter` stands over the open points, `head` is the hash of the last event in hex.
-pub fn written(format: Format, document: &Document, exporter: &str, head: &str, charts: &Charts) -> Option<Vec<u8>> {
+/// Renders a post-mortem; `None` for [`Format::Json`]. `exporter` is named above the open issues,
+/// and `head` is the last event's hash in hex.
+pub fn render(format: Format, document: &Document, exporter: &str, head: &str, charts: &Charts) -> Option<Vec<u8>> {
     let lint: Vec<String> = document.lint.iter().map(ledger::post_mortem::Lint::words).collect();
     let imprint = Imprint { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
     match format {
         Format::Md => Some(markdown(document, imprint).into_bytes()),
         Format::Html => Some(html(document, STYLE, imprint).into_bytes()),
-        Format::Tar => packed(&markdown(document, imprint), document, charts),
+        Format::Tar => build_archive(&markdown(document, imprint), document, charts),
         Format::Json => None,
     }
 }
 
-/// An archive of a text, its charts and its timeline, which have colours of their own there. None if memory is out.
-fn packed(text: &str, document: &Document, charts: &Charts) -> Option<Vec<u8>> {
+/// Packs the Markdown with standalone SVGs of its charts and timeline; `None` if writing fails.
+fn build_archive(text: &str, document: &Document, charts: &Charts) -> Option<Vec<u8>> {
     let mut archive = tar::Builder::new(Vec::new());
     let mut add = |name: &str, bytes: &[u8]| {
         let mut header = tar::Header::new_ustar();
@@ -86,66 +86,62 @@ fn packed(text: &str, document: &Document, charts: &Charts) -> Option<Vec<u8>> {
         archive.append_data(&mut header, name, bytes)
     };
     add("post-mortem.md", text.as_bytes()).ok()?;
-    for (of, drawing) in charts {
-        add(&chart_file(*of), as_file(drawing).as_bytes()).ok()?;
+    for (id, drawing) in charts {
+        add(&chart_file(*id), to_standalone_svg(drawing).as_bytes()).ok()?;
     }
     for (file, drawing) in drawings_of(document) {
-        add(&file, as_file(&captioned(drawing, "Times are UTC.", &document.title)).as_bytes()).ok()?;
+        add(&file, to_standalone_svg(&add_caption(drawing, "Times are UTC.", &document.title)).as_bytes()).ok()?;
     }
     archive.into_inner().ok()
 }
 
-/// What is wanted of a file.
+/// The query parameters of an export.
 #[derive(Clone, Copy, Default, Deserialize)]
-pub struct Wanted {
-    /// For whom; left out: everything.
+pub struct ExportParams {
+    /// The audience. Defaults to the complete document.
     #[serde(default)]
     profile: Profile,
 }
 
-/// The post-mortem as Markdown.
-pub async fn as_markdown(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, wanted: Query<Wanted>) -> Response {
-    file(Format::Md, state, session, slug, wanted.0).await
+pub async fn as_markdown(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, params: Query<ExportParams>) -> Response {
+    download(Format::Md, state, session, slug, params.0).await
 }
 
 /// The post-mortem as Markdown with its charts.
-pub async fn as_archive(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, wanted: Query<Wanted>) -> Response {
-    file(Format::Tar, state, session, slug, wanted.0).await
+pub async fn as_archive(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, params: Query<ExportParams>) -> Response {
+    download(Format::Tar, state, session, slug, params.0).await
 }
 
-/// The post-mortem as one HTML file.
-pub async fn as_html(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, wanted: Query<Wanted>) -> Response {
-    file(Format::Html, state, session, slug, wanted.0).await
+pub async fn as_html(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, params: Query<ExportParams>) -> Response {
+    download(Format::Html, state, session, slug, params.0).await
 }
 
-/// The bundle.
 pub async fn as_bundle(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>) -> Response {
-    file(Format::Json, state, session, slug, Wanted::default()).await
+    download(Format::Json, state, session, slug, ExportParams::default()).await
 }
 
-async fn file(
+async fn download(
     format: Format,
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Wanted { profile }: Wanted,
+    ExportParams { profile }: ExportParams,
 ) -> Response {
-    let made = async {
-        let (ledger, incident, _) = state.engine.readable(&session, &slug).await?;
-        let exporter = session.me.as_ref().map_or_else(String::new, |me| me.name.name.clone());
+    let result = async {
         if format == Format::Json {
-            let open = incident.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
-            let outline = load_outline(state.engine.store.as_ref(), state.engine.bodies.as_ref(), &ledger, &slug, open).await;
-            return Ok(stream_download(stream_bundle(outline.map_err(engine::failed)?, state.engine.bodies.clone())));
+            return state.engine.download_bundle(&session, &slug).await.map(stream_download);
         }
+        let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
+        let exporter = session.me.as_ref().map_or_else(String::new, |me| me.name.name.clone());
         let head = state.engine.store.head(&ledger).await.map_err(engine::failed)?;
         let document = document(&incident, profile).ok_or(ApiError::Missing)?;
-        let charts = if format.has_charts() { state.engine.drawings(&ledger, &incident, &document).await } else { Charts::new() };
-        written(format, &document, &exporter, &hex::encode(head.hash), &charts).map(Body::from).ok_or(ApiError::Missing)
+        let charts =
+            if format.has_charts() { state.engine.render_document_charts(&ledger, &incident, &document).await } else { Charts::new() };
+        render(format, &document, &exporter, &hex::encode(head.hash), &charts).map(Body::from).ok_or(ApiError::Missing)
     };
-    match made.await {
+    match result.await {
         Ok(text) => {
-            let name = format!("attachment; filename=\"{slug}.{}\"", format.ending());
+            let name = format!("attachment; filename=\"{slug}.{}\"", format.extension());
             let headers = [
                 (header::CONTENT_TYPE, format.media_type().to_owned()),
                 (header::CONTENT_DISPOSITION, name),
@@ -154,6 +150,6 @@ async fn file(
             ];
             (headers, text).into_response()
         }
-        Err(error) => answer(&error),
+        Err(error) => error_response(&error),
     }
 }

@@ -1,6 +1,6 @@
-//! Who is asking, and whether the request comes from our own pages.
+//! Session and CSRF middleware.
 
-use super::{AppState, evidence::answer};
+use super::{AppState, evidence::error_response};
 use api::backend::{Session, cookie_named};
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -9,11 +9,11 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 
 /// The name of the session cookie; `app` sets it on signing in.
-const COOKIE: &str = "inquest";
-/// The name of the cookie that holds the zone beside UTC; `app` sets it when one is chosen.
-const ZONE: &str = "inquest-zone";
+const SESSION_COOKIE: &str = "inquest";
+/// The cookie with the user's time zone; `app` sets it.
+const ZONE_COOKIE: &str = "inquest-zone";
 
-/// Finds the session, sends strangers to sign in, and refuses writes that another site sent.
+/// Attaches the session, redirects anonymous visitors to sign in, and rejects cross-site writes.
 pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, next: Next) -> Response {
     let writes = !matches!(*request.method(), Method::GET | Method::HEAD);
     // A browser sends cookies along for other sites' pages, but never their bearer tokens.
@@ -22,22 +22,22 @@ pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, ne
             .into_response();
     }
     let session = match state.engine.authenticate(session_token(request.headers())).await {
-        Ok(session) => Session { zone: cookie_named(request.headers(), ZONE).map(str::to_owned), ..session },
-        Err(error) => return answer(&error),
+        Ok(session) => Session { zone: cookie_named(request.headers(), ZONE_COOKIE).map(str::to_owned), ..session },
+        Err(error) => return error_response(&error),
     };
     let path = request.uri().path();
     if session.me.is_none() && !writes && is_page(path) {
-        let next = request.uri().path_and_query().map_or("/", |asked| asked.as_str());
+        let next = request.uri().path_and_query().map_or("/", |target| target.as_str());
         return Redirect::to(&format!("/sign-in?next={}", encode(next))).into_response();
     }
     request.extensions_mut().insert(session);
     let mut response = next.run(request).await;
-    // Pages and answers are one reader's; nothing between may keep them.
+    // Responses are user-specific, so proxies must not cache them.
     response.headers_mut().entry(header::CACHE_CONTROL).or_insert(header::HeaderValue::from_static("private, no-store"));
     response
 }
 
-/// Pages that only somebody signed in can see. Their data routes answer 401 by themselves.
+/// Whether a path is a page that requires sign-in. Data routes return 401 instead of redirecting.
 fn is_page(path: &str) -> bool {
     let open = path.starts_with("/sign-in") || path.starts_with("/join/") || path.starts_with("/setup/") || path.starts_with("/rpc/");
     let data = matches!(path.split('/').collect::<Vec<_>>().as_slice(), ["", "i", _, "state" | "live" | "log"])
@@ -49,21 +49,22 @@ fn is_page(path: &str) -> bool {
 }
 
 pub(super) fn session_token(headers: &HeaderMap) -> Option<&str> {
-    cookie_named(headers, COOKIE)
+    cookie_named(headers, SESSION_COOKIE)
 }
 
 pub(super) fn bearer_token(headers: &HeaderMap) -> Option<&str> {
     headers.get(header::AUTHORIZATION)?.to_str().ok()?.strip_prefix("Bearer ").map(str::trim)
 }
 
-/// Browsers omit `Sec-Fetch-Site` on plain HTTP, which leaves `Origin`. A proxy may rewrite `Host`, so the public URL counts too.
+/// Browsers omit `Sec-Fetch-Site` on plain HTTP, which leaves `Origin`. A proxy may rewrite `Host`,
+/// so the public URL counts too.
 fn same_origin(headers: &HeaderMap, public_url: &str) -> bool {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     match (text("sec-fetch-site"), text("origin"), text("host")) {
         (Some(site), _, _) => matches!(site, "same-origin" | "none"),
         (None, Some(origin), _) if origin == public_url => true,
         (None, Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(_, rest)| rest == host),
-        // No browser: a program that holds a cookie of its own accord.
+        // Not a browser, so the cookie was sent deliberately.
         (None, None, _) => true,
         (None, Some(_), None) => false,
     }

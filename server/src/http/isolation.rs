@@ -1,9 +1,10 @@
 //! Keeps concurrent requests apart, and turns a panic into a 500 response.
 //!
-//! Leptos keeps the current reactive owner and its arena in thread-locals, and does not restore them everywhere after an `await`.
-//! A request that resumed on a thread last used by another would read that request's signals and be disposed along with it.
+//! Leptos keeps the current reactive owner and its arena in thread-locals, and does not restore
+//! them everywhere after an `await`. A request that resumed on a thread last used by another would
+//! read that request's signals and be disposed along with it.
 
-use super::evidence::answer;
+use super::evidence::error_response;
 use any_spawner::{CustomExecutor, Executor};
 use axum::Router;
 use axum::extract::Request;
@@ -42,7 +43,8 @@ async fn run_isolated(request: Request, next: Next) -> Response {
     panicked.run_until_cancelled(response).await.unwrap_or_else(report_panic)
 }
 
-/// Starts `future` under an empty owner, and resumes it under whichever owner was current when it yielded.
+/// Starts `future` under an empty owner, and resumes it under whichever owner was current when it
+/// yielded.
 async fn keep_owner<T>(future: impl Future<Output = T>) -> T {
     let empty = Owner::default();
     let mut current: Option<Owner> = None;
@@ -58,10 +60,11 @@ async fn keep_owner<T>(future: impl Future<Output = T>) -> T {
 }
 
 fn report_panic() -> Response {
-    answer(&failed(std::io::Error::other("panicked; the message is on standard error")))
+    error_response(&failed(std::io::Error::other("panicked; the message is on standard error")))
 }
 
-/// Leptos loads a page's data in separate tasks. Unless told that one has panicked, the page would wait forever.
+/// Leptos loads a page's data in separate tasks. Unless told that one has panicked, the page would
+/// wait forever.
 struct RequestExecutor;
 
 impl CustomExecutor for RequestExecutor {

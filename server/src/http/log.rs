@@ -1,66 +1,49 @@
-//! The whole log of an incident in chunks, for looking back: every reader gets every event, as on the live stream.
+//! Serves an incident's event log in chunks, for historical views.
 
-use super::{AppState, evidence::answer};
+use super::{AppState, evidence::error_response};
 use api::backend::Session;
-use api::error::ApiError;
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
-use engine::failed;
-use ledger::apply::Entry;
-use ledger::history::redactions;
 use ledger::id::Slug;
-use ledger::ratings::without_rating;
-use ledger::record::decode;
 use serde::Deserialize;
 
-/// How many events one answer holds at most.
-const CHUNK: u32 = 2_000;
+const CHUNK_EVENTS: u32 = 2_000;
 
-/// Which part of which log.
 #[derive(Deserialize)]
-pub struct Chunk {
-    /// The events after this seq.
+pub struct ChunkParams {
+    /// Return the events after this sequence number.
     #[serde(default)]
     after: u64,
-    /// How often something had been taken out of the log when the reader began with it. It is part of the address, so that no copy of
-    /// what was taken out is shown again.
+    /// The redaction count known to the client. It is part of the URL, so that cached chunks are
+    /// not reused after a redaction.
     #[serde(default)]
     epoch: usize,
-    /// The build of the page that asks; another may not understand the events.
+    /// The client's build ID. Another build may not understand the events.
     build: Option<String>,
 }
 
-/// The events after a seq, at most [`CHUNK`] of them.
+/// Serves up to [`CHUNK_EVENTS`] events.
 pub async fn chunk(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(chunk): Query<Chunk>,
+    Query(chunk): Query<ChunkParams>,
 ) -> Response {
     let engine = &state.engine;
-    let read = async {
-        let (ledger, room, _) = engine.readable(&session, &slug).await?;
-        let is_old = redactions(&room) != chunk.epoch || chunk.build.as_ref().is_some_and(|build| *build != engine.build);
-        if is_old {
-            return Ok::<_, ApiError>(None);
+    let is_same_build = chunk.build.as_ref().is_none_or(|build| *build == engine.build);
+    match engine.read_log(&session, &slug, chunk.epoch, chunk.after, CHUNK_EVENTS).await {
+        Ok(Some(entries)) if is_same_build => {
+            // A full chunk never changes, but the last one still grows.
+            let cache_control = if entries.len() == CHUNK_EVENTS as usize { "private, max-age=3600" } else { "private, no-store" };
+            ([(header::CACHE_CONTROL, cache_control)], Json(entries)).into_response()
         }
-        let records = engine.store.read_after(&ledger, chunk.after, CHUNK).await.map_err(failed)?;
-        Ok(Some(records))
-    };
-    match read.await {
-        Ok(Some(records)) => {
-            // A whole chunk never changes at its address; what is still growing is asked for again.
-            let keeps = if records.len() == CHUNK as usize { "private, max-age=3600" } else { "private, no-store" };
-            let entries: Vec<Entry> = records.iter().map(|record| without_rating(decode(record))).collect();
-            ([(header::CACHE_CONTROL, keeps)], Json(entries)).into_response()
-        }
-        Ok(None) => (
+        Ok(_) => (
             StatusCode::GONE,
-            "could not read this part of the log: something was taken out of it since, or the server is a newer version\nReload the page.\n",
+            "could not read this part of the log: it has since been redacted, or the server is a newer version\nReload the page.\n",
         )
             .into_response(),
-        Err(error) => answer(&error),
+        Err(error) => error_response(&error),
     }
 }

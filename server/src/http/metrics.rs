@@ -1,4 +1,4 @@
-//! For whoever runs the server: alive, ready, and figures in Prometheus' format.
+//! Liveness, readiness and Prometheus metrics.
 
 use super::AppState;
 use axum::body::Body;
@@ -16,13 +16,12 @@ use prometheus_client::registry::{Registry, Unit};
 use std::sync::Arc;
 use std::time::Instant;
 
-/// The figures of one server.
 #[derive(Clone)]
-pub struct Figures(Arc<Inner>);
+pub struct Metrics(Arc<Inner>);
 
 struct Inner {
     registry: Registry,
-    requests: Family<Answered, Counter>,
+    requests: Family<RequestLabels, Counter>,
     seconds: Histogram,
     live_readers: Gauge,
     cached_bytes: Gauge,
@@ -30,38 +29,38 @@ struct Inner {
 }
 
 #[derive(Clone, Debug, Hash, PartialEq, Eq, EncodeLabelSet)]
-struct Answered {
+struct RequestLabels {
     method: &'static str,
     status: u16,
 }
 
-impl Default for Figures {
+impl Default for Metrics {
     fn default() -> Self {
         let mut registry = Registry::with_prefix("inquest");
         let requests = Family::default();
         let seconds = Histogram::new([0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1.0, 3.0, 10.0]);
         let (live_readers, cached_bytes, open_runs) = (Gauge::default(), Gauge::default(), Gauge::default());
         registry.register("http_requests", "HTTP requests by method and status", requests.clone());
-        registry.register_with_unit("http_request_duration", "Time to the head of the answer", Unit::Seconds, seconds.clone());
+        registry.register_with_unit("http_request_duration", "Time until the response headers", Unit::Seconds, seconds.clone());
         registry.register("live_readers", "Browsers that follow an incident", live_readers.clone());
         registry.register_with_unit("rooms", "Folded events kept in memory", Unit::Bytes, cached_bytes.clone());
-        registry.register("open_runs", "Queries that wait or run", open_runs.clone());
+        registry.register("open_runs", "Queued and running queries", open_runs.clone());
         Self(Arc::new(Inner { registry, requests, seconds, live_readers, cached_bytes, open_runs }))
     }
 }
 
-/// Counts an answer. No path is kept: it could name an incident.
+/// Records a request's status and duration. Paths are omitted because they can name incidents.
 pub async fn count(State(state): State<AppState>, request: Request<Body>, next: Next) -> Response {
     let method = if request.method().is_safe() { "read" } else { "write" };
-    let begun = Instant::now();
+    let started = Instant::now();
     let response = next.run(request).await;
-    let figures = &state.figures.0;
-    figures.seconds.observe(begun.elapsed().as_secs_f64());
-    figures.requests.get_or_create(&Answered { method, status: response.status().as_u16() }).inc();
+    let metrics = &state.figures.0;
+    metrics.seconds.observe(started.elapsed().as_secs_f64());
+    metrics.requests.get_or_create(&RequestLabels { method, status: response.status().as_u16() }).inc();
     response
 }
 
-/// The process answers.
+/// The liveness probe.
 pub async fn healthy() -> &'static str {
     "alive\n"
 }
@@ -74,16 +73,15 @@ pub async fn ready(State(state): State<AppState>) -> Response {
     }
 }
 
-/// All figures.
 pub async fn metrics(State(state): State<AppState>) -> Response {
-    let figures = &state.figures.0;
-    let (readers, bytes) = state.engine.room_figures();
+    let metrics = &state.figures.0;
+    let (readers, bytes) = state.engine.cache_metrics();
     let count = |number: usize| i64::try_from(number).unwrap_or(i64::MAX);
-    figures.live_readers.set(count(readers));
-    figures.cached_bytes.set(count(bytes));
-    figures.open_runs.set(count(state.engine.open_runs()));
+    metrics.live_readers.set(count(readers));
+    metrics.cached_bytes.set(count(bytes));
+    metrics.open_runs.set(count(state.engine.open_runs()));
     let mut text = String::new();
-    match encode(&mut text, &figures.registry) {
+    match encode(&mut text, &metrics.registry) {
         Ok(()) => ([(header::CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], text).into_response(),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }

@@ -36,19 +36,18 @@ use tower_http::compression::CompressionLayer;
 use tower_http::limit::RequestBodyLimitLayer;
 use tower_http::set_header::SetResponseHeaderLayer;
 
-/// Forms and pastes above this are refused; files come by the upload route, which has its own limit.
+/// Forms and pastes above this are refused; files come by the upload route, which has its own
+/// limit.
 const FORM_BYTES: usize = 2 * 1024 * 1024;
 
-/// What every handler can ask for.
+/// State shared by all handlers.
 #[derive(Clone)]
 pub struct AppState {
-    /// The engine.
     pub engine: Engine,
-    /// What Leptos needs to know.
     pub leptos: LeptosOptions,
-    /// The figures of `/metrics`.
-    pub figures: metrics::Figures,
-    /// True once the server stops: live readers are let go, so that it can end.
+    /// The registry behind `/metrics`.
+    pub figures: metrics::Metrics,
+    /// Becomes `true` at shutdown, which closes live connections.
     pub stopped: watch::Receiver<bool>,
 }
 
@@ -64,11 +63,11 @@ impl FromRef<AppState> for Engine {
     }
 }
 
-/// The whole server as a function of its engine, so that tests can call it without a socket.
+/// Builds the router without binding a socket.
 pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
     isolation::install_executor();
     let leptos = LeptosOptions::builder().output_name("inquest").site_root(".").site_pkg_dir(format!("pkg/{}", engine.build)).build();
-    let state = AppState { engine: engine.clone(), leptos: leptos.clone(), figures: metrics::Figures::default(), stopped };
+    let state = AppState { engine: engine.clone(), leptos: leptos.clone(), figures: metrics::Metrics::default(), stopped };
     let engine_build = engine.build.clone();
     let parts = assets::parts(&leptos.site_pkg_dir);
     let context = move || {
@@ -107,7 +106,7 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .layer(RequestBodyLimitLayer::new(FORM_BYTES))
         // Machines with a token, and pictures from the clipboard
         .route("/i/{slug}/s/{stream}/upload", put(upload::upload).post(upload::upload))
-        .layer(middleware::from_fn(status::tell))
+        .layer(middleware::from_fn(status::set_error_status))
         .layer(middleware::from_fn_with_state(state.clone(), guard::guard))
         // Nobody in particular
         .route("/pkg/{build}/{*file}", get(assets::asset))
@@ -117,7 +116,7 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
 
     isolation::isolate(routes)
         .layer(middleware::from_fn_with_state(state.clone(), metrics::count))
-        // Pages are made for one reader and sent once: a third more bytes cost less than the time to save them.
+        // Pages are compressed per request, so speed is worth a third more bytes.
         .layer(CompressionLayer::new().quality(CompressionLevel::Fastest))
         .layer(header_layer(header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
         .layer(header_layer(header::REFERRER_POLICY, "same-origin"))
@@ -128,7 +127,7 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .with_state(state)
 }
 
-/// The interface's own page for an address that is none.
+/// Renders the app's 404 page.
 async fn not_found<View: IntoView + 'static>(
     request: Request,
     context: impl Fn() + Clone + Send + Sync + 'static,

@@ -1,4 +1,4 @@
-//! The HTTP status of a server function's error. Leptos answers 500 for every one; programs and proxies are told more.
+//! Corrects the HTTP status of server function errors, which Leptos always reports as 500.
 
 use super::evidence::status_of;
 use api::error::ApiError;
@@ -8,11 +8,11 @@ use axum::http::StatusCode;
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
-/// No error of ours is longer.
+/// Larger than any serialized [`ApiError`].
 const ERROR_BYTES: usize = 256 * 1024;
 
-/// Gives an error of a server function the status it stands for. The body stays as it is.
-pub async fn tell(request: Request, next: Next) -> Response {
+/// Sets the status that matches the error, leaving the body unchanged.
+pub async fn set_error_status(request: Request, next: Next) -> Response {
     let is_function = request.uri().path().starts_with("/rpc/");
     let response = next.run(request).await;
     if !is_function || response.status() != StatusCode::INTERNAL_SERVER_ERROR {

@@ -1,43 +1,43 @@
 //! The timeline of a window as files: its entries as CSV, its drawing as SVG.
 
 use super::AppState;
-use super::evidence::{answer, csv_file, svg};
+use super::evidence::{csv_response, error_response, svg_response};
 use api::backend::Session;
 use api::error::ApiError;
 use axum::Extension;
 use axum::extract::{Path, Query, State};
 use axum::response::Response;
-use engine::csv::{file_of, text};
-use engine::drawing::captioned;
+use engine::csv::{escape_formula, write_rows};
+use engine::drawing::add_caption;
 use ledger::id::Slug;
 use ledger::timeline::Said;
 use ledger::view::timeline::{TimelineAsk, TimelineRow, drawn_alone, entries};
 use std::collections::BTreeMap;
 
-/// The query of the page's address.
-type Asked = Query<BTreeMap<String, String>>;
+/// The same query parameters as the timeline page.
+type TimelineParams = Query<BTreeMap<String, String>>;
 
-/// Every entry of the window, a row each. Times are UTC.
+/// Serves one row per entry in the window. Times are UTC.
 pub async fn as_csv(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(query): Asked,
+    Query(query): TimelineParams,
 ) -> Response {
-    let made = async {
-        let (_, room, names) = state.engine.readable(&session, &slug).await?;
-        let rows = entries(&room, &names, TimelineAsk::read(|name| query.get(name).cloned()));
-        let head =
+    let result = async {
+        let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
+        let rows = entries(&incident, &names, TimelineAsk::read(|name| query.get(name).cloned()));
+        let header =
             ["id", "kind", "occurred", "until", "precision", "text", "evidence", "recorded", "first written by", "retracted", "corrected"];
-        file_of(std::iter::once(head.map(str::to_owned).to_vec()).chain(rows.iter().map(row_of)))
+        write_rows(std::iter::once(header.map(str::to_owned).to_vec()).chain(rows.iter().map(format_row)))
     };
-    match made.await {
-        Ok(file) => csv_file(&format!("{slug}-timeline"), file),
-        Err(error) => answer(&error),
+    match result.await {
+        Ok(file) => csv_response(&format!("{slug}-timeline"), file),
+        Err(error) => error_response(&error),
     }
 }
 
-fn row_of(row: &TimelineRow) -> Vec<String> {
+fn format_row(row: &TimelineRow) -> Vec<String> {
     let occurred = row.occurred;
     let until = if occurred.open { "open".to_owned() } else { occurred.until.map_or_else(String::new, |until| until.rfc3339()) };
     let evidence: Vec<String> = row.evidence.iter().map(ToString::to_string).collect();
@@ -47,10 +47,10 @@ fn row_of(row: &TimelineRow) -> Vec<String> {
         occurred.at.rfc3339(),
         until,
         occurred.precision.word().to_owned(),
-        text(&row.text.0),
+        escape_formula(&row.text.0),
         evidence.join(" "),
         row.recorded.rfc3339(),
-        text(&row.told.who),
+        escape_formula(&row.told.who),
         if row.fallen { "yes" } else { "" }.to_owned(),
         match row.said {
             Said::Once => "",
@@ -66,16 +66,17 @@ pub async fn as_svg(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(query): Asked,
+    Query(query): TimelineParams,
 ) -> Response {
-    let made = async {
-        let (_, room, names) = state.engine.readable(&session, &slug).await?;
-        let (window, drawing) = drawn_alone(&room, &names, TimelineAsk::read(|name| query.get(name).cloned())).ok_or(ApiError::Missing)?;
-        let says = format!("Times are UTC, {} to {}.", window.start.day_time(), window.end.day_time());
-        Ok::<_, ApiError>(captioned(&drawing, &says, &format!("Timeline of {slug}, Inquest")))
+    let result = async {
+        let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
+        let (window, drawing) =
+            drawn_alone(&incident, &names, TimelineAsk::read(|name| query.get(name).cloned())).ok_or(ApiError::Missing)?;
+        let description = format!("Times are UTC, {} to {}.", window.start.day_time(), window.end.day_time());
+        Ok::<_, ApiError>(add_caption(&drawing, &description, &format!("Timeline of {slug}, Inquest")))
     };
-    match made.await {
-        Ok(drawing) => svg(&drawing, Some(format!("{slug}-timeline"))),
-        Err(error) => answer(&error),
+    match result.await {
+        Ok(drawing) => svg_response(&drawing, Some(format!("{slug}-timeline"))),
+        Err(error) => error_response(&error),
     }
 }

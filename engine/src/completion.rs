@@ -1,0 +1,25 @@
+//! Looks up metric, label and field names for query completion.
+
+use crate::Engine;
+use crate::backend::signed_in;
+use api::backend::Session;
+use api::error::ApiError;
+use ledger::id::{Slug, StreamKey};
+use ledger::may::{Act, may};
+use sources::{HelpAsk, HelpItem};
+
+impl Engine {
+    /// Requires permission to query the stream's source. Returns `None` if the lookup fails.
+    pub async fn list_completions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        request: HelpAsk,
+    ) -> Result<Option<Vec<HelpItem>>, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::GetHelp(stream))?;
+        let source = state.stream(stream).and_then(|stream| stream.source.clone()).ok_or(ApiError::Missing)?;
+        Ok(self.sources.help(&source, request).await.ok())
+    }
+}

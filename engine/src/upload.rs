@@ -1,0 +1,150 @@
+//! Stores an uploaded file as evidence, and optionally imports it into the timeline.
+
+use crate::downloads::ByteStream;
+use crate::{Engine, failed, ids, is_redacted, raw_of};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::TakeOverForm;
+use evidence::capture_time;
+use evidence::time::{Micros, TimeError, parse_moment};
+use futures::StreamExt;
+use ledger::actor::Actor;
+use ledger::command::Command;
+use ledger::event::{BodyRef, Material, MomentKind};
+use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
+use ledger::may::{Act, may};
+
+const MAX_UPLOAD_BYTES: usize = 32 * 1024 * 1024;
+
+#[derive(Debug)]
+pub struct NewUpload {
+    pub command_id: CommandId,
+    pub stream: StreamKey,
+    pub name: String,
+    /// Defaults to the file name if empty.
+    pub title: String,
+    pub media_type: String,
+    pub is_image: bool,
+    /// The capture time as the user typed it; may be empty.
+    pub taken_at: String,
+    /// Imports the file's timestamped entries into the timeline as this kind.
+    pub import_as: Option<MomentKind>,
+    /// The time zone of timestamps that specify none; empty for UTC.
+    pub zone: String,
+}
+
+#[derive(Debug)]
+pub struct UploadReceipt {
+    pub evidence: EvidenceId,
+    /// The outcome of the timeline import, if requested. The file is kept even if the import fails.
+    pub import_summary: Option<String>,
+}
+
+#[derive(Debug, thiserror::Error)]
+pub enum UploadError {
+    #[error("The file is larger than 32 MiB; nothing was kept. Split or compress it and send it again.")]
+    TooLarge,
+    #[error("The upload was interrupted; nothing was kept. Send it again.")]
+    Interrupted,
+    #[error("Taken at: {0}.")]
+    CaptureTime(TimeError),
+    #[error(transparent)]
+    Api(#[from] ApiError),
+}
+
+impl NewUpload {
+    fn parse_capture_time(&self, now: Micros) -> Result<Option<Micros>, UploadError> {
+        (!self.taken_at.trim().is_empty()).then(|| parse_moment(&self.taken_at, now)).transpose().map_err(UploadError::CaptureTime)
+    }
+
+    fn to_command(&self, taken_at: Option<Micros>, raw: Option<BodyRef>) -> Command {
+        let material = if self.is_image {
+            Material::Picture { shows: non_blank(&self.title).unwrap_or("a picture from the clipboard").to_owned() }
+        } else {
+            Material::File { name: self.name.clone() }
+        };
+        let title = non_blank(&self.title).or(non_blank(&self.name)).unwrap_or("a file").to_owned();
+        Command::AddEvidence { stream: self.stream.clone(), title: capture_time::append(title, taken_at), material, raw, question: None }
+    }
+}
+
+fn non_blank(text: &str) -> Option<&str> {
+    (!text.trim().is_empty()).then_some(text)
+}
+
+impl Engine {
+    /// Adds a file as the issuer of `upload_token` if there is one, otherwise as the session's
+    /// user.
+    pub async fn upload(
+        &self,
+        session: &Session,
+        upload_token: Option<&str>,
+        slug: &Slug,
+        upload: NewUpload,
+        chunks: ByteStream,
+    ) -> Result<UploadReceipt, UploadError> {
+        let (ledger, actor) = self.authenticate_upload(session, slug, upload_token).await?;
+        let taken_at = upload.parse_capture_time(self.clock.now())?;
+        let state = self.state(&ledger).await?;
+        // Authorize before writing anything to disk.
+        may(&state, &actor, Act::Write(&upload.to_command(taken_at, None))).map_err(ApiError::from)?;
+        let (raw, sha256) = self.store_body(&ledger, &upload.media_type, chunks).await?;
+        // Alertmanager retries until it succeeds, and resends unchanged alerts every few hours.
+        let duplicate = match upload.import_as {
+            Some(MomentKind::Alert) => self.find_duplicate(&ledger, &upload.stream, &raw, &sha256).await?,
+            _ => None,
+        };
+        let evidence = if let Some(evidence) = duplicate {
+            self.bodies.remove(&ledger, &raw.body).await.map_err(failed)?;
+            evidence
+        } else {
+            let created = self.execute(&actor, &ledger, &upload.command_id, &upload.to_command(taken_at, Some(raw))).await?.made.ids;
+            created.into_iter().find_map(|id| if let AnyId::EvidenceId(id) = id { Some(id) } else { None }).ok_or(ApiError::Missing)?
+        };
+        Ok(UploadReceipt { evidence, import_summary: self.import_upload(&actor, &ledger, evidence, upload).await })
+    }
+
+    /// Returns the body's reference and its SHA-256 in hex.
+    async fn store_body(&self, ledger: &LedgerId, media_type: &str, mut chunks: ByteStream) -> Result<(BodyRef, String), UploadError> {
+        let mut writer = self.bodies.begin(ledger, media_type).await.map_err(failed)?;
+        let mut size = 0;
+        while let Some(chunk) = chunks.next().await {
+            let chunk = chunk.map_err(|_| UploadError::Interrupted)?;
+            size += chunk.len();
+            if size > MAX_UPLOAD_BYTES {
+                return Err(UploadError::TooLarge);
+            }
+            writer.write(&chunk).await.map_err(failed)?;
+        }
+        Ok(writer.finish(false).await.map_err(failed)?)
+    }
+
+    /// Finds evidence in the stream with identical content.
+    async fn find_duplicate(
+        &self,
+        ledger: &LedgerId,
+        stream: &StreamKey,
+        raw: &BodyRef,
+        sha256: &str,
+    ) -> Result<Option<EvidenceId>, ApiError> {
+        let state = self.state(ledger).await?;
+        for record in state.evidence.values().filter(|record| record.stream == *stream) {
+            let Some(known) = raw_of(record).filter(|known| known.size_bytes == raw.size_bytes && !is_redacted(&state, &known.body)) else {
+                continue;
+            };
+            if self.bodies.facts(ledger, &known.body).await.map_err(failed)?.sha256 == sha256 {
+                return Ok(Some(record.id));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn import_upload(&self, actor: &Actor, ledger: &LedgerId, evidence: EvidenceId, upload: NewUpload) -> Option<String> {
+        let NewUpload { command_id, stream, import_as, zone, .. } = upload;
+        let form = TakeOverForm { evidence, lines: String::new(), all: true, kind: import_as?, zone, channel: String::new(), stream };
+        Some(match self.import_entries(actor, ledger, &ids::derive_command(&command_id, "timeline"), &form).await {
+            Ok(result) => result.hint.unwrap_or_default(),
+            Err(error) => format!("Nothing went on the timeline: {error}"),
+        })
+    }
+}
