@@ -1,0 +1,55 @@
+//! Evidence selection shared by the analysis pages.
+
+use super::refusal::refuse;
+use super::results::parse_response;
+use api::error::ApiError;
+use evidence::query::{Ask, Query};
+use evidence::reading::{Data, Outcome, Series};
+use ledger::id::EvidenceId;
+use ledger::state::{Evidence, Progress, What};
+
+/// The query and series count of a PromQL run that returned data.
+pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
+    let What::Run(run) = &record.what else { return None };
+    let Progress::Answered(answered) = &run.progress else { return None };
+    let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
+    let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero) && answered.raw.is_some();
+    (is_promql && has_data).then_some((&run.query, answered.summary.series))
+}
+
+/// Parses all series without a limit: a large cluster has tens of thousands, one per partition.
+pub(super) fn series_of(record: &Evidence, bytes: &[u8]) -> Option<(Query, Vec<Series>)> {
+    let (query, reading) = parse_response(record, bytes)?;
+    let Data::Series { series } = reading.data else { return None };
+    Some((query.clone(), series))
+}
+
+/// The label of a piece of evidence in a selection list.
+pub(super) fn format_label(record: &Evidence) -> String {
+    match &record.what {
+        What::Material { title, .. } => format!("{}: {title}", record.id),
+        What::Run(run) => {
+            let query = &run.query;
+            let text = ledger::text::one_line(&format!("`{}`", query.ask.text()), 90);
+            // Times first: long queries are cut, and often begin alike.
+            let when = if query.window.secs() == 0 { query.window.end.short() } else { query.window.text() };
+            format!("{}, {when}: {text}", record.id)
+        }
+    }
+}
+
+/// Parses a URL parameter; `None` if it is empty.
+pub(super) fn parse_evidence_id(text: &str, page: &str) -> Result<Option<EvidenceId>, ApiError> {
+    match text.trim() {
+        "" => Ok(None),
+        text => {
+            let why = || format!("\"{text}\" is not an evidence ID (example: E-17)");
+            text.parse().map(Some).map_err(|_| invalid_parameter("the evidence", page, &why()))
+        }
+    }
+}
+
+/// The error for an invalid URL parameter of an analysis page.
+pub(super) fn invalid_parameter(what: &str, page: &str, why: &str) -> ApiError {
+    refuse(format!("read {what} of the {page} page"), why, "Change the selection.")
+}
