@@ -50,7 +50,9 @@ test("leadership on the Kafka recording", async (context) => {
       assertRightOrWithheld(await instants.take({ to: iso(at) }), at);
       assertRightOrWithheld(await window.show({ at: iso(at) }), at);
     }
-    assert.match((await window.show({ at: time("23:48:00") })).advice, /nearest complete time is 24 Dec 2026 23:4(7:55|8:05)/);
+    const failover = await window.show({ at: time("23:48:00") });
+    assert.deepEqual(failover.leaders, [null, 43, 27, 119]);
+    assert.match(failover.advice, /nearest complete time is 24 Dec 2026 23:4(7:55|8:05)/);
   });
 
   await context.test("the headline gives coverage, replica counts and the remedy", async () => {
@@ -85,6 +87,7 @@ test("leadership on the Kafka recording", async (context) => {
     const convoy = await at("23:45:25");
     assert.match(convoy.said, /broker-24\S* leads 119 of 204 .* slower than its baseline/);
     assert.match(convoy.sheets[1].said, /^broker-24\S* was elevated 24 Dec 23:44 to 23:46/);
+    assert.match(convoy.sheets[1].said, /shifted at 24 Dec 23:40, 24 Dec 23:41, 24 Dec 23:48 UTC/);
     assert.doesNotMatch(JSON.stringify(convoy), /lock convoy|was blocked/);
     assert.equal((await at("23:47:00")).stateOf("broker-24"), "recovering");
   });

@@ -22,9 +22,10 @@ const MAVEN: Program = Program { name: "mvn", package: "maven", purpose: "the se
 const NGINX: Program = Program { name: "nginx", package: "nginx", purpose: "reverse proxy tests" };
 const OPENSSL: Program = Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
 const PYTHON: Program = Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
+const VICTORIA: Program = Program { name: "victoria-metrics", package: "victoria-metrics", purpose: "a second source of metrics" };
 
 /// What the tests start.
-pub const ALL: [Program; 10] = [CHROMIUM, PROMETHEUS, PROMTOOL, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
+pub const ALL: [Program; 11] = [CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
 
 /// What the bench starts.
 pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];

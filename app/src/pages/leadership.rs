@@ -23,6 +23,9 @@ use ledger::state::{Progress, State, What};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
+/// A wider table goes below its chart.
+const MAX_COLUMNS_BESIDE: usize = 6;
+
 /// The page.
 #[component]
 pub fn LeadershipPageView() -> impl IntoView {
@@ -223,7 +226,7 @@ fn SheetView(sheet: Sheet, slug: Slug, rights: Rights, desk: Desk) -> impl IntoV
     let remarks = list(sheet.remarks);
     let notes = (!sheet.notes.is_empty())
         .then(|| view! { <details><summary>"How this was counted and judged"</summary>{list(sheet.notes)}</details> });
-    let beside = sheet.charts.len() == 1;
+    let beside = sheet.charts.len() == 1 && sheet.table.as_ref().is_none_or(|table| table.columns.len() <= MAX_COLUMNS_BESIDE);
     let file = format!("/i/{slug}/leadership/table.csv?{}", sheet.file);
     let table = sheet.table.map(|table| {
         let (first, all) = (table.rows.len(), grouped_len(sheet.rows));

@@ -1,16 +1,29 @@
 //! Infers the unit of a query's values, and whether an empty result is expected.
 
-use super::{name_of, parse, selectors};
+use super::{SyntaxError, name_of, parse, selectors};
+use crate::kafka::has_context;
 use crate::reading::unit_of_name;
 use promql_parser::parser::{Call, Expr, VectorSelector};
 
 /// Infers a unit such as `s` or `bytes per second` from metric names and functions; empty if it is uncertain.
 pub fn unit_of(text: &str) -> String {
-    let Ok(Unit { base, per_second }) = parse(text).map(|expr| infer_unit(&expr)) else { return String::new() };
+    let Ok(Unit { base, per_second }) = parse_measurement(text).map(|expr| infer_unit(&expr)) else { return String::new() };
     match (base.unwrap_or_default(), per_second) {
         ("", true) => "per second".to_owned(),
         (base, true) => format!("{base} per second"),
         (base, false) => base.to_owned(),
+    }
+}
+
+fn parse_measurement(text: &str) -> Result<Expr, SyntaxError> {
+    parse(text).map(|expr| if has_context(text) { strip_context(expr) } else { expr })
+}
+
+/// Context series are appended with `or`, and say nothing about the measurement's unit or gaps.
+fn strip_context(expr: Expr) -> Expr {
+    match expr {
+        Expr::Binary(binary) if binary.op.to_string() == "or" => strip_context(*binary.lhs),
+        measurement => measurement,
     }
 }
 
@@ -110,7 +123,7 @@ pub fn leaves_out(text: &str) -> bool {
             Expr::NumberLiteral(_) | Expr::StringLiteral(_) | Expr::Extension(_) => false,
         }
     }
-    parse(text).is_ok_and(|expr| has_filter(&expr))
+    parse_measurement(text).is_ok_and(|expr| has_filter(&expr))
 }
 
 fn is_alerts(selector: &VectorSelector) -> bool {
@@ -120,6 +133,12 @@ fn is_alerts(selector: &VectorSelector) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn context_series_affect_neither_the_unit_nor_the_meaning_of_gaps() {
+        let query = r#"heap_bytes or label_replace(resets(heap_bytes[1m]) > 3, "inquest_role", "falling", "", "")"#;
+        assert_eq!((unit_of(query).as_str(), leaves_out(query)), ("bytes", false));
+    }
 
     #[test]
     fn the_unit_follows_from_metrics_and_functions() {

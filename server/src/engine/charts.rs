@@ -2,7 +2,7 @@
 
 use super::effects::naming;
 use super::parsing::parse_body;
-use super::picks::query_of;
+use super::picks::{query_of, read_measurement};
 use super::redact::is_gone;
 use super::results::{raw_of, reading_of, step_of};
 use super::{Engine, failed, leadership};
@@ -247,7 +247,7 @@ pub(super) struct Held {
 }
 
 pub(super) fn held(record: &Evidence, bytes: &[u8]) -> Option<Held> {
-    let (query, reading) = reading_of(record, bytes)?;
+    let (query, reading) = read_measurement(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some(Held { window: query.window, series, unit: reading.headline.unit, step_secs: step_of(query) })
 }

@@ -1,7 +1,7 @@
 //! The effect of an action: its metric as it was chosen, and what both windows hold.
 
 use super::charts::read;
-use super::results::reading_of;
+use super::picks::read_measurement;
 use super::runs::source_of;
 use super::{Engine, failed};
 use app::api::error::ApiError;
@@ -86,7 +86,7 @@ impl Engine {
 }
 
 fn held(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
-    Some(series_of(reading_of(record, bytes)?.1.data))
+    Some(series_of(read_measurement(record, bytes)?.1.data))
 }
 
 /// The series that an answer holds.

@@ -6,7 +6,8 @@ mod spans;
 use super::Engine;
 use super::backend::refused;
 use super::charts::read;
-use super::results::{reading_of, step_of};
+use super::picks::read_measurement;
+use super::results::step_of;
 use crate::ids;
 use crate::zones::zone;
 use app::api::error::ApiError;
@@ -228,7 +229,7 @@ fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) 
             sentence
         }
         What::Run(_) => {
-            let (query, reading) = reading_of(record, bytes)?;
+            let (query, reading) = read_measurement(record, bytes)?;
             match reading.data {
                 Data::Lines { lines, .. } => of_lines(&lines),
                 Data::Table(table) => of_table(&table),

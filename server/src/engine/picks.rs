@@ -2,8 +2,9 @@
 
 use super::results::reading_of;
 use app::api::error::ApiError;
+use evidence::kafka::{has_context, led_alone};
 use evidence::query::{Ask, Query};
-use evidence::reading::{Data, Outcome, Series};
+use evidence::reading::{Data, Outcome, Reading, Series};
 use ledger::id::EvidenceId;
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{Evidence, Progress, What};
@@ -22,6 +23,15 @@ pub(super) fn series_of(record: &Evidence, bytes: &[u8]) -> Option<(Query, Vec<S
     let (query, reading) = reading_of(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some((query.clone(), series))
+}
+
+/// Parses a response without the context series that Leadership queries add, such as sample times and baselines.
+pub(super) fn read_measurement<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
+    let (query, mut reading) = reading_of(record, bytes)?;
+    if has_context(query.ask.text()) {
+        led_alone(&mut reading, query.ask.text());
+    }
+    Some((query, reading))
 }
 
 /// What a choice of evidence reads as.

@@ -62,6 +62,10 @@ impl Check<'_> {
             Some(total) => self.reconcile(brokers, total),
             None => self.check_without_controller(brokers),
         });
+        if shortfall.is_some() {
+            // Nothing confirms that the last values of failed scrapes still hold.
+            brokers.iter_mut().filter(|broker| broker.out.is_some()).for_each(discard_sample);
+        }
         let samples = |broker: &Broker| Samples {
             age_secs: broker.led.and(self.age_secs(&broker.id)),
             count: self.count(Role::Samples, &broker.id).or(self.count(Role::Expected, &broker.id).map(|_| 0)),

@@ -112,6 +112,8 @@ fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
             found.push((changed, *at));
         }
     }
+    // One election shows on the brokers one scrape after another.
+    found.dedup_by(|later, earlier| later.1 < earlier.1.plus_secs(60));
     found.sort_unstable_by_key(|(changed, _)| std::cmp::Reverse(*changed));
     found.truncate(SHIFTS);
     let mut times: Vec<Micros> = found.into_iter().map(|(_, at)| at).collect();

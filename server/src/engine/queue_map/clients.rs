@@ -4,8 +4,7 @@ use super::PAGE;
 use super::loader::Loader;
 use crate::engine::charts::{Held, read};
 use crate::engine::effects::within;
-use crate::engine::picks::{named, query_of, unreadable};
-use crate::engine::results::reading_of;
+use crate::engine::picks::{named, query_of, read_measurement, unreadable};
 use app::api::error::ApiError;
 use app::api::records::QueueMapAsk;
 use evidence::kafka::{ClientLatency, RequestQueryKind};
@@ -51,7 +50,7 @@ pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
 }
 
 fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Held> {
-    let (query, reading) = reading_of(record, bytes)?;
+    let (query, reading) = read_measurement(record, bytes)?;
     let series = match reading.data {
         Data::Series { series } => series,
         Data::Table(table) => table_to_series(&table),

@@ -4,8 +4,7 @@ use super::PAGE;
 use crate::bodies::Bodies;
 use crate::engine::charts::read;
 use crate::engine::clusters::of_others;
-use crate::engine::picks::{named, query_of, series_of, unreadable};
-use crate::engine::results::reading_of;
+use crate::engine::picks::{named, query_of, read_measurement, series_of, unreadable};
 use app::api::error::ApiError;
 use app::api::records::{NOTHING, QueueMapAsk};
 use evidence::kafka::{RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
@@ -143,7 +142,7 @@ impl Loader<'_> {
     /// A complete reading loads even if it is empty, because that means every scrape failed.
     async fn load(&self, id: EvidenceId) -> Option<Loaded> {
         let loaded = read(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            let (query, reading) = reading_of(record, bytes)?;
+            let (query, reading) = read_measurement(record, bytes)?;
             let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
             let metrics = RequestMetrics::read_response(query, series);
             let is_usable = !metrics.brokers().is_empty() || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
