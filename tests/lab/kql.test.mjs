@@ -35,7 +35,7 @@ async function paste({ text = "", language = "kuery", filters = "", sort = "" })
   const url = `http://kibana.test/app/discover#/?_g=(time:(from:'2026-09-10T13:00:00Z',to:'2026-09-10T14:00:00Z'))&_a=${state}`;
   const pasted = await room.ada.send("read-paste", { slug: room.slug, text: url });
   assert.ok(pasted.query, JSON.stringify(pasted));
-  return pasted.query;
+  return pasted.query.query;
 }
 
 const listHits = (response) => response.hits.hits.map((hit) => hit._source.ts);
