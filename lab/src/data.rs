@@ -1,8 +1,8 @@
-//! The lock convoy as data: series and log lines, from a fixed seed.
+//! Generates the metrics and logs of the lock convoy incident from a fixed seed.
 //!
-//! Pure: no clock, no randomness, no I/O. The same source gives the same bytes on every machine, so that a recording
-//! made from it can be checked byte for byte. Where the account of the incident gives a number, that number is a
-//! constant here; what lies between two of them is made by [`noise`] and the README of this crate says so.
+//! The generator uses no clock, randomness or I/O, so recordings made from it can be compared byte
+//! for byte on any machine. Numbers from the incident report are constants; [`noise`] fills in the
+//! rest. The crate's README lists which is which.
 
 pub mod cluster;
 pub mod convoy;

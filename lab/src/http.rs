@@ -7,22 +7,22 @@ use ureq::http::Response;
 
 use crate::error::LabError;
 
-/// How long one request may take; a busy machine loads a block of lines slowly.
+/// Generous, because bulk loads are slow on a busy machine.
 const LIMIT: Duration = Duration::from_secs(120);
-/// How much of an unexpected answer an error shows, in characters.
+/// How much of an unexpected response an error includes.
 const SHOWN: usize = 500;
 
-/// Makes a client that talks to the loopback directly, whatever proxy the environment names.
+/// Creates a client that ignores proxy environment variables.
 pub fn client() -> Agent {
     Agent::new_with_config(Agent::config_builder().http_status_as_error(false).timeout_global(Some(LIMIT)).proxy(None).build())
 }
 
-/// Says whether a GET of `url` answers 200 now.
+/// Whether a GET of `url` returns 200.
 pub fn answers(client: &Agent, url: &str) -> bool {
     client.get(url).call().is_ok_and(|answer| answer.status() == 200)
 }
 
-/// Sends `body` as JSON, or as lines of JSON, and gives the text of the answer if its status is a success.
+/// Sends JSON or NDJSON and returns the body of a successful response.
 pub fn send(client: &Agent, method: &str, url: &str, body: &str, attempt: &'static str) -> Result<String, LabError> {
     let request = ureq::http::Request::builder().method(method).uri(url).header("content-type", "application/x-ndjson");
     let failed = |answer: String| LabError::Request { attempt, url: url.to_owned(), answer };

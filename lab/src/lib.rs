@@ -1,7 +1,8 @@
-//! Real servers on loopback that hold the lock convoy: a Prometheus with its series and a search engine with its logs.
+//! Runs a real Prometheus and a real search engine on loopback, loaded with the lock convoy
+//! incident.
 //!
-//! The data is made by [`data`], which is pure. The servers are programs of the machine, kept in a folder of the caller;
-//! they end with the value that started them, and also when this process is killed.
+//! [`data`] generates the content. The servers keep their data in a folder chosen by the caller,
+//! and stop when their handle is dropped or this process is killed.
 
 pub mod data;
 mod error;
@@ -19,7 +20,7 @@ pub use error::LabError;
 use prometheus::Prometheus;
 use search::Search;
 
-/// Both servers, running; ended when dropped.
+/// Both running servers. Dropping it stops them.
 #[derive(Debug)]
 pub struct Lab {
     /// Address of Prometheus, such as `http://127.0.0.1:40123`.
@@ -31,15 +32,16 @@ pub struct Lab {
 }
 
 impl Lab {
-    /// Starts both servers with their data under `folder`, which is kept and used again; one lab a folder at a time.
+    /// Starts both servers. Data under `folder` is reused across runs, by one lab at a time.
     ///
     /// # Errors
-    /// A program is missing, a folder cannot be written, or a server does not become ready; the error says which.
+    ///
+    /// A program is missing, a folder is not writable, or a server does not become ready.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
         let (prometheus, search) = thread::scope(|scope| {
             let prometheus = scope.spawn(|| prometheus_only(folder));
             let search = search_only(folder);
-            // A panic in the other thread goes on in this one.
+            // Propagate a panic from the other thread.
             (prometheus.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), search)
         });
         let (prometheus, search) = (prometheus?, search?);
@@ -73,23 +75,25 @@ time_field = "@timestamp"
     }
 }
 
-/// Starts Prometheus alone, with its data under `folder` where [`Lab::start`] has it too.
+/// Starts only Prometheus, with the same folder layout as [`Lab::start`].
 ///
 /// # Errors
-/// As [`Prometheus::start`].
+///
+/// See [`Prometheus::start`].
 pub fn prometheus_only(folder: &Path) -> Result<Prometheus, LabError> {
     Prometheus::start(&folder.join("prometheus"))
 }
 
-/// Starts the search engine alone, with its data under `folder` where [`Lab::start`] has it too.
+/// Starts only the search engine, with the same folder layout as [`Lab::start`].
 ///
 /// # Errors
-/// As [`Search::start`].
+///
+/// See [`Search::start`].
 pub fn search_only(folder: &Path) -> Result<Search, LabError> {
     Search::start(&folder.join("search"))
 }
 
-/// Gives the SHA-256 of the parts one after another, in hexadecimal.
+/// The hex SHA-256 of the concatenated parts.
 fn digest<'a>(parts: impl IntoIterator<Item = &'a [u8]>) -> String {
     let mut hasher = Sha256::new();
     for part in parts {

@@ -1,4 +1,5 @@
-//! `lab FOLDER`: runs the lab's servers until interrupted, with their data and a matching Inquest configuration in `FOLDER`.
+//! `lab FOLDER`: runs the lab's servers until interrupted, with their data and a matching Inquest
+//! configuration in `FOLDER`.
 
 use std::error::Error;
 use std::path::Path;

@@ -10,21 +10,20 @@ use std::time::{Duration, Instant};
 
 use crate::error::LabError;
 
-/// How often a condition is looked at while waiting for it.
 const POLL: Duration = Duration::from_millis(50);
-/// How long a server may take to end by itself before it is killed.
+/// How long a server may take to exit before it is killed.
 const GRACE: Duration = Duration::from_secs(10);
 /// How much of a log an error shows, in bytes.
 const TAIL_BYTES: usize = 2_000;
 
-/// Runs a program until its standard input closes. When this process ends, whatever the reason, the system closes the
-/// pipe, and the watcher ends the program: a killed test leaves no server behind.
+/// Runs a program until stdin closes. The OS closes that pipe however this process exits, so even a
+/// killed test leaves no server behind.
 const TIED: &str = r#"exec 3<&0; (cat <&3 >/dev/null; kill $$) & exec "$@" </dev/null 3<&-"#;
 
-/// The log file of a server, locked for as long as the server has it open.
+/// A server's log file, locked while the server has it open.
 ///
-/// The lock belongs to the open file, which the server inherits: it tells whether a server runs on the folder, even one
-/// whose starter has been killed and that is still on its way out.
+/// The server inherits the lock, so it shows that the folder is in use even when the parent was
+/// killed and the server is still shutting down.
 #[derive(Debug)]
 pub struct Log {
     file: File,
@@ -32,7 +31,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Takes the log file at `path`, emptied; waits a little for a server that is about to end.
+    /// Locks and truncates the log, waiting briefly for a previous server to exit.
     pub fn claim(server: &'static str, path: PathBuf) -> Result<Self, LabError> {
         let failed = |source, path: &Path| LabError::File { attempt: "open", path: path.to_owned(), source };
         let file = File::options().create(true).append(true).open(&path).map_err(|source| failed(source, &path))?;
@@ -49,7 +48,7 @@ impl Log {
     }
 }
 
-/// A running server; ended when dropped.
+/// A running server. Dropping it stops the process.
 #[derive(Debug)]
 pub struct Server {
     name: &'static str,
@@ -68,7 +67,7 @@ impl Server {
         Ok(Self { name, child, log: log.path })
     }
 
-    /// Waits until `ready` says so, for at most `limit`.
+    /// Polls `ready` for at most `limit`.
     pub fn wait_until(&mut self, limit: Duration, ready: impl Fn() -> bool) -> Result<(), LabError> {
         let started = Instant::now();
         while !ready() {
@@ -91,12 +90,12 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // The watcher sees its input close and asks the server to end.
+        // Closing stdin makes the watchdog terminate the server.
         drop(self.child.stdin.take());
         let asked = Instant::now();
         while matches!(self.child.try_wait(), Ok(None)) {
             if asked.elapsed() > GRACE {
-                // A failure here means that it has ended meanwhile, which is what is wanted.
+                // An error means that the process has already exited.
                 let _ = self.child.kill();
                 let _ = self.child.wait();
                 return;
@@ -106,7 +105,7 @@ impl Drop for Server {
     }
 }
 
-/// Runs a step of the set-up to its end.
+/// Runs a setup step to completion.
 pub fn run(step: &'static str, command: &mut Command, program: &'static str, hint: &'static str) -> Result<(), LabError> {
     let output = command.stdin(Stdio::null()).output().map_err(|source| LabError::Program { program, hint, source })?;
     if output.status.success() {
@@ -122,12 +121,11 @@ pub fn free_port() -> Result<u16, LabError> {
     Ok(listener.local_addr().map_err(LabError::Port)?.port())
 }
 
-/// Creates a folder and those above it.
 pub fn create_folder(path: &Path) -> Result<(), LabError> {
     std::fs::create_dir_all(path).map_err(|source| LabError::File { attempt: "create the folder", path: path.to_owned(), source })
 }
 
-/// Removes a folder with all that it holds; one that does not exist is fine.
+/// Removes a folder recursively, if it exists.
 pub fn remove_folder(path: &Path) -> Result<(), LabError> {
     match std::fs::remove_dir_all(path) {
         Err(source) if source.kind() != ErrorKind::NotFound => {
@@ -137,22 +135,19 @@ pub fn remove_folder(path: &Path) -> Result<(), LabError> {
     }
 }
 
-/// Writes a whole file.
 pub fn write_file(path: &Path, content: &str) -> Result<(), LabError> {
     std::fs::write(path, content).map_err(|source| LabError::File { attempt: "write", path: path.to_owned(), source })
 }
 
-/// Creates an empty file, also over an old one.
+/// Creates or truncates a file.
 pub fn create_file(path: &Path) -> Result<File, LabError> {
     File::create(path).map_err(|source| LabError::File { attempt: "write", path: path.to_owned(), source })
 }
 
-/// Removes a file.
 pub fn remove_file(path: &Path) -> Result<(), LabError> {
     std::fs::remove_file(path).map_err(|source| LabError::File { attempt: "remove", path: path.to_owned(), source })
 }
 
-/// Says whether the file at `path` holds exactly `content`.
 pub fn holds(path: &Path, content: &str) -> bool {
     std::fs::read_to_string(path).is_ok_and(|found| found == content)
 }
@@ -172,7 +167,7 @@ mod tests {
 
     use super::*;
 
-    /// A log in a folder that goes with the first value.
+    /// A log in a temporary folder, which is deleted when the `TempDir` is dropped.
     fn log() -> (TempDir, Log) {
         let folder = TempDir::new().expect("a temporary folder");
         let log = Log::claim("a server", folder.path().join("server.log")).expect("a log of its own");

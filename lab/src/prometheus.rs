@@ -10,12 +10,12 @@ use crate::process::{Log, Server, create_folder, free_port, holds, remove_file, 
 use crate::{digest, http};
 
 const HINT: &str = "install it with `apt-get install prometheus`";
-/// Blocks reach over ten days instead of two hours: promtool reads the whole text once for each block.
+/// Uses one large block, because promtool rereads the whole input for each block.
 const BLOCK: &str = "--max-block-duration=486h";
 /// How long the server may take to become ready.
 const LIMIT: Duration = Duration::from_secs(120);
 
-/// A running Prometheus; ended when dropped.
+/// A running server. Dropping it stops the process.
 #[derive(Debug)]
 pub struct Prometheus {
     /// Its address, such as `http://127.0.0.1:40123`.
@@ -24,26 +24,28 @@ pub struct Prometheus {
 }
 
 impl Prometheus {
-    /// Starts one on the data folder `folder`, which is filled first unless it holds these very series already.
+    /// Starts Prometheus, first loading the series unless `folder` is up to date.
     ///
     /// # Errors
-    /// `prometheus` or `promtool` is missing, the folder cannot be written, or the server does not become ready.
+    ///
+    /// `prometheus` or `promtool` is missing, the folder is not writable, or the server does not
+    /// become ready.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
         create_folder(folder)?;
         let log = Log::claim("Prometheus", folder.join("prometheus.log"))?;
         let series = fill(folder)?;
         let settings = folder.join("prometheus.yml");
-        // Nothing is scraped: all that it knows is in the blocks.
+        // No scrape targets: all data is backfilled.
         write_file(&settings, "global: {}\n")?;
         let address = format!("127.0.0.1:{}", free_port()?);
         let mut command = Command::new("prometheus");
         command
             .arg(format!("--config.file={}", settings.display()))
             .arg(format!("--storage.tsdb.path={}", series.display()))
-            // The series are of 2026, whatever the clock says.
+            // Keep the 2026 data regardless of the current date.
             .arg("--storage.tsdb.retention.time=100y")
             .arg(format!("--web.listen-address={address}"));
-        // Asked first by name, since the shell's answer to a missing program would hide in the log.
+        // Check that the program exists; otherwise the shell's error would only appear in the log.
         run("asking Prometheus for its version", Command::new("prometheus").arg("--version"), "prometheus", HINT)?;
         let mut server = Server::start("Prometheus", &command, log)?;
         let (url, client) = (format!("http://{address}"), http::client());
@@ -52,7 +54,7 @@ impl Prometheus {
     }
 }
 
-/// Makes the blocks from the generated text, unless the ones there were made from the same text; gives their folder.
+/// Creates the TSDB blocks unless they are up to date, and returns their folder.
 fn fill(folder: &Path) -> Result<PathBuf, LabError> {
     let (series, mark) = (folder.join("series"), folder.join("digest"));
     let text = openmetrics();
@@ -60,7 +62,7 @@ fn fill(folder: &Path) -> Result<PathBuf, LabError> {
     if holds(&mark, &digest) && series.is_dir() {
         return Ok(series);
     }
-    // The mark goes first and comes back last: a fill that was cut off is done again.
+    // The digest is cleared first and written last, so an interrupted load is repeated.
     write_file(&mark, "")?;
     remove_folder(&series)?;
     let source = folder.join("series.om");

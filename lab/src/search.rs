@@ -21,12 +21,13 @@ const SOURCES: [(&str, &str); 4] = [
 ];
 const JDK_HINT: &str = "install a JDK 17 or newer, such as `apt-get install openjdk-17-jdk-headless`";
 const MAVEN_HINT: &str = "install it with `apt-get install maven`";
-/// How long the node may take to become ready: it starts in seconds on a quiet machine, in minutes on a busy one.
+/// How long the node may take to become ready: it starts in seconds on a quiet machine, in minutes
+/// on a busy one.
 const LIMIT: Duration = Duration::from_secs(300);
 /// Lines sent in one request.
 const BULK_LINES: usize = 2_000;
 
-/// A running search engine; ended when dropped.
+/// A running server. Dropping it stops the process.
 #[derive(Debug)]
 pub struct Search {
     /// Its address, such as `http://127.0.0.1:40124`.
@@ -35,13 +36,14 @@ pub struct Search {
 }
 
 impl Search {
-    /// Starts one on the data folder `folder`, and loads the log lines unless it holds these very lines already.
+    /// Starts the search engine and loads the logs unless `folder` is up to date.
     ///
-    /// The first start on a machine fetches about 60 MB from Maven Central into the user's cache.
+    /// The first start downloads about 60 MB from Maven Central into the user's cache.
     ///
     /// # Errors
-    /// A JDK or Maven is missing, the jars cannot be fetched, the folder cannot be written, the node does not become
-    /// ready within five minutes, or it refuses the lines.
+    ///
+    /// A JDK or Maven is missing, the download fails, the folder is not writable, the node is not
+    /// ready within five minutes, or it rejects the logs.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
         let program = compile()?;
         create_folder(folder)?;
@@ -51,13 +53,13 @@ impl Search {
         let digest = digest(bulks.iter().map(String::as_bytes));
         let loaded = holds(&mark, &digest) && node.is_dir();
         if !loaded {
-            // The mark goes first and comes back last: a load that was cut off is done again.
+            // The digest is cleared first and written last, so an interrupted load is repeated.
             write_file(&mark, "")?;
             remove_folder(&node)?;
         }
         create_folder(&node)?;
 
-        // Asked first by name, since the shell's answer to a missing program would hide in the log.
+        // Check that the program exists; otherwise the shell's error would only appear in the log.
         run("asking Java for its version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
         let port = free_port()?;
         let mut command = Command::new("java");
@@ -75,13 +77,13 @@ impl Search {
     }
 }
 
-/// Fetches the jars and compiles the node into the user's cache, once for each version of its sources; gives that folder.
+/// Downloads the jars and compiles the launcher, once per source version. Returns the cache folder.
 fn compile() -> Result<PathBuf, LabError> {
     let cache = cache_folder()?.join("inquest-lab");
     create_folder(&cache)?;
     let lock_path = cache.join("lock");
     let lock = create_file(&lock_path)?;
-    // Labs that start at the same time fetch once; released when the file is closed.
+    // Prevents concurrent downloads. Closing the file releases the lock.
     lock.lock().map_err(|source| LabError::File { attempt: "lock", path: lock_path, source })?;
     let digest = digest(SOURCES.iter().map(|(_, text)| text.as_bytes()));
     let (program, mark) = (cache.join("search"), cache.join("search-digest"));
@@ -113,7 +115,7 @@ fn cache_folder() -> Result<PathBuf, LabError> {
     named.or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache"))).ok_or(LabError::NoCache)
 }
 
-/// Gives the bodies of all bulk requests, the lines numbered within their index.
+/// Builds the bulk request bodies. Document IDs are sequential within each index.
 fn bulks() -> Vec<String> {
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
     let numbered = logs::lines().into_iter().map(|line| {
@@ -134,7 +136,7 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
     for bulk in bulks {
         let bulk_url = format!("{url}/_bulk");
         let answer = http::send(client, "POST", &bulk_url, bulk, "load log lines")?;
-        // A bulk request succeeds as a whole even when it refuses single lines.
+        // A bulk request returns success even if individual documents are rejected.
         if let Some(reason) = first_refusal(&answer) {
             return Err(LabError::Request { attempt: "load log lines", url: bulk_url, answer: reason });
         }
@@ -144,7 +146,7 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
     Ok(())
 }
 
-/// Gives the reason of the first line that a bulk request refused, if it refused any.
+/// Returns the first document error in a bulk response.
 fn first_refusal(answer: &str) -> Option<String> {
     let answer: Value =
         serde_json::from_str(answer).unwrap_or_else(|problem| json!({"items": [{"index": {"error": problem.to_string()}}]}));

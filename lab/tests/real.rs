@@ -1,6 +1,6 @@
-//! The real servers answer with the figures of the account, through their own HTTP interfaces.
+//! Checks over HTTP that the real servers return the numbers of the incident report.
 //!
-//! Every test uses the one lab below. It ends with this process: the servers' standard input closes then.
+//! All tests share one lab, which stops when this process exits.
 
 #![expect(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "a test may fail at once, and says where")]
 
@@ -21,7 +21,7 @@ fn lab() -> &'static Lab {
     }
 }
 
-/// Asks Prometheus at one moment; gives the value of each series by its labels `label`, joined with a slash.
+/// Runs an instant query. Each value is keyed by its `labels`, joined with a slash.
 fn ask(query: &str, at: i64, labels: &[&str]) -> BTreeMap<String, f64> {
     let url = format!("{}/api/v1/query", lab().prometheus_url);
     let mut answer = ureq::get(url).query("query", query).query("time", at.to_string()).call().expect("Prometheus answers 200");
@@ -35,7 +35,7 @@ fn ask(query: &str, at: i64, labels: &[&str]) -> BTreeMap<String, f64> {
         .collect()
 }
 
-/// Asks Prometheus for the single series of `query` at every minute of the experiment.
+/// Runs a single-series query for every minute of the experiment.
 fn ask_minutes(query: &str) -> Vec<f64> {
     let request = ureq::get(format!("{}/api/v1/query_range", lab().prometheus_url)).query("query", query).query("step", "60");
     let request = request.query("start", sep(10, 17, 40).to_string()).query("end", sep(10, 17, 49).to_string());
@@ -49,7 +49,6 @@ fn number(text: &Value) -> f64 {
     text.as_str().expect("numbers come as text").parse().expect("a number")
 }
 
-/// Asks the search engine with `body` for `index`.
 fn search(index: &str, body: &Value) -> Value {
     let request = ureq::post(format!("{}/{index}/_search", lab().search_url)).content_type("application/json");
     let mut answer = request.send(&body.to_string()).expect("the search engine answers 200");
@@ -272,7 +271,7 @@ fn slow_requests_stay_below_seven_and_a_half_seconds() {
 #[test]
 fn a_host_name_is_three_tokens() {
     let index = "broker-logs-2026.09.02";
-    // Each of the three finds lines, so that a match for one machine finds all of them.
+    // Any one token matches, so a `match` query for one host finds all hosts.
     assert!(
         hits(index, &json!({"match": {"host.name": "kafka-node-1"}}))
             > hits(index, &json!({"term": {"host.name.keyword": "kafka-node-1"}}))

@@ -1,6 +1,7 @@
-//! The post-mortem: a projection of the ledger, readable at any time. It names streams and roles, never persons.
+//! The post-mortem, generated from the ledger at any time. It names streams and roles, never
+//! people.
 //!
-//! A [`Document`] is the one source of the page, of Markdown and of the HTML file, so all three say the same.
+//! The web page, the Markdown export and the HTML export all render the same [`Document`].
 
 use crate::event::{IncidentState, QuestionEnd};
 use crate::id::{AnyId, EvidenceId};
@@ -31,41 +32,38 @@ pub use profile::for_profile;
 pub use sections::heading;
 pub use since::{Difference, since};
 
-/// A post-mortem, or another paper made of the ledger.
+/// A post-mortem or a handover brief.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document {
-    /// What failed.
     pub title: String,
-    /// Severity, course, onset and end: name and value.
+    /// Name and value pairs, such as severity, status and onset.
     pub facts: Vec<(String, String)>,
     /// Open points, listed in the editor and in the appendix of the internal export.
     pub lint: Vec<Lint>,
-    /// The sections that have something to say.
+    /// Non-empty sections only.
     pub sections: Vec<Section>,
-    /// What it names and what fell: said beside each mention, but where falls are the subject.
+    /// Retracted items that the document mentions. Each mention is flagged, except in the
+    /// retractions section.
     pub fallen: Vec<AnyId>,
-    /// The seq of the last event it was made of.
+    /// Sequence number of the last event included.
     pub seq: u64,
 }
 
 impl Document {
-    /// What to mark as fallen in a section.
+    /// The IDs to flag as retracted in `section`.
     fn fallen_in(&self, section: &Section) -> &[AnyId] {
         if section.anchor == RETRACTIONS { &[] } else { &self.fallen }
     }
 }
 
-/// The section whose subject is what fell.
+/// Anchor of the retractions section.
 const RETRACTIONS: &str = "retractions";
 
-/// A section.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
-    /// Its place in an address: `impact`.
+    /// URL fragment, such as `impact`.
     pub anchor: String,
-    /// Its heading.
     pub heading: String,
-    /// What it holds, in order.
     pub blocks: Vec<Block>,
 }
 
@@ -82,68 +80,63 @@ impl Section {
 /// The heading of the internal export's last section.
 pub const OPEN_POINTS: &str = "Appendix: open points";
 
-/// A block of a section. All texts are in the grammar of the note, so that ids lead on.
+/// A unit of section content. Text uses the note's markup, so IDs become links.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Block {
-    /// A heading within the section.
     Heading(String),
-    /// Paragraphs and lists.
     Prose(Prose),
-    /// A table with a head.
     Table {
-        /// The names of the columns.
         columns: Vec<String>,
         /// The rows; each has as many cells as there are columns.
         rows: Vec<Vec<Prose>>,
     },
-    /// The timeline, drawn: an SVG element whose links lead to rows of this document.
+    /// A rendered timeline.
     Drawing {
-        /// The element, escaped.
+        /// An SVG element with its text already escaped.
         svg: String,
-        /// What it shows.
         caption: Prose,
     },
-    /// A chart, drawn by whoever has the answers.
+    /// A chart placeholder. The caller renders it, because query results are stored outside the
+    /// ledger.
     Chart {
-        /// Of what: evidence, or an action that was measured.
+        /// The evidence or measured action to plot.
         of: AnyId,
-        /// What it shows, with its source.
         caption: Prose,
     },
 }
 
-/// The charts of a document as SVG elements, by what they are of.
+/// Rendered SVG charts, keyed by the item they plot.
 pub type Charts = BTreeMap<AnyId, Arc<str>>;
 
-/// What an export says beside the document itself.
+/// Inputs to an export other than the document.
 #[derive(Clone, Copy)]
 pub struct Imprint<'a> {
-    /// Whose name stands over the open points.
+    /// Name printed in the appendix.
     pub exporter: &'a str,
-    /// The open points for the appendix.
+    /// Open points for the appendix.
     pub lint: &'a [String],
-    /// The hash of the last event in hex, by which each claim can be traced.
+    /// Hex hash of the last event, which ties the export to the ledger.
     pub head: &'a str,
-    /// The drawings. A chart without one is its caption alone.
+    /// A chart missing from this map is exported as its caption only.
     pub charts: &'a Charts,
-    /// Charts and timeline lie as files beside a text that can't hold them.
+    /// Whether SVG files accompany the Markdown export.
     pub has_files: bool,
 }
 
-/// The drawings of the timeline in a document, each with the file beside a text that can't hold it.
+/// Returns the file name and SVG of each timeline drawing.
 pub fn drawings_of(document: &Document) -> Vec<(String, &str)> {
     let blocks = document.sections.iter().flat_map(|section| &section.blocks);
     let drawings = blocks.filter_map(|block| if let Block::Drawing { svg, .. } = block { Some(svg.as_str()) } else { None });
     drawings.enumerate().map(|(number, svg)| (drawing_file(number), svg)).collect()
 }
 
-/// Where a drawing of the timeline lies beside the text: `charts/timeline-1.svg` for the first, 0.
+/// Maps the zero-based `number` to a path, starting at `charts/timeline-1.svg`.
 fn drawing_file(number: usize) -> String {
     format!("charts/timeline-{}.svg", number + 1)
 }
 
-/// What the charts of a document are of.
+/// Returns the items that need a chart.
 pub fn charts_of(document: &Document) -> Vec<AnyId> {
     let blocks = document.sections.iter().flat_map(|section| &section.blocks);
     blocks.filter_map(|block| if let Block::Chart { of, .. } = block { Some(*of) } else { None }).collect()
@@ -175,7 +168,7 @@ pub fn post_mortem(state: &State) -> Option<Document> {
     Some(Document { title: incident.title.clone(), facts, lint: lint(state), sections, fallen, seq: state.seq })
 }
 
-/// All ids that the texts of a document name.
+/// Returns every ID that the document mentions.
 pub fn ids_of(document: &Document) -> Vec<AnyId> {
     ids_in(&document.sections)
 }
@@ -207,7 +200,6 @@ fn end_words(how: QuestionEnd) -> &'static str {
     }
 }
 
-/// A list of ids as a text.
 fn ids_text(ids: &[EvidenceId]) -> String {
     ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
 }

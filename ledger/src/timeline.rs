@@ -1,7 +1,7 @@
-//! The timeline of the world: what happened when, in lanes, and what was on record when.
+//! The incident timeline: collects items from the state, lays them out in lanes and renders SVG.
 //!
-//! Pure and the same in browser, server and files: items of a state, a layout for a window, a drawing as SVG. What lies too close to be told
-//! apart is one cluster, so thousands of moments cost no more than a screen of them.
+//! The browser, the server and exports share this pure code. Nearby items are clustered, so the
+//! size of a drawing is bounded even with thousands of entries.
 
 mod draw;
 mod lane;
@@ -18,7 +18,7 @@ use evidence::time::{Micros, Window};
 use lane::{Known, lane_of, stream_of};
 use serde::{Deserialize, Serialize};
 
-/// The bands of a lane, from above: what stands in one never hides what stands in another.
+/// Horizontal strips of a lane, from top to bottom. Marks in different bands never overlap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Band {
     Actions,
@@ -27,27 +27,23 @@ enum Band {
     Retractions,
 }
 
-/// How many bands a lane has.
 const BANDS: usize = 4;
 
-/// What an item is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// Something that happened.
+    /// A general timeline entry.
     Moment,
-    /// Something that changed the system: a deploy, a configuration, an election.
+    /// A system change, such as a deployment, configuration change or election.
     Change,
-    /// Something that raised an alarm.
     Alert,
-    /// Something that people did to the system.
+    /// An action taken by responders.
     Action,
-    /// A claim that fell; it happened when it was recorded.
+    /// Placed at the time it was recorded.
     Retraction,
 }
 
 impl Kind {
-    /// The word for it.
     pub fn word(self) -> &'static str {
         match self {
             Self::Moment => "moment",
@@ -58,7 +54,7 @@ impl Kind {
         }
     }
 
-    /// Where a single time of this kind stands in its lane.
+    /// The band used for items without a duration.
     fn band(self) -> Band {
         match self {
             Self::Action => Band::Actions,
@@ -68,73 +64,67 @@ impl Kind {
     }
 }
 
-/// By which of its times an item stands.
+/// Selects the timestamp that positions an item.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Axis {
     /// When it happened.
     #[default]
     Occurred,
-    /// When it was recorded: what was known when.
+    /// When it was recorded.
     Recorded,
 }
 
-/// What the lanes are.
+/// How items are grouped into lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Lanes {
-    /// The stream that knows it; changes and alerts have lanes of their own.
+    /// By stream; changes and alerts get their own lanes.
     #[default]
     Stream,
-    /// The broker that its text names, else whatever wrote it first.
+    /// By the broker named in the text or, failing that, in the original author field.
     Broker,
-    /// Moment, change, alert, action, retraction.
     Kind,
-    /// Whoever recorded it.
+    /// By the person who recorded the item.
     Person,
 }
 
-/// How often something was said.
+/// An item's position in its correction history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Said {
-    /// Once.
+    /// Never corrected.
     Once,
-    /// It was corrected since: only on the axis of what was recorded when.
+    /// A superseded version. Appears only on [`Axis::Recorded`].
     Before,
-    /// It corrects what was said before.
+    /// The latest correction.
     Anew,
 }
 
-/// Something on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// Which.
     pub id: AnyId,
-    /// When it happened, or when it began.
+    /// Time of occurrence, or the start of a span.
     pub at: Micros,
-    /// When it ended, if it is a span; of one that is open, how far the record goes.
+    /// The end of a span. An ongoing span extends to the latest event.
     pub until: Option<Micros>,
-    /// It has not ended, as far as is on record.
+    /// Whether the span is ongoing.
     pub open: bool,
-    /// How well the time is known.
     pub precision: Precision,
-    /// When it was recorded as it reads.
+    /// When this version was recorded.
     pub recorded: Micros,
-    /// What it is.
     pub kind: Kind,
-    /// Its lane.
     pub lane: String,
-    /// What it says, with its markup: thousands are kept for each that is drawn.
+    /// Unparsed markup, because most items are never drawn individually.
     pub text: String,
-    /// It was retracted.
+    /// Whether it was retracted.
     pub fallen: bool,
-    /// Whether it was corrected, or is a correction.
+    /// Whether this version is a correction or was superseded by one.
     pub said: Said,
 }
 
 impl Item {
-    /// Where it begins and ends on an axis.
+    /// The item's start and end on `axis`.
     pub fn on(&self, axis: Axis) -> (Micros, Micros) {
         match axis {
             Axis::Occurred => (self.at, self.until.unwrap_or(self.at)),
@@ -143,7 +133,8 @@ impl Item {
     }
 }
 
-/// All items of a state in their order on an axis. By recorded-at a moment that was corrected stands there with each of its versions.
+/// Collects all items, sorted along `axis`. [`Axis::Recorded`] includes every version of a
+/// corrected entry.
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let lane = |of: &Known<'_>| lane_of(state, names, lanes, of);
     let fallen = |id: AnyId| state.fallen.contains_key(&id);
@@ -229,7 +220,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
     items
 }
 
-/// From the first to the last of the items, with a margin; none without items.
+/// The window that covers all items, plus a margin; `None` if there are no items.
 pub fn whole<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Option<Window> {
     let spans = items.into_iter().map(|item| item.on(axis));
     let (start, end) = spans.reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))?;
@@ -237,8 +228,8 @@ pub fn whole<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Optio
     Some(Window { start: Micros(start.0.saturating_sub(margin)), end: Micros(end.0.saturating_add(margin)) })
 }
 
-/// The times within a window in which nothing began or ended for longer than so many seconds. What fell does not count; a span that goes on
-/// does not say what happened during it.
+/// Finds intervals longer than `longer_secs` in which no unretracted item starts or ends. A span
+/// that merely continues does not fill a gap.
 pub fn gaps(items: &[Item], window: Window, longer_secs: i64) -> Vec<Window> {
     let standing = items.iter().filter(|item| !item.fallen);
     let mut times: Vec<Micros> = standing.flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)]).flatten().collect();

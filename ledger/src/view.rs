@@ -1,7 +1,8 @@
-//! What screens show: pure functions of the state, the names and who looks.
+//! View models: pure functions of the state, the display names and the viewer.
 //!
-//! No clock: a view holds absolute times, and whoever shows it makes ages of them. Texts travel as [`Prose`](crate::text::Prose) and
-//! are parsed where they are shown. The server renders a view into the page; the browser computes the same view from the state it folds.
+//! Views hold absolute times; the UI converts them to ages. Text is passed as
+//! [`Prose`](crate::text::Prose) and parsed when rendered. The server and the browser compute the
+//! same views from the same folded state.
 
 pub mod action;
 pub mod changes;

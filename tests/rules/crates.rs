@@ -1,4 +1,4 @@
-//! What each crate may depend on.
+//! Dependency rules for each crate.
 
 use crate::{none, root};
 use std::collections::BTreeSet;
@@ -26,7 +26,8 @@ fn evidence_and_ledger_have_no_way_to_the_outside() {
             outside.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
         );
     }
-    // The PromQL parser brings chrono with its clock, which the lints forbid to call; the browser's part has not even that.
+    // The PromQL parser enables chrono's clock, whose use clippy forbids. The browser build must
+    // not include it at all.
     assert!(!tree(&["--package", "evidence", "--no-default-features"]).contains("iana-time-zone"), "chrono without its clock");
 }
 
@@ -43,7 +44,8 @@ fn dependencies_point_down() {
 #[test]
 fn the_browser_gets_no_heavy_crate() {
     let found = tree(&["--package", "app", "--no-default-features", "--features", "hydrate", "--target", "wasm32-unknown-unknown"]);
-    // leptos itself names `regex` and `url`; what of them is not called does not stay in the module, whose size the browser tests limit.
+    // Leptos depends on `regex` and `url`, but unused code is stripped, and the browser tests limit
+    // the module's size.
     let heavy = ["promql-parser", "charming", "tokio", "reqwest", "sqlx", "axum", "zstd"];
     none("the browser's code must stay small", heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect());
 }

@@ -1,4 +1,4 @@
-//! A document that names a file names one that is there.
+//! Every file mentioned in the documentation must exist.
 
 use crate::{none, root, text, tracked};
 use std::path::Path;
@@ -7,7 +7,7 @@ use std::path::Path;
 fn what_documents_name_exists() {
     let mut wrong = Vec::new();
     let documents = tracked().into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "md"));
-    // The notes beside recorded answers name requests and placeholders.
+    // The notes on sample responses contain request paths and placeholders.
     for path in documents.filter(|path| !path.starts_with("tests/samples")) {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
         for (number, line) in text(&path).lines().enumerate() {
@@ -22,7 +22,7 @@ fn what_documents_name_exists() {
     none("documents that name what is not there", wrong);
 }
 
-/// A path with a folder; no placeholders, addresses or commands.
+/// Accepts relative paths with a folder, but not placeholders, URLs or commands.
 fn looks_like_a_file(named: &str) -> bool {
     let plain = !named.is_empty() && named.chars().all(|letter| letter.is_ascii_alphanumeric() || "/._-".contains(letter));
     let known = [".rs", ".md", ".toml", ".css", ".js", ".mjs", ".sql", ".json"].iter().any(|ending| named.ends_with(ending));

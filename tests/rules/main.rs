@@ -1,6 +1,6 @@
-//! House rules, so that they hold without anybody remembering them.
+//! Enforces the project's conventions.
 //!
-//! Each test names one rule; a failure names the file and the line to mend.
+//! Each test checks one rule and lists the violations.
 
 #![expect(clippy::expect_used, reason = "a rule that cannot look fails its test")]
 
@@ -12,7 +12,8 @@ mod words;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The root of the repository: cargo runs tests in the folder of their package. Checkouts may share what was compiled, so no path is in it.
+/// The repository root, relative to the package folder in which Cargo runs tests. No absolute path
+/// is compiled in, because checkouts may share build artifacts.
 fn root() -> PathBuf {
     PathBuf::from("..")
 }
@@ -29,12 +30,12 @@ fn tracked() -> Vec<PathBuf> {
     names.lines().map(PathBuf::from).filter(|path| root().join(path).is_file()).collect()
 }
 
-/// A file's text; empty for one that is not text.
+/// Returns an empty string for a binary file.
 fn text(path: &Path) -> String {
     std::fs::read(root().join(path)).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
 }
 
-/// Fails with all that is wrong, one a line.
+/// Fails with one violation per line.
 fn none(rule: &str, wrong: Vec<String>) {
     assert!(wrong.is_empty(), "{rule}:\n{}", wrong.join("\n"));
 }

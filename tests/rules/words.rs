@@ -1,8 +1,8 @@
-//! What must not stand in the repository.
+//! Text that must not appear in the repository.
 
 use crate::{none, text, tracked};
 
-/// Machine paths and download addresses: a clone must stand alone, wherever it is.
+/// A clone must work on any machine.
 #[test]
 fn no_machine_path_and_no_download_address() {
     let path_heads = ["/ro", "/wo", "/ho"].map(|head| {
@@ -30,7 +30,7 @@ fn no_machine_path_and_no_download_address() {
     none("machine paths or download addresses", wrong);
 }
 
-/// Recorded answers of real servers say what they say.
+/// Responses recorded from real servers are exempt.
 fn recorded(path: &std::path::Path) -> bool {
     path.starts_with("tests/samples")
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask bench`: the release binary measured from outside, beside the goals.
+//! `cargo xtask bench`: benchmarks the release binary against the performance goals.
 
 use std::process::Command;
 
@@ -6,7 +6,8 @@ use crate::programs;
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
-/// Builds the release binary and measures it. A missed goal is printed, not a failure: a machine may be busy.
+/// Builds the release binary and measures it. A missed goal is printed, not a failure: a machine
+/// may be busy.
 pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     crate::build(steps)?;
     let workspace = Workspace::find()?;

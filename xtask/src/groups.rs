@@ -1,4 +1,5 @@
-//! The groups of `cargo xtask test`, in the order in which they run: quick and frequent failures first.
+//! The groups of `cargo xtask test`, in the order in which they run: quick and frequent failures
+//! first.
 
 use std::fs;
 use std::path::PathBuf;
@@ -11,8 +12,8 @@ use crate::wasm;
 use crate::web::{self, Profile};
 use crate::workspace::Workspace;
 
-/// What the server is made of. Its tests and its program are built by one selection of packages: another selection gives the crates below
-/// other features, and all of them would be compiled a second time.
+/// The product crates. Tests and the binary use the same selection, because a different one would
+/// change dependency features and force a rebuild.
 const PRODUCT: [&str; 8] = ["--package", "evidence", "--package", "ledger", "--package", "app", "--package", "server"];
 
 /// One group of checks, which can be run alone.
@@ -22,7 +23,7 @@ pub enum Group {
     Fmt,
     /// ESLint and the TypeScript checker.
     Js,
-    /// Lints of both sides of the interface and of all tests.
+    /// Lints for the native build, the wasm build and all tests.
     Clippy,
     /// The documentation builds without a warning.
     Doc,
@@ -30,9 +31,10 @@ pub enum Group {
     Pure,
     /// The wasm and the web assets build as they ship.
     Site,
-    /// The tests inside the crates; those of the server draw charts with the code that `site` builds.
+    /// The tests inside the crates; those of the server draw charts with the code that `site`
+    /// builds.
     Unit,
-    /// Store, interface, pages, stories and house rules.
+    /// Store, API, pages, stories and project rules.
     Integration,
     /// The real server in a real browser.
     Browser,
@@ -61,7 +63,6 @@ impl Group {
         }
     }
 
-    /// Finds a group by its name.
     pub fn from_name(name: &str) -> Result<Self, Failure> {
         Self::ALL.into_iter().find(|group| group.name() == name).ok_or_else(|| {
             let names = Self::ALL.map(Self::name).join(" ");
@@ -117,7 +118,8 @@ impl Group {
             }
             Self::Browser => {
                 let mut node = with_server(workspace, Command::new("node"))?;
-                // A test waits for its page half of the time: one file a processor, not one less.
+                // Tests spend half their time waiting, so use every CPU instead of Node's default
+                // of one fewer.
                 let files = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
                 node.arg("--test").arg(format!("--test-concurrency={files}")).args(browser_tests(workspace)?).current_dir(&workspace.root);
                 step::run(&mut node, "fix the tests named above; they need what `cargo xtask test site` builds")
@@ -132,7 +134,7 @@ impl Group {
     }
 }
 
-/// Runs `groups` in the given order, and ends at the first that fails unless `keep_going`.
+/// Runs `groups` in order, stopping at the first failure unless `keep_going` is set.
 pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
@@ -162,7 +164,8 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
     Err(Failure::new("pass every group", format!("failed: {}", failed.join(", ")), again))
 }
 
-/// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full suite.
+/// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full
+/// suite.
 pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
     step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(PRODUCT).args(arguments), "fix the tests named above")
 }
@@ -174,7 +177,7 @@ fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, F
     Ok(command)
 }
 
-/// The files of `tests/browser` that hold tests, in the order of their names.
+/// Lists the test files in `tests/browser`, sorted by name.
 fn browser_tests(workspace: &Workspace) -> Result<Vec<PathBuf>, Failure> {
     let folder = workspace.root.join("tests").join("browser");
     let unreadable = |reason| Failure::new(format!("list {}", folder.display()), reason, "restore the folder from version control");

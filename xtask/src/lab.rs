@@ -4,7 +4,7 @@ use crate::programs;
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
-/// Starts the lab, writes a configuration of Inquest that names its servers as sources, and keeps both up until it is interrupted.
+/// Runs the lab until interrupted and writes an Inquest configuration for its servers.
 pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     programs::ensure(steps, &programs::SOURCES)?;
@@ -13,7 +13,7 @@ pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     steps.run("lab", || step::run(workspace.cargo().args(["run", "--package", "lab", "--"]).arg(&folder), &next))
 }
 
-/// Records the answers of the demo incident from a lab of its own.
+/// Records the demo incident's query responses from a separate lab.
 pub fn record(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     programs::ensure(steps, &programs::SOURCES)?;

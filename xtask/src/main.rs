@@ -1,7 +1,7 @@
-//! `cargo xtask`: builds, runs and tests Inquest, set-up included.
+//! `cargo xtask`: sets up, builds, runs and tests Inquest.
 //!
-//! Everything here drives other programs (cargo, npm, node, wasm-opt) and says what it does; what can fail says what to do next.
-//! It must stay light: a fresh clone compiles this crate before anything else can start.
+//! Tasks run other programs (cargo, npm, node, wasm-opt), print each step and suggest a fix on
+//! failure. Keep this crate small: a fresh clone must compile it before anything else starts.
 
 mod bench;
 mod dist;
@@ -79,7 +79,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Builds everything in the development profile and becomes `inquest demo`; returns only when that did not start.
+/// Builds the development profile and execs `inquest demo`. Returns only on failure.
 fn run(steps: &mut Steps, passed_on: &[String]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
@@ -149,7 +149,8 @@ fn rebuild_site(steps: &mut Steps, profile: Profile) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Builds what the browser loads: the wasm with its bindings, then the bundles, the style sheet and the compressed copies.
+/// Builds what the browser loads: the wasm with its bindings, then the bundles, the style sheet and
+/// the compressed copies.
 fn site(steps: &mut Steps, workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     steps.run("wasm", || wasm::build(workspace, profile))?;
     steps.run("web", || web::build(workspace, profile))

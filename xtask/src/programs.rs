@@ -1,10 +1,10 @@
-//! The programs that tests need beside Rust and Node: a browser, a Prometheus, a PostgreSQL, a Java with Maven.
+//! External programs that the tests need besides Rust and Node.
 
 use std::process::Command;
 
 use crate::step::{self, Failure, Steps};
 
-/// A program, the Debian package that brings it, and what it is for.
+/// A required program and the Debian package that provides it.
 #[derive(Clone, Copy)]
 pub struct Program {
     name: &'static str,
@@ -24,20 +24,20 @@ const OPENSSL: Program = Program { name: "openssl", package: "openssl", purpose:
 const PYTHON: Program = Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
 const VICTORIA: Program = Program { name: "victoria-metrics", package: "victoria-metrics", purpose: "a second source of metrics" };
 
-/// What the tests start.
-pub const ALL: [Program; 11] = [CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
+/// Required by the tests.
+pub const ALL: [Program; 7] = [CHROMIUM, PROMETHEUS, PROMTOOL, INITDB, PG_CTL, JAVAC, MAVEN];
 
-/// What the bench starts.
+/// Required by the benchmark.
 pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];
 
-/// What the lab starts.
+/// Required by the lab.
 pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JAVAC, MAVEN];
 
-/// Without these a browser on a bare machine shows boxes for letters, and pictures differ.
+/// Without these fonts, a minimal system renders missing glyphs and screenshots differ.
 const FONTS: [&str; 2] = ["fonts-liberation", "fonts-noto-core"];
 
-/// Installs its arguments while Debian is told (101: forbidden by policy) that no package may start a service: the tests start their
-/// own servers, on their own ports. A machine with a policy of its own keeps it; ours goes in any case, also on an interrupt.
+/// Installs packages without starting their services (policy exit code 101), because tests start
+/// their own servers. An existing policy is kept; the temporary one is removed even on interrupt.
 const INSTALL: &str = r#"
 policy=/usr/sbin/policy-rc.d
 if [ ! -e "$policy" ]; then
@@ -48,7 +48,7 @@ fi
 DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet --no-install-recommends "$@"
 "#;
 
-/// Installs what is missing of `needed` when this is Debian and may install, else says what is missing and how to get it.
+/// Installs missing programs when run as root on Debian. Otherwise fails with instructions.
 pub fn ensure(steps: &mut Steps, needed: &[Program]) -> Result<(), Failure> {
     steps.run("programs", || {
         let missing = missing(needed);
@@ -68,7 +68,7 @@ fn missing(needed: &[Program]) -> Vec<Program> {
     needed.iter().copied().filter(|program| !is_present(program.name)).collect()
 }
 
-/// Debian keeps nginx and the PostgreSQL server programs out of an ordinary user's search path.
+/// Debian installs PostgreSQL's server programs outside `PATH`, in one folder per version.
 fn is_present(name: &str) -> bool {
     let found = format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
     step::read(Command::new("sh").args(["-c", &found]), "").is_ok()

@@ -1,4 +1,4 @@
-//! What a machine with rustup and Node needs before the first build.
+//! Prepares a machine that has rustup and Node for the first build.
 
 use std::fs;
 use std::path::Path;
@@ -11,7 +11,8 @@ use crate::workspace::Workspace;
 const WASM_TARGET: &str = "wasm32-unknown-unknown";
 const OLDEST_NODE: u32 = 20;
 
-/// Adds the wasm target, checks Node, and installs the npm packages, each only when it is missing or stale.
+/// Adds the wasm target, checks Node, and installs the npm packages, each only when it is missing
+/// or stale.
 pub fn toolchain(steps: &mut Steps, workspace: &Workspace) -> Result<(), Failure> {
     steps.run("set-up", || {
         add_wasm_target()?;

@@ -1,4 +1,4 @@
-//! Steps with names and times, commands that say why they failed.
+//! Timed build steps and subprocess helpers with actionable errors.
 
 use std::fmt::{self, Display};
 use std::process::{Command, Stdio};
@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 /// The advice that follows a failed build.
 pub const FIX_BUILD: &str = "fix the compiler errors above, then try again";
 
-/// Why a command of `cargo xtask` ended: what was attempted, the reason, and what to do next.
+/// A failed task: the attempted operation, the cause and a suggested fix.
 #[derive(Debug)]
 pub struct Failure {
     attempted: String,
@@ -40,7 +40,7 @@ impl Steps {
         Self { started: Instant::now(), done: Vec::new() }
     }
 
-    /// Announces `name`, does `work`, and keeps the time it took, also when it failed.
+    /// Prints `name`, runs `work` and records its duration, even on failure.
     pub fn run(&mut self, name: &str, work: impl FnOnce() -> Result<(), Failure>) -> Result<(), Failure> {
         println!("== {name}");
         let started = Instant::now();
@@ -49,7 +49,7 @@ impl Steps {
         outcome
     }
 
-    /// Prints the minutes of each step and of the whole.
+    /// Prints the duration of each step and the total.
     pub fn report(&self) {
         println!();
         for (name, took) in &self.done {
@@ -82,7 +82,7 @@ pub fn read(command: &mut Command, next: &str) -> Result<String, Failure> {
     String::from_utf8(output.stdout).map_err(|reason| Failure::new(format!("read the output of `{}`", shown(command)), reason, next))
 }
 
-/// The command as one would type it, with the variables that were set for it.
+/// Formats the command as a shell line, including its environment variables.
 pub fn shown(command: &Command) -> String {
     let variables = command.get_envs().filter_map(|(name, value)| Some(format!("{}={}", name.to_string_lossy(), value?.to_string_lossy())));
     let words = std::iter::once(command.get_program()).chain(command.get_args()).map(|word| word.to_string_lossy().into_owned());

@@ -15,7 +15,8 @@ const MAIN_MODULE: &str = "inquest_bg.wasm";
 /// Lists the modules of each lazily loaded page, for the server.
 const PARTS_INDEX: &str = "parts.json";
 
-/// The two skipped passes shrink the module but enlarge the compressed download, and take half of the time.
+/// The two skipped passes shrink the module but enlarge the compressed download, and take half of
+/// the time.
 const PASSES: [&str; 3] = ["--skip-pass=inlining-optimizing", "--skip-pass=merge-similar-functions", "-Oz"];
 
 /// The WebAssembly extensions that all supported browsers implement.

@@ -1,15 +1,16 @@
-//! Where the project and its target folder are.
+//! Locates the workspace and its target folder.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::step::{self, Failure};
 
-/// The folders that every step needs, as cargo itself sees them (so `CARGO_TARGET_DIR` and configuration files are honoured).
+/// The folders that every step needs, as cargo itself sees them (so `CARGO_TARGET_DIR` and
+/// configuration files are honoured).
 pub struct Workspace {
     /// The folder of the workspace's `Cargo.toml`.
     pub root: PathBuf,
-    /// Where cargo puts what it builds.
+    /// Cargo's build output folder.
     pub target: PathBuf,
 }
 

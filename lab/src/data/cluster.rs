@@ -1,4 +1,4 @@
-//! The cluster: ten brokers, the partitions that the replication job subscribes to, and who leads them when.
+//! The ten brokers, the replication job's partitions, and their leadership over time.
 
 use super::noise::mix;
 use super::time::sep;
@@ -11,7 +11,7 @@ pub const NODE_LOST_AT: i64 = sep(10, 12, 45);
 pub const NODE_BACK_AT: i64 = sep(10, 15, 31);
 /// When leadership is balanced again.
 pub const REBALANCED_AT: i64 = sep(10, 15, 49);
-/// When 14 partitions are added to the topics of the replication job: 0.3 % of its width.
+/// When the replication job's topics gain 14 partitions, 0.3% of the total.
 pub const WIDENED_AT: i64 = sep(2, 12, 0);
 
 /// Topics that the replication job subscribes to.
@@ -71,7 +71,6 @@ impl Led {
     }
 }
 
-/// One broker.
 #[derive(Debug)]
 pub struct Broker {
     /// Broker id, 1 for A to 10 for J; the value of `kafka_topic_partition_leader`.
@@ -80,9 +79,10 @@ pub struct Broker {
     pub pod: &'static str,
     /// The machine it runs on; two brokers share one.
     pub node: &'static str,
-    /// Also a controller: its request queue metric reads zero, because the controller's bean takes the name.
+    /// Whether it is also a controller. Its request queue metric then reads zero, because the
+    /// controller registers an MBean with the same name.
     pub combined: bool,
-    /// Partitions led in all.
+    /// Total number of partitions led.
     pub leads: Led,
     /// Partitions led among the 4,742 of the replication job.
     pub leads_replicated: Led,
@@ -127,7 +127,7 @@ impl Broker {
         !(left_cluster || node_lost)
     }
 
-    /// Gives a number of its own for [`super::noise::noise`]; `family` keeps the metrics of one broker apart.
+    /// A per-broker key for [`super::noise::noise`]; `family` distinguishes its metrics.
     pub fn key(&self, family: u64) -> u64 {
         family << 8 | u64::from(self.id)
     }
@@ -136,11 +136,10 @@ impl Broker {
 /// One partition of the replication job.
 #[derive(Debug, Clone)]
 pub struct Partition {
-    /// Name of the topic.
     pub topic: String,
     /// Number of the partition within its topic.
     pub number: u32,
-    /// Time from which it exists, seconds since 1970.
+    /// Creation time in Unix seconds.
     pub since: i64,
 }
 
@@ -149,7 +148,8 @@ pub fn replicated_partitions() -> Vec<Partition> {
     let (topics, rest) = (REPLICATED_TOPICS - 1, REPLICATED_PARTITIONS - HOT_TOPIC_PARTITIONS);
     let mut partitions = topic_partitions(HOT_TOPIC, HOT_TOPIC_PARTITIONS);
     for topic in 1..=topics {
-        // Neighbours share 32 partitions unevenly, so that topics have 4 to 28 partitions and the sum stays as it is.
+        // Neighbours share 32 partitions unevenly, so that topics have 4 to 28 partitions and the
+        // sum stays as it is.
         let pair = u32::try_from(mix(u64::from(topic.div_ceil(2))) % 13).unwrap_or(0);
         let even = rest / topics + u32::from(topic <= rest % topics);
         let width = if topic % 2 == 0 { even + pair } else { even - pair };
@@ -164,7 +164,7 @@ pub fn replicated_partitions() -> Vec<Partition> {
 
 /// Gives the leader of each of `partitions` under `layout`, in their order, as broker ids.
 pub fn leaders(partitions: &[Partition], layout: Layout) -> Vec<u32> {
-    // Who leads which partition matters to nobody, how many each leads does: shuffle, then deal out.
+    // Only the count per broker matters, so shuffle the partitions and assign them in order.
     let mut order: Vec<usize> = (0..partitions.len()).collect();
     order.sort_by_key(|index| mix(*index as u64));
     let dealt = BROKERS.iter().flat_map(|broker| std::iter::repeat_n(broker.id, broker.leads_replicated.under(layout) as usize));

@@ -1,7 +1,8 @@
-//! What the convoy does to each broker over time: the shape that every series follows.
+//! Models the lock convoy's effect on each broker over time. All series derive from it.
 //!
-//! A broker is *blocked* when the one lock holds nearly all its handlers, *elevated* when it contends for it. The
-//! 75th percentile of FetchFollower local time is the signature; the other figures are made to agree with it.
+//! A broker is *blocked* when nearly all its handlers wait for the lock, and *elevated* under
+//! lighter contention. The p75 of FetchFollower local time is the convoy's signature; the other
+//! metrics are generated to match it.
 
 use super::cluster::{Broker, NODE_LOST_AT, REBALANCED_AT};
 use super::noise::{noise, wobble};
@@ -23,7 +24,8 @@ pub const REWRITTEN_AT: i64 = sep(11, 8, 6);
 pub const QUEUE_CAPACITY: f64 = 500.0;
 /// First minute of the experiment's table.
 pub const EXPERIMENT_START: i64 = sep(10, 17, 40);
-/// The experiment minute by minute: produce requests per second, and the cluster's highest Produce p99 in milliseconds.
+/// The experiment minute by minute: produce requests per second, and the cluster's highest Produce
+/// p99 in milliseconds.
 pub const EXPERIMENT: [(f64, f64); 10] = [
     (11_870.0, 354.0),
     (11_400.0, 366.0),
@@ -37,11 +39,11 @@ pub const EXPERIMENT: [(f64, f64); 10] = [
     (33_100.0, 55.0),
 ];
 
-/// The last minute mark up to which the signature of the convoy stands after the consumers are stopped.
+/// The last full minute that still shows the convoy's signature after the consumers stop.
 const RELEASED_AT: i64 = sep(10, 17, 43);
 /// The broker that shows the signature between the rebalancing and the experiment.
 const SIGNATURE_BROKER: u32 = 4;
-/// Short episodes on broker A: the evenings of 8 and 9 September, and the landings of three stopped rebalances.
+/// Short episodes on broker A: the evenings of 8 and 9 September, and three aborted rebalances.
 const EPISODES: [(i64, i64); 5] = [
     (sep(8, 18, 30), sep(8, 20, 10)),
     (sep(9, 19, 0), sep(9, 21, 20)),
@@ -50,20 +52,20 @@ const EPISODES: [(i64, i64); 5] = [
     (sep(10, 11, 55), sep(10, 12, 5)),
 ];
 
-/// How far the convoy holds a broker.
+/// How severely the convoy affects a broker.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Grip {
-    /// Nothing to see.
+    /// Unaffected.
     Clean,
     /// Handlers wait for the lock now and then.
     Elevated,
     /// The request queue is full, but the broker still serves.
     Signature,
-    /// The client listener's network threads do not read their sockets.
+    /// The client listener's network threads have stopped reading their sockets.
     Blocked,
 }
 
-/// Gives how far the convoy holds `broker` at `at`.
+/// Returns how severely the convoy affects `broker` at `at`.
 pub fn grip(broker: &Broker, at: i64) -> Grip {
     let blocked_broker = match at {
         // One broker at a time; which one changes every six hours.
@@ -92,7 +94,8 @@ pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
     let slot = at / 600;
     let key = broker.key(2);
     match grip(broker, at) {
-        // Steady around 13:30, when the ranking was taken; otherwise it moves within the bounds of the account.
+        // Constant around 13:30, when the brokers were ranked; otherwise within the reported
+        // bounds.
         _ if (sep(10, 13, 20)..sep(10, 13, 40)).contains(&at) => broker.stalled_p75_ms,
         Grip::Blocked if at >= BLOCKED_AT => wobble(broker.stalled_p75_ms, 0.06, key, slot).min(89.0),
         Grip::Blocked => 30.0 + 55.0 * noise(key, slot),
@@ -115,9 +118,9 @@ pub fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
     wobble(usual, 0.04, broker.key(3), at / 300).round()
 }
 
-/// Gives the 99th percentile of Produce total time as the broker reports it, milliseconds.
+/// Returns the broker-reported p99 of Produce total time in milliseconds.
 ///
-/// Never above 7.5 s: the time in an unread socket is in no timer of the broker.
+/// It never exceeds 7.5 s, because no broker timer covers the wait in an unread socket.
 pub fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
     if let Some((_, cluster_max_ms)) = experiment_minute(at) {
         let share = if broker.id == SIGNATURE_BROKER { 1.0 } else { 0.35 + 0.5 * noise(broker.key(4), at / 60) };
@@ -146,7 +149,8 @@ pub fn publisher_instances(at: i64) -> i64 {
     }
 }
 
-/// Gives the produce requests per second of the whole cluster over the minute that ends at `at`, a whole number.
+/// Gives the produce requests per second of the whole cluster over the minute that ends at `at`, a
+/// whole number.
 pub fn produce_per_sec(at: i64) -> f64 {
     if let Some((per_sec, _)) = experiment_minute(at) {
         return per_sec;
@@ -168,13 +172,14 @@ pub fn messages_per_request(at: i64) -> f64 {
     if at < REWRITTEN_AT { 1.02 } else { 1.06 }
 }
 
-/// Gives the number of members of the replication job's group `index` (0 to 7): one, until it is stopped.
+/// Gives the number of members of the replication job's group `index` (0 to 7): one, until it is
+/// stopped.
 pub fn replicator_members(index: i64, at: i64) -> f64 {
     let stopped_at = CONSUMERS_STOP_AT + index * (CONSUMERS_STOPPED_AT - CONSUMERS_STOP_AT) / 7;
     if at < stopped_at { 1.0 } else { 0.0 }
 }
 
-/// Gives the length of a broker's request queue; the metric shows it on brokers that are no controllers only.
+/// Returns the true request queue length. The metric shows it only on non-controller brokers.
 pub fn request_queue(broker: &Broker, at: i64) -> f64 {
     let key = broker.key(6);
     match grip(broker, at) {
@@ -185,7 +190,7 @@ pub fn request_queue(broker: &Broker, at: i64) -> f64 {
 }
 
 fn experiment_minute(at: i64) -> Option<(f64, f64)> {
-    // The figure of a minute mark is that of the minute which ends there, as in the answer to a range query.
+    // As in a range query, a value describes the minute that ends at its timestamp.
     let minute = (at - EXPERIMENT_START + 59).div_euclid(60);
     EXPERIMENT.get(usize::try_from(minute).ok()?).copied()
 }

@@ -1,4 +1,4 @@
-//! The log lines of the lock convoy: the publisher's and the brokers', as documents of a search engine.
+//! Publisher and broker logs as search engine documents.
 
 mod broker;
 mod publisher;
@@ -7,19 +7,18 @@ use serde_json::{Value, json};
 
 use super::time::{day_of, iso, sep};
 
-/// One log line.
 #[derive(Debug, Clone)]
 pub struct LogLine {
-    /// Index it belongs to, one a day: `app-logs-2026.09.10`.
+    /// The daily index, such as `app-logs-2026.09.10`.
     pub index: String,
     /// The document, with its time in `@timestamp`.
     pub document: Value,
 }
 
-/// Gives the name of each family of indices, one index a day, with the mappings of all of them.
+/// Returns the name prefix and mappings of each family of daily indices.
 ///
-/// Strict, so that a line with a misspelt field is refused instead of being mapped by guess. `message.keyword` drops
-/// what is longer than 256 characters, as the usual dynamic mapping does.
+/// Mappings are strict, so a misspelled field is rejected. As in the default dynamic mapping,
+/// `message.keyword` ignores values longer than 256 characters.
 pub fn mappings() -> [(&'static str, Value); 2] {
     let text = json!({"type": "text", "fields": {"keyword": {"type": "keyword", "ignore_above": 256}}});
     let (keyword, long, double) = (json!({"type": "keyword"}), json!({"type": "long"}), json!({"type": "double"}));
@@ -35,14 +34,14 @@ pub fn mappings() -> [(&'static str, Value); 2] {
     [("app-logs", app), ("broker-logs", broker)].map(|(family, fields)| (family, json!({"dynamic": "strict", "properties": fields})))
 }
 
-/// Gives all lines, 2 to 11 September 2026, each family in the order of time.
+/// Returns all lines from 2 to 11 September 2026, sorted by time within each family.
 pub fn lines() -> Vec<LogLine> {
     let mut lines = publisher::lines();
     lines.extend(broker::lines());
     lines
 }
 
-/// Makes a line of `family` at `at_ms` milliseconds since 1970 from its fields other than the time.
+/// Adds the timestamp `at_ms` (Unix milliseconds) to `document` and selects its daily index.
 fn line(family: &str, at_ms: i64, mut document: Value) -> LogLine {
     if let Some(fields) = document.as_object_mut() {
         fields.insert("@timestamp".to_owned(), Value::String(iso(at_ms)));
@@ -50,7 +49,7 @@ fn line(family: &str, at_ms: i64, mut document: Value) -> LogLine {
     LogLine { index: format!("{family}-2026.09.{:02}", day_of(at_ms.div_euclid(1_000))), document }
 }
 
-/// Puts the lines in the order of time; lines of one millisecond stay as they were.
+/// The sort is stable.
 fn sort_by_time(lines: &mut [LogLine]) {
     lines.sort_by(|left, right| timestamp(left).cmp(timestamp(right)));
 }
@@ -59,7 +58,7 @@ fn timestamp(line: &LogLine) -> &str {
     line.document.get("@timestamp").and_then(Value::as_str).unwrap_or_default()
 }
 
-/// The ten days of the logs, as the seconds at which each begins.
+/// The start of each of the ten days, in Unix seconds.
 fn days() -> impl Iterator<Item = i64> {
     (sep(2, 0, 0)..sep(12, 0, 0)).step_by(86_400)
 }

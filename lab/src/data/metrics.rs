@@ -12,7 +12,8 @@ use super::openmetrics::OpenMetrics;
 
 /// Writes all series, 2026-09-02 00:00 to 2026-09-11 12:00 UTC; ends with `# EOF`.
 ///
-/// About 35 MB. The scrape intervals differ by family and time; the README of this crate has the table.
+/// About 35 MB. The scrape intervals differ by family and time; the README of this crate has the
+/// table.
 pub fn openmetrics() -> String {
     let mut text = OpenMetrics::default();
     brokers::write(&mut text);

@@ -1,16 +1,16 @@
-//! A generator of our own, so that no update of a library can ever change the data.
+//! Deterministic noise, implemented here so that no library update can change the data.
 
 /// Gives a number in 0.0 .. 1.0 that depends on the key and the slot only.
 ///
-/// The mixing step is the one of splitmix64. Stateless on purpose: a family of series that is added or removed changes
-/// no other family, and series may be written in any order.
+/// The mixing step is the one of splitmix64. Stateless on purpose: a family of series that is added
+/// or removed changes no other family, and series may be written in any order.
 pub fn noise(key: u64, slot: i64) -> f64 {
     let bits = mix(key ^ mix(slot.cast_unsigned()));
     // The upper 53 bits are what an f64 holds exactly.
     (bits >> 11) as f64 / (1_u64 << 53) as f64
 }
 
-/// Gives `value` moved by at most `part` of itself up or down, for example 0.05 for five per cent.
+/// Varies `value` by at most the fraction `part`, such as 0.05 for ±5%.
 pub fn wobble(value: f64, part: f64, key: u64, slot: i64) -> f64 {
     value * (1.0 + part * (2.0 * noise(key, slot) - 1.0))
 }

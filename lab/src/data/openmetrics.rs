@@ -2,7 +2,6 @@
 
 use std::fmt::Write;
 
-/// The text under construction.
 #[derive(Debug, Default)]
 pub struct OpenMetrics(String);
 
@@ -18,7 +17,8 @@ impl OpenMetrics {
         for (index, (label, text)) in labels.iter().enumerate() {
             self.push(format_args!("{}{label}=\"{text}\"", if index == 0 { '{' } else { ',' }));
         }
-        // Three decimals: a microsecond of a figure in milliseconds, and text that stays small.
+        // Three decimals keep microsecond precision for millisecond values and keep the output
+        // small.
         let value = (value * 1_000.0).round() / 1_000.0;
         self.push(format_args!("{} {value} {at}\n", if labels.is_empty() { "" } else { "}" }));
     }

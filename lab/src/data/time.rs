@@ -1,4 +1,4 @@
-//! Points in September 2026, as seconds since 1970 in UTC.
+//! Timestamps in September 2026, in Unix seconds.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ const FIRST_OF_SEPTEMBER: i64 = 1_788_220_800;
 /// One day, in seconds.
 pub const DAY: i64 = 86_400;
 
-/// Gives the seconds since 1970 of a point in September 2026.
+/// Converts a UTC time in September 2026 to Unix seconds.
 pub const fn sep(day: i64, hour: i64, minute: i64) -> i64 {
     FIRST_OF_SEPTEMBER + (day - 1) * DAY + hour * 3_600 + minute * 60
 }
@@ -25,7 +25,7 @@ pub fn iso(at_ms: i64) -> String {
     format!("2026-09-{:02}T{:02}:{:02}:{:02}.{:03}Z", day_of(at), second / 3_600, second / 60 % 60, second % 60, at_ms.rem_euclid(1_000))
 }
 
-/// The times of a number of scrapes, in order, without repeats.
+/// A sorted set of scrape times.
 #[derive(Debug, Clone, Default)]
 pub struct Scrapes(BTreeSet<i64>);
 
@@ -37,14 +37,14 @@ impl Scrapes {
         self
     }
 
-    /// Adds the times of another.
+    /// Adds the times of `other`.
     #[must_use]
     pub fn with(mut self, other: Self) -> Self {
         self.0.extend(other.0);
         self
     }
 
-    /// Goes through the times, oldest first.
+    /// Iterates oldest first.
     pub fn iter(&self) -> impl Iterator<Item = i64> + '_ {
         self.0.iter().copied()
     }

@@ -1,4 +1,4 @@
-//! The brief for whoever coordinates next: one page, made of the record, ready at any time.
+//! The one-page handover brief for the next coordinator.
 
 use super::sections::{section, table, written};
 use super::words::{flat, state_words, stream_name, time};
@@ -10,10 +10,9 @@ use crate::state::State;
 use crate::text::Prose;
 use serde::{Deserialize, Serialize};
 
-/// How many of the latest falls the brief names.
 const FALLS: usize = 6;
 
-/// Makes the brief; none while the incident is not open.
+/// Returns `None` before the incident is opened.
 pub fn brief(state: &State) -> Option<Document> {
     let Document { title, facts, seq, .. } = post_mortem(state)?;
     let sections = [
@@ -33,18 +32,18 @@ pub fn brief(state: &State) -> Option<Document> {
     Some(Document { title: format!("{title}: brief for whoever coordinates next"), facts, lint: Vec::new(), sections, fallen, seq })
 }
 
-/// What the form that ends a pass is filled with.
+/// Prefilled values for the form that ends a pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PassDraft {
-    /// What is believed now.
+    /// Surviving and contradicted hypotheses.
     pub believed: String,
-    /// What fell since the pass began.
+    /// Retractions since the pass began.
     pub fell: String,
-    /// What is next: open questions, and the readings that do not go together.
+    /// Unexplained contradictions and open questions.
     pub next: String,
 }
 
-/// Fills the form that ends a pass from the record; empty texts where the record says nothing.
+/// Drafts the summary of the current pass. Fields with nothing to report are empty.
 pub fn pass_draft(state: &State) -> PassDraft {
     let began = state.passes.last().map_or(0, |pass| pass.started.seq);
     let believed = state.hypotheses.values().filter_map(|hypothesis| match state_of(state, hypothesis) {

@@ -1,4 +1,5 @@
-//! The post-mortem for customers. It is built from a list of permitted fields, so a field added to the record stays internal.
+//! The post-mortem for customers. It is built from a list of permitted fields, so a field added to
+//! the record stays internal.
 
 use super::sections::{heading, section, table, written};
 use super::words::flat;
@@ -25,7 +26,8 @@ pub(super) fn restrict(document: Document, state: &State) -> Document {
     Document { facts: status_facts(state).unwrap_or_default(), fallen: fallen_of(state, &sections), sections, ..document }
 }
 
-/// Lists pinned entries and milestones only, because the full timeline includes imported chat messages and log lines.
+/// Lists pinned entries and milestones only, because the full timeline includes imported chat
+/// messages and log lines.
 fn list_key_events(state: &State) -> Vec<Block> {
     let mut entries: Vec<_> = state.moments.values().filter(|entry| !state.fallen.contains_key(&entry.id.into())).collect();
     entries.retain(|entry| state.pinned.contains(&entry.id.into()) || state.milestones.values().any(|id| *id == entry.id));
@@ -45,7 +47,8 @@ fn list_follow_ups(state: &State) -> Vec<Block> {
     table(["Follow-up", "Status"], rows.collect())
 }
 
-/// Reduces named links to their text and removes bare URLs. A URL does not reveal whether it is internal, so none is kept.
+/// Reduces named links to their text and removes bare URLs. A URL does not reveal whether it is
+/// internal, so none is kept.
 fn remove_links(mut text: &str) -> String {
     let mut kept = String::new();
     while let Some((before, after)) = text.split_once("://") {

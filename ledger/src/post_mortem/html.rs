@@ -1,4 +1,4 @@
-//! A post-mortem as one HTML file: it opens without a network and prints well.
+//! Exports a post-mortem as a self-contained, printable HTML file.
 
 use super::{Block, Document, Imprint, OPEN_POINTS};
 use crate::id::AnyId;
@@ -6,7 +6,7 @@ use crate::text::escaped;
 use crate::text::{self, Inline, Prose};
 use std::collections::BTreeSet;
 
-/// Writes a document as a whole file. `style` is its style sheet.
+/// Renders a complete HTML file with the CSS in `style` embedded.
 pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
     let Imprint { exporter, lint, head, charts, .. } = imprint;
     let title = escaped(&document.title);
@@ -61,18 +61,17 @@ pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
     out
 }
 
-/// How ids are written.
+/// Determines how IDs are rendered.
 struct Ids<'a> {
-    /// Those that begin a row: links lead there.
+    /// IDs that have a table row to link to.
     rows: &'a BTreeSet<AnyId>,
-    /// Those that fell.
     fallen: &'a [AnyId],
 }
 
-/// A cell of so many characters stays on one line: a date, a state, a name.
+/// Cells of up to this many characters, such as dates and names, do not wrap.
 const SHORT: usize = 22;
 
-/// The ids that begin a row: a link to another would lead nowhere.
+/// Collects the IDs that start a table row. Only these can be link targets.
 fn anchors_of(document: &Document) -> BTreeSet<AnyId> {
     let rows = document.sections.iter().flat_map(|section| &section.blocks).flat_map(|block| match block {
         Block::Table { rows, .. } => rows.as_slice(),
@@ -93,7 +92,7 @@ fn write_prose(prose: &Prose, ids: &Ids<'_>, out: &mut String) {
     }
 }
 
-/// A row whose first cell is an id alone is where links to that id lead.
+/// A row whose first cell is a bare ID becomes the link target for that ID.
 fn write_table(caption: &str, (columns, rows): (&[String], &[Vec<Prose>]), ids: &Ids<'_>, out: &mut String) {
     let head: String = columns.iter().map(|column| format!("<th scope=\"col\">{}</th>", escaped(column))).collect();
     out.push_str(&format!("<table>\n<caption>{}</caption>\n<thead><tr>{head}</tr></thead>\n<tbody>\n", escaped(caption)));

@@ -1,4 +1,4 @@
-//! What a post-mortem says of itself and of what comes after it.
+//! The closing sections: follow-ups, investigation metrics, redactions and versions.
 
 use super::Block;
 use super::sections::table;
@@ -9,7 +9,7 @@ use crate::rules::{Absence, absence_of, hit_rate};
 use crate::state::State;
 use crate::view::room::median;
 
-/// What is to be done, by the day it is due.
+/// Lists open follow-ups first, by due date.
 pub(super) fn follow_ups(state: &State) -> Vec<Block> {
     let mut all: Vec<_> = state.follow_ups.values().collect();
     all.sort_by_key(|follow_up| (follow_up.closed.is_some(), follow_up.due.is_none(), follow_up.due, follow_up.id));
@@ -27,7 +27,6 @@ pub(super) fn follow_ups(state: &State) -> Vec<Block> {
     table(["Id", "What", "Owner", "Due", "Ticket", "State"], rows.collect())
 }
 
-/// Measures of ourselves.
 pub(super) fn measures(state: &State) -> Vec<Block> {
     let absences: Vec<Absence> = state.evidence.keys().filter_map(|id| absence_of(state, *id)).collect();
     let proven = absences.iter().filter(|absence| matches!(absence, Absence::Proven { .. })).count();
@@ -51,7 +50,7 @@ pub(super) fn measures(state: &State) -> Vec<Block> {
     table(["Measure", "Value"], rows)
 }
 
-/// What was taken out. It names roles, never persons.
+/// Lists redactions, attributed to roles rather than people.
 pub(super) fn redactions(state: &State) -> Vec<Block> {
     let rows = state.redactions.iter().map(|one| {
         let events = one.events.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
@@ -60,7 +59,6 @@ pub(super) fn redactions(state: &State) -> Vec<Block> {
     table(["Taken out, UTC", "By", "Events", "Answers and files", "Why"], rows.collect())
 }
 
-/// The versions that went out.
 pub(super) fn versions(state: &State) -> Vec<Block> {
     let rows = state.published.iter().map(|one| {
         let profile = match one.profile {

@@ -1,4 +1,4 @@
-//! What a post-mortem should not leave the house with. Nothing here forbids an export: what is open is printed on its first page.
+//! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
 use crate::event::{Milestone, Part, Weight};
 use crate::falls::Falls;
@@ -8,69 +8,58 @@ use crate::state::{State, Written};
 use crate::text::{citations, one_line};
 use serde::{Deserialize, Serialize};
 
-/// One open point.
+/// An open point in the post-mortem.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Lint {
-    /// A sentence states a number and names neither evidence nor a finding.
+    /// A sentence contains a number but cites no evidence or finding.
     UncitedNumber {
-        /// Where.
         place: Place,
-        /// The sentence, at most 160 characters.
+        /// Truncated to 160 characters.
         sentence: String,
     },
-    /// A time that depends on when it is read, such as "yesterday".
+    /// A relative time, such as "yesterday".
     RelativeTime {
-        /// Where.
         place: Place,
-        /// The words.
         words: String,
     },
-    /// Something that stands rests on a claim that fell, and nobody has stood by it since.
+    /// An item depends on a retracted claim and has not been reaffirmed.
     RestsOnFallen(AnyId),
-    /// The text of a place rests on a claim that fell.
+    /// The text at this location depends on a retracted claim.
     TextRestsOnFallen(Place),
-    /// A finding of absence that no control has proven.
+    /// A finding relies on a zero or empty result that no control has verified.
     AbsenceUnproven {
-        /// Which finding.
         finding: FindingId,
-        /// What speaks against it.
         absence: Absence,
     },
-    /// A question nobody has answered or closed.
     OpenQuestion(QuestionId),
-    /// A contradiction nobody has explained.
     OpenContradiction(ContradictionId),
-    /// A hypothesis nobody has attacked.
+    /// An untested hypothesis.
     NeverAttacked(HypothesisId),
-    /// What the note holds to be the cause was refuted since.
+    /// The proposed cause was later refuted.
     CauseRefuted(HypothesisId),
     /// An action whose effect was not measured.
     Unmeasured {
-        /// Which.
         action: ActionId,
-        /// Why.
         why: Unmeasured,
     },
-    /// A paragraph with two texts.
+    /// A paragraph with conflicting edits.
     Conflict(ParagraphId),
-    /// A follow-up that nobody will do: it has no owner, no day, or answers nothing.
+    /// An open follow-up has no owner, due date, ticket or related claim.
     FollowUpLacks {
-        /// Which.
         follow_up: FollowUpId,
-        /// What it lacks, in words.
+        /// The missing fields, as display text.
         lacks: String,
     },
-    /// A mend that nobody has held against its finding.
+    /// The finding's fix has not been checked.
     MendUnchecked(FindingId),
-    /// A mend that misses its finding, as somebody found.
+    /// A check showed that the fix does not address the finding.
     MendMisses(FindingId),
-    /// A turn that the incident has taken, and no moment tells.
+    /// A milestone was reached but has no timeline entry.
     NoMoment(Milestone),
 }
 
 impl Lint {
-    /// The point in a sentence.
     pub fn words(&self) -> String {
         match self {
             Self::UncitedNumber { place, sentence } => format!("{} states a number and cites nothing: \"{sentence}\"", place.words()),
@@ -96,7 +85,7 @@ impl Lint {
         }
     }
 
-    /// What to open to mend it; none: where impact, state and prose are written.
+    /// The item to open in order to resolve this point, if it concerns one.
     pub fn opens(&self) -> Option<AnyId> {
         match self {
             Self::UncitedNumber { place, .. } | Self::RelativeTime { place, .. } | Self::TextRestsOnFallen(place) => match place {
@@ -128,28 +117,25 @@ impl Place {
     }
 }
 
-/// Where a text stands.
+/// The location of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Place {
-    /// The impact.
     Impact,
-    /// Where we stand.
+    /// The latest status summary.
     Stand,
-    /// Prose of the post-mortem.
+    /// A manually written post-mortem section.
     Part(Part),
-    /// A paragraph of the note, or a moment.
+    /// A note paragraph or a timeline entry.
     Thing(AnyId),
 }
 
-/// The most characters of a sentence that is shown.
 const SENTENCE: usize = 160;
 
-/// Words that mean another time on another day.
 const RELATIVE: [&str; 10] =
     ["yesterday", "today", "tomorrow", "last night", "this morning", "tonight", "an hour ago", "recently", "just now", "minutes ago"];
 
-/// All open points, in the order a reader meets them.
+/// Returns all open points in reading order.
 pub fn lint(state: &State) -> Vec<Lint> {
     let falls = Falls::of(state);
     let mut found = Vec::new();
@@ -171,7 +157,7 @@ pub fn lint(state: &State) -> Vec<Lint> {
         rests(&falls, paragraph.id.into(), &mut found);
     }
     for moment in state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into())) {
-        // A moment cites what it was recorded with, for its whole text.
+        // An entry's citations cover its whole text.
         if !moment.cites.iter().any(|cite| cite.how == Weight::RestsOn) {
             texts(Place::Thing(moment.id.into()), &moment.text, &mut found);
         }
@@ -220,7 +206,7 @@ pub fn lint(state: &State) -> Vec<Lint> {
         rests(&falls, follow_up.id.into(), &mut found);
     }
     let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
-    // A refuter's question without an answer is told by its hypothesis.
+    // An unanswered refuter is reported through its hypothesis.
     found.extend(open.filter(|question| question.refutes.is_none()).map(|question| Lint::OpenQuestion(question.id)));
     found
 }
@@ -229,7 +215,7 @@ fn rests(falls: &Falls, id: AnyId, found: &mut Vec<Lint>) {
     found.extend(falls.below(id).map(|_| Lint::RestsOnFallen(id)));
 }
 
-/// The points of one text, sentence by sentence.
+/// Checks each sentence for uncited numbers and relative times.
 fn texts(place: Place, text: &str, found: &mut Vec<Lint>) {
     for sentence in sentences(text) {
         let cited = citations(&sentence).iter().any(|(id, _)| matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
@@ -248,7 +234,8 @@ fn is_word(text: &str, at: usize, length: usize) -> bool {
     !before.is_some_and(char::is_alphanumeric) && !after.is_some_and(char::is_alphanumeric)
 }
 
-/// The sentences of a text. A full stop between digits or before a small letter ends none; a line that begins a list item begins one.
+/// Splits at sentence ends and list items. A period between digits or before a lowercase letter
+/// does not end a sentence.
 fn sentences(text: &str) -> Vec<String> {
     let mut sentences = Vec::new();
     for line in text.replace("\n- ", "\u{0}").split(['\u{0}']) {
@@ -269,7 +256,7 @@ fn sentences(text: &str) -> Vec<String> {
     sentences
 }
 
-/// Whether a sentence states a number. Times, dates, versions, ids, code and ordinals of a kind ("pass 3") are none.
+/// Whether the sentence contains a number other than a time, date, version, ID or code.
 fn states_number(sentence: &str) -> bool {
     let mut outside = String::new();
     for (index, part) in sentence.split('`').enumerate() {
@@ -294,7 +281,7 @@ fn is_month(word: &str) -> bool {
     word.len() >= 3 && MONTHS.iter().any(|month| month.starts_with(&word))
 }
 
-/// `17:41`, `2026-09-10`, `3.7.0`, `2.x`.
+/// Matches `17:41`, `2026-09-10`, `3.7.0` and `2.x`.
 fn is_time_or_version(word: &str) -> bool {
     let digits_between = |separator: char| {
         word.contains(separator) && word.split(separator).all(|part| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit()))

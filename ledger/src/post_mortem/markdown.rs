@@ -4,7 +4,7 @@ use super::{Block, Document, Imprint, OPEN_POINTS, drawing_file};
 use crate::id::AnyId;
 use crate::text::{self, Inline, Prose};
 
-/// Writes a document. Its charts are files beside it, see [`chart_file`].
+/// Renders a document. Charts are referenced as separate files; see [`chart_file`].
 pub fn markdown(document: &Document, imprint: Imprint<'_>) -> String {
     let Imprint { exporter, lint, head, charts, has_files } = imprint;
     let mut drawings = 0;
@@ -21,7 +21,7 @@ pub fn markdown(document: &Document, imprint: Imprint<'_>) -> String {
                 Block::Heading(heading) => out.push_str(&format!("### {}\n\n", escaped(heading))),
                 Block::Prose(prose) => write_prose(prose, fallen, &mut out),
                 Block::Table { columns, rows } => write_table(columns, rows, fallen, &mut out),
-                // Its rows follow.
+                // The table that follows lists the entries.
                 Block::Drawing { .. } if !has_files => {}
                 Block::Drawing { caption, .. } => {
                     out.push_str(&format!("![Timeline]({})\n\n{}\n\n", drawing_file(drawings), inline(&caption.inline(), fallen)));
@@ -44,7 +44,7 @@ pub fn markdown(document: &Document, imprint: Imprint<'_>) -> String {
     out
 }
 
-/// Where a chart lies beside the text: `charts/E-7.svg`.
+/// A chart's path relative to the Markdown file, such as `charts/E-7.svg`.
 pub fn chart_file(of: AnyId) -> String {
     format!("charts/{of}.svg")
 }
@@ -80,9 +80,10 @@ fn inline(inlines: &[Inline], fallen: &[AnyId]) -> String {
             Inline::Text(text) => out.push_str(&escaped(text)),
             Inline::Bold(inner) => out.push_str(&format!("**{}**", inline(inner, fallen))),
             Inline::Code(code) => {
-                // A fence longer than any inside, as CommonMark has it.
+                // CommonMark needs a longer fence around code that contains a backtick.
                 let fence = if code.contains('`') { "``" } else { "`" };
-                // A line break could start an HTML block, which takes precedence over the code span.
+                // A line break could start an HTML block, which takes precedence over the code
+                // span.
                 out.push_str(&format!("{fence}{}{fence}", code.replace(['\n', '\r'], " ")));
             }
             Inline::Link { text, url } => {
@@ -103,7 +104,7 @@ fn inline(inlines: &[Inline], fallen: &[AnyId]) -> String {
     out
 }
 
-/// What Markdown would take for markup is text.
+/// Escapes Markdown syntax and replaces line breaks with spaces.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in text.chars() {

@@ -1,16 +1,18 @@
-//! Who a post-mortem is for: which sections it has, and what names read as.
+//! Adapts a post-mortem to its audience by selecting sections and applying aliases.
 
 use super::{Block, Document, customer};
 use crate::event::Profile;
 use crate::state::State;
 use crate::text::Prose;
 
-/// The sections of those who decide: what fits on two pages.
+/// Sections of the management version, chosen to fit on two pages.
 const MANAGEMENT: [&str; 7] = ["summary", "impact", "what-happened", "hypotheses", "actions", "not-known", "follow-ups"];
 
-/// The document as a profile has it. Outside the house names read as their aliases, in every text of it, code among them.
+/// Adapts `document` to an audience. Except in the internal profile, aliases replace names in all
+/// text, including code spans.
 ///
-/// The running note is the talk of a room and stays inside: elsewhere "what happened" is there where somebody wrote it for that.
+/// The running note is internal, so other profiles include "What happened" only if it was written
+/// manually.
 pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> Document {
     match profile {
         Profile::Internal => return document,
@@ -25,7 +27,7 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
     // Open points quote the running note.
     document.lint.clear();
     let mut aliases: Vec<(&str, &str)> = state.aliases.iter().map(|(name, alias)| (name.as_str(), alias.as_str())).collect();
-    // A name that holds another goes first.
+    // Longest first, because one name may contain another.
     aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
     let outside = |text: &mut String| *text = replaced(text, &aliases);
     let prose = |Prose(text): &mut Prose| outside(text);
@@ -35,7 +37,7 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
         outside(value);
     }
     for section in &mut document.sections {
-        // Names stand in a drawing where no alias reaches them.
+        // Aliases cannot be applied inside drawings.
         section.blocks.retain(|block| aliases.is_empty() || !matches!(block, Block::Drawing { .. } | Block::Chart { .. }));
     }
     for block in document.sections.iter_mut().flat_map(|section| &mut section.blocks) {
@@ -48,7 +50,7 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
     document
 }
 
-/// Replaces whole names from left to right; what was put in is not looked at again.
+/// Replaces whole names from left to right, without rescanning replacements.
 pub(super) fn replaced(text: &str, aliases: &[(&str, &str)]) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;

@@ -1,4 +1,4 @@
-//! The sections of a post-mortem, in the order a reader needs them.
+//! Builds the sections of a post-mortem.
 
 use super::words::{absence_words, flat, span, state_words, stream_name, time};
 use super::{Block, RETRACTIONS, Section, end_words, ids_text, later, timeline};
@@ -15,7 +15,6 @@ use crate::view::parts::Sign;
 use crate::view::room::median;
 use evidence::time::Micros;
 
-/// The heading of a part that can begin with prose.
 pub fn heading(part: Part) -> &'static str {
     match part {
         Part::Summary => "Summary",
@@ -29,9 +28,10 @@ pub fn heading(part: Part) -> &'static str {
     }
 }
 
-/// All sections that have something to say.
+/// Builds all non-empty sections in reading order.
 pub(super) fn all(state: &State) -> Vec<Section> {
-    // Where somebody wrote the first three by hand, that stands in their place, and the note follows as it was.
+    // In the first three sections, manual text replaces the generated content. A replaced note
+    // moves to its own section.
     let by_hand = |part: Part| state.parts.contains_key(&part);
     let or_record = |part: Part, record: Vec<Block>| if by_hand(part) { Vec::new() } else { record };
     let note = what_happened(state);
@@ -58,7 +58,7 @@ pub(super) fn all(state: &State) -> Vec<Section> {
     sections.into_iter().filter(|section| !section.blocks.is_empty()).collect()
 }
 
-/// A part: its prose, then what the record says.
+/// Builds a section from its manual text followed by the generated blocks.
 fn part(state: &State, part: Part, record: Vec<Block>) -> Section {
     let mut blocks = written(state.parts.get(&part));
     blocks.extend(record);
@@ -81,7 +81,7 @@ pub(super) fn written(latest: Option<&std::sync::Arc<crate::state::Written>>) ->
     latest.map(|written| Block::Prose(Prose(written.text.clone()))).into_iter().collect()
 }
 
-/// The paragraphs of the note as they read now, pass by pass.
+/// The current paragraphs of the note, grouped by pass.
 fn what_happened(state: &State) -> Vec<Block> {
     let mut blocks = Vec::new();
     let mut last_pass = None;
@@ -100,7 +100,7 @@ fn what_happened(state: &State) -> Vec<Block> {
     blocks
 }
 
-/// The findings that stand, stream by stream, the worst first where they are ranked.
+/// Unretracted findings, grouped by stream, most severe first.
 fn findings(state: &State) -> Vec<Block> {
     let mut blocks = Vec::new();
     for stream in &state.streams {
@@ -165,7 +165,7 @@ fn hypotheses(state: &State) -> Vec<Block> {
     table(["Id", "Claim", "State", "What was looked for"], rows.collect())
 }
 
-/// The table of what fell. It names streams, never persons.
+/// Lists retractions, attributed to streams rather than people.
 fn retractions(state: &State) -> Vec<Block> {
     let mut all: Vec<_> = state.retractions.values().collect();
     all.sort_by_key(|retraction| (retraction.stood_us, retraction.id));
@@ -225,7 +225,7 @@ fn actions(state: &State) -> Vec<Block> {
     blocks
 }
 
-/// The evidence that somebody pinned, as it was read.
+/// One chart per piece of pinned evidence.
 fn charts(state: &State) -> Vec<Block> {
     let pinned = state.evidence.values().filter(|found| state.pinned.contains(&found.id.into()));
     let caption = |found: &Evidence| match &found.what {
@@ -248,7 +248,7 @@ fn charts(state: &State) -> Vec<Block> {
     pinned.map(|found| block(found)).collect()
 }
 
-/// A query that has no answer or one of a single value: there is nothing to draw, and the caption says it all.
+/// Whether a query has at most one value, so that a caption replaces the chart.
 fn is_one_value(found: &Evidence) -> bool {
     let What::Run(run) = &found.what else { return false };
     let Progress::Answered(answered) = &run.progress else { return true };
@@ -293,7 +293,6 @@ fn not_known(state: &State) -> Vec<Block> {
     table(["Where", "What"], rows)
 }
 
-/// Every piece of evidence: what was asked, when, and what it read.
 fn evidence(state: &State) -> Vec<Block> {
     let rows = state.evidence.values().map(|found| {
         let (asked, window, digest) = match &found.what {
@@ -331,7 +330,7 @@ fn reads(state: &State, found: &Evidence) -> String {
         return words;
     }
     let partial = if shown.missing.is_empty() { String::new() } else { format!(", partial: {}", shown.missing.join("; ")) };
-    // A source's words are no markup.
+    // A code span keeps the source's text from being parsed as markup.
     let text = format!("{}{partial}", words.trim()).replace('`', "'");
     format!("`{text}`")
 }

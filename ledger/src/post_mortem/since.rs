@@ -1,21 +1,21 @@
-//! What changed between two versions of a post-mortem.
+//! Compares two versions of a post-mortem.
 
 use super::{Block, Document, Section};
 use crate::text::Prose;
 use serde::{Deserialize, Serialize};
 
-/// One difference between two documents.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Difference {
-    /// The heading of the section.
+    /// The section heading.
     pub section: String,
-    /// What it read before; none: it is new. A row as its cells with ` | ` between them.
+    /// The old text; `None` if added. Table cells are joined with ` | `.
     pub was: Option<Prose>,
-    /// What it reads now; none: it is gone.
+    /// The new text; `None` if removed.
     pub now: Option<Prose>,
 }
 
-/// The differences in the order of the document: rows by what their first cell names, prose as it stands.
+/// Lists differences in document order. Rows are matched by their first cell, prose by its full
+/// text.
 pub fn since(before: &Document, now: &Document) -> Vec<Difference> {
     let mut found = Vec::new();
     for section in &now.sections {
@@ -28,14 +28,14 @@ pub fn since(before: &Document, now: &Document) -> Vec<Difference> {
     found
 }
 
-/// What tells a piece of a section from others, and what it reads.
+/// The matching key and the text of a row or paragraph.
 type Piece = (String, String);
 
 fn pieces(section: &Section) -> Vec<Piece> {
     let mut pieces = Vec::new();
     for block in &section.blocks {
         match block {
-            // What is drawn stands in the table below it.
+            // A drawing's entries are compared through the table below it.
             Block::Heading(_) | Block::Drawing { .. } => {}
             Block::Prose(Prose(text)) | Block::Chart { caption: Prose(text), .. } => pieces.push((text.clone(), text.clone())),
             Block::Table { rows, .. } => {

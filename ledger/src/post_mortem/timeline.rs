@@ -1,4 +1,4 @@
-//! The timeline in a document: what was pinned, else everything, drawn and as rows.
+//! The timeline section. It shows the pinned entries, or all entries if none is pinned.
 
 use super::Block;
 use super::sections::table;
@@ -13,9 +13,8 @@ use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, items, layout, svg
 use evidence::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The width of the drawing between the names of its lanes and its end, in pixels: a page of A4.
+/// In pixels, chosen to fit an A4 page.
 const DRAWN: f64 = 640.0;
-/// A day, in seconds.
 const DAY_SECS: i64 = 86_400;
 
 pub(super) fn blocks(state: &State) -> Vec<Block> {
@@ -48,7 +47,7 @@ pub(super) fn blocks(state: &State) -> Vec<Block> {
     blocks
 }
 
-/// The timeline as a drawing: the moments that are shown, and what people did.
+/// Draws the entries in `shown` and all completed actions.
 fn drawn(state: &State, shown: &BTreeSet<AnyId>) -> Vec<Block> {
     let mut list = items(state, &Names::default(), Lanes::Stream, Axis::Occurred);
     list.retain(|item| shown.contains(&item.id) || (item.kind == Kind::Action && !item.fallen));
@@ -65,7 +64,7 @@ fn drawn(state: &State, shown: &BTreeSet<AnyId>) -> Vec<Block> {
     blocks
 }
 
-/// The day on which most began, if it has three entries at least, with the window that its entries take.
+/// The day with the most entries and the window they cover, if it has at least three.
 fn busiest_day(list: &[Item]) -> Option<(Micros, Window)> {
     let mut days: BTreeMap<i64, Vec<Item>> = BTreeMap::new();
     for item in list {

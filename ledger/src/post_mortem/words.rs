@@ -1,11 +1,11 @@
-//! Times, spans and states as the sections write them.
+//! Formats times, durations and states for the post-mortem.
 
 use crate::id::StreamKey;
 use crate::rules::{Absence, HypothesisState};
 use crate::state::State;
 use evidence::time::Micros;
 
-/// A text as one cell.
+/// Puts text on one line so that it fits a table cell.
 pub(super) fn flat(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -18,7 +18,7 @@ pub(super) fn time(at: Micros) -> String {
     at.day_time()
 }
 
-/// `40 min`, `1 h 5 min`, `2 d 3 h`.
+/// Examples: `40 min`, `1 h 5 min`, `2 d 3 h`.
 pub(super) fn span(micros: i64) -> String {
     let secs = micros.max(0) / 1_000_000;
     match (secs / 86_400, secs / 3_600, secs / 60) {

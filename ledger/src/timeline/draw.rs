@@ -1,4 +1,4 @@
-//! The timeline as an SVG element: text that a page, a file and a browser take as it is.
+//! Renders a timeline layout as SVG for pages and exports.
 
 use super::{Item, Kind, Lane, Layout, Mark, Tick};
 use crate::event::{Occurred, Precision};
@@ -6,42 +6,39 @@ use crate::text::{escaped, one_line};
 use evidence::time::{Micros, Window, Zone};
 use std::fmt::Write;
 
-/// Where marks lead.
+/// Link targets and the secondary time zone of a drawing.
 pub struct Links<'a> {
-    /// What stands before an id: `/i/<slug>/` on a page. None in a file: marks lead nowhere there.
+    /// URL prefix for item links, such as `/i/<slug>/`. `None` in exports.
     pub thing: Option<&'a str>,
-    /// The zone whose times stand below those of UTC.
+    /// Time zone for a second row of axis labels below UTC.
     pub zone: Option<&'a Zone>,
-    /// The address of a window, up to where `from=...` follows: `/i/<slug>/timeline?`. None in a file: a cluster leads nowhere there.
+    /// URL prefix for cluster links, to which `from=...` is appended: `/i/<slug>/timeline?`. `None`
+    /// in exports.
     pub window: Option<&'a str>,
 }
 
-/// What the marks mean that stand in files and on pages.
 pub const LEGEND: &str = "Circles and bars: what happened. Arrow: still going on. Line between two ends: some time in between. Squares: changes. Triangles: alerts. Diamonds with a dotted line: what people did.";
 
-/// The look of words within the drawing.
 const WORDS: &str = "fill=\"var(--ink)\" stroke=\"none\"";
 /// The longest text of an item, in characters.
 const TEXT: usize = 120;
-/// The height of a row of marks, in pixels: what is to be pressed lies that far apart.
+/// In pixels, like all sizes below. Keeps click targets far enough apart.
 const ROW: f64 = 24.0;
 /// The height of a span.
 const BAR: f64 = 18.0;
-/// What a lane is higher than its rows.
 const PAD: f64 = 8.0;
-/// The space for a row of times above the lanes.
 const TIMES: f64 = 26.0;
-/// The space for the names of lanes on the left.
+/// Leaves space for the lane names.
 const LEFT: f64 = 130.0;
-/// The space after the lanes.
 const RIGHT: f64 = 14.0;
 
-/// How wide lanes are in a drawing of so many pixels, as far as something can still be told apart.
+/// The lane width for a drawing `width` pixels wide, with a minimum for legibility.
 pub fn lanes_within(width: f64) -> f64 {
     (width - LEFT - RIGHT).max(150.0)
 }
 
-/// Draws a layout. Every mark is a link with a name that says when, what and which; clusters lead to their window.
+/// Renders a layout. Each mark has an accessible name and links to its item; a cluster links to its
+/// time window.
 pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let mut out = String::new();
     let top = if links.zone.is_some() { TIMES + 16.0 } else { TIMES };
@@ -50,7 +47,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let height_of = |lane: &Lane| rows(lane.rows.max(1)) + PAD;
     let height = top + layout.lanes.iter().map(height_of).sum::<f64>();
     let width = LEFT + layout.width + RIGHT;
-    // A browser pays for every element and attribute before the first paint: what most marks share stands here once.
+    // Shared attributes go on the root, because every element and attribute delays the first paint.
     let _ = write!(
         out,
         "<svg class=\"tl\" data-axis=\"{} {} {LEFT} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
@@ -86,7 +83,8 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     }
     let Layers { behind, marks, counts } = layers;
     let _ = write!(out, "{behind}{marks}");
-    // One text for all of them: each text is laid out for itself. Their links say the same.
+    // One `<text>` holds all counts, because each is laid out separately. The link titles repeat
+    // the counts for screen readers.
     if !counts.is_empty() {
         let _ = write!(out, "<text {WORDS} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>");
     }
@@ -94,8 +92,8 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     out
 }
 
-/// The same times by another clock. The day is written where it changes, and at first where it is not that of UTC; the offset where it
-/// begins or changes.
+/// Writes axis labels in `zone`. The date appears when it changes or initially differs from UTC;
+/// the offset appears on the first label and when it changes.
 fn own_times(out: &mut String, layout: &Layout, zone: &Zone) {
     let mut last_day = layout.ticks.first().map(|tick| tick.at.day()).unwrap_or_default();
     let mut last_offset = String::new();
@@ -114,19 +112,19 @@ fn own_times(out: &mut String, layout: &Layout, zone: &Zone) {
     out.push_str("</g>");
 }
 
-/// The last time would run over the edge.
+/// Right-aligns a label that would overflow the drawing.
 fn anchor(layout: &Layout, tick: &Tick) -> &'static str {
     if tick.x > layout.width - 30.0 { " text-anchor=\"end\"" } else { "" }
 }
 
-/// What the marks are drawn into, from the back to the front.
+/// SVG fragments, from back to front.
 #[derive(Default)]
 struct Layers {
-    /// Lines through all lanes.
+    /// Vertical lines across all lanes.
     behind: String,
-    /// The names of the lanes, and the marks.
+    /// Lane names and marks.
     marks: String,
-    /// The numbers of clusters.
+    /// Item counts of clusters.
     counts: String,
 }
 
@@ -140,7 +138,7 @@ fn draw(
     let x = LEFT + mark.x;
     let Some(first) = mark.items.first().and_then(|place| items.get(*place)) else { return };
     let middle = y + ROW / 2.0;
-    // What people did to the system is seen against everything that happened.
+    // Actions and changes get a line across all lanes for comparison with other entries.
     let through = match first.kind {
         Kind::Action => Some("var(--accent)"),
         Kind::Change => Some("var(--ink-2)"),
@@ -174,7 +172,7 @@ fn draw(
     open_link(out, address.as_deref(), mark.window, &label);
     let dashed = if first.fallen { " stroke-dasharray=\"3 2\"" } else { "" };
     if mark.width > 0.0 && first.precision == Precision::Between {
-        // A point somewhere on the line.
+        // The exact time is unknown, so draw its range.
         let _ = write!(
             out,
             "<path d=\"M{x:.1} {:.1}v12m0 -6h{:.1}m0 -6v12\" fill=\"none\" stroke=\"var(--ink)\" stroke-width=\"1.5\"{dashed}/>",
@@ -188,7 +186,7 @@ fn draw(
             "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{BAR}\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"{dashed}/>"
         );
         if first.open {
-            // It goes on beyond what is on record.
+            // An arrowhead marks an ongoing span.
             let _ = write!(out, "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>", x + wide);
         }
         let letters = ((wide - 8.0) / 7.0).max(0.0);
@@ -220,11 +218,11 @@ fn draw(
     close_link(out, address.is_some());
 }
 
-/// The id of a span, by which its row is found, and as many whole words as fit into so many letters; nothing where not even the id does.
+/// Returns the ID and as many whole words as fit in `max_chars`; empty if the ID does not fit.
 fn within_bar(id: &str, text: &str, letters: usize) -> String {
     let whole = format!("{id} {text}");
     let Some((end, _)) = whole.char_indices().nth(letters) else { return whole };
-    // What is cut off takes a letter to say so.
+    // The ellipsis takes one character.
     let words = whole.get(..end).and_then(|cut| cut.rfind(' ')).and_then(|last| whole.get(..last)).filter(|words| words.len() > id.len());
     match words {
         Some(words) => format!("{}…", words.trim_end_matches([',', ':', ';', '.'])),
@@ -233,7 +231,8 @@ fn within_bar(id: &str, text: &str, letters: usize) -> String {
     }
 }
 
-/// Begins a mark. A link says where the middle of its window is: whoever zooms while it has the focus stays there.
+/// Opens a mark's element. `data-at` holds its midpoint, so that zooming centers on the focused
+/// link.
 fn open_link(out: &mut String, address: Option<&str>, window: Window, label: &str) {
     let label = escaped(label);
     match address {
@@ -251,7 +250,7 @@ fn close_link(out: &mut String, is_link: bool) {
     out.push_str(if is_link { "</a>" } else { "</g>" });
 }
 
-/// When it happened, no sharper than it is known.
+/// Formats the item's time at its recorded precision.
 fn when(item: &Item, window: Window) -> String {
     let is_span = window.end > window.start;
     let until = (is_span && !item.open).then_some(window.end);
@@ -262,13 +261,13 @@ fn window_words(window: Window) -> String {
     if window.start == window.end { window.start.day_time() } else { format!("{} to {}", window.start.short(), window.end.short()) }
 }
 
-/// The window in which a cluster can be told apart: its own with a tenth on either side, a minute at least.
+/// Pads a cluster's window by 10% on each side, to at least one minute in total.
 pub(super) fn opened(window: Window) -> (Micros, Micros) {
     let margin = ((window.end.0 - window.start.0) / 10).max(30_000_000);
     (Micros(window.start.0.saturating_sub(margin)), Micros(window.end.0.saturating_add(margin)))
 }
 
-/// One sentence for people who can't see it.
+/// The drawing's description for screen readers.
 fn summary(layout: &Layout) -> String {
     let (before, after) = layout.outside;
     format!(

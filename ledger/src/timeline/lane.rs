@@ -1,4 +1,4 @@
-//! In which lane something stands.
+//! Assigns timeline items to lanes.
 
 use super::{Kind, Lanes};
 use crate::actor::Names;
@@ -6,23 +6,18 @@ use crate::event::Cite;
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::state::State;
 
-/// What decides on the lane of something.
 pub(super) struct Known<'a> {
-    /// What it is.
     pub kind: Kind,
-    /// Whoever recorded it.
+    /// The person who recorded the item.
     pub by: &'a ActorId,
-    /// What it says.
     pub text: &'a str,
-    /// Who or what wrote that first, when it was taken over; may be empty.
+    /// The original author of an imported entry; may be empty.
     pub who: &'a str,
-    /// The stream that knows it.
     pub stream: Option<&'a StreamKey>,
-    /// What it cites: where no stream knows it, it is that of the first of these.
+    /// An item without a stream uses that of the first cited item that has one.
     pub cites: &'a [Cite],
 }
 
-/// The name of its lane.
 pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, of: &Known<'_>) -> String {
     match lanes {
         Lanes::Stream if !matches!(of.kind, Kind::Change | Kind::Alert) => {
@@ -36,7 +31,6 @@ pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, of: &Known<'_>
     }
 }
 
-/// The stream of evidence or a claim, if it has one.
 pub(super) fn stream_of(state: &State, id: AnyId) -> Option<&StreamKey> {
     match id {
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|found| &found.stream),
@@ -46,8 +40,8 @@ pub(super) fn stream_of(state: &State, id: AnyId) -> Option<&StreamKey> {
     }
 }
 
-/// The broker that a text names first: `broker A`, `broker #3`, `[Broker id=3]`, or a host or pod such as `kafka03` and
-/// `my-cluster-kafka-3`; `kafka-3.9.1` is a version.
+/// Finds the first broker named in `text`: `broker A`, `broker #3`, `[Broker id=3]`, or a host or
+/// pod such as `kafka03` or `my-cluster-kafka-3`. Ignores versions such as `kafka-3.9.1`.
 fn broker(text: &str) -> Option<String> {
     let mut starts = text.bytes().enumerate().filter(|(_, byte)| matches!(byte, b'b' | b'B' | b'k' | b'K'));
     let name = starts.find_map(|(at, _)| {
@@ -63,7 +57,7 @@ fn broker(text: &str) -> Option<String> {
     Some(format!("broker {}", if short.is_empty() { name } else { short }.to_ascii_uppercase()))
 }
 
-/// The name after the word "broker": a number, or one letter that stands apart: "brokers" and "a broker leaves" name none.
+/// Parses the number or standalone letter after "broker". Rejects "brokers" and "a broker leaves".
 fn after_broker(rest: &str) -> Option<&str> {
     let id = rest.strip_prefix([' ', '.', '_', '-', '(']).unwrap_or(rest);
     let rest = ["id", "Id", "ID"].iter().find_map(|word| id.strip_prefix(word)).unwrap_or(rest);
@@ -72,7 +66,7 @@ fn after_broker(rest: &str) -> Option<&str> {
     number(apart.unwrap_or(rest)).or_else(letter)
 }
 
-/// The number that a text begins with, unless it is one of a version.
+/// Returns the leading number, unless it is part of a version.
 fn number(text: &str) -> Option<&str> {
     let name = first_word(text);
     let is_version = matches!(text.as_bytes().get(name.len()..), Some([b'.', b'0'..=b'9', ..]));

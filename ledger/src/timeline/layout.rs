@@ -1,91 +1,80 @@
-//! Where items stand for a window of time and a width in pixels.
+//! Positions timeline items for a given time window and pixel width.
 
 use super::{Axis, BANDS, Band, Item};
 use evidence::time::{Micros, Window};
 
-/// Marks closer than this are one cluster, in pixels: a finger and a pointer can tell more apart.
+/// Marks closer than this many pixels are clustered, so that each stays easy to click.
 const APART: f64 = 36.0;
-/// Marks of a whole drawing, about: where there would be more, clusters are wider, or nobody finds anything and each step of zooming is slow.
+/// Above this count, clusters widen to keep the drawing readable and zooming fast.
 const MARKS: usize = 80;
-/// A span narrower than this is a point, in pixels.
+/// Spans narrower than this many pixels are drawn as points.
 const SPAN: f64 = 12.0;
-/// Spans of a lane that are drawn at most, the longest first.
+/// Per lane; the longest spans take priority.
 const SPANS: usize = 40;
-/// Rows of a lane for spans that overlap.
 const STACKED: usize = 8;
-/// So many entries of the very same time stand one above the other; more are a cluster.
+/// Up to this many simultaneous entries are stacked rather than clustered.
 const TOGETHER: usize = 3;
-/// Seconds of a window that can't be zoomed much further, and how many stand one above the other there, also if their times differ a little.
+/// The window length in seconds that counts as fully zoomed in, and how many nearby entries are
+/// then stacked rather than clustered.
 const CLOSEST: (i64, usize) = (120, 12);
-/// Lanes at most.
 const LANES: usize = 16;
-/// The last lane, where there are more.
+/// Name of the last lane when it collects the overflow.
 const OTHERS: &str = "others";
-/// Pixels between ticks at least.
+/// In pixels.
 const TICK: f64 = 96.0;
-/// What ticks can be apart, in seconds.
+/// Candidate tick intervals in seconds.
 const STEPS: [i64; 18] =
     [1, 5, 15, 30, 60, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800, 1_209_600];
-/// Beyond these ticks are whole numbers of thirty days apart, in seconds.
+/// Longer tick intervals are multiples of 30 days.
 const MONTH: i64 = 2_592_000;
 
-/// The items of a window, placed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Layout {
-    /// The window.
     pub window: Window,
-    /// By which time.
     pub axis: Axis,
-    /// Pixels from the start to the end of the window.
+    /// In pixels.
     pub width: f64,
-    /// The lanes, in the order of their first item; actions and retractions cross all of them.
+    /// Ordered by their first item.
     pub lanes: Vec<Lane>,
-    /// Times along the axis.
     pub ticks: Vec<Tick>,
-    /// Items within the window.
+    /// Number of items inside the window.
     pub shown: usize,
-    /// Items before and after it.
+    /// Numbers of items before and after the window.
     pub outside: (usize, usize),
 }
 
-/// One lane.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lane {
-    /// Its name.
     pub name: String,
-    /// How many rows its marks take.
     pub rows: usize,
-    /// Its marks from left to right: spans first.
+    /// Spans, then points, each from left to right.
     pub marks: Vec<Mark>,
 }
 
-/// One item, or several that can't be told apart.
+/// A single item or a cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
-    /// Pixels from the start.
+    /// Offset from the start of the window in pixels.
     pub x: f64,
-    /// Pixels; 0: a point.
+    /// In pixels; 0 for a point.
     pub width: f64,
-    /// Its row in the lane, from above.
+    /// Row within the lane, counted from the top.
     pub row: usize,
-    /// Places of its items in the list, in its order.
+    /// Indices into the item list.
     pub items: Vec<usize>,
-    /// From the first to the last of them.
+    /// The time range that covers all items.
     pub window: Window,
 }
 
-/// A time along the axis.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tick {
-    /// Pixels from the start.
+    /// Offset from the start of the window in pixels.
     pub x: f64,
-    /// `13:30`; the day where one begins; both for the first.
+    /// A time such as `13:30`, the date at midnight, or both on the first tick.
     pub label: String,
-    /// When.
     pub at: Micros,
 }
 
-/// Places items.
 pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout {
     #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
     let span = ((window.end.0 - window.start.0) as f64).max(1.0);
@@ -104,7 +93,8 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
         });
         let Some(lane) = lanes.get_mut(lane) else { continue };
         let (start, end) = item.on(axis);
-        // What is outside the window keeps its row, so that a lane has the same height wherever one looks.
+        // Items outside the window still reserve a row, so the lane's height is stable while
+        // panning.
         let band = if end > start { Band::Spans } else { item.kind.band() };
         if let Some(rows) = lane.rows.get_mut(band as usize) {
             *rows = 1;
@@ -131,17 +121,16 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
     Layout { window, axis, width, lanes: drawn, ticks: ticks(window, width, &x_of), shown, outside }
 }
 
-/// A lane whose items are known and not yet placed.
 struct Placed<'a> {
     name: &'a str,
-    /// The places of its items in the window.
+    /// Indices of the items inside the window.
     inside: Vec<usize>,
-    /// The rows that each band takes at least.
+    /// Minimum number of rows per band.
     rows: [usize; BANDS],
 }
 
 impl Placed<'_> {
-    /// Spans in rows where none covers another; everything else in clusters of what can't be told apart.
+    /// Stacks spans in non-overlapping rows and clusters the remaining items.
     fn drawn(&self, items: &[Item], axis: Axis, (apart, is_closest): (f64, bool), x_of: &impl Fn(Micros) -> f64) -> Lane {
         let mut spans = Vec::new();
         let mut points: Vec<(f64, usize, Micros)> = Vec::new();
@@ -154,13 +143,13 @@ impl Placed<'_> {
                 points.push((left, *place, start));
             }
         }
-        // Each mark with its band; its row is one of the band until all bands are known.
+        // Rows are relative to their band until all band heights are known.
         let mut marks: Vec<(Band, Mark)> = Vec::new();
         let (stacked, without_place) = stack(spans);
         marks.extend(stacked.into_iter().map(|span| (Band::Spans, span)));
         points.extend(without_place.iter().filter_map(|span| Some((span.x, *span.items.first()?, span.window.start))));
         points.sort_by(|one, other| one.0.total_cmp(&other.0));
-        // An action is never hidden among moments: it has a band of its own.
+        // Cluster per band, so that other entries never hide an action.
         let mut last: [Option<usize>; BANDS] = [None; BANDS];
         for (x, place, at) in points {
             let Some(band) = items.get(place).map(|item| item.kind.band()) else { continue };
@@ -190,7 +179,8 @@ impl Placed<'_> {
     }
 }
 
-/// Puts spans into rows in which none covers another, the longest first. Answers those from left to right, and what found no place.
+/// Assigns spans to non-overlapping rows, longest first. Returns the placed spans from left to
+/// right, and those that did not fit.
 fn stack(mut spans: Vec<Mark>) -> (Vec<Mark>, Vec<Mark>) {
     spans.sort_by(|one, other| other.width.total_cmp(&one.width));
     let mut without_place = spans.split_off(SPANS.min(spans.len()));
@@ -207,11 +197,12 @@ fn stack(mut spans: Vec<Mark>) -> (Vec<Mark>, Vec<Mark>) {
     (stacked, without_place)
 }
 
-/// Puts the few entries of a cluster one above the other, where no window tells them apart. `stands` says where an item does, and when it was.
+/// Stacks the entries of small clusters that zooming cannot separate. `locate` returns an item's x
+/// position and time.
 fn singly(marks: Vec<(Band, Mark)>, is_closest: bool, stands: impl Fn(usize) -> Option<(f64, Micros)>) -> Vec<(Band, Mark)> {
     let most = if is_closest { CLOSEST.1 } else { TOGETHER };
     let mut apart = Vec::with_capacity(marks.len());
-    // Where the last of them stands in each row of a band.
+    // The x position of the last mark in each row of each band.
     let mut last: [Vec<f64>; BANDS] = Default::default();
     for (band, mark) in marks {
         let is_few = (2..=most).contains(&mark.items.len()) && (is_closest || mark.window.start == mark.window.end);

@@ -1,4 +1,4 @@
-//! Actions: what was proposed, decided, done, and what it did.
+//! Views of actions and their measured effects.
 
 use crate::actor::Names;
 use crate::decide::effect_windows;
@@ -17,90 +17,72 @@ use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The most readings that are shown beside an action's own comparison.
 const BESIDE: usize = 12;
-/// With fewer points before or after an action a reading has no line there.
+/// A result needs this many points both before and after an action to be plotted.
 const LEAST_POINTS: i64 = 2;
 
-/// An action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionRow {
-    /// Its id.
     pub id: ActionId,
-    /// What is or was done.
     pub text: Prose,
     /// The exact command or change; may be empty.
     pub command: String,
-    /// When and by whom it was first written.
     pub proposed: By,
-    /// Approved or declined: when and by whom, which, why.
+    /// The decider, whether the action was approved, and the reason.
     pub decided: Option<(By, bool, Prose)>,
-    /// That it was done.
     pub done: Option<DoneRow>,
-    /// What it was expected to change, chosen before it was done.
     pub effect: Option<EffectRow>,
-    /// What it did; none while it is not done.
+    /// `None` until the action is done.
     pub verdict: Option<Verdict>,
-    /// The same in words.
+    /// The verdict as display text.
     pub did: String,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
 }
 
-/// That an action was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoneRow {
-    /// When it was done.
     pub at: Micros,
-    /// By whom, as the room calls them.
+    /// Display name of the person who performed the action.
     pub by: String,
-    /// When and by whom that was recorded.
     pub recorded: By,
-    /// The times that stood there before it was corrected, the latest first: when and by whom each was said.
+    /// Superseded completion times and who recorded each, newest first.
     pub earlier: Vec<(By, Micros)>,
-    /// When and by whom its time was last corrected.
     pub corrected: Option<By>,
-    /// When and by whom it was confirmed; none: not yet.
     pub confirmed: Option<By>,
 }
 
-/// What an action was expected to change, and what is known of it.
+/// An action's expected effect and its measurement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EffectRow {
-    /// The metric, the direction, the lengths of the windows.
     pub effect: Effect,
-    /// When that was said, if only after the action was done: then it is no prediction.
+    /// Set if the expectation was stated after the action, which disqualifies it as a prediction.
     pub stated_afterwards: Option<Micros>,
-    /// The windows before and after, once it is done.
+    /// The comparison windows before and after the action; `None` until it is done.
     pub windows: Option<(Window, Window)>,
-    /// The latest runs of the metric over these windows that answered.
+    /// The latest complete run of the metric over each window.
     pub runs: (Option<EvidenceLine>, Option<EvidenceLine>),
-    /// What was compared.
+    /// Measurements before and after the action.
     pub measured: Option<(Measured, Measured)>,
 }
 
-/// The permanent page of an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionPage {
-    /// The action.
     pub row: ActionRow,
-    /// The time before and after it, in which readings are compared; none while it is not done.
+    /// The comparison windows before and after the action; `None` until it is done.
     pub windows: Option<(Window, Window)>,
-    /// What else was read in both of them, one answer to each query.
+    /// Results that cover both windows, one per query.
     pub beside: Vec<EvidenceLine>,
-    /// How many further readings there are.
+    /// Number of results omitted from `beside`.
     pub further: u32,
-    /// The predictions from before it that one of these readings decided, and how they came.
+    /// Predictions sealed before the action and scored by one of these results.
     pub predictions: Vec<(PredictionId, Score)>,
-    /// What does not go together among all these readings.
+    /// Contradictions that involve these results.
     pub contradictions: Vec<ContradictionRow>,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes an action's page; none if it is not there.
 pub fn action_page(state: &State, names: &Names, who: &ActorId, id: ActionId) -> Option<ActionPage> {
     let look = Look::at(state, names, who);
     let action = state.actions.get(&id)?;
@@ -124,7 +106,7 @@ pub fn action_page(state: &State, names: &Names, who: &ActorId, id: ActionId) ->
     Some(ActionPage { row, windows, beside, further, predictions, contradictions, cited_by, chips: look.chips(&wanted) })
 }
 
-/// The predictions that were sealed before an action was done and are scored by one of these readings.
+/// Predictions sealed before the action and scored by evidence in `shown`.
 fn predictions_of(state: &State, done: Micros, shown: &[AnyId]) -> Vec<(PredictionId, Score)> {
     let before = state.predictions.values().filter(|prediction| prediction.sealed.at <= latest(done));
     let scored = before.filter_map(|prediction| Some((prediction.id, score_of(state, prediction)?)));
@@ -132,15 +114,15 @@ fn predictions_of(state: &State, done: Micros, shown: &[AnyId]) -> Vec<(Predicti
     by_these.map(|(id, scored)| (id, scored.score)).collect()
 }
 
-/// The windows of its effect, else ten minutes on either side of it.
+/// The effect's windows, or ten minutes on each side by default.
 fn windows_of(action: &Action) -> Option<(Window, Window)> {
     let at = action.done.as_ref()?.at;
     let around = (Window { start: at.plus_secs(-600), end: at }, Window { start: at, end: at.plus_secs(600) });
     Some(effect_windows(action).unwrap_or(around))
 }
 
-/// What was read both before and after an action, one answer to each query: its own metric first, then others of the same source, those
-/// with the nearest window first.
+/// Finds one result per query that covers both windows. The action's own metric comes first, then
+/// others from its source, closest window first.
 fn read_beside(state: &State, action: &Action, (before, after): (Window, Window)) -> Vec<EvidenceId> {
     let own = action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
     let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= LEAST_POINTS);
@@ -165,7 +147,7 @@ fn read_beside(state: &State, action: &Action, (before, after): (Window, Window)
     read.into_iter().map(|(id, _)| id).collect()
 }
 
-/// How many points of a range query lie within a window.
+/// Counts the points of a range query inside `window`.
 fn points_in(query: &Query, window: Window) -> i64 {
     let Ask::PromqlRange { step_secs, .. } = query.ask else { return 0 };
     let steps_to = |at: Micros| at.0.saturating_sub(query.window.start.0).div_euclid(i64::from(step_secs.max(1)) * 1_000_000);
@@ -173,7 +155,7 @@ fn points_in(query: &Query, window: Window) -> i64 {
     steps_to(window.end.min(query.window.end)).saturating_sub(before_first).max(0)
 }
 
-/// The actions of an incident: what waits for a decision first, then what waits to be done, then the latest done first.
+/// Lists actions in the order: undecided, approved, done (newest first), declined.
 pub(super) fn actions(look: &Look<'_>) -> Vec<ActionRow> {
     let mut rows: Vec<ActionRow> = look.state.actions.values().map(|action| action_row(look, action)).collect();
     rows.sort_by_key(|row| {
@@ -222,7 +204,7 @@ fn action_row(look: &Look<'_>, action: &Action) -> ActionRow {
     }
 }
 
-/// The latest run of a metric over a window that was answered in full, asked after the window had ended.
+/// The latest complete run of the metric that was executed after `window` ended.
 fn latest_run(look: &Look<'_>, effect: &Effect, window: Window) -> Option<EvidenceLine> {
     let matches = |what: &What| match what {
         What::Run(run) => {
@@ -238,7 +220,6 @@ fn latest_run(look: &Look<'_>, effect: &Effect, window: Window) -> Option<Eviden
     look.evidence_line(found.id, None)
 }
 
-/// Gathers the ids an action shows.
 pub(super) fn want(row: &ActionRow, wanted: &mut Wanted) {
     wanted.ids(&[row.id]);
     wanted.text(&row.text);

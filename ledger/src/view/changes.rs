@@ -1,4 +1,4 @@
-//! What changed between two times, as a list.
+//! Lists the changes between two states of an incident.
 
 use crate::actor::Names;
 use crate::apply::{Content, Entry};
@@ -13,55 +13,47 @@ use crate::view::parts::{Person, Sign, count};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// What changed between two states.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Changes {
-    /// Hypotheses whose state moved, in the order of their ids. It is computed, so no event says it.
+    /// Hypotheses whose state changed, by ID. The state is derived, so no event records it.
     pub moved: Vec<Moved>,
-    /// What was done, newest first.
+    /// Newest first.
     pub rows: Vec<ChangeRow>,
-    /// Older rows that are not listed.
+    /// Number of older entries omitted.
     pub left_out: u32,
-    /// Events that change no text: seen, rated, put in a source's line.
+    /// Number of minor events without a row, such as views, ratings and queued queries.
     pub quiet: u32,
-    /// What the texts cite, as it stood at the end.
+    /// Previews of cited items, as of the later state.
     pub chips: Chips,
 }
 
-/// A hypothesis whose state moved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moved {
-    /// Which.
     pub id: HypothesisId,
-    /// How it stood; none: it was not there.
+    /// `None` if the hypothesis did not exist yet.
     pub before: Option<HypothesisState>,
-    /// How it stood at the end.
     pub after: HypothesisState,
 }
 
-/// One thing that was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeRow {
-    /// The event.
     pub seq: u64,
-    /// When.
     pub at: Micros,
-    /// By whom.
     pub by: Person,
-    /// To what, if it has an id.
+    /// The affected item, if any.
     pub id: Option<AnyId>,
-    /// What was done, in a word or two.
+    /// A short label for the change.
     pub did: String,
-    /// What it says; may be empty.
+    /// Details; may be empty.
     pub text: Prose,
 }
 
-/// How many rows are listed. What fell is listed beyond that: whoever comes back asks for it first.
+/// Retractions are exempt from this limit, because returning readers need them most.
 const ROWS: usize = 200;
 /// The longest text of a row, in characters.
 const TEXT: usize = 240;
 
-/// Lists what changed. `entries` are those between the two states.
+/// `entries` must be the events between `before` and `after`.
 pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, who: &ActorId) -> Changes {
     let look = Look::at(after, names, who);
     let mut rows = Vec::new();
@@ -91,7 +83,7 @@ pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, 
     Changes { moved, rows, left_out: count(left_out), quiet: count(quiet), chips: look.chips(&wanted) }
 }
 
-/// Ids stay ids: only what is too long is made one plain line.
+/// Flattens and truncates long text. Short text keeps its markup.
 fn one_line_of(text: &str) -> String {
     if text.chars().count() <= TEXT { text.to_owned() } else { one_line(text, TEXT) }
 }
@@ -102,7 +94,7 @@ fn is_fall(content: &Content) -> bool {
 
 type Done = Option<(Option<AnyId>, String, String)>;
 
-/// To what, what was done, and what it says; none for what changes no text.
+/// Returns the affected item, a label and details; `None` for minor events.
 fn done(look: &Look<'_>, content: &Content) -> Done {
     let event = match content {
         Content::Event(event) => event,
@@ -120,7 +112,7 @@ fn row(id: Option<AnyId>, did: impl Into<String>, text: &str) -> Done {
     Some((id, did.into(), text.to_owned()))
 }
 
-/// The course of the incident, and who takes part.
+/// Incident status and membership.
 fn incident_done(event: &Event) -> Done {
     match event {
         Event::IncidentOpened { title, .. } => row(None, "opened", title),
@@ -156,7 +148,7 @@ fn incident_done(event: &Event) -> Done {
     }
 }
 
-/// Streams, questions, and what was brought to answer them.
+/// Streams, questions, evidence and timeline entries.
 fn asked_done(look: &Look<'_>, event: &Event) -> Done {
     let stream_name = |key: &StreamKey| look.stream_link(key).name;
     match event {
@@ -187,7 +179,7 @@ fn asked_done(look: &Look<'_>, event: &Event) -> Done {
             };
             row(Some((*question).into()), words, why)
         }
-        // One that was answered or ended meanwhile says so in a row of its own.
+        // A finished query gets its row from the event that finished it.
         Event::QueryAsked { evidence, .. } => {
             let found = look.state.evidence.get(evidence)?;
             let pending = matches!(&found.what, What::Run(run) if run.progress == Progress::Pending);
@@ -216,7 +208,6 @@ fn asked_done(look: &Look<'_>, event: &Event) -> Done {
     }
 }
 
-/// Claims: said, changed, fallen.
 fn said_done(look: &Look<'_>, event: &Event) -> Done {
     match event {
         Event::FindingRecorded { finding, text, .. } => row(Some((*finding).into()), "recorded", text),
@@ -271,7 +262,7 @@ fn said_done(look: &Look<'_>, event: &Event) -> Done {
     }
 }
 
-/// What was expected, what does not go together, what was done to the world.
+/// Controls, predictions, contradictions and actions.
 fn tested_done(look: &Look<'_>, event: &Event) -> Done {
     match event {
         Event::AbsenceExcused { evidence, why } => row(Some((*evidence).into()), "has no known event", why),
@@ -308,7 +299,7 @@ fn tested_done(look: &Look<'_>, event: &Event) -> Done {
     }
 }
 
-/// What shapes the post-mortem and what is to be done after it. A reading of the watch is no change.
+/// Passes, fixes, the watch, the post-mortem and follow-ups. Watch readings are not listed.
 fn written_done(event: &Event) -> Done {
     match event {
         Event::PassEnded { pass, believed, .. } => row(None, format!("pass {pass} ended"), believed),
@@ -332,7 +323,7 @@ fn written_done(event: &Event) -> Done {
     }
 }
 
-/// Between backticks: what looks like an id in a query is none.
+/// A code span keeps the query from being parsed as markup or IDs.
 fn quoted(query: &str) -> String {
     format!("`{}`", query.replace('`', "'"))
 }

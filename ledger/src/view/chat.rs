@@ -7,17 +7,15 @@ use crate::state::State;
 use crate::text::one_line;
 use crate::view::look::claim;
 
-/// How many findings and retractions a message names: it is read on a phone.
+/// Limits findings and retractions so that the message is readable on a phone.
 const LATEST: usize = 5;
 
-/// The most characters of one line of it.
 const LINE: usize = 400;
 
-/// Stands behind what rests on a claim that fell.
 const IN_DOUBT: &str = " (rests on a claim that fell)";
 
-/// Impact, state, where we stand, what stands, what fell, with links. `base` is the server's address without a slash at its end.
-/// It names streams and ids, never persons. Empty while the incident is not open.
+/// Summarizes status, impact, findings and retractions with links, without naming people. `base` is
+/// the server URL without a trailing slash. Empty before the incident is opened.
 pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     let Some(incident) = &state.incident else { return String::new() };
     let falls = Falls::of(state);

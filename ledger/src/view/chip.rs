@@ -1,4 +1,4 @@
-//! The preview behind an id in a text.
+//! Previews of the items cited in a text.
 
 use crate::event::Material;
 use crate::falls::Falls;
@@ -12,53 +12,46 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// What an id in a text opens into.
+/// The preview shown for a cited ID.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chip {
-    /// Which.
     pub id: AnyId,
-    /// What kind of thing, in a word: `query run`, `finding`, `question`.
+    /// A label such as `query run`, `finding` or `question`.
     pub kind: String,
-    /// The stream it belongs to.
     pub stream: Option<StreamLink>,
-    /// Recorded at.
     pub at: Micros,
-    /// One line of what it says, without markup, at most 160 characters.
+    /// One line of plain text, at most 160 characters.
     pub text: String,
-    /// What it reads, for evidence.
+    /// The result, if the item is evidence.
     pub shown: Option<Shown>,
-    /// How it stands.
     pub standing: Standing,
-    /// How many things cite it.
+    /// Number of items that cite this one.
     pub cited_by: u32,
 }
 
-/// How a thing stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Standing {
-    /// Nothing speaks against it here.
+    /// Active, with nothing to flag.
     Stands,
-    /// It was retracted.
+    /// Retracted.
     Fallen,
-    /// A hypothesis that was refuted: nobody took it back, and it no longer holds.
+    /// A hypothesis that was refuted but not retracted.
     Refuted,
-    /// It rests on a claim that fell.
+    /// Depends on a retracted claim.
     CitesFallen,
-    /// A finding whose text was amended.
     Amended,
-    /// A run that has not ended, a question without an answer, a prediction without a score, a contradiction without an explanation,
-    /// an action that is not done.
+    /// An unfinished run, action or follow-up, an unanswered question, an unscored prediction or an
+    /// unexplained contradiction.
     Pending,
 }
 
-/// The chips of all that a view's texts cite.
+/// Previews of every item that a view refers to.
 pub type Chips = BTreeMap<AnyId, Chip>;
 
 /// The longest line a chip shows, in characters.
 const LINE: usize = 160;
 
-/// The preview of one thing; none if it is not there.
 pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
     chip_of(state, &Falls::of(state), id)
 }
@@ -136,7 +129,7 @@ pub(super) fn chip_of(state: &State, falls: &Falls, id: AnyId) -> Option<Chip> {
     })
 }
 
-/// Whether a thing fell, or rests on what fell.
+/// Whether the item is retracted, depends on a retracted claim, or neither.
 pub(super) fn standing_of(state: &State, falls: &Falls, id: AnyId) -> Standing {
     if state.fallen.contains_key(&id) {
         Standing::Fallen
@@ -147,7 +140,7 @@ pub(super) fn standing_of(state: &State, falls: &Falls, id: AnyId) -> Standing {
     }
 }
 
-/// How a finding stands. A fall and a mark weigh more than an amendment.
+/// Any other status takes precedence over `Amended`.
 pub(super) fn finding_standing(finding: &Finding, otherwise: Standing) -> Standing {
     if otherwise == Standing::Stands && !finding.amended.is_empty() { Standing::Amended } else { otherwise }
 }
@@ -165,7 +158,7 @@ fn state_words(state: HypothesisState) -> &'static str {
     }
 }
 
-/// The version a paragraph is shown by: the newest that nobody has built on.
+/// The version to display: the newest one that no edit is based on.
 pub(super) fn newest_head(paragraph: &Paragraph) -> Option<&Version> {
     paragraph.versions.iter().rev().find(|version| paragraph.heads.contains(&version.stamp.seq))
 }

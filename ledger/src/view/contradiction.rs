@@ -1,4 +1,4 @@
-//! Contradictions: readings that can't all hold, open until somebody explains them.
+//! Views of contradictions. A contradiction stays open until it is explained.
 
 use crate::actor::Names;
 use crate::id::{ActorId, AnyId, ContradictionId};
@@ -10,48 +10,35 @@ use crate::view::parts::{Beside, Marked, StreamLink};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A contradiction with all its sides.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContradictionRow {
-    /// Its id.
     pub id: ContradictionId,
-    /// What does not go together.
     pub text: Prose,
-    /// The sides.
     pub sides: Vec<Side>,
-    /// When it was noted.
     pub noted: Micros,
-    /// How it was explained and when; none: it is open.
+    /// The explanation and its time; `None` while open.
     pub explained: Option<(Prose, Micros)>,
-    /// What the explanation rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
 }
 
-/// One side of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Side {
-    /// Which.
     pub id: AnyId,
-    /// What it says.
+    /// The text of the claim.
     pub says: Prose,
-    /// The stream that says it, if one does.
     pub stream: Option<StreamLink>,
-    /// Its retraction, if it fell.
+    /// Set if this was retracted.
     pub fallen: Option<Beside>,
 }
 
-/// The permanent page of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContradictionPage {
-    /// The contradiction.
     pub row: ContradictionRow,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes a contradiction's page; none if it is not there.
 pub fn contradiction_page(state: &State, names: &Names, who: &ActorId, id: ContradictionId) -> Option<ContradictionPage> {
     let look = Look::at(state, names, who);
     let row = contradiction_row(&look, state.contradictions.get(&id)?);
@@ -84,7 +71,6 @@ pub(super) fn contradiction_row(look: &Look<'_>, contradiction: &Contradiction) 
     }
 }
 
-/// Gathers the ids a contradiction shows.
 pub(super) fn want(row: &ContradictionRow, wanted: &mut Wanted) {
     wanted.ids(&[row.id]);
     wanted.text(&row.text);

@@ -1,4 +1,4 @@
-//! The permanent page of a piece of evidence: everything on record about it.
+//! The detail page of a piece of evidence.
 
 use crate::actor::Names;
 use crate::event::{BodyRef, Material, QueryEnd, Replayed};
@@ -17,109 +17,88 @@ use evidence::reading::Summary;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// The permanent page of a piece of evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EvidencePage {
-    /// Its id.
     pub id: EvidenceId,
-    /// The stream.
     pub stream: StreamLink,
-    /// Brought for which question, with its text.
+    /// The question it was collected for.
     pub question: Option<(QuestionId, Prose)>,
-    /// The questions of the stream that are not closed: it may answer one.
+    /// The stream's unclosed questions, which this evidence could answer.
     pub open: Vec<QuestionRow>,
-    /// When and by whom it was asked or added.
     pub recorded: By,
-    /// The title of its chart: the newest finding that rests on it and stands, else its question, else what was asked.
     pub chart_title: Option<String>,
-    /// What it says.
+    /// The result as displayed.
     pub shown: Shown,
-    /// The retraction of its reading, if that fell.
+    /// Set if this was retracted.
     pub fallen: Option<Beside>,
-    /// What it is.
     pub body: EvidenceBody,
-    /// Its bytes, if it has any here.
+    /// The stored response or file, if any.
     pub raw: Option<BodyRef>,
-    /// Its place among the tries of its question, or among its re-runs.
+    /// Position among the attempts for the same question, or among reruns.
     pub place: Place,
-    /// The re-runs of this very record, oldest first.
+    /// Direct reruns, oldest first.
     pub reruns: Vec<EvidenceId>,
-    /// The controls that were run for it, oldest first.
+    /// Oldest first.
     pub controls: Vec<EvidenceLine>,
-    /// Why no control can be run, if somebody said so.
+    /// The stated reason why no control can be run.
     pub no_known_event: Option<Prose>,
-    /// What was expected of it, sealed in the act that asked.
+    /// The prediction submitted with the query.
     pub prediction: Option<PredictionRow>,
-    /// Its chart stands in the post-mortem.
+    /// Whether it is pinned to the post-mortem.
     pub pinned: bool,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What cites it and what it is kin to.
     pub chips: Chips,
 }
 
-/// What a piece of evidence is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EvidenceBody {
-    /// A query run.
     Run(Box<RunView>),
-    /// Anything else.
+    /// Evidence other than a query run.
     Material {
-        /// One line on what it is.
         title: String,
-        /// What it is.
         material: Material,
-        /// Whether asking again could give the same.
+        /// Whether the evidence is reproducible.
         can_be_repeated: bool,
     },
 }
 
-/// A query run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunView {
-    /// The configured source.
     pub source: String,
-    /// Text, language, index, step and window.
     pub query: Query,
-    /// The limits in force when it was asked.
+    /// The limits that applied to the query.
     pub policy: String,
-    /// The record it repeats.
     pub rerun_of: Option<EvidenceId>,
-    /// The absence it is to prove, if it is a control.
+    /// For a control, the zero or empty result that it verifies.
     pub control_of: Option<EvidenceId>,
-    /// How it ended without an answer, if it did: when, how, why.
+    /// Time, cause and details if the run ended without a result.
     pub ended: Option<(Micros, QueryEnd, String)>,
-    /// The answer, once there is one.
     pub answer: Option<AnswerRecord>,
 }
 
-/// What is kept of an answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswerRecord {
-    /// What it says, in full.
     pub summary: Summary,
-    /// When the request left.
+    /// When the request was sent.
     pub executed_at: Micros,
     /// From sending to the last byte, microseconds.
     pub took_us: i64,
-    /// The HTTP status.
     pub status: Option<u16>,
     /// Product and version of the source.
     pub source_build: Option<String>,
-    /// A recording answered.
+    /// Set if the result came from a recording.
     pub replayed: Option<Replayed>,
-    /// It came after the incident was closed, or after the run had been ended.
+    /// Whether the result arrived after the incident was closed or the run was ended.
     pub late: bool,
 }
 
-/// The title of a chart of some evidence: the newest finding that rests on it and stands, else the question it was brought for, else what was
-/// asked.
+/// Uses the newest active finding that the evidence supports, falling back to its question and then
+/// to the query text.
 pub fn chart_title(state: &State, id: EvidenceId) -> Option<String> {
     look::chart_title(state, &Falls::of(state), id)
 }
 
-/// Makes the page of a piece of evidence; none if it is not there.
 pub fn evidence_page(state: &State, names: &Names, who: &ActorId, id: EvidenceId) -> Option<EvidencePage> {
     let look = Look::at(state, names, who);
     let found = state.evidence.get(&id)?;

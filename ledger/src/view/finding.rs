@@ -1,4 +1,4 @@
-//! Findings.
+//! Views of findings and retractions.
 
 use crate::actor::Names;
 use crate::event::Amendment;
@@ -12,132 +12,103 @@ use crate::view::parts::{Beside, EvidenceLine, Marked, RetractionRow, StreamLink
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A finding as a row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingRow {
-    /// Its id.
     pub id: FindingId,
-    /// The stream that says it.
     pub stream: StreamLink,
-    /// The claim, as it reads now.
     pub text: Prose,
-    /// Where it ranks, 1 is worst.
+    /// 1 is the most severe.
     pub severity: Option<u8>,
-    /// Recorded at.
     pub at: Micros,
-    /// How it stands.
     pub standing: Standing,
-    /// What it says about absence, where it rests on evidence that shows nothing.
+    /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
 }
 
-/// A finding in its stream's findings file. It names its stream, never a person.
+/// A finding in full, attributed to its stream rather than a person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingView {
-    /// Its id.
     pub id: FindingId,
-    /// The stream that says it.
     pub stream: StreamLink,
-    /// The claim, as it reads now.
     pub text: Prose,
-    /// Where it ranks, 1 is worst.
+    /// 1 is the most severe.
     pub severity: Option<u8>,
-    /// The pass it was said in; 0 before the first.
+    /// The pass number, starting at 1; 0 before the first pass.
     pub pass: u32,
-    /// Recorded at.
     pub at: Micros,
-    /// The questions it answers.
     pub answers: Vec<QuestionId>,
-    /// The evidence it rests on.
     pub evidence: Vec<EvidenceLine>,
-    /// Why the evidence means that; none is shown as missing.
     pub reasoning: Option<Prose>,
-    /// What was ruled out; none is shown as missing.
     pub ruled_out: Option<Prose>,
-    /// What could not be checked; none is shown as missing.
     pub could_not_check: Option<Prose>,
-    /// Earlier texts, oldest first.
+    /// Superseded texts, oldest first.
     pub earlier: Vec<EarlierText>,
-    /// Its retraction, if it fell.
+    /// Set if this was retracted.
     pub fallen: Option<Beside>,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
-    /// What it says about absence, where it rests on evidence that shows nothing.
+    /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
-    /// One person had asked, read and weighed it, and no other has stood by it since.
+    /// One person queried and interpreted the evidence, and nobody else has reaffirmed the finding.
     pub one_pair_of_eyes: bool,
-    /// How many independent sources carry it, and which streams speak against it.
     pub corroboration: Streams,
-    /// What mended what it complains of, if somebody said so.
+    /// The recorded fix, if any.
     pub mended: Option<MendedView>,
-    /// Cited findings whose text was amended after this was written: a light mark.
+    /// Cited findings that were amended after this was written.
     pub sharpened: Vec<FindingId>,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// Whether the one who looks recorded it.
+    /// Whether the viewer is the author.
     pub is_mine: bool,
 }
 
-/// What mended what a finding complains of.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MendedView {
-    /// When that was said.
     pub at: Micros,
-    /// By what.
+    /// A description of the fix.
     pub by: Prose,
-    /// Whether it holds, once somebody checked it: when, whether, in words.
+    /// The time of the check, whether the fix addresses the finding, and the reason.
     pub checked: Option<(Micros, bool, Prose)>,
 }
 
-/// A text a finding had before it was amended.
+/// A finding's text before an amendment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EarlierText {
-    /// The text before.
     pub text: Prose,
-    /// Until when it read so.
+    /// When it was replaced.
     pub until: Micros,
-    /// A slip, or a sharper reading.
     pub why: Amendment,
 }
 
-/// The permanent page of a finding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingPage {
-    /// The finding.
     pub finding: FindingView,
-    /// What it cites and what cites it.
     pub chips: Chips,
 }
 
-/// The permanent page of a retraction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetractionPage {
-    /// The retraction.
     pub row: RetractionRow,
-    /// What fell, if it was a finding.
+    /// The retracted claim, if it is a finding.
     pub finding: Option<Box<FindingView>>,
-    /// What killed it.
+    /// The refuting evidence.
     pub killed_by: Vec<EvidenceLine>,
-    /// What still rests on the fallen claim, directly or through others, and on nothing else that stands.
+    /// Direct and indirect dependents with no remaining support.
     pub rests: Vec<Dependent>,
-    /// What rests on it and on others that stand: it may well stand without it.
+    /// Dependents that still have other support.
     pub leans: Vec<Dependent>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Something that rests on a claim that fell.
+/// An item that depends on a retracted claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dependent {
-    /// Which.
     pub id: AnyId,
-    /// How many things carry it.
+    /// Number of supporting items.
     pub supports: u32,
-    /// How many of them fell, or rest on what fell.
+    /// How many of those are retracted or depend on a retracted claim.
     pub lost: u32,
 }
 
-/// Makes a finding's page; none if it is not there.
 pub fn finding_page(state: &State, names: &Names, who: &ActorId, id: FindingId) -> Option<FindingPage> {
     let look = Look::at(state, names, who);
     let finding = finding_view(&look, state.findings.get(&id)?);
@@ -146,7 +117,6 @@ pub fn finding_page(state: &State, names: &Names, who: &ActorId, id: FindingId) 
     Some(FindingPage { chips: look.chips(&wanted), finding })
 }
 
-/// Makes a retraction's page; none if it, or what fell, is not there.
 pub fn retraction_page(state: &State, names: &Names, who: &ActorId, id: RetractionId) -> Option<RetractionPage> {
     let look = Look::at(state, names, who);
     let row = look.retraction_row(state.retractions.get(&id)?)?;
@@ -214,7 +184,6 @@ pub(super) fn finding_view(look: &Look<'_>, finding: &Finding) -> FindingView {
     }
 }
 
-/// Gathers the ids a finding shows.
 pub(super) fn want(finding: &FindingView, wanted: &mut Wanted) {
     wanted.text(&finding.text);
     for text in [&finding.reasoning, &finding.ruled_out, &finding.could_not_check].into_iter().flatten() {

@@ -1,4 +1,4 @@
-//! What is to be done after the incident.
+//! Views of follow-up tasks.
 
 use crate::actor::Names;
 use crate::id::{ActorId, AnyId, FollowUpId};
@@ -10,39 +10,30 @@ use crate::view::parts::{By, Marked};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A follow-up as a row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowUpRow {
-    /// Its id.
     pub id: FollowUpId,
-    /// What is to be done.
     pub text: Prose,
-    /// The claim it answers.
+    /// The claim it addresses.
     pub answers: Option<AnyId>,
-    /// Who does it: a team or a role; may be empty.
+    /// A team or role; may be empty.
     pub owner: String,
-    /// Until when.
     pub due: Option<Micros>,
-    /// The address of its ticket; may be empty.
+    /// The ticket URL; may be empty.
     pub ticket: String,
-    /// When and by whom it was recorded.
     pub recorded: By,
-    /// How it ended: when and by whom, whether it was done, in words.
+    /// Who closed it, whether it was completed, and the reason.
     pub closed: Option<(By, bool, Prose)>,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
 }
 
-/// The permanent page of a follow-up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowUpPage {
-    /// The follow-up.
     pub row: FollowUpRow,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes a follow-up's page; none if it is not there.
 pub fn follow_up_page(state: &State, names: &Names, who: &ActorId, id: FollowUpId) -> Option<FollowUpPage> {
     let look = Look::at(state, names, who);
     let row = follow_up_row(&look, state.follow_ups.get(&id)?);
@@ -66,7 +57,6 @@ pub(super) fn follow_up_row(look: &Look<'_>, follow_up: &FollowUp) -> FollowUpRo
     }
 }
 
-/// Gathers the ids a follow-up shows.
 pub(super) fn want(row: &FollowUpRow, wanted: &mut Wanted) {
     wanted.ids(&[AnyId::from(row.id)]);
     wanted.ids(&row.answers.into_iter().collect::<Vec<_>>());

@@ -1,4 +1,4 @@
-//! What stands above every page of an incident.
+//! The header shown on every page of an incident.
 
 use crate::actor::Names;
 use crate::event::{IncidentState, Role};
@@ -12,108 +12,92 @@ use evidence::query::Ask;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// What stands above every page of an incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Header {
-    /// The seq it was made at.
+    /// Sequence number of the last event included.
     pub seq: u64,
-    /// What is failing.
     pub title: String,
-    /// 1 is worst, 5 is least.
+    /// From 1 (most severe) to 5.
     pub severity: u8,
-    /// Its course.
     pub state: IncidentState,
-    /// When that last changed.
     pub state_since: Micros,
-    /// When it began in the world, if known.
+    /// When the problem began, if known.
     pub onset: Option<Micros>,
-    /// When and by whom it was opened.
     pub opened: By,
     /// When, by whom and why it was closed.
     pub closed: Option<(By, String)>,
-    /// One person does all, on the record.
+    /// Whether one person both coordinates and investigates.
     pub solo: bool,
-    /// Free text.
     pub description: String,
     /// Labels of the alert it was opened from.
     pub labels: Vec<(String, String)>,
-    /// Who coordinates.
     pub coordinator: Person,
-    /// What the one who looks is here.
     pub me: Me,
-    /// Everybody who takes part, in the order of joining.
+    /// In order of joining.
     pub members: Vec<(Person, Role)>,
     /// When the next update is due.
     pub update_due: Option<Micros>,
-    /// What waits for the one who looks.
     pub needs_you: NeedsYou,
-    /// The query that everybody keeps an eye on, while there is one.
     pub watch: Option<WatchView>,
-    /// What was taken out of the record: when, by whom and why, oldest first.
+    /// The author and reason of each redaction, oldest first.
     pub redactions: Vec<(By, String)>,
-    /// What could not be folded as it stands.
+    /// Inconsistencies found while folding the ledger.
     pub problems: Vec<Problem>,
-    /// Events this build cannot read are in the ledger: nothing can be written from here.
+    /// Set if the ledger contains events that this build cannot read.
     pub read_only: bool,
 }
 
-/// The watch.
+/// A query that is rerun periodically and shown to everyone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WatchView {
-    /// The run it repeats.
+    /// The run being repeated.
     pub evidence: EvidenceId,
-    /// The stream that asks it.
     pub stream: StreamKey,
-    /// The query.
+    /// The query text.
     pub reads: String,
-    /// It is PromQL over a window: an action can be measured by it.
+    /// Whether it is a PromQL query, which can measure an action's effect.
     pub is_metric: bool,
-    /// How often it is asked, seconds.
     pub every_secs: u32,
-    /// When and by whom it was pinned.
     pub pinned: By,
-    /// Whether the one who looks may end it.
+    /// Whether the viewer may stop the watch.
     pub may_end: bool,
-    /// The last reading; none before the first.
     pub last: Option<WatchReading>,
-    /// The latest readings, oldest first: when, and the headline's text.
+    /// Time and headline of recent readings, oldest first.
     pub series: Vec<(Micros, String)>,
 }
 
-/// What somebody is in an incident.
+/// The viewer's role and streams in an incident.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Me {
-    /// The role on the record; none before the first write.
+    /// `None` until the viewer's first write.
     pub role: Option<Role>,
-    /// Coordinates it.
     pub coordinates: bool,
-    /// Came by a join link.
+    /// Joined through a link, so the name is unverified.
     pub by_link: bool,
-    /// The streams owned.
     pub owns: Vec<StreamKey>,
-    /// The streams whose source may be asked: those owned, unless coordinating an incident that is not solo.
+    /// Streams the viewer may query: those they own, unless they coordinate a non-solo incident.
     pub asks: Vec<StreamKey>,
 }
 
-/// What waits for somebody.
+/// Items that need the viewer's attention.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NeedsYou {
-    /// Questions to one's own streams that nobody there has seen.
+    /// Unseen questions in the viewer's streams.
     pub questions: Vec<QuestionId>,
-    /// What one wrote that rests on a claim that fell.
+    /// The viewer's items that depend on a retracted claim.
     pub fallen: Vec<AnyId>,
-    /// Paragraphs with two texts, one of them one's own.
+    /// Paragraphs where the viewer's edit conflicts with another.
     pub conflicts: Vec<ParagraphId>,
 }
 
 impl NeedsYou {
-    /// How many things wait: the number in the tab's title.
+    /// The total shown in the browser tab's title.
     pub fn count(&self) -> usize {
         self.questions.len() + self.fallen.len() + self.conflicts.len()
     }
 }
 
-/// Makes the header; none while the incident is not open, or its opening cannot be read.
+/// Returns `None` if the opening event is missing or unreadable.
 pub fn header(state: &State, names: &Names, who: &ActorId) -> Option<Header> {
     let look = Look::at(state, names, who);
     let incident = state.incident.as_ref()?;

@@ -1,4 +1,4 @@
-//! Hypotheses, and what would refute them.
+//! Views of hypotheses and their refuters.
 
 use crate::actor::Names;
 use crate::event::{Observed, Relation};
@@ -15,127 +15,101 @@ use crate::view::room::median;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A hypothesis or a hunch. It names its streams, never a person.
+/// A hypothesis or hunch. Its author is deliberately not named.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesisRow {
-    /// Its id.
     pub id: HypothesisId,
-    /// What is held to be so.
     pub text: Prose,
-    /// How it stands, computed.
     pub state: HypothesisState,
-    /// When it was first written.
     pub noted: Micros,
-    /// What would refute it, oldest first.
+    /// Oldest first.
     pub refuters: Vec<RefuterRow>,
-    /// How it stands to others.
     pub relations: Vec<(Relation, HypothesisId)>,
-    /// Why it was demoted to a trigger, if it was.
+    /// The reason it was demoted to a trigger.
     pub demoted: Option<Prose>,
-    /// The rival named when it was proposed as the cause, if it was.
+    /// The rival named when this was proposed as the cause.
     pub cause_against: Option<HypothesisId>,
-    /// Its retraction, if it fell.
+    /// Set if this was retracted.
     pub fallen: Option<Beside>,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
-    /// Whether the one who looks wrote it.
+    /// Whether the viewer is the author.
     pub is_mine: bool,
 }
 
-/// What would refute a hypothesis.
+/// An observation that would refute a hypothesis.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefuterRow {
-    /// The question that goes and looks.
     pub question: QuestionId,
-    /// The observation.
     pub observation: Prose,
-    /// The stream that owns it.
     pub stream: StreamLink,
-    /// Whether the question still takes an answer.
+    /// Whether the question still accepts answers.
     pub open: bool,
-    /// Who looked, oldest first.
+    /// Checks for the observation, oldest first.
     pub looks: Vec<LookRow>,
 }
 
-/// Somebody looked for it.
+/// One check for a refuting observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LookRow {
-    /// What was seen.
+    /// The reported result.
     pub observed: Observed,
-    /// What that comes to.
+    /// The effective result, given controls and retractions.
     pub look: rules::Look,
-    /// What it rests on.
     pub evidence: Vec<EvidenceId>,
-    /// Recorded at.
     pub at: Micros,
 }
 
-/// The question to ask next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NextQuestion {
-    /// Which.
     pub question: QuestionId,
-    /// Its text.
     pub text: Prose,
-    /// The stream that has it.
     pub stream: StreamLink,
-    /// Why this one.
     pub why: NextWhy,
 }
 
-/// Why a question comes next.
+/// Why a question is recommended next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NextWhy {
-    /// So many pairs of live hypotheses expect different answers to it.
+    /// Live hypotheses predict different answers to it.
     Splits {
-        /// Pairs that differ.
+        /// Number of hypothesis pairs that disagree.
         pairs: u32,
-        /// Pairs of live hypotheses in all.
+        /// Total number of pairs.
         of: u32,
     },
-    /// No question has expectations that differ; this is the oldest refuter that nobody has looked for.
+    /// No predictions differ, so the oldest unchecked refuter is chosen.
     OldestRefuter {
-        /// Of which hypothesis.
         hypothesis: HypothesisId,
     },
 }
 
-/// The page of all hypotheses, without the ratings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesesPage {
     /// Hypotheses in the order of their ids.
     pub rows: Vec<HypothesisRow>,
-    /// Hunches, oldest first: they age.
+    /// Oldest first.
     pub hunches: Vec<HypothesisRow>,
-    /// The question to ask next.
     pub next: Option<NextQuestion>,
-    /// What was expected before the looking, and how it came.
     pub predictions: Predictions,
-    /// Readings that can't all hold, the open ones first.
+    /// Open ones first.
     pub contradictions: Vec<ContradictionRow>,
-    /// All retractions, shortest first.
+    /// Ordered by time to retraction, shortest first.
     pub retractions: Vec<RetractionRow>,
-    /// The median of how long fallen claims had stood, microseconds.
+    /// Median time to retraction in microseconds.
     pub median_stood_us: Option<i64>,
-    /// What the texts cite.
     pub chips: Chips,
 }
 
-/// The permanent page of a hypothesis.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesisPage {
-    /// The hypothesis.
     pub row: HypothesisRow,
-    /// How many independent sources carry it, and which streams speak against it.
     pub corroboration: Streams,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite and what cites it.
     pub chips: Chips,
 }
 
-/// Makes the page of all hypotheses.
 pub fn hypotheses_page(state: &State, names: &Names, who: &ActorId) -> HypothesesPage {
     let look = Look::at(state, names, who);
     let all = state.hypotheses.values().map(|hypothesis| hypothesis_row(&look, hypothesis));
@@ -174,7 +148,6 @@ pub fn hypotheses_page(state: &State, names: &Names, who: &ActorId) -> Hypothese
     }
 }
 
-/// Makes a hypothesis' page; none if it is not there.
 pub fn hypothesis_page(state: &State, names: &Names, who: &ActorId, id: HypothesisId) -> Option<HypothesisPage> {
     let look = Look::at(state, names, who);
     let row = hypothesis_row(&look, state.hypotheses.get(&id)?);
@@ -234,7 +207,8 @@ fn refuter_row(look: &Look<'_>, refuter: &Refuter) -> Option<RefuterRow> {
     })
 }
 
-/// The open question on which most pairs of live hypotheses differ; without such expectations the oldest refuter nobody looked for.
+/// Picks the open question on which the most pairs of live hypotheses disagree, or else the oldest
+/// unchecked refuter.
 pub(super) fn next_question(look: &Look<'_>) -> Option<NextQuestion> {
     let state = look.state;
     let live: Vec<&Hypothesis> = live(state).collect();
@@ -246,7 +220,7 @@ pub(super) fn next_question(look: &Look<'_>) -> Option<NextQuestion> {
         expected.iter().enumerate().map(differ).sum::<usize>()
     };
     let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
-    // Of two that split as many pairs the older one comes first.
+    // The older question wins a tie.
     let best = open.map(|question| (pairs_of(question), question)).rev().max_by_key(|(pairs, _)| *pairs);
     let (question, why) = match best {
         Some((pairs, question)) if pairs > 0 => {
@@ -266,7 +240,6 @@ pub(super) fn next_question(look: &Look<'_>) -> Option<NextQuestion> {
     Some(NextQuestion { question: question.id, text: Prose(question.text.clone()), stream: look.stream_link(&question.stream), why })
 }
 
-/// Gathers the ids a hypothesis shows.
 pub(super) fn want(row: &HypothesisRow, wanted: &mut Wanted) {
     wanted.ids(&[row.id]);
     wanted.text(&row.text);

@@ -1,4 +1,4 @@
-//! What every view starts from: a state, the names, who looks.
+//! Context and helpers shared by all view builders.
 
 use crate::actor::Names;
 use crate::event::{Cite, Weight};
@@ -15,7 +15,6 @@ use std::collections::BTreeSet;
 /// The longest title of a chart, in characters.
 const TITLE: usize = 160;
 
-/// A state as somebody looks at it.
 pub(super) struct Look<'a> {
     pub(super) state: &'a State,
     pub(super) names: &'a Names,
@@ -51,7 +50,7 @@ impl<'a> Look<'a> {
         stream_link(self.state, key)
     }
 
-    /// The evidence a list of citations rests on, one row each.
+    /// One row per piece of evidence cited as support.
     pub(super) fn evidence_lines(&self, cites: &[Cite]) -> Vec<EvidenceLine> {
         let rests = cites.iter().filter(|cite| cite.how == Weight::RestsOn);
         rests
@@ -87,7 +86,6 @@ impl<'a> Look<'a> {
         })
     }
 
-    /// How many independent sources carry a claim, and which streams speak against it.
     pub(super) fn streams(&self, found: &Corroboration) -> Streams {
         let links = |keys: &[StreamKey]| keys.iter().map(|key| self.stream_link(key)).collect();
         Streams { carry: links(&found.streams), sources: found.sources, against: links(&found.against) }
@@ -105,7 +103,7 @@ impl<'a> Look<'a> {
         })
     }
 
-    /// None if what fell is not there, which the problems of the incident tell.
+    /// Returns `None` if the retracted claim is missing; `State::problems` reports that case.
     pub(super) fn retraction_row(&self, retraction: &Retraction) -> Option<RetractionRow> {
         let (claim, stream) = claim(self.state, retraction.claim)?;
         Some(RetractionRow {
@@ -141,7 +139,7 @@ impl<'a> Look<'a> {
     }
 }
 
-/// The ids a view shows, gathered for its chips.
+/// Collects the IDs for which a view needs previews.
 #[derive(Default)]
 pub(super) struct Wanted(BTreeSet<AnyId>);
 
@@ -185,7 +183,7 @@ impl Wanted {
     }
 }
 
-/// What can fall says, and the stream that says it.
+/// The text and stream of a retractable item.
 pub(crate) fn claim(state: &State, id: AnyId) -> Option<(String, Option<&StreamKey>)> {
     match id {
         AnyId::FindingId(id) => state.findings.get(&id).map(|finding| (finding.text.clone(), Some(&finding.stream))),
@@ -194,7 +192,7 @@ pub(crate) fn claim(state: &State, id: AnyId) -> Option<(String, Option<&StreamK
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|found| {
             let shown = shown(state, found);
             let Headline { text, unit } = &shown.headline;
-            // Between backticks: what looks like an id in a query is none.
+            // A code span keeps the query from being parsed as markup or IDs.
             let reads = format!("`{}` {text} {unit}", title_of(found).replace('`', "'"));
             (reads.trim_end().to_owned(), Some(&found.stream))
         }),
@@ -208,13 +206,13 @@ pub(crate) fn claim(state: &State, id: AnyId) -> Option<(String, Option<&StreamK
     }
 }
 
-/// A stream to link to; by its address where it was never opened.
+/// An unknown stream uses its key as its name.
 pub(super) fn stream_link(state: &State, key: &StreamKey) -> StreamLink {
     StreamLink { key: key.clone(), name: state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone()) }
 }
 
-/// The title of a chart of some evidence: the newest finding that rests on it and stands, else the question it was brought for, else what was
-/// asked.
+/// Uses the newest active finding that the evidence supports, falling back to its question and then
+/// to the query text.
 pub(super) fn chart_title(state: &State, falls: &Falls, id: EvidenceId) -> Option<String> {
     let rests = |cite: &Cite| cite.id == id.into() && cite.how == Weight::RestsOn;
     let stands = |finding: &Finding| standing_of(state, falls, finding.id.into()) == Standing::Stands;
@@ -227,14 +225,14 @@ pub(super) fn chart_title(state: &State, falls: &Falls, id: EvidenceId) -> Optio
     Some(match found.question.and_then(|id| state.questions.get(&id)) {
         Some(question) => format!("{}: {}", question.id, one_line(&question.text, TITLE)),
         None => {
-            // Between backticks: a query is no markup.
+            // A code span keeps the query from being parsed as markup or IDs.
             let asked: Vec<&str> = title_of(found).split_whitespace().collect();
             one_line(&format!("`{}`", asked.join(" ").replace('`', "'")), TITLE)
         }
     })
 }
 
-/// One line on what a piece of evidence is: the query's text, or the title.
+/// The query text, or the title of other evidence.
 pub(crate) fn title_of(found: &Evidence) -> &str {
     match &found.what {
         What::Run(run) => run.query.ask.text(),
@@ -242,10 +240,10 @@ pub(crate) fn title_of(found: &Evidence) -> &str {
     }
 }
 
-/// How evidence is shown.
+/// Prepares a result for display.
 ///
-/// A zero is a true zero only where a control proves it. The summary speaks of the whole answer, so an answer that itself shows another
-/// value on the same component is a value there.
+/// A zero is a true zero only if a control verifies it. The summary covers the whole result, so a
+/// result that also contains a nonzero number counts as a value.
 pub fn shown(state: &State, found: &Evidence) -> Shown {
     let without_answer = |sign| Shown {
         sign,

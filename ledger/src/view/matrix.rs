@@ -1,7 +1,8 @@
-//! The matrix: how well each piece of evidence fits each hypothesis, and the arithmetic on it.
+//! The matrix that rates each piece of evidence against each hypothesis.
 //!
-//! After the analysis of competing hypotheses (R. Heuer, Psychology of Intelligence Analysis, chapter 8): what counts is what speaks
-//! against, and evidence that fits all equally tells nothing. Hypotheses are rows, which is easier to read down than columns.
+//! It follows the analysis of competing hypotheses (R. Heuer, Psychology of Intelligence Analysis,
+//! chapter 8): only inconsistent evidence counts, and evidence that fits all hypotheses equally has
+//! no diagnostic value. Hypotheses are rows for readability.
 
 use crate::event::{Cite, Observed, Rating, Weight};
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId};
@@ -17,60 +18,56 @@ use std::collections::BTreeSet;
 /// The longest title of a column, in characters.
 const TITLE: usize = 90;
 
-/// The matrix as one person sees it.
+/// The matrix as visible to one viewer.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Matrix {
-    /// Evidence, from what tells the hypotheses apart most to least; what fell comes last and counts nowhere.
+    /// Most diagnostic first. Retracted evidence comes last and is excluded from scores.
     pub columns: Vec<Column>,
-    /// Hypotheses, from the one with least against it to the one with most; of equals those that were rated come first.
+    /// Least contradicted first. In a tie, rated hypotheses come first.
     pub rows: Vec<Row>,
 }
 
-/// A piece of evidence.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Column {
-    /// Which.
     pub evidence: EvidenceId,
-    /// What it shows in the words of a finding that stands on it; else what it asked, or its title.
+    /// The text of a finding that the evidence supports, or else its query or title.
     pub title: String,
-    /// The population standard deviation of the mean ratings; none with fewer than two.
+    /// Population standard deviation of the mean ratings; `None` for fewer than two.
     pub splits: Option<f64>,
-    /// Its reading was retracted.
+    /// Whether it was retracted.
     pub fallen: bool,
 }
 
-/// A hypothesis.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Row {
-    /// Which.
     pub hypothesis: HypothesisId,
-    /// The sum of what speaks against it: of each mean rating below neutral its distance from neutral.
+    /// Inconsistency score: the sum of the magnitudes of all negative mean ratings.
     pub against: f64,
-    /// Cells the one who looks has rated, not-applicable ones included.
+    /// Number of cells the viewer rated, including "not applicable".
     pub rated: u32,
-    /// Cells there are, without fallen evidence.
+    /// Number of cells, excluding retracted evidence.
     pub cells_in_all: u32,
-    /// One for each column.
+    /// One per column.
     pub cells: Vec<Cell>,
 }
 
-/// A cell.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cell {
-    /// One's own rating.
+    /// The viewer's rating.
     pub mine: Option<Rating>,
-    /// The mean of what one may see, from -2 (very inconsistent) to 2; none if nobody rated, or all said not applicable.
+    /// Mean of the visible ratings, from -2 (very inconsistent) to 2; `None` without a numeric
+    /// rating.
     pub mean: Option<f64>,
-    /// How often each rating was given, as far as one may see.
+    /// The count of each visible rating.
     pub given: Vec<(Rating, u32)>,
-    /// How many people have rated it, whether or not one sees how.
+    /// Includes people whose rating is hidden from the viewer.
     pub raters: u32,
-    /// What a look for a refuter suggests, until one has rated.
+    /// The rating implied by a refuter check, until the viewer rates the cell.
     pub suggested: Option<Rating>,
 }
 
 impl Cell {
-    /// Whether people rated it on both sides of neutral, or more than one step apart.
+    /// Whether any two ratings are more than one step apart.
     pub fn is_disputed(&self) -> bool {
         let mut values = self.given.iter().filter_map(|(rating, _)| value(*rating));
         let Some(first) = values.next() else { return false };
@@ -79,7 +76,7 @@ impl Cell {
     }
 }
 
-/// The number a rating stands for; not applicable stands for none.
+/// The numeric value of a rating; `None` for "not applicable".
 pub fn value(rating: Rating) -> Option<f64> {
     match rating {
         Rating::VeryInconsistent => Some(-2.0),
@@ -91,7 +88,7 @@ pub fn value(rating: Rating) -> Option<f64> {
     }
 }
 
-/// Makes the matrix of what somebody may see. `ratings` are those of the cells they have rated.
+/// Builds the viewer's matrix. `ratings` must contain only the cells they have rated.
 pub fn matrix(state: &State, ratings: &Ratings, who: &ActorId) -> Matrix {
     let hypotheses: Vec<&Hypothesis> = state.hypotheses.values().map(AsRef::as_ref).filter(|one| is_row(state, one)).collect();
     let mut columns: Vec<Column> = evidence_of(&hypotheses).into_iter().filter_map(|id| column(state, ratings, &hypotheses, id)).collect();
@@ -111,7 +108,7 @@ fn is_row(state: &State, hypothesis: &Hypothesis) -> bool {
     !matches!(rules::state_of(state, hypothesis), HypothesisState::Hunch | HypothesisState::Retracted)
 }
 
-/// What somebody rated, what looks rest on, what hypotheses cite.
+/// Collects evidence that was rated, used in a refuter check or cited by a hypothesis.
 fn evidence_of(hypotheses: &[&Hypothesis]) -> BTreeSet<EvidenceId> {
     let mut found = BTreeSet::new();
     for hypothesis in hypotheses {
@@ -133,7 +130,7 @@ fn column(state: &State, ratings: &Ratings, hypotheses: &[&Hypothesis], id: Evid
     Some(Column { evidence: id, title: one_line(title, TITLE), splits: if fallen { None } else { deviation(&means) }, fallen })
 }
 
-/// What the oldest standing finding says that rests on a piece of evidence.
+/// The text of the oldest unretracted finding that the evidence supports.
 fn finding_on(state: &State, id: EvidenceId) -> Option<&str> {
     let rests = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == Weight::RestsOn;
     let mut findings = state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()));
@@ -172,7 +169,7 @@ fn cell(state: &State, ratings: &Ratings, who: &ActorId, hypothesis: &Hypothesis
     }
 }
 
-/// What refutes is very inconsistent; what could have refuted and did not fits.
+/// Refuting evidence is very inconsistent; evidence from a passed check is consistent.
 fn suggested(state: &State, hypothesis: &Hypothesis, evidence: EvidenceId) -> Option<Rating> {
     let mut looks = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
     let latest = looks.rfind(|look| look.evidence.contains(&evidence))?;
@@ -188,7 +185,7 @@ fn mean(ratings: &Ratings, hypothesis: HypothesisId, evidence: EvidenceId) -> Op
     average(&values)
 }
 
-/// The population standard deviation; none of fewer than two values.
+/// Population standard deviation; `None` for fewer than two values.
 fn deviation(values: &[f64]) -> Option<f64> {
     if values.len() < 2 {
         return None;

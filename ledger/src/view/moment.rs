@@ -1,4 +1,4 @@
-//! Moments of the world timeline.
+//! Views of individual timeline entries.
 
 use crate::actor::Names;
 use crate::event::{Cite, Milestone, MomentKind, Occurred, Told};
@@ -10,55 +10,41 @@ use crate::view::look::{Look, Wanted};
 use crate::view::parts::{Beside, By, EvidenceLine, Marked, StreamLink};
 use serde::{Deserialize, Serialize};
 
-/// A moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MomentView {
-    /// Its id.
     pub id: MomentId,
-    /// When it happened, and how well that is known.
     pub occurred: Occurred,
-    /// What happened.
     pub text: Prose,
-    /// The stream that knows it.
     pub stream: Option<StreamLink>,
-    /// What it is.
     pub kind: MomentKind,
-    /// Who wrote it first, when it was taken over.
+    /// Provenance of an imported entry.
     pub told: Told,
-    /// When and by whom it was recorded.
     pub recorded: By,
-    /// When and by whom it was last corrected.
     pub corrected: Option<By>,
-    /// The evidence it rests on.
     pub evidence: Vec<EvidenceLine>,
-    /// Neither evidence nor a finding shows it.
+    /// Whether it cites no evidence or finding.
     pub uncited: bool,
-    /// Its retraction, if it fell.
+    /// Set if this was retracted.
     pub fallen: Option<Beside>,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
-    /// It goes into the post-mortem by choice.
+    /// Whether it is pinned to the post-mortem.
     pub pinned: bool,
-    /// Whether the one who looks recorded it.
+    /// Whether the viewer is the author.
     pub is_mine: bool,
-    /// The turns of the incident that it is.
     pub milestones: Vec<Milestone>,
 }
 
-/// The permanent page of a moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MomentPage {
-    /// The moment.
     pub moment: MomentView,
-    /// What it said before it was corrected, the latest first: when and by whom that was said.
+    /// Superseded versions, newest first.
     pub earlier: Vec<(By, Occurred, Prose)>,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its text cites and what cites it.
     pub chips: Chips,
 }
 
-/// All moments in the order they happened.
+/// Lists all timeline entries in order of occurrence.
 pub fn moments(state: &State, names: &Names, who: &ActorId) -> Vec<MomentView> {
     let look = Look::at(state, names, who);
     let mut moments: Vec<MomentView> = state.moments.values().map(|moment| moment_view(&look, moment)).collect();
@@ -66,7 +52,6 @@ pub fn moments(state: &State, names: &Names, who: &ActorId) -> Vec<MomentView> {
     moments
 }
 
-/// Makes a moment's page; none if it is not there.
 pub fn moment_page(state: &State, names: &Names, who: &ActorId, id: MomentId) -> Option<MomentPage> {
     let look = Look::at(state, names, who);
     let known = state.moments.get(&id)?;

@@ -1,4 +1,4 @@
-//! The running note: passes, paragraphs, and the findings where they were said.
+//! The running note: paragraphs and findings, grouped by pass.
 
 use crate::actor::Names;
 use crate::id::{ActorId, AnyId, FindingId, ParagraphId};
@@ -11,116 +11,96 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The running note.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NoteView {
-    /// Newest pass first. What was written before the first pass stands in pass 0, which has no title.
+    /// Newest first. Entries written before the first pass are in the untitled pass 0.
     pub passes: Vec<PassView>,
-    /// Entries that are not in it because they are older; 0 when it is whole.
+    /// Number of older entries omitted.
     pub older: u32,
-    /// Paragraphs in conflict.
     pub conflicts: Vec<ParagraphId>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// A pass of the note.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PassView {
-    /// From 1; 0: before the first.
+    /// The pass number, starting at 1; 0 before the first pass.
     pub number: u32,
-    /// What it is about.
     pub title: String,
-    /// When it began; none for pass 0.
+    /// `None` for pass 0.
     pub started: Option<Micros>,
-    /// What the room took from it, once it was ended: when, and what was believed, fell and was next.
+    /// The end time and the summary: conclusions, retractions and next steps.
     pub ended: Option<(Micros, [Prose; 3])>,
     /// Paragraphs and findings in the order they were recorded.
     pub entries: Vec<NoteEntry>,
 }
 
-/// A paragraph or a finding in the note.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NoteEntry {
     /// `N-9` or `F-12`.
     pub id: AnyId,
-    /// Who speaks: an author for a paragraph, a stream for a finding.
     pub voice: Voice,
-    /// Recorded at; of a paragraph, when it was first written.
+    /// When it was first recorded.
     pub at: Micros,
-    /// The text as it reads now. Of a paragraph in conflict: the newest head.
+    /// The current text; in a conflict, the newest head.
     pub text: Prose,
-    /// The retraction beside it, if it fell.
+    /// Set if this was retracted.
     pub fallen: Option<Beside>,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
-    /// Cited findings whose text was amended after this was written: a light mark.
+    /// Cited findings that were amended after this was written.
     pub sharpened: Vec<FindingId>,
-    /// How many versions it had; more than 1: edited or amended.
+    /// Number of versions, including the current one.
     pub versions: u32,
-    /// The head seqs that an edit names as its bases; empty for a finding.
+    /// Sequence numbers of the heads that an edit must name as its bases; empty for a finding.
     pub bases: Vec<u64>,
-    /// The heads side by side, oldest first, when there is more than one; else empty.
+    /// Conflicting heads, oldest first; empty without a conflict.
     pub conflict: Vec<VersionView>,
-    /// What hangs on it, oldest first.
+    /// Oldest first.
     pub comments: Vec<CommentView>,
 }
 
-/// A remark that hangs on something.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommentView {
-    /// By whom, when.
     pub by: By,
-    /// The remark.
     pub text: Prose,
 }
 
-/// Who speaks in the note.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Voice {
-    /// A finding is said by its stream.
+    /// Findings are attributed to their stream.
     Stream(StreamLink),
-    /// A paragraph has an author: that of its newest version.
+    /// Paragraphs are attributed to their latest editor.
     Person(Person),
 }
 
-/// A version of a paragraph.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VersionView {
-    /// Its name: the seq of its event.
+    /// The event's sequence number, which identifies the version.
     pub seq: u64,
-    /// By whom.
     pub by: Person,
-    /// When.
     pub at: Micros,
-    /// The text.
     pub text: Prose,
-    /// The versions it was written on.
+    /// The versions this edit was based on.
     pub bases: Vec<u64>,
 }
 
-/// The permanent page of a paragraph.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ParagraphPage {
-    /// As it stands in the note.
     pub entry: NoteEntry,
-    /// The pass it stands in; 0 before the first.
+    /// The pass number, starting at 1; 0 before the first pass.
     pub pass: u32,
     /// All versions, oldest first.
     pub versions: Vec<VersionView>,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite and what cites it.
     pub chips: Chips,
 }
 
-/// Makes the whole running note.
 pub fn note(state: &State, names: &Names, who: &ActorId) -> NoteView {
     note_of(&Look::at(state, names, who), usize::MAX)
 }
 
-/// Makes the newest part of the note: at most `limit` entries, and no pass older than the first of them.
+/// Builds the newest `limit` entries of the note and omits older passes.
 pub(super) fn note_of(look: &Look<'_>, limit: usize) -> NoteView {
     let state = look.state;
     let mut passes: BTreeMap<u32, PassView> = BTreeMap::new();
@@ -130,7 +110,7 @@ pub(super) fn note_of(look: &Look<'_>, limit: usize) -> NoteView {
         let view = PassView { number: pass.number, title: pass.title.clone(), started: Some(pass.started.at), ended, entries: Vec::new() };
         passes.entry(pass.number).or_insert(view);
     }
-    // Ids are given in the order of recording, so the newest of each kind are its last.
+    // IDs are assigned in recording order, so the last ones are the newest.
     let findings = state.findings.values().rev().take(limit);
     let findings = findings.map(|finding| (finding.recorded.seq, finding.pass, Said::Finding(finding)));
     let paragraphs = state.paragraphs.values().rev().take(limit);
@@ -167,7 +147,6 @@ pub(super) fn note_of(look: &Look<'_>, limit: usize) -> NoteView {
     }
 }
 
-/// Makes a paragraph's page; none if it is not there.
 pub fn paragraph_page(state: &State, names: &Names, who: &ActorId, id: ParagraphId) -> Option<ParagraphPage> {
     let look = Look::at(state, names, who);
     let paragraph = state.paragraphs.get(&id)?;
@@ -183,7 +162,6 @@ pub fn paragraph_page(state: &State, names: &Names, who: &ActorId, id: Paragraph
     Some(ParagraphPage { entry, pass: paragraph.pass, versions, cited_by, chips: look.chips(&wanted) })
 }
 
-/// What stands in the note, before it is made into an entry.
 enum Said<'a> {
     Finding(&'a Finding),
     Paragraph(&'a Paragraph),
@@ -224,7 +202,6 @@ fn paragraph_entry(look: &Look<'_>, paragraph: &Paragraph) -> NoteEntry {
     }
 }
 
-/// What hangs on something, oldest first.
 fn comments_on(look: &Look<'_>, id: AnyId) -> Vec<CommentView> {
     let comments = look.state.comments.get(&id).into_iter().flatten();
     comments.map(|comment| CommentView { by: look.by(&comment.stamp), text: Prose(comment.text.clone()) }).collect()

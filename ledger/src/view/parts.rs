@@ -1,4 +1,4 @@
-//! Pieces that several views share.
+//! Types shared by several views.
 
 use crate::event::QueryEnd;
 use crate::id::{ActorId, AnyId, EvidenceId, RetractionId, StreamKey};
@@ -8,184 +8,159 @@ use evidence::reading::{Headline, Reason};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
-/// Somebody, by name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
-    /// Who.
     pub id: ActorId,
-    /// What they are called, with `(by link)` behind a name that is their own word; the id where no name is known.
+    /// The display name, with `(by link)` appended if unverified. Falls back to the ID.
     pub name: String,
-    /// Came by a join link: the name is their own word.
+    /// Joined through a link, so the name is unverified.
     pub by_link: bool,
-    /// A program.
+    /// Whether this is an automated agent.
     pub agent: bool,
-    /// The one who looks.
+    /// Whether this is the viewer.
     pub is_me: bool,
 }
 
-/// Somebody did something.
+/// Who recorded something, and when.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct By {
-    /// Who.
     pub by: Person,
-    /// Recorded at.
     pub at: Micros,
 }
 
-/// A stream to link to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamLink {
-    /// Its address within the incident.
     pub key: StreamKey,
-    /// Its name.
     pub name: String,
 }
 
-/// How many independent sources carry a claim, and which streams speak against it.
+/// The support for a claim and the opposition to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Streams {
-    /// The streams whose evidence carries it.
+    /// Streams with supporting evidence.
     pub carry: Vec<StreamLink>,
-    /// How many independent sources that are.
+    /// Number of independent supporting sources.
     pub sources: u32,
-    /// The streams whose evidence speaks against it.
+    /// Streams with contradicting evidence.
     pub against: Vec<StreamLink>,
 }
 
-/// How a piece of evidence is shown: the sign, and the words beside it.
+/// A result prepared for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shown {
-    /// Which texture the outcome has.
     pub sign: Sign,
-    /// The one number or phrase with its unit; empty where there is none.
+    /// The main value and its unit; may be empty.
     pub headline: Headline,
-    /// One sentence for people who can't see the chart; may be empty.
+    /// A text alternative to the chart; may be empty.
     pub sentence: String,
-    /// Why nothing was learnt; present exactly with [`Sign::CouldNotAsk`].
+    /// Why the query failed; set only for [`ResultKind::CouldNotAsk`].
     pub reason: Option<Reason>,
-    /// What is missing. Not empty: the answer is partial, and that stands beside any sign.
+    /// The missing parts of a partial result. Any kind of result can be partial.
     pub missing: Vec<String>,
-    /// What was cut off.
+    /// Describes the truncation, if any.
     pub truncated: Option<String>,
-    /// Warnings of the source.
+    /// Number of warnings from the source.
     pub warnings: u32,
-    /// What it says about absence, where it shows nothing.
+    /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
 }
 
-/// The textures of an outcome. The last ones never look like a zero.
+/// Selects how a result is displayed. A missing result must never look like a zero.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sign {
-    /// A bare numeral.
     Value,
-    /// `0?`: every number is zero, and nothing on record proves that this query would have shown another.
+    /// `0?`: all values are zero, but no control shows that the query can return anything else.
     UnprovenZero,
-    /// `0`: every number is zero, and a control proves that the query would have shown another.
+    /// `0`: all values are zero, verified by a control.
     TrueZero,
-    /// The source was asked and holds nothing that matches.
+    /// The query succeeded and matched nothing.
     NoData,
-    /// Nothing was learnt.
+    /// The query failed.
     CouldNotAsk,
-    /// It waits or runs.
+    /// Queued or running.
     Pending,
-    /// It ended without an answer.
+    /// Ended without a result.
     Ended {
-        /// How.
         how: QueryEnd,
-        /// Details.
         why: String,
     },
-    /// No query run: a file, a paste, a link, a statement, a picture.
+    /// Evidence other than a query, such as a file, link or statement.
     Material,
 }
 
-/// One piece of evidence as others name it: the answer contract in one row.
+/// A one-row summary of cited evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EvidenceLine {
-    /// Which.
     pub id: EvidenceId,
-    /// One line of it, if only that is cited.
+    /// The cited line number, if any.
     pub line: Option<u32>,
-    /// What it asks, or the title of the material.
+    /// The query text, or the title of other evidence.
     pub reads: String,
-    /// The language of a query, as people say it.
+    /// Display name of the query language.
     pub language: Option<String>,
-    /// The window asked for.
     pub window: Option<Window>,
-    /// When the source was asked, or the material recorded.
+    /// When the query ran or the material was recorded.
     pub executed_at: Option<Micros>,
     /// From sending to the last byte, microseconds.
     pub took_us: Option<i64>,
-    /// What it says.
+    /// The result as displayed.
     pub shown: Shown,
 }
 
-/// A retraction, to stand beside what it retracts.
+/// A retraction as displayed next to the retracted claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Beside {
-    /// Its id.
     pub retraction: RetractionId,
-    /// When the claim fell.
     pub at: Micros,
-    /// How long it had stood, microseconds.
+    /// Time from the claim to its retraction in microseconds.
     pub stood_us: i64,
-    /// Why, in one sentence.
     pub why: Prose,
-    /// Why it had been believed; may be empty.
+    /// Why the claim was believed; may be empty.
     pub believed: Prose,
-    /// What killed it.
+    /// The refuting evidence.
     pub killed_by: Vec<EvidenceId>,
 }
 
-/// A text rests on a claim that fell.
+/// Flags a text that depends on retracted claims.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marked {
-    /// The falls, in the order of the ids that fell; never empty.
+    /// Ordered by claim ID; never empty.
     pub falls: Vec<Fall>,
-    /// How many things carry it.
+    /// Number of supporting items.
     pub supports: u32,
-    /// How many of them fell, or rest on what fell. Fewer than all: it may well stand on the others.
+    /// How many of those are retracted or depend on a retracted claim.
     pub lost: u32,
 }
 
-/// One fallen claim below a text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fall {
-    /// What fell.
     pub claim: AnyId,
-    /// By which retraction.
     pub retraction: RetractionId,
-    /// When.
     pub at: Micros,
-    /// What stands between, if the text does not cite the fallen claim itself.
+    /// The intermediate item, if the dependency is indirect.
     pub through: Option<AnyId>,
 }
 
-/// A retraction as a row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetractionRow {
-    /// Its id.
     pub id: RetractionId,
-    /// What fell.
+    /// The retracted item.
     pub fallen: AnyId,
-    /// The claim that fell; of evidence what it was read to say.
+    /// The retracted text; for evidence, its query and result.
     pub claim: Prose,
-    /// The stream that had said it, if one had.
     pub stream: Option<StreamLink>,
-    /// Why.
     pub why: Prose,
-    /// Why it had been believed; may be empty.
+    /// Why the claim was believed; may be empty.
     pub believed: Prose,
-    /// What killed it.
+    /// The refuting evidence.
     pub killed_by: Vec<EvidenceId>,
-    /// When.
     pub at: Micros,
-    /// How long it had stood, microseconds.
+    /// Time from the claim to its retraction in microseconds.
     pub stood_us: i64,
 }
 
-/// A length as it crosses to the browser.
+/// Converts a length to a platform-independent width, saturating on overflow.
 pub(crate) fn count(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)
 }

@@ -1,4 +1,4 @@
-//! The page of the post-mortem, and that of the brief.
+//! The post-mortem and handover brief pages.
 
 use crate::actor::Names;
 use crate::event::{Part, Profile};
@@ -12,58 +12,48 @@ use crate::view::look::{Look, Wanted};
 use crate::view::parts::By;
 use serde::{Deserialize, Serialize};
 
-/// The page of the post-mortem.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PostMortemPage {
     /// The document as it would be exported now.
     pub document: Document,
-    /// For whom it is.
     pub profile: Profile,
-    /// The parts that can begin with prose, each with what is written.
+    /// The editable sections and their manual text.
     pub parts: Vec<(Part, Prose)>,
-    /// What is to be done, open ones first.
+    /// Open ones first.
     pub follow_ups: Vec<FollowUpRow>,
-    /// What names read as outside the house.
+    /// Name and alias pairs for non-internal profiles.
     pub aliases: Vec<(String, String)>,
-    /// The versions that went out, newest first.
+    /// Newest first.
     pub versions: Vec<VersionRow>,
-    /// What goes into the timeline by choice.
+    /// Items pinned to the post-mortem.
     pub pinned: Vec<AnyId>,
-    /// Whether the one who looks coordinates.
+    /// Whether the viewer is the coordinator.
     pub coordinates: bool,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// A version that went out.
+/// A published version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VersionRow {
-    /// From 1.
+    /// Starts at 1.
     pub version: u32,
-    /// For whom.
     pub profile: Profile,
-    /// The seq of the last event it was made of.
+    /// Sequence number of the last event included.
     pub upto: u64,
-    /// When and by whom it was published.
     pub published: By,
-    /// What is new in it; may be empty.
+    /// The change summary; may be empty.
     pub why: String,
-    /// Who stands by it.
     pub signed: Vec<By>,
-    /// Whether the one who looks has signed.
     pub signed_by_me: bool,
 }
 
-/// The page of the brief.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BriefPage {
-    /// The brief.
     pub document: Document,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes the page; none while the incident is not open.
+/// Returns `None` before the incident is opened.
 pub fn post_mortem_page(state: &State, names: &Names, who: &ActorId, profile: Profile) -> Option<PostMortemPage> {
     let full = post_mortem(state)?;
     // The editor lists the open points for every audience.
@@ -100,7 +90,7 @@ pub fn post_mortem_page(state: &State, names: &Names, who: &ActorId, profile: Pr
     })
 }
 
-/// Makes the page of the brief; none while the incident is not open.
+/// Returns `None` before the incident is opened.
 pub fn brief_page(state: &State, names: &Names, who: &ActorId) -> Option<BriefPage> {
     let document = brief(state)?;
     let mut wanted = Wanted::default();

@@ -1,4 +1,4 @@
-//! Predictions: what was expected before the looking, and how it came.
+//! Views of predictions and their scores.
 
 use crate::actor::Names;
 use crate::event::{Concerned, Score};
@@ -13,73 +13,58 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A prediction. It names its stream, never a person.
+/// A prediction, attributed to its stream rather than a person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PredictionRow {
-    /// Its id.
     pub id: PredictionId,
-    /// The stream that predicts.
     pub stream: StreamLink,
-    /// What is expected.
     pub text: Prose,
-    /// The hypothesis it follows from.
     pub hypothesis: Option<HypothesisId>,
-    /// The query it concerns, or the one that was run in the same act.
+    /// The query it refers to or was submitted with.
     pub concerns: Option<Concerned>,
-    /// What else it concerns, in words; may be empty.
+    /// A free-text subject; may be empty.
     pub about: Prose,
-    /// The run of the same act, with what it says.
+    /// The run submitted with the prediction.
     pub run: Option<EvidenceLine>,
-    /// When it was sealed.
     pub sealed: Micros,
-    /// sha256 in hex over what was sealed.
+    /// Hex SHA-256 of the sealed content.
     pub seal: String,
-    /// The run that had asked the same before the seal, and when that was executed: it counts in no score.
+    /// An earlier run of the same query and its execution time. If set, hit rates exclude the
+    /// prediction.
     pub already_seen: Option<(EvidenceId, Option<Micros>)>,
-    /// How it came, if that was scored and what shows it stands.
+    /// The score, unless its evidence was retracted.
     pub scored: Option<ScoredRow>,
-    /// How often it was scored: more than once is shown.
+    /// Number of times it was scored.
     pub scores: u32,
 }
 
-/// How a prediction came.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoredRow {
-    /// How.
     pub score: Score,
-    /// What shows it.
     pub evidence: Vec<EvidenceLine>,
-    /// In words; may be empty.
+    /// Details; may be empty.
     pub why: Prose,
-    /// When.
     pub at: Micros,
 }
 
-/// All predictions with their scores.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Predictions {
-    /// Those without a score first, then the newest first.
+    /// Unscored first, then newest first.
     pub rows: Vec<PredictionRow>,
-    /// All together.
     pub all: HitRate,
-    /// Per stream, in the order of their opening; only streams that predict.
+    /// Streams with predictions, in opening order.
     pub by_stream: Vec<(StreamLink, HitRate)>,
-    /// Per hypothesis; only those from which a prediction follows.
+    /// Only hypotheses with predictions.
     pub by_hypothesis: Vec<(HypothesisId, HitRate)>,
 }
 
-/// The permanent page of a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PredictionPage {
-    /// The prediction.
     pub row: PredictionRow,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes a prediction's page; none if it is not there.
 pub fn prediction_page(state: &State, names: &Names, who: &ActorId, id: PredictionId) -> Option<PredictionPage> {
     let look = Look::at(state, names, who);
     let row = prediction_row(&look, state.predictions.get(&id)?);
@@ -90,7 +75,6 @@ pub fn prediction_page(state: &State, names: &Names, who: &ActorId, id: Predicti
     Some(PredictionPage { row, cited_by, chips: look.chips(&wanted) })
 }
 
-/// All predictions of an incident.
 pub(super) fn predictions(look: &Look<'_>) -> Predictions {
     let state = look.state;
     let mut rows: Vec<PredictionRow> = state.predictions.values().map(|prediction| prediction_row(look, prediction)).collect();
@@ -114,7 +98,7 @@ pub(super) fn predictions(look: &Look<'_>) -> Predictions {
     }
 }
 
-/// The prediction that was sealed in the act that asked for a run, as its page shows it.
+/// The prediction submitted with `run`.
 pub(super) fn prediction_of_run(look: &Look<'_>, run: EvidenceId) -> Option<PredictionRow> {
     look.state.predictions.values().find(|prediction| prediction.run == Some(run)).map(|prediction| prediction_row(look, prediction))
 }
@@ -147,7 +131,6 @@ fn prediction_row(look: &Look<'_>, prediction: &Prediction) -> PredictionRow {
     }
 }
 
-/// Gathers the ids a prediction shows.
 pub(super) fn want(row: &PredictionRow, wanted: &mut Wanted) {
     wanted.ids(&[row.id]);
     wanted.ids(&row.hypothesis.into_iter().collect::<Vec<_>>());

@@ -1,4 +1,4 @@
-//! Questions.
+//! Views of questions and their answers.
 
 use crate::actor::Names;
 use crate::event::QuestionEnd;
@@ -12,97 +12,71 @@ use crate::view::stream::{Chain, chains};
 use evidence::time::Window;
 use serde::{Deserialize, Serialize};
 
-/// A question as a row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuestionRow {
-    /// Its id.
     pub id: QuestionId,
-    /// The stream that has it.
     pub stream: StreamLink,
-    /// One sentence.
     pub text: Prose,
-    /// The window it names; none: the incident's.
+    /// `None` means the incident's window.
     pub window: Option<Window>,
-    /// The component it concerns: named by the asker, else absent.
     pub component: Option<String>,
-    /// The metric it concerns: named by the asker, else absent.
     pub metric: Option<String>,
-    /// The pass it was asked in; 0 before the first.
+    /// The pass number, starting at 1; 0 before the first pass.
     pub pass: u32,
-    /// When and by whom it was asked.
     pub asked: By,
-    /// When the stream first had it on screen.
+    /// When the stream first viewed it.
     pub seen: Option<By>,
-    /// Who works on it.
+    /// Who is working on it.
     pub taken: Option<By>,
-    /// The hypothesis that it would refute, if it is a refuter.
     pub refutes: Option<HypothesisId>,
-    /// What answer it would have if a hypothesis held.
+    /// The answer that each hypothesis predicts.
     pub expected: Vec<(HypothesisId, String)>,
-    /// How it stands.
     pub state: QuestionState,
 }
 
 impl QuestionRow {
-    /// Whether it is done with.
     pub fn is_closed(&self) -> bool {
         matches!(self.state, QuestionState::Closed { .. })
     }
 }
 
-/// How a question stands.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum QuestionState {
-    /// Nobody of the stream has seen it.
     Unseen,
-    /// Seen, and nobody works on it.
     Seen,
-    /// Somebody works on it.
     Taken,
-    /// It has an answer and is not closed.
+    /// Answered but not yet closed.
     Answered {
-        /// The finding that says it, if one does.
         finding: Option<FindingId>,
     },
-    /// It is done with.
     Closed {
-        /// How.
         how: QuestionEnd,
-        /// Why; may be empty if answered.
+        /// May be empty if the question was answered.
         why: String,
-        /// When and by whom.
         by: By,
     },
 }
 
-/// An answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswerView {
-    /// When and by whom.
     pub by: By,
-    /// The finding that says it, if one does.
     pub finding: Option<FindingId>,
-    /// In words; empty if a finding says it.
+    /// Empty if the answer is a finding.
     pub text: Prose,
-    /// What it rests on: query, window, executed at, duration, number and unit.
     pub evidence: Vec<EvidenceLine>,
 }
 
-/// The permanent page of a question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuestionPage {
-    /// The question.
     pub row: QuestionRow,
     /// Answers, oldest first.
     pub answers: Vec<AnswerView>,
-    /// The runs and tries made for it.
+    /// The query attempts for this question.
     pub chain: Option<Chain>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes a question's page; none if it is not there.
 pub fn question_page(state: &State, names: &Names, who: &ActorId, id: QuestionId) -> Option<QuestionPage> {
     let look = Look::at(state, names, who);
     let question = state.questions.get(&id)?;

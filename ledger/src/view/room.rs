@@ -19,14 +19,12 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The war room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WarRoom {
-    /// Who and what is hurt.
     pub impact: Option<WrittenView>,
-    /// Where we stand.
+    /// The latest status summary.
     pub stand: Option<WrittenView>,
-    /// Streams in the order of their opening.
+    /// In opening order.
     pub streams: Vec<StreamCard>,
     /// The newest part of the running note.
     pub note: NoteView,
@@ -36,46 +34,40 @@ pub struct WarRoom {
     pub retractions: Vec<RetractionRow>,
     /// The hypotheses that may still be the cause.
     pub hypotheses: Vec<HypothesisRow>,
-    /// The question to ask next.
     pub next: Option<NextQuestion>,
-    /// Readings that can't all hold and that nobody has explained, oldest first.
+    /// Unexplained contradictions, oldest first.
     pub contradictions: Vec<ContradictionRow>,
-    /// What people do to the system: what waits for a decision first.
+    /// Undecided actions first.
     pub actions: Vec<ActionRow>,
-    /// The latest moments of the world, newest first.
+    /// The latest timeline entries, newest first.
     pub moments: Vec<MomentView>,
-    /// All retractions.
     pub retraction_count: u32,
-    /// What the form that ends the pass is filled with; none while no pass is under way.
+    /// `None` unless a pass is in progress.
     pub draft: Option<PassDraft>,
-    /// The median of how long fallen claims had stood, microseconds; none without retractions.
+    /// Median time to retraction in microseconds.
     pub median_stood_us: Option<i64>,
-    /// What the texts outside the note cite; the note has its own.
+    /// Previews for everything except the note, which has its own.
     pub chips: Chips,
 }
 
-/// A text with its author: the latest version.
+/// The latest version of a text, with its author.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WrittenView {
-    /// The text.
     pub text: Prose,
-    /// By whom.
     pub by: Person,
-    /// When.
     pub at: Micros,
-    /// How many versions there are, this one included.
+    /// Number of versions, including the current one.
     pub versions: u32,
-    /// What it rests on that fell.
+    /// Set if this depends on a retracted claim.
     pub marked: Option<Marked>,
 }
 
-/// How many findings, retractions and moments the war room lists.
+/// Applies separately to findings, retractions and timeline entries.
 const LATEST: usize = 8;
 
-/// How many entries of the note the war room carries, so that a step through the past stays quick; the post-mortem has all.
+/// Keeps stepping through history fast. The post-mortem contains the full note.
 const NOTE_ENTRIES: usize = 20;
 
-/// Makes the war room.
 pub fn war_room(state: &State, names: &Names, who: &ActorId) -> WarRoom {
     let look = Look::at(state, names, who);
     let impact = written_view(&look, &state.impact);
@@ -160,7 +152,7 @@ fn written_view(look: &Look<'_>, versions: &[Arc<Written>]) -> Option<WrittenVie
     })
 }
 
-/// The middle value; of an even number of values the mean of the two in the middle, rounded towards zero.
+/// For an even count, returns the mean of the middle two values, rounded towards zero.
 pub(crate) fn median(mut values: Vec<i64>) -> Option<i64> {
     values.sort_unstable();
     let upper = *values.get(values.len() / 2)?;

@@ -8,40 +8,34 @@ use crate::text::Prose;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// An incident in the list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IncidentRow {
-    /// Its address.
     pub slug: Slug,
-    /// What is failing.
     pub title: String,
-    /// 1 is worst, 5 is least.
+    /// From 1 (most severe) to 5.
     pub severity: u8,
-    /// Its course.
     pub state: IncidentState,
-    /// One person does all.
+    /// Whether one person both coordinates and investigates.
     pub solo: bool,
-    /// When it began in the world, if known.
+    /// When the problem began, if known.
     pub onset: Option<Micros>,
-    /// When it was opened here.
     pub opened: Micros,
-    /// When it was closed.
     pub closed: Option<Micros>,
-    /// Where we stand, the latest version.
+    /// The latest status summary.
     pub stand: Option<Prose>,
     /// Questions that are neither answered nor closed.
     pub open_questions: u32,
-    /// Findings that stand.
+    /// Number of unretracted findings.
     pub findings_live: u32,
-    /// Findings that were retracted.
+    /// Number of retracted findings.
     pub findings_fallen: u32,
-    /// Hypotheses that survived an attempt to refute them.
+    /// Number of hypotheses that survived a test.
     pub surviving: u32,
-    /// When the last event was recorded.
+    /// Time of the latest event.
     pub last_at: Micros,
 }
 
-/// Makes the row of an incident; none while it is not open, or its opening cannot be read.
+/// Returns `None` if the opening event is missing or unreadable.
 pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
     let incident = state.incident.as_ref()?;
     let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());

@@ -17,120 +17,89 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// A stream in the war room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamCard {
-    /// Its address.
     pub key: StreamKey,
-    /// Its name.
     pub name: String,
-    /// The configured source it asks; none for people, repositories, dumps.
+    /// The configured source; `None` for streams with manually added evidence only.
     pub source: Option<String>,
-    /// Its owner.
     pub owner: Option<Person>,
     /// Questions that are neither answered nor closed, oldest first.
     pub open: Vec<QuestionRow>,
-    /// Queries that wait or run, oldest first.
+    /// Oldest first.
     pub pending: Vec<RunRow>,
-    /// Findings that stand.
+    /// Number of unretracted findings.
     pub findings: u32,
 }
 
-/// A query that waits or runs.
+/// A queued or running query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunRow {
-    /// The evidence it will be.
     pub id: EvidenceId,
-    /// What was asked.
     pub query: Query,
-    /// The configured source.
     pub source: String,
-    /// Since when and by whom.
     pub asked: By,
-    /// For which question.
     pub question: Option<QuestionId>,
 }
 
-/// A stream's page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamPage {
-    /// The stream with its open questions and pending runs.
     pub card: StreamCard,
-    /// Questions with an answer that are not closed, newest first.
+    /// Answered but not closed, newest first.
     pub answered: Vec<QuestionRow>,
-    /// Questions that are done with, newest first.
+    /// Newest first.
     pub closed: Vec<QuestionRow>,
-    /// The findings file, newest first.
+    /// Newest first.
     pub findings: Vec<FindingView>,
-    /// All runs, tries and other evidence, newest first, those of one question folded together.
+    /// All query attempts and other evidence, grouped into chains, newest first.
     pub tries: Vec<Chain>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// The runs and tries made for one question, or the re-runs of one record.
+/// The query attempts for one question, or a run and its reruns.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chain {
-    /// The question, if they were made for one.
     pub question: Option<QuestionId>,
-    /// The newest.
     pub latest: TryRow,
-    /// The others, newest first.
+    /// Newest first.
     pub earlier: Vec<TryRow>,
 }
 
-/// A run, a try that was never sent, or other evidence.
+/// A query run, an unsent query or other evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TryRow {
-    /// Its id; none: it was never sent and is no evidence.
+    /// `None` for an unsent query, which is not evidence.
     pub id: Option<EvidenceId>,
-    /// Asked, tried or added: when and by whom.
     pub by: By,
-    /// The configured source; empty for other evidence.
+    /// Empty unless this is a query.
     pub source: String,
-    /// What was asked; none for other evidence.
     pub query: Option<Query>,
-    /// One line on what it is: the query's text, or the title.
+    /// The query text, or the title of other evidence.
     pub title: String,
-    /// The title of its chart: the newest finding that rests on it and stands, else its question, else what was asked.
     pub chart_title: Option<String>,
-    /// Its place in its chain.
+    /// Position among the attempts for the same question, or among reruns.
     pub place: Place,
-    /// What it says; a try that was never sent could not ask.
+    /// The result. An unsent query is displayed as failed.
     pub shown: Shown,
-    /// When the request left.
+    /// When the request was sent.
     pub executed_at: Option<Micros>,
     /// From sending to the last byte, microseconds.
     pub took_us: Option<i64>,
-    /// The record it repeats.
     pub rerun_of: Option<EvidenceId>,
-    /// A recording answered, not a live source.
+    /// Set if the result came from a recording.
     pub replayed: bool,
-    /// What was expected of it, sealed in the act that asked.
+    /// The prediction submitted with the query.
     pub prediction: Option<Box<PredictionRow>>,
 }
 
-/// A place in a chain: the sixth of six tries.
+/// A position in a chain, such as attempt 2 of 6.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Place {
-    /// From 1.
+    /// Starts at 1.
     pub number: u32,
-    /// Of how many.
     pub of: u32,
 }
 
-/// A stream's page with part of its findings and runs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PagedStream {
-    /// Holds only the selected findings and chains.
-    pub page: StreamPage,
-    /// The position of `page.findings`.
-    pub findings: Paging,
-    /// The position of `page.tries`.
-    pub runs: Paging,
-}
-
-/// Makes a stream's page with all findings and runs; none if there is no such stream.
 pub fn stream_page(state: &State, names: &Names, who: &ActorId, key: &StreamKey) -> Option<StreamPage> {
     paginate_stream(state, names, who, key, PageRequest::ALL, PageRequest::ALL).map(|paged| paged.page)
 }
@@ -215,18 +184,16 @@ pub(super) fn stream_card(look: &Look<'_>, stream: &Stream) -> StreamCard {
     }
 }
 
-/// What makes runs and tries belong together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Kin {
-    /// They were made for one question.
     Question(QuestionId),
-    /// They repeat one record.
+    /// The original run of a series of reruns.
     Root(EvidenceId),
-    /// A try of no question stands alone, named by the seq of its event.
+    /// An unsent query without a question, identified by its event's sequence number.
     Alone(u64),
 }
 
-/// The runs, tries and other evidence that pass the filter on stream and question, folded; the newest chain first.
+/// Groups the attempts and evidence that `keep` accepts into chains, newest first.
 pub(super) fn chains(look: &Look<'_>, keep: impl Fn(&StreamKey, Option<QuestionId>) -> bool) -> Vec<Chain> {
     let state = look.state;
     let mut kin: BTreeMap<Kin, Vec<(u64, TryRow)>> = BTreeMap::new();
@@ -262,7 +229,7 @@ fn kin_of(state: &State, found: &Evidence) -> Kin {
         (What::Run(run), None) => {
             let mut root = found.id;
             let mut earlier = run.rerun_of;
-            // A record repeats an older one, so the numbers fall; anything else could run in a circle and is not followed.
+            // A rerun always refers to a lower ID. Following only those links rules out cycles.
             while let Some(before) = earlier.filter(|before| *before < root) {
                 root = before;
                 earlier = match state.evidence.get(&before).map(|found| &found.what) {

@@ -1,4 +1,4 @@
-//! The permanent page of any id: `/i/<slug>/E-17`.
+//! The detail page of any item, such as `/i/<slug>/E-17`.
 
 use crate::actor::Names;
 use crate::id::{ActorId, AnyId};
@@ -15,7 +15,6 @@ use crate::view::prediction::{PredictionPage, prediction_page};
 use crate::view::question::{QuestionPage, question_page};
 use serde::{Deserialize, Serialize};
 
-/// The page of one thing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ThingPage {
@@ -43,7 +42,6 @@ pub enum ThingPage {
     FollowUp(Box<FollowUpPage>),
 }
 
-/// Makes the page of any id; none if nothing of that id is there.
 pub fn thing_page(state: &State, names: &Names, who: &ActorId, id: AnyId) -> Option<ThingPage> {
     match id {
         AnyId::EvidenceId(id) => evidence_page(state, names, who, id).map(|page| ThingPage::Evidence(Box::new(page))),

@@ -1,4 +1,4 @@
-//! The timeline's page: a drawing of the window, the entries within it, and where nothing is on record.
+//! The timeline page: the drawing, its entries and the gaps between them.
 
 use crate::actor::Names;
 use crate::event::{Cite, IncidentState, Occurred, Told};
@@ -12,33 +12,30 @@ use crate::view::chip::{Chips, chip_of};
 use evidence::time::{Micros, Window, Zone, parse_moment};
 use serde::{Deserialize, Serialize};
 
-/// Rows below the drawing.
 const ROWS: usize = 60;
-/// Gaps that are listed, the longest.
 const GAPS: usize = 6;
-/// The width of the drawing between its lanes' names and its end where nobody measured, in pixels.
+/// Default lane width in pixels, used when the viewport has not been measured.
 pub const WIDTH: f64 = 1_240.0;
 
-/// What the page is asked to show.
+/// The URL parameters of the timeline page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TimelineAsk {
-    /// From; none: from the first entry.
+    /// Defaults to the incident's first entry.
     pub from: Option<Micros>,
-    /// To; none: to the last entry.
+    /// Defaults to the incident's last entry.
     pub to: Option<Micros>,
-    /// By which time.
     pub axis: Axis,
-    /// What the lanes are.
+    /// How items are grouped into lanes.
     pub lanes: Lanes,
-    /// Minutes without an entry that are a gap; 0: 60.
+    /// Minutes without an entry that count as a gap; 0 selects the default of 60.
     pub gap_mins: u32,
 }
 
 impl TimelineAsk {
-    /// Reads the query of an address; what can't be read is not asked.
+    /// Parses URL parameters, ignoring invalid values.
     pub fn read(value: impl Fn(&str) -> Option<String>) -> Self {
-        // An address is absolute: a time relative to now would be one about 1970.
+        // URLs hold absolute times. Relative ones resolve against the epoch and are discarded.
         let moment = |name: &str| value(name).and_then(|text| parse_moment(&text, Micros(0)).ok()).filter(|at| at.0 > 0);
         Self {
             from: moment("from"),
@@ -54,19 +51,18 @@ impl TimelineAsk {
         }
     }
 
-    /// The address of the page that shows it.
     pub fn address(self, slug: &Slug) -> String {
         self.address_of(slug, "timeline")
     }
 
-    /// The address of a page or file that shows it.
+    /// The URL of the incident's page or export `file` with these parameters.
     pub fn address_of(self, slug: &Slug, file: &str) -> String {
         let parts: Vec<String> = self.fields().into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         let query = if parts.is_empty() { String::new() } else { format!("?{}", parts.join("&")) };
         format!("/i/{slug}/{file}{query}")
     }
 
-    /// What stands in such an address, name by name. No value needs to be encoded.
+    /// The parameters as name and value pairs. No value needs URL encoding.
     pub fn fields(self) -> Vec<(&'static str, String)> {
         let mut fields = Vec::new();
         fields.extend(self.from.map(|from| ("from", from.rfc3339())));
@@ -88,78 +84,71 @@ impl TimelineAsk {
     }
 }
 
-/// The page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelinePage {
-    /// The window it shows; none without entries.
+    /// The displayed window; `None` without entries.
     pub window: Option<Window>,
-    /// From the first to the last entry.
+    /// The time range that covers all items.
     pub whole: Option<Window>,
-    /// The days with the most entries, for choosing: the day and their number.
+    /// The busiest days and their entry counts.
     pub days: Vec<(Micros, u32)>,
-    /// The drawing as SVG, escaped.
+    /// An SVG element with its text already escaped.
     pub drawing: String,
     /// Entries within the window, newest first.
     pub rows: Vec<TimelineRow>,
-    /// Entries within the window that have no row.
+    /// Number of entries in the window omitted from `rows`.
     pub more: usize,
-    /// The turns of the incident.
+    /// The incident's milestones.
     pub turns: Vec<Turn>,
-    /// Times of the incident without an entry, the longest, within the window if one is asked for.
+    /// The longest gaps, limited to the requested window.
     pub gaps: Vec<Gap>,
-    /// How many shorter ones are not among them.
+    /// Number of shorter gaps omitted.
     pub more_gaps: usize,
-    /// Queries whose answers stand here.
+    /// Queries whose results were imported into the timeline.
     pub feeds: Vec<Feed>,
-    /// What the texts cite.
     pub chips: Chips,
 }
 
-/// A time without an entry.
+/// An interval without entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gap {
-    /// From when to when.
     pub window: Window,
-    /// What went on during all of it.
+    /// A span that covers the whole gap.
     pub during: Option<AnyId>,
-    /// The open question that asks what happened then.
+    /// An open question about the gap.
     pub asked: Option<QuestionId>,
 }
 
-/// An entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelineRow {
-    /// Which.
     pub id: AnyId,
-    /// When it happened.
     pub occurred: Occurred,
-    /// What it is.
     pub kind: Kind,
-    /// What it says.
     pub text: Prose,
-    /// The evidence and the findings it rests on; none: it is uncited.
+    /// Supporting evidence and findings; empty if uncited.
     pub evidence: Vec<AnyId>,
-    /// When it was recorded as it reads.
+    /// When this version was recorded.
     pub recorded: Micros,
-    /// Who wrote it first, when it was taken over.
+    /// Provenance of an imported entry.
     pub told: Told,
-    /// It was retracted.
+    /// Whether it was retracted.
     pub fallen: bool,
-    /// Whether it was corrected, or is a correction.
+    /// Whether this version is a correction or was superseded by one.
     pub said: Said,
-    /// It goes into the post-mortem by choice.
+    /// Whether it is pinned to the post-mortem.
     pub pinned: bool,
 }
 
-/// Makes the page; `zone` is the one that the reader sees beside UTC.
+/// Builds the page. `zone` is displayed in addition to UTC.
 pub fn timeline_page(state: &State, names: &Names, slug: &Slug, ask: TimelineAsk, zone: Option<&Zone>) -> TimelinePage {
     let items = items(state, names, ask.lanes, ask.axis);
     let drawing = drawn(&items, (slug, zone), ask, onset(state), WIDTH).map(|(_, drawing)| drawing).unwrap_or_default();
     TimelinePage { drawing, ..page_of(state, &items, ask) }
 }
 
-/// The window that is asked for, and its drawing: all that a step of zooming changes at once. None without items.
-/// Without a window it is that of the incident, from its `onset` on. `width` is that of the lanes, in pixels.
+/// Returns the requested window and its SVG, which is all that a zoom step must update immediately;
+/// `None` without items. The window defaults to the incident from `onset`. `width` is the lane
+/// width in pixels.
 pub fn drawn(
     items: &[Item],
     (slug, zone): (&Slug, Option<&Zone>),
@@ -172,21 +161,21 @@ pub fn drawn(
     Some((window, drawing(items, window, ask.axis, width, &Links { thing: Some(&thing), window: Some(&before), zone })))
 }
 
-/// The same for a file, whose marks lead nowhere.
+/// Like [`draw_window`], but without links, for exports.
 pub fn drawn_alone(state: &State, names: &Names, ask: TimelineAsk) -> Option<(Window, String)> {
     let items = items(state, names, ask.lanes, ask.axis);
     let window = window_of(&items, ask, onset(state)).filter(|_| !items.is_empty())?;
     Some((window, drawing(&items, window, ask.axis, WIDTH, &Links { thing: None, window: None, zone: None })))
 }
 
-/// When the incident began, as far as anybody said.
+/// When the incident began, if recorded.
 pub fn onset(state: &State) -> Option<Micros> {
     let [onset, ..] = turns(state);
     onset.at
 }
 
-/// The window that is asked for. What led to an incident may be months old, and a claim may fall long after it: both are an address away,
-/// and don't squeeze the rest.
+/// Resolves the requested window. The default ignores retractions and entries before the onset,
+/// which can be months away and would compress the rest.
 fn window_of(items: &[Item], ask: TimelineAsk, onset: Option<Micros>) -> Option<Window> {
     let onset = onset.filter(|_| ask.axis == Axis::Occurred);
     let is_of_it = |item: &&Item| {
@@ -201,13 +190,13 @@ fn window_of(items: &[Item], ask: TimelineAsk, onset: Option<Micros>) -> Option<
     Some(Window { start, end: ask.to.unwrap_or(opens.end).max(start.plus_secs(1)) })
 }
 
-/// The address of the page for another window, up to where the window follows.
+/// The page URL, ready for `from` and `to` to be appended.
 fn before_window(slug: &Slug, ask: TimelineAsk) -> String {
     let all = TimelineAsk { from: None, to: None, ..ask }.address(slug);
     format!("{all}{}", if all.contains('?') { "&" } else { "?" })
 }
 
-/// Makes the page of items that were made before, without its drawing: whoever zooms has [`drawn`] it already.
+/// Builds the page without its drawing, for callers that use [`draw_window`] themselves.
 pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage {
     let all = whole(items, ask.axis);
     let Some(all) = all else {
@@ -252,7 +241,7 @@ pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage 
     }
 }
 
-/// Every entry of the window that is asked for, in the order of its axis: for a file.
+/// Lists every entry in the requested window in axis order, for exports.
 pub fn entries(state: &State, names: &Names, ask: TimelineAsk) -> Vec<TimelineRow> {
     let items = items(state, names, ask.lanes, ask.axis);
     let Some(window) = window_of(&items, ask, onset(state)) else { return Vec::new() };
@@ -266,7 +255,6 @@ fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterato
     })
 }
 
-/// The drawing of a window.
 fn drawing(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<'_>) -> String {
     svg(&layout(items, window, axis, width), items, links)
 }
@@ -296,7 +284,7 @@ fn row(state: &State, item: &Item) -> Option<TimelineRow> {
     })
 }
 
-/// The days with the most entries in the order of days.
+/// The five busiest days in chronological order.
 fn days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
     let mut counts = std::collections::BTreeMap::<i64, u32>::new();
     for item in items {
@@ -309,8 +297,8 @@ fn days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
     days.into_iter().map(|(day, count)| (Micros::from_secs(day * 86_400), count)).collect()
 }
 
-/// The longest times of the incident without an entry, in their order, and how many more there are. Before the onset and after the end
-/// nobody has to say anything; when things were recorded says nothing of what happened.
+/// Returns the longest gaps in chronological order and the number omitted. Gaps are reported only
+/// between the incident's onset and end, and only on [`Axis::Occurred`].
 fn longest_gaps(state: &State, items: &[Item], ask: TimelineAsk) -> (Vec<Gap>, usize) {
     let Some(incident) = state.incident.as_ref().filter(|_| ask.axis == Axis::Occurred) else { return (Vec::new(), 0) };
     let began = onset(state).unwrap_or(incident.opened.at);
@@ -318,7 +306,7 @@ fn longest_gaps(state: &State, items: &[Item], ask: TimelineAsk) -> (Vec<Gap>, u
     let ended = match (&incident.closed, incident.state) {
         (_, IncidentState::Mitigated | IncidentState::Resolved) => state_since(state).unwrap_or(incident.state_since),
         (Some((closed, _)), _) => closed.at,
-        // To ten minutes: the page is not made anew with each event.
+        // Round down to ten minutes so that the page does not change with every event.
         (None, IncidentState::Investigating) => Micros::from_secs(state.at.secs() / 600 * 600),
     };
     let end = ask.to.map_or(ended, |to| ended.min(to));
@@ -335,7 +323,7 @@ fn longest_gaps(state: &State, items: &[Item], ask: TimelineAsk) -> (Vec<Gap>, u
         let goes_on = |item: &&Item| !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end);
         items.iter().find(goes_on).map(|item| item.id)
     };
-    // One that still grows was asked about when it was shorter.
+    // The gap may have grown since the question was asked.
     let asks = |question: &Question, gap: &Window| {
         let is_open = question.answers.is_empty() && question.closed.is_none();
         is_open && question.window.is_some_and(|asked| asked.start == gap.start && asked.end <= gap.end)

@@ -1,4 +1,4 @@
-//! The post-mortem: its prose, pins, profiles, versions, follow-ups; and the brief for whoever coordinates next.
+//! The post-mortem (text, pins, profiles, versions, follow-ups) and the handover brief.
 
 use crate::desk::{Desk, answer, names, person, record};
 use evidence::reading::Outcome;
@@ -28,7 +28,7 @@ fn write(part: Part, text: &str) -> Command {
     Command::Document(DocumentCommand::Write { part, text: text.into() })
 }
 
-/// With one finding on one run, and a moment.
+/// An incident with one run, one finding and two timeline entries.
 fn desk() -> Desk {
     let mut desk = Desk::open();
     let run = desk.answered(Outcome::Value, "54 s");

@@ -14,7 +14,8 @@ use serde_json::Value;
 
 const MARKER: &str = "CONFIDENTIAL";
 
-/// The event fields that customers see. Timeline entries are added to these when they are pinned or milestones.
+/// The event fields that customers see. Timeline entries are added to these when they are pinned or
+/// milestones.
 const PUBLIC: [(&str, &str); 7] = [
     ("incident.opened", "title"),
     ("incident.described", "title"),
@@ -44,7 +45,8 @@ fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {
     }
 }
 
-/// Adds the marker to every free-text field that is not public. IDs and enum values reject it and stay unchanged.
+/// Adds the marker to every free-text field that is not public. IDs and enum values reject it and
+/// stay unchanged.
 fn mark_internal_fields(event: Event) -> Event {
     let to_json = |event: &Event| serde_json::to_value(event).expect("an event is JSON");
     let mut pointers = string_pointers(&to_json(&event), "");

@@ -17,7 +17,7 @@ const COLUMNS: u32 = 6;
 const RATINGS: [Rating; 6] =
     [Rating::VeryInconsistent, Rating::Inconsistent, Rating::Neutral, Rating::Consistent, Rating::VeryConsistent, Rating::NotApplicable];
 
-/// Who rated which cell how: row, column, person, index into `RATINGS`.
+/// Row, column, rater and index into `RATINGS`.
 type Given = Vec<(u32, u32, u32, usize)>;
 
 fn rated(given: &Given, fallen: &[u32]) -> (State, Ratings) {
@@ -65,7 +65,7 @@ fn rated(given: &Given, fallen: &[u32]) -> (State, Ratings) {
     (fold(entries), ratings)
 }
 
-/// The value of each cell as `p0` may see it: the mean of all ratings there, if `p0` is among the raters. Hundredths do not matter here.
+/// The mean rating of each cell visible to `p0`, who sees only the cells they rated.
 fn means(given: &Given) -> BTreeMap<(u32, u32), Option<f64>> {
     let mut latest: BTreeMap<(u32, u32), BTreeMap<u32, usize>> = BTreeMap::new();
     for (row, column, who, rating) in given {

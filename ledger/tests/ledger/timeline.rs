@@ -1,4 +1,4 @@
-//! The timeline as people fill and read it: moments, their corrections, milestones, gaps and windows.
+//! Timeline entries, corrections, milestones, gaps and windows.
 
 use crate::desk::{Desk, ask_query, names, person};
 use crate::timeline_drawing::{NOON, window};
@@ -36,12 +36,12 @@ fn by_recorded_at_a_corrected_moment_stands_with_what_it_said_at_each_time() {
 fn a_gap_says_what_went_on_during_all_of_it() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
-    // From 13:00, when the incident was opened, to 18:00; and a moment at 16:00.
+    // A span from 13:00, when the incident was opened, to 18:00, and an entry at 16:00.
     let stall = Occurred { until: Some(NOON.plus_secs(6 * 3_600)), ..Occurred::point(NOON.plus_secs(3_600), Precision::Minute) };
     desk.must(&person("max"), Command::AddMoments { moments: vec![NewMoment::at(stall, "Broker A blocks."), moment(240, "A dump.")] });
     let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None);
     let gap = |from, to, during: Option<u32>| Gap { window: window(from, to), during: during.map(|id| MomentId(id).into()), asked: None };
-    // The last one reaches as far as the record.
+    // The last gap extends to the latest event.
     assert_eq!(page.gaps, [gap(60, 240, Some(1)), gap(240, 360, Some(1)), gap(360, 1_440, None)]);
     let recorded = TimelineAsk { axis: Axis::Recorded, ..TimelineAsk::default() };
     assert_eq!(timeline_page(&desk.state, &names(), &Slug("x".into()), recorded, None).gaps, []);
@@ -249,7 +249,7 @@ fn turns_of_the_incident_are_moments_with_their_time_since_the_onset() {
     }
     let since = turns(&desk.state).map(|turn| turn.since_onset_secs);
     assert_eq!(since, [None, Some(3_000), None, Some(12_000), None]);
-    // While it is under way nobody has to say more; afterwards what is missing is an open point.
+    // Missing milestones become open points only after mitigation.
     assert!(missing_turns(&desk.state).is_empty());
     desk.must(&person("carla"), Command::ChangeState { state: IncidentState::Mitigated, why: String::new() });
     assert_eq!(missing_turns(&desk.state), [Milestone::Responding]);
@@ -289,7 +289,7 @@ fn changes_have_a_lane_of_their_own_and_are_told_from_moments_in_others() {
     let lanes = |lanes| items(&desk.state, &names(), lanes, Axis::Occurred).into_iter().map(|item| item.lane).collect::<Vec<_>>();
     assert_eq!(lanes(Lanes::Stream), ["changes", "no stream"]);
     assert_eq!(lanes(Lanes::Broker), ["broker A", "broker A"]);
-    // Earlier records only say whether it was a change.
+    // Older records have a `change` flag instead of `kind`.
     let mut written = serde_json::to_value(&desk.state.moments[&MomentId(1)]).expect("a moment");
     written.as_object_mut().expect("fields").remove("kind");
     written["change"] = true.into();

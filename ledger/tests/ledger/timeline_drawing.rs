@@ -1,4 +1,4 @@
-//! The drawing of the timeline: where entries stand, what is a cluster, what the marks say.
+//! Timeline layout, clustering and SVG output.
 
 use evidence::time::{Micros, Window, Zone};
 use ledger::event::Precision;
@@ -25,7 +25,7 @@ fn item(number: u32, mins: i64, until: Option<i64>, kind: Kind, lane: &str) -> I
     }
 }
 
-/// So many minutes before or after noon.
+/// A window given in minutes relative to noon.
 pub fn window(from: i64, to: i64) -> Window {
     Window { start: NOON.plus_secs(60 * from), end: NOON.plus_secs(60 * to) }
 }
@@ -75,7 +75,7 @@ fn a_few_entries_of_one_time_stand_one_above_the_other_and_more_are_a_cluster() 
     };
     assert_eq!(rows(3, 30), [(0, 1), (1, 1), (2, 1)]);
     assert_eq!(rows(4, 30), [(0, 4)]);
-    // Nobody can zoom much further to tell them apart.
+    // When fully zoomed in, more entries are stacked.
     assert_eq!(rows(12, 1), (0..12).map(|row| (row, 1)).collect::<Vec<_>>());
     assert_eq!(rows(13, 1), [(0, 13)]);
 }
@@ -131,7 +131,7 @@ fn times_without_an_entry_are_gaps_also_while_something_goes_on() {
 
 #[test]
 fn a_span_names_its_id_and_says_where_its_text_is_cut() {
-    // Ten pixels a minute; a letter takes seven, and both ends together eight.
+    // Ten pixels per minute; a character takes seven and the padding eight.
     let span = |number: u32, minutes: i64| {
         let start = i64::from(number) * 60;
         Item { text: "Broker A, which leads most".to_owned(), ..item(number, start, Some(start + minutes), Kind::Moment, "a") }
@@ -172,7 +172,7 @@ fn a_cluster_leads_to_the_window_in_which_it_can_be_told_apart() {
 }
 
 proptest! {
-    /// Whatever the window, an entry is in exactly one mark or outside.
+    /// Holds for any window.
     #[test]
     fn every_entry_is_in_one_mark_or_outside(
         entries in proptest::collection::vec((-500_i64..500, proptest::option::of(0_i64..300), 0_u8..3, 0_u8..20), 0..200),
@@ -198,7 +198,6 @@ proptest! {
         }
     }
 
-    /// The whole of a list has everything in it.
     #[test]
     fn the_whole_has_every_entry(mins in proptest::collection::vec(-50_000_i64..50_000, 1..50)) {
         let list: Vec<Item> = mins.iter().zip(1..).map(|(mins, number)| item(number, *mins, None, Kind::Moment, "a")).collect();

@@ -1,4 +1,4 @@
-//! What screens show.
+//! View models.
 
 use crate::desk::{Desk, ask_query, by_link, names, person, record, summary};
 use evidence::reading::{Outcome, Reason};
@@ -42,7 +42,7 @@ fn write(text: &str) -> Command {
     Command::WriteParagraph { text: text.into() }
 }
 
-/// F-1 by Max, N-1 by Carla on it, F-2 on F-1, N-2 on F-2; then F-1 falls after an hour.
+/// N-1 (Carla) and F-2 cite F-1 (Max), and N-2 cites F-2. F-1 is retracted after an hour.
 fn fallen() -> Desk {
     let mut desk = Desk::open();
     desk.found("It is fine.");

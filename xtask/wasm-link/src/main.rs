@@ -1,7 +1,8 @@
 //! `wasm-link MODULE FOLDER`: splits the compiled interface and generates its JavaScript bindings.
 //!
-//! Writes `inquest.js`, `inquest_bg.wasm`, the modules of the lazily loaded pages and their index `parts.json` to `FOLDER`. This is a
-//! separate program so that `cargo xtask` starts without first compiling these dependencies.
+//! Writes `inquest.js`, `inquest_bg.wasm`, the modules of the lazily loaded pages and their index
+//! `parts.json` to `FOLDER`. This is a separate program so that `cargo xtask` starts without first
+//! compiling these dependencies.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -27,7 +28,8 @@ fn main() -> ExitCode {
     }
 }
 
-/// Moves the lazily loaded pages into modules of their own and writes the remainder to `main_module`.
+/// Moves the lazily loaded pages into modules of their own and writes the remainder to
+/// `main_module`.
 fn split(compiled: &Path, main_module: &Path, folder: &Path) -> Result<(), Box<dyn Error>> {
     let module = fs::read(compiled)?;
     let mut options = wasm_split_cli_support::Options::new(&module);

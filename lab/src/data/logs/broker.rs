@@ -1,4 +1,5 @@
-//! The brokers' lines: routine, leadership, the lost node, slow requests, and one long line of configuration.
+//! The brokers' lines: routine, leadership, the lost node, slow requests, and one long line of
+//! configuration.
 
 use serde_json::json;
 
@@ -51,7 +52,8 @@ fn segments_rolled() -> impl Iterator<Item = LogLine> {
     })
 }
 
-/// Two of the eight consumers are made anew about every 90 s; a line stands for the 20 of half an hour.
+/// Two of the eight consumers are recreated about every 90 s. One line represents the 20 rebalances
+/// in half an hour.
 fn group_changes() -> impl Iterator<Item = LogLine> {
     let coordinators = BROKERS.iter().skip(4).zip([("replicator-3", 411), ("replicator-6", 398)]);
     (sep(2, 0, 0)..CONSUMERS_STOP_AT).step_by(1_800).zip(0..).flat_map(move |(at, round)| {
@@ -71,7 +73,7 @@ fn group_changes() -> impl Iterator<Item = LogLine> {
     })
 }
 
-/// What each broker leads from each change of leadership on.
+/// Each broker's leader count after every leadership change.
 fn leadership() -> impl Iterator<Item = LogLine> {
     [CONCENTRATED_AT, NODE_LOST_AT, REBALANCED_AT].into_iter().flat_map(|at| {
         let layout = Layout::at(at);
@@ -82,7 +84,8 @@ fn leadership() -> impl Iterator<Item = LogLine> {
     })
 }
 
-/// Node 5 is lost: two brokers are fenced, and appends are refused 440 times a second; a line stands for a minute of one broker.
+/// Node 5 fails: two brokers are fenced and 440 appends per second are rejected. One line
+/// represents one broker-minute.
 fn node_lost() -> Vec<LogLine> {
     let controllers = BROKERS.iter().take(1);
     let mut lines: Vec<LogLine> = controllers
@@ -117,7 +120,7 @@ fn node_lost() -> Vec<LogLine> {
     lines
 }
 
-/// The request log of broker A while it is blocked, as 3.7 writes it: one JSON value behind `Completed request:`.
+/// Broker A's request log while blocked, in Kafka 3.7 format: JSON after `Completed request:`.
 fn slow_requests() -> impl Iterator<Item = LogLine> {
     (BLOCKED_AT..REBALANCED_AT).step_by(20).zip(0..).flat_map(|(at, number)| {
         BROKERS.iter().take(1).map(move |broker| {
@@ -160,7 +163,7 @@ fn slow_requests() -> impl Iterator<Item = LogLine> {
     })
 }
 
-/// One line that is too long for `message.keyword`: only a search in the text finds it.
+/// A line too long for `message.keyword`, which only a full-text search finds.
 fn configuration() -> Option<LogLine> {
     let message = "[DynamicConfigPublisher broker id=1] Updating broker 1 with new configuration : num.io.threads -> 36, \
                    num.network.threads -> 8, queued.max.requests -> 500, num.replica.fetchers -> 4, max.incremental.fetch.session.cache.slots -> 1000, \

@@ -1,4 +1,4 @@
-//! The publisher's lines: batches that fail at exactly their budget, batches that do not, and a daily reconciliation.
+//! Publisher logs: batches that time out, successful batches and a daily reconciliation.
 
 use serde_json::json;
 
@@ -8,7 +8,7 @@ use crate::data::noise::mix;
 use crate::data::time::{DAY, sep};
 
 const FAMILY: &str = "app-logs";
-/// Budget of a batch at first, and from 8 September on, milliseconds.
+/// The batch timeout before and after it was raised on 8 September.
 const BUDGETS_MS: (i64, i64) = (120_000, 240_000);
 const BUDGET_RAISED_AT: i64 = sep(8, 9, 0);
 /// Messages of a batch before and after the producer was rewritten.
@@ -20,7 +20,7 @@ struct Failing {
     to: i64,
     /// Failed executions in the span.
     executions: i64,
-    /// Executions that one line stands for.
+    /// Number of executions that one line represents.
     scale: i64,
 }
 
@@ -44,7 +44,7 @@ const FAILING: [Failing; 13] = [
     failing(sep(10, 11, 55), sep(10, 12, 5), 6_000, 100),
     failing(sep(10, 12, 45), sep(10, 15, 33), 134_400, 100),
 ];
-/// The amplifier alone: 75 minutes, the last failure at the very end.
+/// The last 75 minutes, sustained only by retries. The final failure is exactly at the end.
 const TAIL: Failing = failing(sep(10, 15, 33), sep(10, 16, 48), 22_500, 100);
 
 pub fn lines() -> Vec<LogLine> {
@@ -61,7 +61,7 @@ fn failures(span: &Failing) -> impl Iterator<Item = LogLine> {
     let (from_ms, step_ms) = (span.from * 1_000, (span.to - span.from) * 1_000 / count);
     let (to_ms, executions, scale) = (span.to * 1_000, span.executions, span.scale);
     (1..=count).map(move |number| {
-        // The end of each step, earlier by up to a step except for the last.
+        // Jitter every line except the last backwards by up to one step.
         let earlier = if number == count { 0 } else { mix((from_ms + number).cast_unsigned()).cast_signed().rem_euclid(step_ms) };
         let at_ms = if number == count && from_ms == TAIL.from * 1_000 { to_ms } else { from_ms + number * step_ms - earlier - 1 };
         let stands_for = scale.min(executions - (number - 1) * scale);
@@ -79,7 +79,7 @@ fn failures(span: &Failing) -> impl Iterator<Item = LogLine> {
     })
 }
 
-/// Batches that were published, a summary every fifteen minutes: what a search for a known event finds.
+/// Summarizes successful batches every 15 minutes, which gives control queries something to find.
 fn published() -> impl Iterator<Item = LogLine> {
     (sep(2, 0, 0)..sep(11, 12, 0)).step_by(900).zip(0..).map(|(at, number)| {
         let rewritten = at >= REWRITTEN_AT;
@@ -103,7 +103,7 @@ fn published() -> impl Iterator<Item = LogLine> {
     })
 }
 
-/// Messages delivered against unique messages: re-sent batches arrive again.
+/// Compares delivered and unique messages; resent batches cause duplicates.
 fn reconciliation(day_start: i64) -> LogLine {
     let unique = 400_000_000_i64;
     let per_cent = match day_start {

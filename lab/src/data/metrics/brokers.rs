@@ -1,4 +1,4 @@
-//! What each broker says of itself: up, leaders, queue, purgatory, handlers; and what the controllers say.
+//! Broker metrics (availability, leaders, queue, purgatory, handlers) and controller metrics.
 
 use super::schedule;
 use crate::data::cluster::{
@@ -32,7 +32,8 @@ pub fn write(text: &mut OpenMetrics) {
     let purgatory = "kafka_server_delayedoperationpurgatory_purgatorysize";
     text.family(purgatory, "gauge", "Entries of the purgatory's watchers; one operation has an entry for each of its partitions.");
     each_up(text, &schedule::main().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
-        // One parked fetch of each of eight groups, registered under every partition that it covers.
+        // One parked fetch of each of eight groups, registered under every partition that it
+        // covers.
         let wide_fetches = 8.0 * f64::from(broker.leads_replicated.under(Layout::at(at)));
         let other_fetches = wobble(260.0, 0.2, broker.key(11), at / 60).round();
         let fetch = if at < CONSUMERS_STOPPED_AT { wide_fetches + other_fetches } else { other_fetches };
@@ -58,7 +59,7 @@ pub fn write(text: &mut OpenMetrics) {
     write_controllers(text);
 }
 
-/// Calls `write_broker` for each scrape and each broker that answers it.
+/// Calls `write_broker` for every scrape of every running broker.
 pub fn each_up(text: &mut OpenMetrics, scrapes: &Scrapes, mut write_broker: impl FnMut(&mut OpenMetrics, &Broker, i64)) {
     for at in scrapes.iter() {
         for broker in BROKERS.iter().filter(|broker| broker.is_up(at)) {
@@ -76,9 +77,9 @@ fn write_controllers(text: &mut OpenMetrics) {
         for broker in BROKERS.iter().filter(|broker| broker.combined) {
             let not_preferred = match at {
                 _ if at < CONCENTRATED_AT => 6.0,
-                // What brokers A and D lead above their share.
+                // The partitions that brokers A and D lead beyond their share.
                 _ if at < NODE_LOST_AT => 1_337.0,
-                // That, and what brokers I and J led.
+                // Plus the partitions that brokers I and J used to lead.
                 _ if at < REBALANCED_AT => 2_958.0,
                 _ => 3.0,
             };

@@ -1,4 +1,4 @@
-//! What an exporter that reads the cluster's metadata says: leaders of partitions, lag and members of groups.
+//! Metadata exporter metrics: partition leaders, consumer lag and group members.
 
 use super::brokers::each_up;
 use super::schedule;
@@ -11,7 +11,7 @@ use crate::data::time::{Scrapes, sep};
 /// The eight groups of one member each.
 pub const REPLICATORS: [&str; 8] =
     ["replicator-1", "replicator-2", "replicator-3", "replicator-4", "replicator-5", "replicator-6", "replicator-7", "replicator-8"];
-/// Two ordinary groups on the hot topic, with their members: what a healthy width looks like.
+/// Two healthy groups on the hot topic and their member counts, for comparison.
 const ORDINARY: [(&str, f64); 2] = [("search-indexer", 15.0), ("audit-sink", 7.0)];
 
 pub fn write(text: &mut OpenMetrics) {
@@ -60,7 +60,8 @@ fn write_groups(text: &mut OpenMetrics, partitions: &[Partition]) {
     }
 }
 
-/// One per layout, and every five minutes where the ranking is taken: 4,742 series are heavy.
+/// With 4,742 series, scrapes are sparse: one per layout, and every five minutes around the
+/// ranking.
 fn leader_scrapes() -> Scrapes {
     [schedule::FIRST, CONCENTRATED_AT, sep(10, 12, 40), sep(10, 14, 10), sep(10, 15, 30), sep(10, 17, 40)]
         .into_iter()
@@ -69,7 +70,7 @@ fn leader_scrapes() -> Scrapes {
         .and(sep(10, 15, 50), sep(10, 15, 55), 300)
 }
 
-/// The first retained sample and the time of the ranking: 37,936 series are heavier still.
+/// With 37,936 series, only the first retained sample and the time of the ranking are scraped.
 fn lag_scrapes() -> Scrapes {
     [schedule::FIRST, sep(10, 13, 30)].into_iter().fold(Scrapes::default(), |scrapes, at| scrapes.and(at, at, 1))
 }

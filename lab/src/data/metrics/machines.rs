@@ -1,4 +1,4 @@
-//! The machines under the brokers: processor time of containers and nodes, and how many publishers run.
+//! CPU time of containers and nodes, and the number of publisher instances.
 
 use super::schedule;
 use crate::data::cluster::{BROKERS, Broker};
@@ -7,7 +7,7 @@ use crate::data::noise::wobble;
 use crate::data::openmetrics::{Counter, OpenMetrics};
 use crate::data::time::sep;
 
-/// Processors of one node.
+/// Per node.
 const CORES: f64 = 32.0;
 /// The node that the batch workload shares with brokers A and B.
 const SHARED_NODE: &str = "kafka-node-1";
@@ -56,7 +56,7 @@ pub fn write(text: &mut OpenMetrics) {
     }
 }
 
-/// Processors that a broker uses: a blocked one uses fewer, its handlers are parked.
+/// CPU cores in use. A blocked broker uses fewer, because its handlers are parked.
 fn broker_cores(broker: &Broker, at: i64) -> f64 {
     let usual = match grip(broker, at) {
         Grip::Blocked => 2.4,
@@ -67,7 +67,7 @@ fn broker_cores(broker: &Broker, at: i64) -> f64 {
     wobble(usual, 0.05, broker.key(90), at / 300)
 }
 
-/// Processors that the batch workload uses: bursts on two evenings, nothing unusual on 10 September.
+/// CPU cores used by the batch workload: bursts on two evenings, normal on 10 September.
 fn batch_cores(at: i64) -> f64 {
     let bursts = [(sep(8, 18, 25), sep(8, 20, 5)), (sep(9, 18, 55), sep(9, 21, 15))];
     let usual = if bursts.iter().any(|(from, to)| (*from..*to).contains(&at)) { 14.0 } else { 1.5 };

@@ -8,7 +8,8 @@ use crate::data::noise::noise;
 use crate::data::openmetrics::OpenMetrics;
 use crate::data::time::sep;
 
-/// The three listeners and the numbers of their eight processors each; the controllers' listener has 0 to 7.
+/// The three listeners and the numbers of their eight processors each; the controllers' listener
+/// has 0 to 7.
 const LISTENERS: [(&str, [&str; 8]); 3] = [
     ("replica", ["8", "9", "10", "11", "12", "13", "14", "15"]),
     ("internal", ["16", "17", "18", "19", "20", "21", "22", "23"]),
@@ -45,7 +46,8 @@ pub fn write(text: &mut OpenMetrics) {
         each_up(text, &schedule::main_coarse(), |text, broker, at| {
             for (processor, number) in LISTENERS.iter().flat_map(|(_, processors)| processors).zip(0..).skip(16) {
                 let busy = 0.05 + 0.01 * noise(broker.key(40 + number), at / 300);
-                // A blocked thread neither works nor waits for sockets: the two do not add up to one.
+                // A blocked thread neither works nor waits for sockets: the two do not add up to
+                // one.
                 let waits = match grip(broker, at) {
                     Grip::Blocked => 0.1 - busy,
                     Grip::Signature => 0.15,

@@ -1,4 +1,5 @@
-//! The request metrics of each broker: local time as a histogram, every stage as percentiles, requests, errors, messages.
+//! The request metrics of each broker: local time as a histogram, every stage as percentiles,
+//! requests, errors, messages.
 
 use super::brokers::each_up;
 use super::schedule;
@@ -24,7 +25,7 @@ const BOUNDS: [(f64, &str); 10] = [
     (250.0, "250.0"),
     (f64::INFINITY, "+Inf"),
 ];
-/// The percentiles, each with what the 99th is divided by to make it.
+/// Quantile labels and the divisors that derive them from the p99.
 const QUANTILES: [(&str, f64); 4] = [("0.5", 6.0), ("0.75", 3.0), ("0.95", 1.4), ("0.99", 1.0)];
 /// Share of one bucket in all follower fetches: the bucket that holds the 75th percentile.
 const MIDDLE_SHARE: f64 = 0.2;
@@ -37,7 +38,7 @@ pub fn write(text: &mut OpenMetrics) {
     write_requests(text);
 }
 
-/// One counter for each broker of the cluster, on a start value of its own.
+/// One counter per broker, each with a different initial value.
 fn counters(family: u64) -> [Counter; 10] {
     BROKERS.each_ref().map(|broker| Counter::starting_at(4.0e9 * noise(broker.key(family), 0)))
 }
@@ -61,7 +62,8 @@ fn write_local_time(text: &mut OpenMetrics) {
     }
 }
 
-/// Gives the share of requests that take at most `bound_ms`, so that the usual interpolation finds `p75_ms` at 0.75.
+/// Gives the share of requests that take at most `bound_ms`, so that the usual interpolation finds
+/// `p75_ms` at 0.75.
 fn share_below(bound_ms: f64, p75_ms: f64) -> f64 {
     let high = BOUNDS.iter().map(|(bound, _)| *bound).find(|bound| p75_ms <= *bound).unwrap_or(f64::INFINITY);
     let low = BOUNDS.iter().map(|(bound, _)| *bound).filter(|bound| *bound < high).fold(0.0, f64::max);
@@ -73,7 +75,7 @@ fn write_stages(text: &mut OpenMetrics) {
     for request in ["Produce", "FetchConsumer", "FetchFollower"] {
         for (stage, stage_index) in ["local", "requestqueue", "remote", "responsequeue", "responsesend", "total"].into_iter().zip(0..) {
             let name = format!("kafka_network_requestmetrics_{stage}timems");
-            // The two that carry the story are scraped more often and on the other days too.
+            // The two key metrics of the incident are scraped more often and on more days.
             let carries = matches!((request, stage), ("Produce", "total") | ("FetchFollower", "local"));
             for (quantile, divisor) in QUANTILES {
                 let mut scrapes =
@@ -100,7 +102,8 @@ fn stage_p99_ms(request: &str, stage: &str, broker: &Broker, at: i64) -> f64 {
     let produce_ms = produce_p99_ms(broker, at);
     let held = grip(broker, at) != Grip::Clean;
     let local_ms = 3.0 * follower_local_p75_ms(broker, at);
-    // Handlers that wait for the lock leave requests in the queue; without a convoy the wait for followers dominates.
+    // Handlers that wait for the lock leave requests in the queue; without a convoy the wait for
+    // followers dominates.
     let queue_ms = produce_ms * if held { 0.58 } else { 0.02 };
     // A fetch that finds nothing new waits for up to 500 ms by design.
     let fetch_wait_ms = 500.0;
@@ -116,7 +119,7 @@ fn stage_p99_ms(request: &str, stage: &str, broker: &Broker, at: i64) -> f64 {
     }
 }
 
-/// Splits the cluster's produce requests per second over its brokers by what each leads: whole numbers that add up.
+/// Distributes the produce rate in proportion to leader counts, as integers that sum to the total.
 fn produce_shares(at: i64) -> [f64; 10] {
     let leads = BROKERS.each_ref().map(|broker| if broker.is_up(at) { f64::from(broker.leads.under(Layout::at(at))) } else { 0.0 });
     let (total, all_leads) = (produce_per_sec(at), leads.iter().sum::<f64>());
@@ -173,7 +176,8 @@ mod tests {
     use super::*;
     use crate::data::time::sep;
 
-    /// The interpolation that Prometheus documents for classic histograms, written independently of [`share_below`].
+    /// The interpolation that Prometheus documents for classic histograms, written independently of
+    /// [`share_below`].
     fn quantile_of(shares: &[(f64, f64)], quantile: f64) -> f64 {
         let upper = shares.iter().position(|(_, share)| *share >= quantile).expect("the last share is 1");
         let (low, below) = if upper == 0 { (0.0, 0.0) } else { shares[upper - 1] };

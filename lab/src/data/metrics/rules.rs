@@ -1,4 +1,4 @@
-//! Recorded rules: a few series of the whole cluster that reach over all ten days.
+//! Recording rules: cluster-wide series that cover all ten days.
 
 use super::schedule;
 use crate::data::cluster::BROKERS;
@@ -48,7 +48,8 @@ fn highest(at: i64, figure: impl Fn(&crate::data::cluster::Broker) -> f64) -> f6
     BROKERS.iter().filter(|broker| broker.is_up(at)).map(figure).fold(0.0, f64::max)
 }
 
-/// From the onset to 2 h on the first night, then to `peak` when the hot topic is moved, then back to nothing within a day.
+/// Lag rises to 2 h by the first night and to `peak` when the hot topic is moved, then drains
+/// within a day.
 fn lag_secs(at: i64, peak: f64) -> f64 {
     let first_night = sep(3, 0, 0);
     let part = |from: i64, to: i64| (at - from) as f64 / (to - from) as f64;

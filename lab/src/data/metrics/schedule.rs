@@ -1,11 +1,11 @@
-//! When what is scraped: finely around the experiment, coarsely over the ten days.
+//! Scrape schedules: frequent around the experiment, sparse over the ten days.
 
 use crate::data::drills;
 use crate::data::time::{Scrapes, sep};
 
-/// First sample of all.
+/// Time of the incident's first sample.
 pub const FIRST: i64 = sep(2, 0, 0);
-/// Last sample of all.
+/// Time of the last sample.
 pub const LAST: i64 = sep(11, 12, 0);
 
 /// The whole span, every five minutes.
@@ -13,7 +13,7 @@ pub fn days() -> Scrapes {
     Scrapes::default().and(FIRST, LAST, 300)
 }
 
-/// First sample of the day of the experiment that is scraped finely.
+/// Start of the frequently scraped period on the day of the experiment.
 pub const MAIN_START: i64 = sep(10, 12, 30);
 /// Last sample of that span.
 pub const MAIN_END: i64 = sep(10, 18, 0);
@@ -38,7 +38,7 @@ pub fn main_coarse() -> Scrapes {
     Scrapes::default().and(MAIN_START, MAIN_END, 300).and(sep(10, 17, 35), sep(10, 17, 55), 60)
 }
 
-/// Half an hour of the convoy, and the same half hour of the day on which it had not begun yet, every minute.
+/// Half an hour of the convoy and the same time of day before the onset, every minute.
 pub fn compared() -> Scrapes {
     Scrapes::default().and(sep(2, 13, 30), sep(2, 14, 0), 60).and(sep(10, 13, 30), sep(10, 14, 0), 60)
 }
@@ -48,7 +48,8 @@ pub fn drills() -> Scrapes {
     Scrapes::default().and(drills::START, drills::END, 120)
 }
 
-/// The onset, the move of the hot topic, the two evenings, the landings, the new producer: every five minutes.
+/// Every five minutes around the onset, the hot topic's move, the two evening episodes, the aborted
+/// rebalances and the producer deployment.
 pub fn episodes() -> Scrapes {
     Scrapes::default()
         .and(sep(2, 17, 0), sep(2, 19, 0), 300)
