@@ -29,7 +29,7 @@ pub enum LabError {
         output: String,
     },
     /// A server exited before it was ready.
-    #[error("{server} ended ({status}) before it was ready. The end of {}:\n{output}", log.display())]
+    #[error("{server} exited ({status}) before it was ready. The end of {}:\n{output}", log.display())]
     Ended {
         server: &'static str,
         status: String,
@@ -38,7 +38,7 @@ pub enum LabError {
         output: String,
     },
     /// Another lab uses the same folder.
-    #[error("{server} runs on this folder already, it holds {}; end the other lab or choose another folder", log.display())]
+    #[error("{server} is already running in this folder and has locked {}; stop the other lab or choose another folder", log.display())]
     InUse {
         server: &'static str,
         /// Its log file, which is locked.

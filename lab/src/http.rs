@@ -8,17 +8,17 @@ use ureq::http::Response;
 use crate::error::LabError;
 
 /// Generous, because bulk loads are slow on a busy machine.
-const LIMIT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// How much of an unexpected response an error includes.
-const SHOWN: usize = 500;
+const MAX_ERROR_CHARS: usize = 500;
 
 /// Creates a client that ignores proxy environment variables.
 pub fn client() -> Agent {
-    Agent::new_with_config(Agent::config_builder().http_status_as_error(false).timeout_global(Some(LIMIT)).proxy(None).build())
+    Agent::new_with_config(Agent::config_builder().http_status_as_error(false).timeout_global(Some(TIMEOUT)).proxy(None).build())
 }
 
 /// Whether a GET of `url` returns 200.
-pub fn answers(client: &Agent, url: &str) -> bool {
+pub fn is_ready(client: &Agent, url: &str) -> bool {
     client.get(url).call().is_ok_and(|answer| answer.status() == 200)
 }
 
@@ -32,5 +32,5 @@ pub fn send(client: &Agent, method: &str, url: &str, body: &str, attempt: &'stat
     if answer.status().is_success() {
         return Ok(text);
     }
-    Err(failed(format!("{}: {}", answer.status(), text.chars().take(SHOWN).collect::<String>())))
+    Err(failed(format!("{}: {}", answer.status(), text.chars().take(MAX_ERROR_CHARS).collect::<String>())))
 }

@@ -23,9 +23,9 @@ use search::Search;
 /// Both running servers. Dropping it stops them.
 #[derive(Debug)]
 pub struct Lab {
-    /// Address of Prometheus, such as `http://127.0.0.1:40123`.
+    /// URL of Prometheus, such as `http://127.0.0.1:40123`.
     pub prometheus_url: String,
-    /// Address of the search engine, such as `http://127.0.0.1:40124`.
+    /// URL of the search engine, such as `http://127.0.0.1:40124`.
     pub search_url: String,
     _prometheus: Prometheus,
     _search: Search,
@@ -48,7 +48,7 @@ impl Lab {
         Ok(Self { prometheus_url: prometheus.url.clone(), search_url: search.url.clone(), _prometheus: prometheus, _search: search })
     }
 
-    /// Gives the part of Inquest's configuration that names these servers as sources.
+    /// Returns the part of Inquest's configuration that names these servers as sources.
     pub fn config_toml(&self) -> String {
         let Self { prometheus_url, search_url, .. } = self;
         format!(

@@ -10,15 +10,15 @@ use std::time::{Duration, Instant};
 
 use crate::error::LabError;
 
-const POLL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How long a server may take to exit before it is killed.
-const GRACE: Duration = Duration::from_secs(10);
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(10);
 /// How much of a log an error shows, in bytes.
 const TAIL_BYTES: usize = 2_000;
 
 /// Runs a program until stdin closes. The OS closes that pipe however this process exits, so even a
 /// killed test leaves no server behind.
-const TIED: &str = r#"exec 3<&0; (cat <&3 >/dev/null; kill $$) & exec "$@" </dev/null 3<&-"#;
+const WATCHDOG_SCRIPT: &str = r#"exec 3<&0; (cat <&3 >/dev/null; kill $$) & exec "$@" </dev/null 3<&-"#;
 
 /// A server's log file, locked while the server has it open.
 ///
@@ -38,8 +38,8 @@ impl Log {
         let started = Instant::now();
         while let Err(refused) = file.try_lock() {
             match refused {
-                TryLockError::WouldBlock if started.elapsed() > GRACE => return Err(LabError::InUse { server, log: path }),
-                TryLockError::WouldBlock => thread::sleep(POLL),
+                TryLockError::WouldBlock if started.elapsed() > SHUTDOWN_GRACE => return Err(LabError::InUse { server, log: path }),
+                TryLockError::WouldBlock => thread::sleep(POLL_INTERVAL),
                 TryLockError::Error(source) => return Err(failed(source, &path)),
             }
         }
@@ -60,10 +60,10 @@ impl Server {
     /// Starts `command` with its output in `log`.
     pub fn start(name: &'static str, command: &Command, log: Log) -> Result<Self, LabError> {
         let errors = log.file.try_clone().map_err(|source| LabError::File { attempt: "open", path: log.path.clone(), source })?;
-        let mut tied = Command::new("sh");
-        tied.args(["-c", TIED, "lab"]).arg(command.get_program()).args(command.get_args());
-        tied.stdin(Stdio::piped()).stdout(log.file).stderr(errors);
-        let child = tied.spawn().map_err(|source| LabError::Program { program: "sh", hint: "install a POSIX shell", source })?;
+        let mut watchdog = Command::new("sh");
+        watchdog.args(["-c", WATCHDOG_SCRIPT, "lab"]).arg(command.get_program()).args(command.get_args());
+        watchdog.stdin(Stdio::piped()).stdout(log.file).stderr(errors);
+        let child = watchdog.spawn().map_err(|source| LabError::Program { program: "sh", hint: "install a POSIX shell", source })?;
         Ok(Self { name, child, log: log.path })
     }
 
@@ -82,7 +82,7 @@ impl Server {
             if started.elapsed() > limit {
                 return Err(LabError::NotReady { server: self.name, waited: limit, log: self.log.clone(), output: tail(&self.log) });
             }
-            thread::sleep(POLL);
+            thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }
@@ -94,13 +94,13 @@ impl Drop for Server {
         drop(self.child.stdin.take());
         let asked = Instant::now();
         while matches!(self.child.try_wait(), Ok(None)) {
-            if asked.elapsed() > GRACE {
+            if asked.elapsed() > SHUTDOWN_GRACE {
                 // An error means that the process has already exited.
                 let _ = self.child.kill();
                 let _ = self.child.wait();
                 return;
             }
-            thread::sleep(POLL);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 }
@@ -148,7 +148,7 @@ pub fn remove_file(path: &Path) -> Result<(), LabError> {
     std::fs::remove_file(path).map_err(|source| LabError::File { attempt: "remove", path: path.to_owned(), source })
 }
 
-pub fn holds(path: &Path, content: &str) -> bool {
+pub fn file_equals(path: &Path, content: &str) -> bool {
     std::fs::read_to_string(path).is_ok_and(|found| found == content)
 }
 
@@ -198,15 +198,15 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_ends_early_is_reported_with_its_last_words() {
+    fn an_early_exit_is_reported_with_the_log_tail() {
         let (_folder, log) = log();
         let mut server = Server::start("a server", &shell("echo the disk is full; exit 3"), log).expect("a shell");
-        let problem = server.wait_until(GRACE, || false).expect_err("it never gets ready").to_string();
+        let problem = server.wait_until(SHUTDOWN_GRACE, || false).expect_err("it never gets ready").to_string();
         assert!(problem.contains("exit status: 3") && problem.contains("the disk is full"), "{problem}");
     }
 
     #[test]
-    fn a_server_that_never_gets_ready_is_given_up() {
+    fn waiting_for_readiness_times_out() {
         let (_folder, log) = log();
         let mut server = Server::start("a server", &shell("exec sleep 600"), log).expect("a shell");
         let problem = server.wait_until(Duration::ZERO, || false).expect_err("it never gets ready");
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_program_is_named_with_the_way_to_get_it() {
+    fn a_missing_program_error_includes_an_install_hint() {
         let problem = run("a step", &mut Command::new("no-such-program"), "no-such-program", "install it").expect_err("it is missing");
         assert_eq!(problem.to_string(), "cannot run `no-such-program`; install it, then start the lab again");
     }

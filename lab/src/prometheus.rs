@@ -6,19 +6,19 @@ use std::time::Duration;
 
 use crate::data::metrics::openmetrics;
 use crate::error::LabError;
-use crate::process::{Log, Server, create_folder, free_port, holds, remove_file, remove_folder, run, write_file};
+use crate::process::{Log, Server, create_folder, file_equals, free_port, remove_file, remove_folder, run, write_file};
 use crate::{digest, http};
 
 const HINT: &str = "install it with `apt-get install prometheus`";
 /// Uses one large block, because promtool rereads the whole input for each block.
 const BLOCK: &str = "--max-block-duration=486h";
 /// How long the server may take to become ready.
-const LIMIT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A running server. Dropping it stops the process.
 #[derive(Debug)]
 pub struct Prometheus {
-    /// Its address, such as `http://127.0.0.1:40123`.
+    /// Base URL, such as `http://127.0.0.1:40123`.
     pub url: String,
     _server: Server,
 }
@@ -33,7 +33,7 @@ impl Prometheus {
     pub fn start(folder: &Path) -> Result<Self, LabError> {
         create_folder(folder)?;
         let log = Log::claim("Prometheus", folder.join("prometheus.log"))?;
-        let series = fill(folder)?;
+        let series = backfill(folder)?;
         let settings = folder.join("prometheus.yml");
         // No scrape targets: all data is backfilled.
         write_file(&settings, "global: {}\n")?;
@@ -46,24 +46,24 @@ impl Prometheus {
             .arg("--storage.tsdb.retention.time=100y")
             .arg(format!("--web.listen-address={address}"));
         // Check that the program exists; otherwise the shell's error would only appear in the log.
-        run("asking Prometheus for its version", Command::new("prometheus").arg("--version"), "prometheus", HINT)?;
+        run("checking the Prometheus version", Command::new("prometheus").arg("--version"), "prometheus", HINT)?;
         let mut server = Server::start("Prometheus", &command, log)?;
         let (url, client) = (format!("http://{address}"), http::client());
-        server.wait_until(LIMIT, || http::answers(&client, &format!("{url}/-/ready")))?;
+        server.wait_until(TIMEOUT, || http::is_ready(&client, &format!("{url}/-/ready")))?;
         Ok(Self { url, _server: server })
     }
 }
 
 /// Creates the TSDB blocks unless they are up to date, and returns their folder.
-fn fill(folder: &Path) -> Result<PathBuf, LabError> {
-    let (series, mark) = (folder.join("series"), folder.join("digest"));
+fn backfill(folder: &Path) -> Result<PathBuf, LabError> {
+    let (series, digest_file) = (folder.join("series"), folder.join("digest"));
     let text = openmetrics();
     let digest = digest([text.as_bytes()]);
-    if holds(&mark, &digest) && series.is_dir() {
+    if file_equals(&digest_file, &digest) && series.is_dir() {
         return Ok(series);
     }
     // The digest is cleared first and written last, so an interrupted load is repeated.
-    write_file(&mark, "")?;
+    write_file(&digest_file, "")?;
     remove_folder(&series)?;
     let source = folder.join("series.om");
     write_file(&source, &text)?;
@@ -71,6 +71,6 @@ fn fill(folder: &Path) -> Result<PathBuf, LabError> {
     command.args(["tsdb", "create-blocks-from", BLOCK, "openmetrics", "--quiet"]).arg(&source).arg(&series);
     run("loading the series with promtool", &mut command, "promtool", HINT)?;
     remove_file(&source)?;
-    write_file(&mark, &digest)?;
+    write_file(&digest_file, &digest)?;
     Ok(series)
 }

@@ -10,7 +10,7 @@ use ureq::Agent;
 
 use crate::data::logs;
 use crate::error::LabError;
-use crate::process::{Log, Server, create_file, create_folder, free_port, holds, remove_folder, run, write_file};
+use crate::process::{Log, Server, create_file, create_folder, file_equals, free_port, remove_folder, run, write_file};
 use crate::{digest, http};
 
 const SOURCES: [(&str, &str); 4] = [
@@ -23,14 +23,14 @@ const JDK_HINT: &str = "install a JDK 17 or newer, such as `apt-get install open
 const MAVEN_HINT: &str = "install it with `apt-get install maven`";
 /// How long the node may take to become ready: it starts in seconds on a quiet machine, in minutes
 /// on a busy one.
-const LIMIT: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 /// Lines sent in one request.
 const BULK_LINES: usize = 2_000;
 
 /// A running server. Dropping it stops the process.
 #[derive(Debug)]
 pub struct Search {
-    /// Its address, such as `http://127.0.0.1:40124`.
+    /// Base URL, such as `http://127.0.0.1:40124`.
     pub url: String,
     _server: Server,
 }
@@ -48,19 +48,19 @@ impl Search {
         let program = compile()?;
         create_folder(folder)?;
         let log = Log::claim("the search engine", folder.join("search.log"))?;
-        let (node, mark) = (folder.join("node"), folder.join("digest"));
-        let bulks = bulks();
+        let (node, digest_file) = (folder.join("node"), folder.join("digest"));
+        let bulks = build_bulk_bodies();
         let digest = digest(bulks.iter().map(String::as_bytes));
-        let loaded = holds(&mark, &digest) && node.is_dir();
+        let loaded = file_equals(&digest_file, &digest) && node.is_dir();
         if !loaded {
             // The digest is cleared first and written last, so an interrupted load is repeated.
-            write_file(&mark, "")?;
+            write_file(&digest_file, "")?;
             remove_folder(&node)?;
         }
         create_folder(&node)?;
 
         // Check that the program exists; otherwise the shell's error would only appear in the log.
-        run("asking Java for its version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
+        run("checking the Java version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
         let port = free_port()?;
         let mut command = Command::new("java");
         command.args(["-Xms256m", "-Xmx512m", "-cp"]).arg(format!("{0}/classes:{0}/jars/*", program.display()));
@@ -68,10 +68,10 @@ impl Search {
         let mut server = Server::start("the search engine", &command, log)?;
         let (url, client) = (format!("http://127.0.0.1:{port}"), http::client());
         let health = format!("{url}/_cluster/health?wait_for_status=yellow&timeout=1s");
-        server.wait_until(LIMIT, || http::answers(&client, &health))?;
+        server.wait_until(TIMEOUT, || http::is_ready(&client, &health))?;
         if !loaded {
             load(&client, &url, &bulks)?;
-            write_file(&mark, &digest)?;
+            write_file(&digest_file, &digest)?;
         }
         Ok(Self { url, _server: server })
     }
@@ -86,11 +86,11 @@ fn compile() -> Result<PathBuf, LabError> {
     // Prevents concurrent downloads. Closing the file releases the lock.
     lock.lock().map_err(|source| LabError::File { attempt: "lock", path: lock_path, source })?;
     let digest = digest(SOURCES.iter().map(|(_, text)| text.as_bytes()));
-    let (program, mark) = (cache.join("search"), cache.join("search-digest"));
-    if holds(&mark, &digest) && program.is_dir() {
+    let (program, digest_file) = (cache.join("search"), cache.join("search-digest"));
+    if file_equals(&digest_file, &digest) && program.is_dir() {
         return Ok(program);
     }
-    write_file(&mark, "")?;
+    write_file(&digest_file, "")?;
     remove_folder(&program)?;
     let sources = program.join("sources");
     create_folder(&sources)?;
@@ -104,19 +104,19 @@ fn compile() -> Result<PathBuf, LabError> {
     let mut javac = Command::new("javac");
     javac.arg("-d").arg(program.join("classes")).arg("-cp").arg(format!("{}/jars/*", program.display()));
     javac.args(SOURCES.iter().map(|(name, _)| sources.join(name)).filter(|path| path.extension().is_some_and(|end| end == "java")));
-    run("compiling the search engine's starter", &mut javac, "javac", JDK_HINT)?;
-    write_file(&mark, &digest)?;
+    run("compiling the search engine's launcher", &mut javac, "javac", JDK_HINT)?;
+    write_file(&digest_file, &digest)?;
     Ok(program)
 }
 
-#[expect(clippy::disallowed_methods, reason = "the one place of the lab that reads the environment: where the user's cache is")]
+#[expect(clippy::disallowed_methods, reason = "the cache location is the lab's only environment setting")]
 fn cache_folder() -> Result<PathBuf, LabError> {
     let named = std::env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
     named.or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache"))).ok_or(LabError::NoCache)
 }
 
 /// Builds the bulk request bodies. Document IDs are sequential within each index.
-fn bulks() -> Vec<String> {
+fn build_bulk_bodies() -> Vec<String> {
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
     let numbered = logs::lines().into_iter().map(|line| {
         let number = numbers.entry(line.index.clone()).and_modify(|number| *number += 1).or_insert(1);
@@ -137,7 +137,7 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
         let bulk_url = format!("{url}/_bulk");
         let answer = http::send(client, "POST", &bulk_url, bulk, "load log lines")?;
         // A bulk request returns success even if individual documents are rejected.
-        if let Some(reason) = first_refusal(&answer) {
+        if let Some(reason) = first_bulk_error(&answer) {
             return Err(LabError::Request { attempt: "load log lines", url: bulk_url, answer: reason });
         }
     }
@@ -147,9 +147,9 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
 }
 
 /// Returns the first document error in a bulk response.
-fn first_refusal(answer: &str) -> Option<String> {
+fn first_bulk_error(answer: &str) -> Option<String> {
     let answer: Value =
         serde_json::from_str(answer).unwrap_or_else(|problem| json!({"items": [{"index": {"error": problem.to_string()}}]}));
     let items = answer.get("items").and_then(Value::as_array)?;
-    items.iter().find_map(|item| item.pointer("/index/error")).map(|error| format!("a line was refused: {error}"))
+    items.iter().find_map(|item| item.pointer("/index/error")).map(|error| format!("a log line was rejected: {error}"))
 }

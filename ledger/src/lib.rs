@@ -7,6 +7,7 @@
 pub mod actor;
 pub mod apply;
 pub mod command;
+mod compat;
 pub mod decide;
 pub mod docs;
 pub mod event;

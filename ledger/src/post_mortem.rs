@@ -13,24 +13,27 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 mod brief;
+mod closing;
 mod customer;
+mod diff;
+mod format;
 mod html;
-mod later;
 mod lint;
 mod markdown;
 mod profile;
 mod sections;
-mod since;
 mod timeline;
-mod words;
 
 pub use brief::{PassDraft, brief, pass_draft};
+pub use diff::{Difference, diff};
 pub use html::html;
 pub use lint::{Lint, Place, lint};
 pub use markdown::{chart_file, markdown};
 pub use profile::for_profile;
 pub use sections::heading;
-pub use since::{Difference, since};
+
+#[doc(hidden)]
+pub use crate::compat::post_mortem::*;
 
 /// A post-mortem or a handover brief.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,7 +54,7 @@ pub struct Document {
 
 impl Document {
     /// The IDs to flag as retracted in `section`.
-    fn fallen_in(&self, section: &Section) -> &[AnyId] {
+    fn retracted_in(&self, section: &Section) -> &[AnyId] {
         if section.anchor == RETRACTIONS { &[] } else { &self.fallen }
     }
 }
@@ -111,7 +114,7 @@ pub type Charts = BTreeMap<AnyId, Arc<str>>;
 
 /// Inputs to an export other than the document.
 #[derive(Clone, Copy)]
-pub struct Imprint<'a> {
+pub struct ExportOptions<'a> {
     /// Name printed in the appendix.
     pub exporter: &'a str,
     /// Open points for the appendix.
@@ -146,13 +149,13 @@ pub fn charts_of(document: &Document) -> Vec<AnyId> {
 fn status_facts(state: &State) -> Option<Vec<(String, String)>> {
     let incident = state.incident.as_ref()?;
     let since = state_since(state)?.day_time();
-    let course = match (&incident.closed, incident.state) {
+    let status = match (&incident.closed, incident.state) {
         (Some((stamp, _)), _) => format!("closed {} UTC", stamp.at.day_time()),
         (None, IncidentState::Investigating) => "investigating".to_owned(),
         (None, IncidentState::Mitigated) => format!("mitigated, {since} UTC"),
         (None, IncidentState::Resolved) => format!("resolved, {since} UTC"),
     };
-    let mut facts = vec![("Severity".to_owned(), incident.severity.to_string()), ("State".to_owned(), course)];
+    let mut facts = vec![("Severity".to_owned(), incident.severity.to_string()), ("State".to_owned(), status)];
     facts.extend(incident.onset.map(|onset| ("Onset".to_owned(), format!("{} UTC", onset.day_time()))));
     facts.push(("Investigated since".to_owned(), format!("{} UTC", incident.opened.at.day_time())));
     Some(facts)
@@ -163,8 +166,8 @@ pub fn post_mortem(state: &State) -> Option<Document> {
     let incident = state.incident.as_ref()?;
     let mut facts = status_facts(state)?;
     facts.extend(incident.labels.iter().map(|(name, value)| (name.clone(), value.clone())));
-    let sections = sections::all(state);
-    let fallen = fallen_of(state, &sections);
+    let sections = sections::build_all(state);
+    let fallen = find_retracted(state, &sections);
     Some(Document { title: incident.title.clone(), facts, lint: lint(state), sections, fallen, seq: state.seq })
 }
 
@@ -173,7 +176,7 @@ pub fn ids_of(document: &Document) -> Vec<AnyId> {
     ids_in(&document.sections)
 }
 
-fn fallen_of(state: &State, sections: &[Section]) -> Vec<AnyId> {
+fn find_retracted(state: &State, sections: &[Section]) -> Vec<AnyId> {
     ids_in(sections).into_iter().filter(|id| state.fallen.contains_key(id)).collect()
 }
 
@@ -192,7 +195,7 @@ fn ids_in(sections: &[Section]) -> Vec<AnyId> {
     ids
 }
 
-fn end_words(how: QuestionEnd) -> &'static str {
+fn question_end_label(how: QuestionEnd) -> &'static str {
     match how {
         QuestionEnd::Answered => "answered",
         QuestionEnd::Unproven => "looked, unproven",
@@ -200,6 +203,6 @@ fn end_words(how: QuestionEnd) -> &'static str {
     }
 }
 
-fn ids_text(ids: &[EvidenceId]) -> String {
+fn join_ids(ids: &[EvidenceId]) -> String {
     ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
 }

@@ -7,7 +7,7 @@ mod draw;
 mod lane;
 mod layout;
 
-pub use draw::{LEGEND, Links, lanes_within, svg};
+pub use draw::{LEGEND, Links, lane_width, svg};
 pub use layout::{Lane, Layout, Mark, Tick, layout};
 
 use crate::actor::Names;
@@ -15,8 +15,11 @@ use crate::event::{MomentKind, Occurred, Precision};
 use crate::id::AnyId;
 use crate::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
-use lane::{Known, lane_of, stream_of};
+use lane::{LaneInput, lane_of, stream_of};
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::timeline::*;
 
 /// Horizontal strips of a lane, from top to bottom. Marks in different bands never overlap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +47,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    pub fn word(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Moment => "moment",
             Self::Change => "change",
@@ -92,7 +95,7 @@ pub enum Lanes {
 /// An item's position in its correction history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Said {
+pub enum Revision {
     /// Never corrected.
     Once,
     /// A superseded version. Appears only on [`Axis::Recorded`].
@@ -120,7 +123,7 @@ pub struct Item {
     /// Whether it was retracted.
     pub fallen: bool,
     /// Whether this version is a correction or was superseded by one.
-    pub said: Said,
+    pub said: Revision,
 }
 
 impl Item {
@@ -136,7 +139,7 @@ impl Item {
 /// Collects all items, sorted along `axis`. [`Axis::Recorded`] includes every version of a
 /// corrected entry.
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
-    let lane = |of: &Known<'_>| lane_of(state, names, lanes, of);
+    let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
     let fallen = |id: AnyId| state.fallen.contains_key(&id);
     let mut items = Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.moments.values() {
@@ -145,7 +148,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             MomentKind::Change => Kind::Change,
             MomentKind::Alert => Kind::Alert,
         };
-        let item = |stamp: &Stamp, occurred: Occurred, text: &str, said: Said| Item {
+        let item = |stamp: &Stamp, occurred: Occurred, text: &str, said: Revision| Item {
             id: moment.id.into(),
             at: occurred.at,
             until: if occurred.open { Some(state.at.max(occurred.at)) } else { occurred.until },
@@ -153,17 +156,24 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             precision: occurred.precision,
             recorded: stamp.at,
             kind,
-            lane: lane(&Known { kind, by: &stamp.by, text, who: &moment.told.who, stream: moment.stream.as_ref(), cites: &moment.cites }),
+            lane: lane(&LaneInput {
+                kind,
+                by: &stamp.by,
+                text,
+                author: &moment.told.who,
+                stream: moment.stream.as_ref(),
+                cites: &moment.cites,
+            }),
             text: text.to_owned(),
             fallen: fallen(moment.id.into()),
             said,
         };
         if axis == Axis::Recorded {
-            items.extend(moment.earlier.iter().map(|(stamp, occurred, text)| item(stamp, *occurred, text, Said::Before)));
+            items.extend(moment.earlier.iter().map(|(stamp, occurred, text)| item(stamp, *occurred, text, Revision::Before)));
         }
         items.push(match &moment.corrected {
-            Some(corrected) => item(corrected, moment.occurred, &moment.text, Said::Anew),
-            None => item(&moment.recorded, moment.occurred, &moment.text, Said::Once),
+            Some(corrected) => item(corrected, moment.occurred, &moment.text, Revision::Anew),
+            None => item(&moment.recorded, moment.occurred, &moment.text, Revision::Once),
         });
     }
     let actions = state.actions.values().filter_map(|action| {
@@ -177,20 +187,20 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             precision: Precision::Second,
             recorded: corrected.unwrap_or(&done.recorded).at,
             kind: Kind::Action,
-            lane: lane(&Known {
+            lane: lane(&LaneInput {
                 kind: Kind::Action,
                 by: &done.recorded.by,
                 text: &action.text,
-                who: "",
+                author: "",
                 stream: None,
                 cites: &action.cites,
             }),
             text: action.text.clone(),
             fallen: fallen(action.id.into()),
-            said: corrected.map_or(Said::Once, |_| Said::Anew),
+            said: corrected.map_or(Revision::Once, |_| Revision::Anew),
         })
     });
-    let known_to = |retraction: &Retraction| {
+    let retraction_stream = |retraction: &Retraction| {
         let killed_by = retraction.killed_by.iter().map(|id| AnyId::from(*id));
         std::iter::once(retraction.claim).chain(killed_by).find_map(|id| stream_of(state, id))
     };
@@ -202,17 +212,17 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
         precision: Precision::Second,
         recorded: retraction.stamp.at,
         kind: Kind::Retraction,
-        lane: lane(&Known {
+        lane: lane(&LaneInput {
             kind: Kind::Retraction,
             by: &retraction.stamp.by,
             text: &retraction.why,
-            who: "",
-            stream: known_to(retraction),
+            author: "",
+            stream: retraction_stream(retraction),
             cites: &[],
         }),
         text: format!("{} withdrawn, because: {}", retraction.claim, retraction.why),
         fallen: false,
-        said: Said::Once,
+        said: Revision::Once,
     });
     items.extend(actions);
     items.extend(retractions);
@@ -221,7 +231,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
 }
 
 /// The window that covers all items, plus a margin; `None` if there are no items.
-pub fn whole<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Option<Window> {
+pub fn extent<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Option<Window> {
     let spans = items.into_iter().map(|item| item.on(axis));
     let (start, end) = spans.reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))?;
     let margin = ((end.0 - start.0) / 50).max(60_000_000);
@@ -231,8 +241,8 @@ pub fn whole<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Optio
 /// Finds intervals longer than `longer_secs` in which no unretracted item starts or ends. A span
 /// that merely continues does not fill a gap.
 pub fn gaps(items: &[Item], window: Window, longer_secs: i64) -> Vec<Window> {
-    let standing = items.iter().filter(|item| !item.fallen);
-    let mut times: Vec<Micros> = standing.flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)]).flatten().collect();
+    let active = items.iter().filter(|item| !item.fallen);
+    let mut times: Vec<Micros> = active.flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)]).flatten().collect();
     times.retain(|at| window.start < *at && *at < window.end);
     times.extend([window.start, window.end]);
     times.sort_unstable();

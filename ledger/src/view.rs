@@ -8,13 +8,14 @@ pub mod action;
 pub mod changes;
 pub mod chat;
 pub mod chip;
+pub(crate) mod context;
 pub mod contradiction;
 pub mod evidence;
 pub mod finding;
 pub mod follow_up;
 pub mod header;
 pub mod hypothesis;
-pub(crate) mod look;
+pub mod item;
 pub mod matrix;
 pub mod moment;
 pub mod note;
@@ -26,7 +27,9 @@ pub mod question;
 pub mod room;
 pub mod row;
 pub mod stream;
-pub mod thing;
 pub mod timeline;
 
-pub use look::shown;
+pub use context::describe_result;
+
+#[doc(hidden)]
+pub use crate::compat::view::*;

@@ -209,7 +209,7 @@ test("what changed since then is a list, and so is what changed between two time
   const { context, page, complaints } = await open("demo-coordinator", `${room}?at=${fall.before}`);
   await page.getByText("What changed", { exact: true }).click();
   const rows = page.locator(".changed > li");
-  await rows.filter({ hasText: fall.id }).filter({ hasText: "fell" }).first().waitFor();
+  await rows.filter({ hasText: fall.id }).filter({ hasText: "retracted" }).first().waitFor();
   const all = await rows.count();
   await page.getByLabel("To, UTC").first().fill(fall.at);
   await page.getByLabel("To, UTC").first().press("Enter");

@@ -11,7 +11,7 @@ const path = "/i/lock-convoy/post-mortem";
 test("the page tells the incident and what is open in it, and bars nobody", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
   await page.getByText("7 claims were withdrawn; the median time to retraction is 40 min.").waitFor();
-  for (const heading of ["Impact", "What was predicted", "Actions and their effects", "Timeline", "Evidence"]) {
+  for (const heading of ["Impact", "Predictions", "Actions and their effects", "Timeline", "Evidence"]) {
     await page.getByRole("heading", { name: heading, exact: true }).waitFor();
   }
   await page.locator(".pm-lint li").filter({ has: page.getByRole("link", { name: "X-2" }), hasText: "is not explained" }).waitFor();

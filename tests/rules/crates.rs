@@ -1,6 +1,6 @@
 //! Dependency rules for each crate.
 
-use crate::{none, root};
+use crate::{assert_no_violations, root};
 use std::collections::BTreeSet;
 use std::process::Command;
 
@@ -15,15 +15,15 @@ fn tree(arguments: &[&str]) -> BTreeSet<String> {
 }
 
 #[test]
-fn evidence_and_ledger_have_no_way_to_the_outside() {
+fn evidence_and_ledger_have_no_io_dependencies() {
     // Crates that do I/O, read clocks or make randomness.
-    let outside =
+    let impure =
         ["tokio", "mio", "socket2", "reqwest", "hyper", "sqlx-core", "axum", "rand", "getrandom", "uuid", "js-sys", "web-sys", "leptos"];
     for (crate_name, features) in [("evidence", "--all-features"), ("evidence", "--no-default-features"), ("ledger", "--all-features")] {
         let found = tree(&["--package", crate_name, features]);
-        none(
+        assert_no_violations(
             &format!("{crate_name} must stay pure"),
-            outside.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
+            impure.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
         );
     }
     // The PromQL parser enables chrono's clock, whose use clippy forbids. The browser build must
@@ -34,10 +34,10 @@ fn evidence_and_ledger_have_no_way_to_the_outside() {
 #[test]
 fn dependencies_point_down() {
     let order = ["evidence", "ledger", "app", "server"];
-    for (place, crate_name) in order.iter().enumerate() {
+    for (index, crate_name) in order.iter().enumerate() {
         let found = tree(&["--package", crate_name]);
-        let above = order.iter().skip(place + 1).filter(|name| found.contains(**name));
-        none(&format!("{crate_name} must not know what stands on it"), above.map(|name| (*name).to_owned()).collect());
+        let above = order.iter().skip(index + 1).filter(|name| found.contains(**name));
+        assert_no_violations(&format!("{crate_name} must not depend on a higher layer"), above.map(|name| (*name).to_owned()).collect());
     }
 }
 
@@ -47,5 +47,8 @@ fn the_browser_gets_no_heavy_crate() {
     // Leptos depends on `regex` and `url`, but unused code is stripped, and the browser tests limit
     // the module's size.
     let heavy = ["promql-parser", "charming", "tokio", "reqwest", "sqlx", "axum", "zstd"];
-    none("the browser's code must stay small", heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect());
+    assert_no_violations(
+        "the browser's code must stay small",
+        heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
+    );
 }

@@ -1,25 +1,25 @@
 //! Every file mentioned in the documentation must exist.
 
-use crate::{none, root, text, tracked};
+use crate::{assert_no_violations, read_text, root, tracked_files};
 use std::path::Path;
 
 #[test]
-fn what_documents_name_exists() {
-    let mut wrong = Vec::new();
-    let documents = tracked().into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "md"));
+fn files_mentioned_in_documentation_exist() {
+    let mut violations = Vec::new();
+    let documents = tracked_files().into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "md"));
     // The notes on sample responses contain request paths and placeholders.
     for path in documents.filter(|path| !path.starts_with("tests/samples")) {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
-        for (number, line) in text(&path).lines().enumerate() {
+        for (number, line) in read_text(&path).lines().enumerate() {
             for named in line.split('`').skip(1).step_by(2).filter(|named| looks_like_a_file(named)) {
                 let file = named.split(':').next().unwrap_or(named);
                 if !root().join(file).exists() && !root().join(&folder).join(file).exists() {
-                    wrong.push(format!("{}:{}: {named}", path.display(), number + 1));
+                    violations.push(format!("{}:{}: {named}", path.display(), number + 1));
                 }
             }
         }
     }
-    none("documents that name what is not there", wrong);
+    assert_no_violations("references to missing files", violations);
 }
 
 /// Accepts relative paths with a folder, but not placeholders, URLs or commands.

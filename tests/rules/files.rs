@@ -1,28 +1,29 @@
 //! Which folders may contain SQL, colours and unescaped elements.
 
-use crate::{none, text, tracked};
+use crate::{assert_no_violations, read_text, tracked_files};
 
 #[test]
-fn sql_stands_in_the_store_only() {
-    let sources =
-        tracked().into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "rs") && !path.starts_with("tests"));
+fn sql_appears_only_in_the_store() {
+    let sources = tracked_files()
+        .into_iter()
+        .filter(|path| path.extension().is_some_and(|extension| extension == "rs") && !path.starts_with("tests"));
     let elsewhere = sources.filter(|path| !path.starts_with("server/src/store") && !path.starts_with("server/tests"));
-    none(
+    assert_no_violations(
         "SQL outside server/src/store",
-        elsewhere.filter(|path| text(path).contains("sqlx::")).map(|path| path.display().to_string()).collect(),
+        elsewhere.filter(|path| read_text(path).contains("sqlx::")).map(|path| path.display().to_string()).collect(),
     );
 }
 
 #[test]
-fn colours_stand_in_the_tokens_only() {
-    let sheets = tracked().into_iter().filter(|path| path.starts_with("style") && !path.ends_with("tokens.css"));
+fn colours_are_defined_only_in_tokens() {
+    let sheets = tracked_files().into_iter().filter(|path| path.starts_with("style") && !path.ends_with("tokens.css"));
     let hex = |line: &str| {
         line.split('#')
             .skip(1)
             .any(|rest| rest.len() >= 3 && rest.bytes().take(3).all(|byte| byte.is_ascii_hexdigit()) && line.contains(':'))
     };
-    let wrong = sheets.flat_map(|path| {
-        let lines = text(&path);
+    let violations = sheets.flat_map(|path| {
+        let lines = read_text(&path);
         let found: Vec<String> = lines
             .lines()
             .enumerate()
@@ -31,7 +32,7 @@ fn colours_stand_in_the_tokens_only() {
             .collect();
         found
     });
-    none("hex colours outside style/tokens.css", wrong.collect());
+    assert_no_violations("hex colours outside style/tokens.css", violations.collect());
 }
 
 /// Leptos does not escape the content of these elements.

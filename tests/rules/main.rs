@@ -2,7 +2,7 @@
 //!
 //! Each test checks one rule and lists the violations.
 
-#![expect(clippy::expect_used, reason = "a rule that cannot look fails its test")]
+#![expect(clippy::expect_used, reason = "tests report failures by panicking")]
 
 mod crates;
 mod docs;
@@ -19,23 +19,23 @@ fn root() -> PathBuf {
 }
 
 /// Every file that is or would be committed, relative to the root.
-fn tracked() -> Vec<PathBuf> {
+fn tracked_files() -> Vec<PathBuf> {
     let listed = Command::new("git")
         .args(["ls-files", "--cached", "--others", "--exclude-standard"])
         .current_dir(root())
         .output()
-        .expect("git is there");
+        .expect("git is installed");
     assert!(listed.status.success(), "git ls-files failed");
     let names = String::from_utf8(listed.stdout).expect("file names are UTF-8");
     names.lines().map(PathBuf::from).filter(|path| root().join(path).is_file()).collect()
 }
 
 /// Returns an empty string for a binary file.
-fn text(path: &Path) -> String {
+fn read_text(path: &Path) -> String {
     std::fs::read(root().join(path)).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
 }
 
 /// Fails with one violation per line.
-fn none(rule: &str, wrong: Vec<String>) {
-    assert!(wrong.is_empty(), "{rule}:\n{}", wrong.join("\n"));
+fn assert_no_violations(rule: &str, violations: Vec<String>) {
+    assert!(violations.is_empty(), "{rule}:\n{}", violations.join("\n"));
 }

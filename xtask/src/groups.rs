@@ -81,7 +81,7 @@ impl Group {
             Self::Fmt => cargo(&["fmt", "--all", "--check"], "run `cargo fmt --all`"),
             Self::Js => step::run(Command::new("node").arg(workspace.web().join("check.mjs")), "fix the problems above"),
             Self::Clippy => {
-                let next = "fix what clippy names above; an exception is `#[expect(lint, reason = \"...\")]`";
+                let next = "fix the warnings above, or suppress one with `#[expect(lint, reason = \"...\")]`";
                 cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"], next)?;
                 let browser = ["clippy", "--package", "app", "--lib", "--no-default-features", "--features", "hydrate"];
                 let wasm = ["--target", "wasm32-unknown-unknown", "--", "-D", "warnings"];

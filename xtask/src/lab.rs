@@ -20,7 +20,7 @@ pub fn record(steps: &mut Steps) -> Result<(), Failure> {
     steps.run("record", || {
         step::run(
             workspace.cargo().args(["run", "--package", "server", "--example", "record_demo"]),
-            "what it says above names the query; correct it in demo/stories or demo/extras, then try again",
+            "the output above names the query; correct it in demo/stories or demo/extras, then try again",
         )
     })
 }

@@ -29,14 +29,14 @@ usage: cargo xtask COMMAND
                         ARGUMENTS go to `inquest demo`, for example: -- --listen 127.0.0.1:4000
   build                 set up and build one self-contained release binary
   test [GROUP ...]      set up the tests and run every group, or only those named
-       [--keep-going]   go on after a group that fails
+       [--keep-going]   continue after a group fails
                         groups: fmt js clippy doc pure site unit integration browser lab
   unit [NAME]           run the Rust tests whose name contains NAME
   site [--release]      rebuild only the web assets
   dist [BINARY]         pack a release build, or BINARY, as a tarball and a Debian package
   lab                   start a real Prometheus and a real search engine that hold the demo's data
-  lab record            ask both every query of the demo incident, and keep the answers in demo/recording
-  bench                 build the release binary and measure it beside its goals
+  lab record            run the demo's queries against the lab and save the responses in demo/recording
+  bench                 build the release binary and benchmark it against the goals
   check                 the quick groups only: fmt js clippy doc
 ";
 
@@ -49,7 +49,7 @@ fn main() -> ExitCode {
     let mut steps = Steps::start();
     let outcome = match (command.as_str(), rest) {
         ("run", []) => run(&mut steps, &[]),
-        ("run", [separator, passed_on @ ..]) if separator == "--" => run(&mut steps, passed_on),
+        ("run", [separator, demo_arguments @ ..]) if separator == "--" => run(&mut steps, demo_arguments),
         ("build", []) => build(&mut steps),
         ("test", options) => test(&mut steps, options),
         ("site", []) => rebuild_site(&mut steps, Profile::Development),
@@ -80,7 +80,7 @@ fn main() -> ExitCode {
 }
 
 /// Builds the development profile and execs `inquest demo`. Returns only on failure.
-fn run(steps: &mut Steps, passed_on: &[String]) -> Result<(), Failure> {
+fn run(steps: &mut Steps, demo_arguments: &[String]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
     site(steps, &workspace, Profile::Development)?;
@@ -90,16 +90,16 @@ fn run(steps: &mut Steps, passed_on: &[String]) -> Result<(), Failure> {
     let data = workspace.root.join("inquest-data").join("demo");
     let mut demo = Command::new(workspace.target.join("debug").join("inquest"));
     demo.arg("demo").arg("--data").arg(&data);
-    if !passed_on.iter().any(|argument| argument == "--listen" || argument.starts_with("--listen=")) {
+    if !demo_arguments.iter().any(|argument| argument == "--listen" || argument.starts_with("--listen=")) {
         demo.args(["--listen", "127.0.0.1:3000"]);
         println!("\nInquest with the demo incident: http://127.0.0.1:3000");
     }
     println!("Data: {}\nCtrl-C stops it.\n", data.display());
-    let reason = demo.args(passed_on).exec();
+    let reason = demo.args(demo_arguments).exec();
     Err(Failure::new(
-        format!("start {}", step::shown(&demo)),
+        format!("start {}", step::format_command(&demo)),
         reason,
-        "build it alone with `cargo build --package server` and look at what it says",
+        "build it alone with `cargo build --package server` and check the output",
     ))
 }
 
@@ -115,7 +115,7 @@ fn build(steps: &mut Steps) -> Result<(), Failure> {
 
     let binary = workspace.target.join("release").join("inquest");
     let size_bytes = std::fs::metadata(&binary)
-        .map_err(|reason| Failure::new(format!("look at {}", binary.display()), reason, "run `cargo xtask build` again"))?
+        .map_err(|reason| Failure::new(format!("read the size of {}", binary.display()), reason, "run `cargo xtask build` again"))?
         .len();
     println!(
         "\n{} ({:.1} MB), nothing else is needed to run it: {} serve --help",

@@ -56,11 +56,11 @@ pub fn ensure(steps: &mut Steps, needed: &[Program]) -> Result<(), Failure> {
             return Ok(());
         }
         if !may_install() {
-            return Err(refusal(&missing));
+            return Err(missing_error(&missing));
         }
         install(&missing)?;
         let still_missing = self::missing(needed);
-        if still_missing.is_empty() { Ok(()) } else { Err(refusal(&still_missing)) }
+        if still_missing.is_empty() { Ok(()) } else { Err(missing_error(&still_missing)) }
     })
 }
 
@@ -85,7 +85,7 @@ fn install(missing: &[Program]) -> Result<(), Failure> {
     step::run(&mut install, "install the packages by hand, then try again")
 }
 
-fn refusal(missing: &[Program]) -> Failure {
+fn missing_error(missing: &[Program]) -> Failure {
     let list: Vec<String> = missing.iter().map(|program| format!("{} ({})", program.name, program.purpose)).collect();
     let next = format!(
         "on Debian or Ubuntu: sudo apt-get install {}; elsewhere install them so that they are in the search path",
@@ -106,8 +106,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_names_each_program_and_each_package_once() {
-        let text = refusal(&[PROMETHEUS, PROMTOOL]).to_string();
+    fn the_error_lists_each_program_and_package_once() {
+        let text = missing_error(&[PROMETHEUS, PROMTOOL]).to_string();
         assert!(text.contains("prometheus (a real source of metrics), promtool (past data for Prometheus)"), "{text}");
         assert!(text.contains("apt-get install prometheus;"), "{text}");
     }

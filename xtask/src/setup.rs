@@ -9,7 +9,7 @@ use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
 const WASM_TARGET: &str = "wasm32-unknown-unknown";
-const OLDEST_NODE: u32 = 20;
+const MIN_NODE_VERSION: u32 = 20;
 
 /// Adds the wasm target, checks Node, and installs the npm packages, each only when it is missing
 /// or stale.
@@ -37,10 +37,12 @@ fn check_node() -> Result<(), Failure> {
     let next = "install Node.js 20 or newer with npm (https://nodejs.org), then try again";
     let version = step::read(Command::new("node").arg("--version"), next)?;
     match node_major(&version) {
-        Some(major) if major >= OLDEST_NODE => Ok(()),
-        _ => {
-            Err(Failure::new("use Node.js", format!("version {} is too old, {OLDEST_NODE} is the oldest that works", version.trim()), next))
-        }
+        Some(major) if major >= MIN_NODE_VERSION => Ok(()),
+        _ => Err(Failure::new(
+            "use Node.js",
+            format!("version {} is too old, {MIN_NODE_VERSION} is the oldest that works", version.trim()),
+            next,
+        )),
     }
 }
 

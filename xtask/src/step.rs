@@ -55,7 +55,7 @@ impl Steps {
         for (name, took) in &self.done {
             println!("{:>6.1} min  {name}", minutes(*took));
         }
-        println!("{:>6.1} min  together", minutes(self.started.elapsed()));
+        println!("{:>6.1} min  total", minutes(self.started.elapsed()));
     }
 }
 
@@ -65,25 +65,30 @@ fn minutes(duration: Duration) -> f64 {
 
 /// Runs `command` with its output shown; `next` says what to do when it fails.
 pub fn run(command: &mut Command, next: &str) -> Result<(), Failure> {
-    println!("   {}", shown(command));
-    let status =
-        command.stdin(Stdio::null()).status().map_err(|reason| Failure::new(format!("start `{}`", shown(command)), reason, next))?;
-    if status.success() { Ok(()) } else { Err(Failure::new(format!("finish `{}`", shown(command)), status, next)) }
+    println!("   {}", format_command(command));
+    let status = command
+        .stdin(Stdio::null())
+        .status()
+        .map_err(|reason| Failure::new(format!("start `{}`", format_command(command)), reason, next))?;
+    if status.success() { Ok(()) } else { Err(Failure::new(format!("finish `{}`", format_command(command)), status, next)) }
 }
 
 /// Runs `command` silently and returns what it wrote to its standard output.
 pub fn read(command: &mut Command, next: &str) -> Result<String, Failure> {
-    let output =
-        command.stdin(Stdio::null()).output().map_err(|reason| Failure::new(format!("start `{}`", shown(command)), reason, next))?;
+    let output = command
+        .stdin(Stdio::null())
+        .output()
+        .map_err(|reason| Failure::new(format!("start `{}`", format_command(command)), reason, next))?;
     if !output.status.success() {
-        let said = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-        return Err(Failure::new(format!("finish `{}`", shown(command)), format!("{}: {said}", output.status), next));
+        let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+        return Err(Failure::new(format!("finish `{}`", format_command(command)), format!("{}: {stderr}", output.status), next));
     }
-    String::from_utf8(output.stdout).map_err(|reason| Failure::new(format!("read the output of `{}`", shown(command)), reason, next))
+    String::from_utf8(output.stdout)
+        .map_err(|reason| Failure::new(format!("read the output of `{}`", format_command(command)), reason, next))
 }
 
 /// Formats the command as a shell line, including its environment variables.
-pub fn shown(command: &Command) -> String {
+pub fn format_command(command: &Command) -> String {
     let variables = command.get_envs().filter_map(|(name, value)| Some(format!("{}={}", name.to_string_lossy(), value?.to_string_lossy())));
     let words = std::iter::once(command.get_program()).chain(command.get_args()).map(|word| word.to_string_lossy().into_owned());
     let quoted = variables.chain(words).map(|word| if word.contains(' ') { format!("'{word}'") } else { word });
@@ -107,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_that_fails_keeps_its_time() {
+    fn a_failed_step_records_its_duration() {
         let mut steps = Steps::start();
         let outcome = steps.run("one", || Err(Failure::new("do it", "no", "nothing")));
         assert!(outcome.is_err());

@@ -39,7 +39,7 @@ pub enum Layout {
 }
 
 impl Layout {
-    /// Gives the layout in force at `at`.
+    /// Returns the layout in force at `at`.
     pub fn at(at: i64) -> Self {
         match at {
             _ if at < CONCENTRATED_AT => Self::Balanced,
@@ -60,7 +60,7 @@ pub struct Led {
 }
 
 impl Led {
-    /// Gives the number of partitions led under `layout`.
+    /// Returns the number of partitions led under `layout`.
     pub fn under(&self, layout: Layout) -> u32 {
         match layout {
             Layout::Balanced => self.balanced,
@@ -120,7 +120,7 @@ pub const OFFLINE_PARTITIONS: u32 = 14;
 pub const UNDER_MIN_ISR: u32 = 140;
 
 impl Broker {
-    /// Says whether the broker runs at `at`.
+    /// Whether the broker runs at `at`.
     pub fn is_up(&self, at: i64) -> bool {
         let left_cluster = self.id == 8 && (sep(4, 10, 20)..sep(5, 6, 0)).contains(&at);
         let node_lost = self.id >= 9 && (NODE_LOST_AT..NODE_BACK_AT).contains(&at);
@@ -162,7 +162,7 @@ pub fn replicated_partitions() -> Vec<Partition> {
     partitions
 }
 
-/// Gives the leader of each of `partitions` under `layout`, in their order, as broker ids.
+/// Returns the leader of each of `partitions` under `layout`, in their order, as broker ids.
 pub fn leaders(partitions: &[Partition], layout: Layout) -> Vec<u32> {
     // Only the count per broker matters, so shuffle the partitions and assign them in order.
     let mut order: Vec<usize> = (0..partitions.len()).collect();
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn leadership_at_half_past_one_is_that_of_the_account() {
+    fn leadership_at_13_30_matches_the_report() {
         let layout = Layout::at(sep(10, 13, 30));
         let leaders = leaders(&replicated_partitions(), layout);
         let counts = BROKERS.map(|broker| leaders.iter().filter(|leader| **leader == broker.id).count());

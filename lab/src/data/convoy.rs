@@ -89,7 +89,7 @@ pub fn grip(broker: &Broker, at: i64) -> Grip {
     }
 }
 
-/// Gives the 75th percentile of FetchFollower local time, milliseconds.
+/// Returns the 75th percentile of FetchFollower local time, milliseconds.
 pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
     let slot = at / 600;
     let key = broker.key(2);
@@ -107,7 +107,7 @@ pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
     }
 }
 
-/// Gives the follower fetches that a broker serves per second, a whole number.
+/// Returns the follower fetches that a broker serves per second, a whole number.
 pub fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
     let usual = match grip(broker, at) {
         Grip::Blocked => 60.0,
@@ -140,7 +140,7 @@ pub fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
 /// When publishers are added: 11, then 20, then 30 instances.
 pub const MORE_PUBLISHERS_AT: i64 = sep(10, 16, 40);
 
-/// Gives the number of publisher instances.
+/// Returns the number of publisher instances.
 pub fn publisher_instances(at: i64) -> i64 {
     match at {
         _ if at < MORE_PUBLISHERS_AT => 11,
@@ -149,7 +149,7 @@ pub fn publisher_instances(at: i64) -> i64 {
     }
 }
 
-/// Gives the produce requests per second of the whole cluster over the minute that ends at `at`, a
+/// Returns the produce requests per second of the whole cluster over the minute that ends at `at`, a
 /// whole number.
 pub fn produce_per_sec(at: i64) -> f64 {
     if let Some((per_sec, _)) = experiment_minute(at) {
@@ -167,12 +167,12 @@ pub fn produce_per_sec(at: i64) -> f64 {
     wobble(usual, 0.02, 5, at / 60).round()
 }
 
-/// Gives the messages per produce request.
+/// Returns the messages per produce request.
 pub fn messages_per_request(at: i64) -> f64 {
     if at < REWRITTEN_AT { 1.02 } else { 1.06 }
 }
 
-/// Gives the number of members of the replication job's group `index` (0 to 7): one, until it is
+/// Returns the number of members of the replication job's group `index` (0 to 7): one, until it is
 /// stopped.
 pub fn replicator_members(index: i64, at: i64) -> f64 {
     let stopped_at = CONSUMERS_STOP_AT + index * (CONSUMERS_STOPPED_AT - CONSUMERS_STOP_AT) / 7;
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn the_highest_p99_of_each_minute_is_that_of_the_account() {
+    fn the_highest_p99_per_minute_matches_the_report() {
         let highest =
             (0..10).map(|minute| BROKERS.iter().map(|broker| produce_p99_ms(broker, sep(10, 17, 40 + minute))).fold(0.0, f64::max));
         assert_eq!(highest.collect::<Vec<_>>(), [354.0, 366.0, 368.0, 344.0, 299.0, 120.0, 71.0, 60.0, 81.0, 55.0]);

@@ -108,12 +108,12 @@ mod tests {
     }
 
     #[test]
-    fn no_broker_warns_or_errs_from_3_to_7_september() {
-        let loud = lines().into_iter().find(|line| {
+    fn brokers_log_no_warnings_or_errors_from_3_to_7_september() {
+        let warning = lines().into_iter().find(|line| {
             let quiet_day = ("broker-logs-2026.09.03".."broker-logs-2026.09.08").contains(&line.index.as_str());
             quiet_day && line.document["level"] != "INFO"
         });
-        assert!(loud.is_none(), "{loud:?}");
+        assert!(warning.is_none(), "{warning:?}");
     }
 
     #[test]

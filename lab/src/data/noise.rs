@@ -1,6 +1,6 @@
 //! Deterministic noise, implemented here so that no library update can change the data.
 
-/// Gives a number in 0.0 .. 1.0 that depends on the key and the slot only.
+/// Returns a number in 0.0 .. 1.0 that depends on the key and the slot only.
 ///
 /// The mixing step is the one of splitmix64. Stateless on purpose: a family of series that is added
 /// or removed changes no other family, and series may be written in any order.

@@ -48,7 +48,7 @@ impl Counter {
         Self { value: value.round(), last: None }
     }
 
-    /// Gives the value at `at`, grown by whole events at `per_sec` since the sample before.
+    /// Returns the value at `at`, grown by whole events at `per_sec` since the sample before.
     pub fn advance(&mut self, at: i64, per_sec: f64) -> f64 {
         let elapsed_secs = self.last.map_or(0, |last| at - last);
         self.last = Some(at);

@@ -13,7 +13,7 @@ pub const fn sep(day: i64, hour: i64, minute: i64) -> i64 {
     FIRST_OF_SEPTEMBER + (day - 1) * DAY + hour * 3_600 + minute * 60
 }
 
-/// Gives the day of September that holds `at`: 10 for any second of 2026-09-10.
+/// Returns the day of September that holds `at`: 10 for any second of 2026-09-10.
 pub const fn day_of(at: i64) -> i64 {
     (at - FIRST_OF_SEPTEMBER).div_euclid(DAY) + 1
 }

@@ -16,22 +16,22 @@ pub struct Difference {
 
 /// Lists differences in document order. Rows are matched by their first cell, prose by its full
 /// text.
-pub fn since(before: &Document, now: &Document) -> Vec<Difference> {
-    let mut found = Vec::new();
+pub fn diff(before: &Document, now: &Document) -> Vec<Difference> {
+    let mut differences = Vec::new();
     for section in &now.sections {
         let old = before.sections.iter().find(|old| old.anchor == section.anchor);
-        compare(section, &old.map(pieces).unwrap_or_default(), &pieces(section), &mut found);
+        compare(section, &old.map(split_section).unwrap_or_default(), &split_section(section), &mut differences);
     }
-    for gone in before.sections.iter().filter(|old| !now.sections.iter().any(|section| section.anchor == old.anchor)) {
-        compare(gone, &pieces(gone), &[], &mut found);
+    for removed in before.sections.iter().filter(|old| !now.sections.iter().any(|section| section.anchor == old.anchor)) {
+        compare(removed, &split_section(removed), &[], &mut differences);
     }
-    found
+    differences
 }
 
 /// The matching key and the text of a row or paragraph.
 type Piece = (String, String);
 
-fn pieces(section: &Section) -> Vec<Piece> {
+fn split_section(section: &Section) -> Vec<Piece> {
     let mut pieces = Vec::new();
     for block in &section.blocks {
         match block {
@@ -49,7 +49,7 @@ fn pieces(section: &Section) -> Vec<Piece> {
     pieces
 }
 
-fn compare(section: &Section, before: &[Piece], now: &[Piece], found: &mut Vec<Difference>) {
+fn compare(section: &Section, before: &[Piece], now: &[Piece], differences: &mut Vec<Difference>) {
     let difference = |was: Option<&Piece>, now: Option<&Piece>| {
         let prose = |piece: &Piece| Prose(piece.1.clone());
         Difference { section: section.heading.clone(), was: was.map(prose), now: now.map(prose) }
@@ -57,9 +57,9 @@ fn compare(section: &Section, before: &[Piece], now: &[Piece], found: &mut Vec<D
     for piece in now {
         let old = before.iter().find(|old| old.0 == piece.0);
         if old.is_none_or(|old| old.1 != piece.1) {
-            found.push(difference(old, Some(piece)));
+            differences.push(difference(old, Some(piece)));
         }
     }
-    let gone = before.iter().filter(|old| !now.iter().any(|piece| piece.0 == old.0));
-    found.extend(gone.map(|old| difference(Some(old), None)));
+    let removed = before.iter().filter(|old| !now.iter().any(|piece| piece.0 == old.0));
+    differences.extend(removed.map(|old| difference(Some(old), None)));
 }

@@ -6,7 +6,7 @@ use crate::state::State;
 use evidence::time::Micros;
 
 /// Puts text on one line so that it fits a table cell.
-pub(super) fn flat(text: &str) -> String {
+pub(super) fn single_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -14,12 +14,12 @@ pub(super) fn stream_name(state: &State, key: &StreamKey) -> String {
     state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone())
 }
 
-pub(super) fn time(at: Micros) -> String {
+pub(super) fn format_time(at: Micros) -> String {
     at.day_time()
 }
 
 /// Examples: `40 min`, `1 h 5 min`, `2 d 3 h`.
-pub(super) fn span(micros: i64) -> String {
+pub(super) fn format_duration(micros: i64) -> String {
     let secs = micros.max(0) / 1_000_000;
     match (secs / 86_400, secs / 3_600, secs / 60) {
         (0, 0, 0) => format!("{secs} s"),
@@ -30,7 +30,7 @@ pub(super) fn span(micros: i64) -> String {
     }
 }
 
-pub(super) fn absence_words(absence: Absence) -> String {
+pub(super) fn absence_label(absence: Absence) -> String {
     match absence {
         Absence::Proven { control } => format!("zero proven by control {control}"),
         Absence::NoKnownEvent => "absence unproven, no known event to check it against".to_owned(),
@@ -40,7 +40,7 @@ pub(super) fn absence_words(absence: Absence) -> String {
     }
 }
 
-pub(super) fn state_words(state: HypothesisState) -> String {
+pub(super) fn state_label(state: HypothesisState) -> String {
     match state {
         HypothesisState::Hunch => "hunch".to_owned(),
         HypothesisState::Untested => "untested".to_owned(),

@@ -1,14 +1,14 @@
 //! Exports a post-mortem as a self-contained, printable HTML file.
 
-use super::{Block, Document, Imprint, OPEN_POINTS};
+use super::{Block, Document, ExportOptions, OPEN_POINTS};
 use crate::id::AnyId;
 use crate::text::escaped;
 use crate::text::{self, Inline, Prose};
 use std::collections::BTreeSet;
 
 /// Renders a complete HTML file with the CSS in `style` embedded.
-pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
-    let Imprint { exporter, lint, head, charts, .. } = imprint;
+pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
+    let ExportOptions { exporter, lint, head, charts, .. } = options;
     let title = escaped(&document.title);
     let mut out = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
@@ -20,10 +20,10 @@ pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
         out.push_str(&format!("<div><dt>{}</dt><dd>{}</dd></div>\n", escaped(name), escaped(value)));
     }
     out.push_str("</dl>\n");
-    let anchors = anchors_of(document);
+    let anchors = collect_anchors(document);
     for section in &document.sections {
         out.push_str(&format!("<section id=\"{}\">\n<h2>{}</h2>\n", escaped(&section.anchor), escaped(&section.heading)));
-        let ids = Ids { rows: &anchors, fallen: document.fallen_in(section) };
+        let ids = Ids { rows: &anchors, fallen: document.retracted_in(section) };
         let mut caption = &section.heading;
         for block in &section.blocks {
             match block {
@@ -34,13 +34,13 @@ pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
                 Block::Prose(prose) => write_prose(prose, &ids, &mut out),
                 Block::Table { columns, rows } => write_table(caption, (columns, rows), &ids, &mut out),
                 Block::Drawing { svg, caption } => {
-                    let words = inline(&caption.inline(), &ids);
-                    out.push_str(&format!("<figure>\n{svg}\n<figcaption>{words}</figcaption>\n</figure>\n"));
+                    let caption = render_inline(&caption.inline(), &ids);
+                    out.push_str(&format!("<figure>\n{svg}\n<figcaption>{caption}</figcaption>\n</figure>\n"));
                 }
                 Block::Chart { of, caption } => {
                     let drawing = charts.get(of).map_or("", |drawing| &**drawing);
-                    let words = inline(&caption.inline(), &ids);
-                    out.push_str(&format!("<figure>\n{drawing}\n<figcaption>{words}</figcaption>\n</figure>\n"));
+                    let caption = render_inline(&caption.inline(), &ids);
+                    out.push_str(&format!("<figure>\n{drawing}\n<figcaption>{caption}</figcaption>\n</figure>\n"));
                 }
             }
         }
@@ -54,7 +54,7 @@ pub fn html(document: &Document, style: &str, imprint: Imprint<'_>) -> String {
         ));
     }
     out.push_str(&format!(
-        "<footer><p>Made of {} events. Ledger head <code>{}</code>.</p></footer>\n</main>\n</body>\n</html>\n",
+        "<footer><p>Generated from {} events. Ledger head <code>{}</code>.</p></footer>\n</main>\n</body>\n</html>\n",
         document.seq,
         escaped(head)
     ));
@@ -69,10 +69,10 @@ struct Ids<'a> {
 }
 
 /// Cells of up to this many characters, such as dates and names, do not wrap.
-const SHORT: usize = 22;
+const MAX_NOWRAP_CHARS: usize = 22;
 
 /// Collects the IDs that start a table row. Only these can be link targets.
-fn anchors_of(document: &Document) -> BTreeSet<AnyId> {
+fn collect_anchors(document: &Document) -> BTreeSet<AnyId> {
     let rows = document.sections.iter().flat_map(|section| &section.blocks).flat_map(|block| match block {
         Block::Table { rows, .. } => rows.as_slice(),
         Block::Heading(_) | Block::Prose(_) | Block::Drawing { .. } | Block::Chart { .. } => &[],
@@ -83,9 +83,9 @@ fn anchors_of(document: &Document) -> BTreeSet<AnyId> {
 fn write_prose(prose: &Prose, ids: &Ids<'_>, out: &mut String) {
     for block in prose.blocks() {
         match block {
-            text::Block::Paragraph(inlines) => out.push_str(&format!("<p>{}</p>\n", inline(&inlines, ids))),
+            text::Block::Paragraph(inlines) => out.push_str(&format!("<p>{}</p>\n", render_inline(&inlines, ids))),
             text::Block::List(items) => {
-                let items: String = items.iter().map(|item| format!("<li>{}</li>\n", inline(item, ids))).collect();
+                let items: String = items.iter().map(|item| format!("<li>{}</li>\n", render_inline(item, ids))).collect();
                 out.push_str(&format!("<ul>\n{items}</ul>\n"));
             }
         }
@@ -104,8 +104,10 @@ fn write_table(caption: &str, (columns, rows): (&[String], &[Vec<Prose>]), ids: 
             .enumerate()
             .map(|(index, cell)| match (index, anchor) {
                 (0, Some(id)) => format!("<th scope=\"row\">{id}</th>"),
-                _ if cell.0.chars().count() <= SHORT => format!("<td class=\"short\">{}</td>", inline(&cell.inline(), ids)),
-                _ => format!("<td>{}</td>", inline(&cell.inline(), ids)),
+                _ if cell.0.chars().count() <= MAX_NOWRAP_CHARS => {
+                    format!("<td class=\"short\">{}</td>", render_inline(&cell.inline(), ids))
+                }
+                _ => format!("<td>{}</td>", render_inline(&cell.inline(), ids)),
             })
             .collect();
         out.push_str(&format!("<tr{id}>{cells}</tr>\n"));
@@ -113,19 +115,19 @@ fn write_table(caption: &str, (columns, rows): (&[String], &[Vec<Prose>]), ids: 
     out.push_str("</tbody>\n</table>\n");
 }
 
-fn inline(inlines: &[Inline], ids: &Ids<'_>) -> String {
+fn render_inline(inlines: &[Inline], ids: &Ids<'_>) -> String {
     let piece = |piece: &Inline| match piece {
         Inline::Text(text) => escaped(text),
-        Inline::Bold(inner) => format!("<b>{}</b>", inline(inner, ids)),
+        Inline::Bold(inner) => format!("<b>{}</b>", render_inline(inner, ids)),
         Inline::Code(code) => format!("<code>{}</code>", escaped(code)),
         Inline::Link { text, url } => format!("<a href=\"{}\" rel=\"noopener noreferrer\">{}</a>", escaped(url), escaped(text)),
         Inline::Id { id, line } => {
             let line = line.map(|line| format!(":{line}")).unwrap_or_default();
-            let fell = if ids.fallen.contains(id) { " (retracted)" } else { "" };
+            let suffix = if ids.fallen.contains(id) { " (retracted)" } else { "" };
             if ids.rows.contains(id) {
-                format!("<a class=\"id\" href=\"#{id}\">{id}{line}</a>{fell}")
+                format!("<a class=\"id\" href=\"#{id}\">{id}{line}</a>{suffix}")
             } else {
-                format!("<span class=\"id\">{id}{line}</span>{fell}")
+                format!("<span class=\"id\">{id}{line}</span>{suffix}")
             }
         }
     };
@@ -139,8 +141,8 @@ mod tests {
 
     static NO_CHARTS: Charts = Charts::new();
 
-    fn imprint(lint: &[String]) -> Imprint<'_> {
-        Imprint { exporter: "", lint, head: "00", charts: &NO_CHARTS, has_files: false }
+    fn options(lint: &[String]) -> ExportOptions<'_> {
+        ExportOptions { exporter: "", lint, head: "00", charts: &NO_CHARTS, has_files: false }
     }
     use crate::post_mortem::{RETRACTIONS, Section};
 
@@ -150,34 +152,34 @@ mod tests {
     }
 
     #[test]
-    fn what_people_wrote_is_text_and_no_markup() {
+    fn user_text_is_escaped() {
         let written = Block::Prose(Prose("<script>alert(1)</script> & `<b>` [x](https://a.example/?q=\"y)".to_owned()));
-        let out = html(&document(vec![written]), "", imprint(&["<i>".to_owned()]));
+        let out = html(&document(vec![written]), "", options(&["<i>".to_owned()]));
         assert!(!out.contains("<script") && !out.contains("<i>") && out.contains("T &lt;1&gt;"), "{out}");
         assert!(out.contains("<code>&lt;b&gt;</code>"), "{out}");
     }
 
     #[test]
-    fn an_id_without_a_row_leads_nowhere() {
-        let out = html(&document(vec![Block::Prose(Prose("see Q-4".to_owned()))]), "", imprint(&[]));
+    fn an_id_without_a_row_is_not_a_link() {
+        let out = html(&document(vec![Block::Prose(Prose("see Q-4".to_owned()))]), "", options(&[]));
         assert!(out.contains("see <span class=\"id\">Q-4</span>"), "{out}");
     }
 
     #[test]
-    fn what_fell_says_so_where_it_is_named_but_not_among_the_retractions() {
+    fn retracted_ids_are_flagged_outside_the_retractions_section() {
         let prose = || vec![Block::Prose(Prose("see F-7".to_owned()))];
         let mut named = document(prose());
         named.fallen = vec!["F-7".parse().unwrap()];
         named.sections.push(Section { anchor: RETRACTIONS.to_owned(), heading: "R".to_owned(), blocks: prose() });
-        let out = html(&named, "", imprint(&[]));
+        let out = html(&named, "", options(&[]));
         assert_eq!(out.matches("F-7</span> (retracted)</p>").count(), 1, "{out}");
         assert_eq!(out.matches("F-7</span></p>").count(), 1, "{out}");
     }
 
     #[test]
-    fn an_id_leads_to_the_row_that_it_begins() {
+    fn an_id_links_to_its_row() {
         let rows = vec![vec![Prose("E-17".to_owned()), Prose("see E-17".to_owned())]];
-        let out = html(&document(vec![Block::Table { columns: vec!["Id".to_owned(), "What".to_owned()], rows }]), "", imprint(&[]));
+        let out = html(&document(vec![Block::Table { columns: vec!["Id".to_owned(), "What".to_owned()], rows }]), "", options(&[]));
         assert!(
             out.contains(
                 "<tr id=\"E-17\"><th scope=\"row\">E-17</th><td class=\"short\">see <a class=\"id\" href=\"#E-17\">E-17</a></td></tr>"

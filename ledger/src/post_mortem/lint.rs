@@ -60,33 +60,35 @@ pub enum Lint {
 }
 
 impl Lint {
-    pub fn words(&self) -> String {
+    pub fn message(&self) -> String {
         match self {
-            Self::UncitedNumber { place, sentence } => format!("{} states a number and cites nothing: \"{sentence}\"", place.words()),
-            Self::RelativeTime { place, words } => format!("{} says \"{words}\", which depends on when it is read", place.words()),
-            Self::RestsOnFallen(id) => format!("{id} rests on a claim that fell"),
-            Self::TextRestsOnFallen(place) => format!("{} rests on a claim that fell", place.words()),
+            Self::UncitedNumber { place, sentence } => format!("{} states a number and cites nothing: \"{sentence}\"", place.label()),
+            Self::RelativeTime { place, words } => format!("{} says \"{words}\", which depends on when it is read", place.label()),
+            Self::RestsOnFallen(id) => format!("{id} depends on a retracted claim"),
+            Self::TextRestsOnFallen(place) => format!("{} depends on a retracted claim", place.label()),
             Self::AbsenceUnproven { finding, absence: Absence::ControlFailed { control } } => {
                 format!("{finding} is a finding of absence whose control failed ({control})")
             }
             Self::AbsenceUnproven { finding, .. } => format!("{finding} is a finding of absence that no control has proven"),
             Self::OpenQuestion(question) => format!("{question} is open"),
             Self::OpenContradiction(contradiction) => format!("{contradiction} is not explained"),
-            Self::NeverAttacked(hypothesis) => format!("{hypothesis} was never attacked"),
+            Self::NeverAttacked(hypothesis) => format!("{hypothesis} was never tested"),
             Self::CauseRefuted(hypothesis) => format!("{hypothesis} was proposed as the cause, and refuted since"),
-            Self::Unmeasured { action, why: Unmeasured::NoExpectation } => format!("{action} is unmeasured: nothing was expected before"),
+            Self::Unmeasured { action, why: Unmeasured::NoExpectation } => {
+                format!("{action} is unmeasured: no expected effect was recorded")
+            }
             Self::Unmeasured { action, why: Unmeasured::TooFewPoints } => format!("{action} was measured over too few points to tell"),
             Self::Unmeasured { action, .. } => format!("{action} is unmeasured"),
-            Self::Conflict(paragraph) => format!("{paragraph} has more than one text"),
+            Self::Conflict(paragraph) => format!("{paragraph} has conflicting edits"),
             Self::FollowUpLacks { follow_up, lacks } => format!("{follow_up} has {lacks}"),
             Self::MendUnchecked(finding) => format!("{finding} has a fix that nobody has checked"),
             Self::MendMisses(finding) => format!("{finding} has a fix that does not address it"),
-            Self::NoMoment(milestone) => format!("No moment on the timeline is marked as \"{}\"", milestone.word()),
+            Self::NoMoment(milestone) => format!("No timeline entry is marked as \"{}\"", milestone.word()),
         }
     }
 
     /// The item to open in order to resolve this point, if it concerns one.
-    pub fn opens(&self) -> Option<AnyId> {
+    pub fn target(&self) -> Option<AnyId> {
         match self {
             Self::UncitedNumber { place, .. } | Self::RelativeTime { place, .. } | Self::TextRestsOnFallen(place) => match place {
                 Place::Impact | Place::Stand | Place::Part(_) => None,
@@ -107,11 +109,11 @@ impl Lint {
 }
 
 impl Place {
-    fn words(self) -> String {
+    fn label(self) -> String {
         match self {
             Self::Impact => "The impact".to_owned(),
             Self::Stand => "\"Where we stand\"".to_owned(),
-            Self::Part(part) => format!("The prose of \"{}\"", super::sections::heading(part)),
+            Self::Part(part) => format!("The text of \"{}\"", super::sections::heading(part)),
             Self::Thing(id) => id.to_string(),
         }
     }
@@ -130,67 +132,67 @@ pub enum Place {
     Thing(AnyId),
 }
 
-const SENTENCE: usize = 160;
+const MAX_SENTENCE_CHARS: usize = 160;
 
-const RELATIVE: [&str; 10] =
+const RELATIVE_TIMES: [&str; 10] =
     ["yesterday", "today", "tomorrow", "last night", "this morning", "tonight", "an hour ago", "recently", "just now", "minutes ago"];
 
 /// Returns all open points in reading order.
 pub fn lint(state: &State) -> Vec<Lint> {
-    let falls = Falls::of(state);
-    let mut found = Vec::new();
+    let impact = Falls::of(state);
+    let mut lints = Vec::new();
     for (place, versions) in [(Place::Impact, &state.impact), (Place::Stand, &state.stand)] {
         if let Some(latest) = versions.last().map(AsRef::<Written>::as_ref) {
-            texts(place, &latest.text, &mut found);
-            found.extend(falls.below_text(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)));
+            check_text(place, &latest.text, &mut lints);
+            lints.extend(impact.below_text(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)));
         }
     }
     for (part, written) in &state.parts {
-        texts(Place::Part(*part), &written.text, &mut found);
-        found.extend(falls.below_text(state, &written.cites).map(|_| Lint::TextRestsOnFallen(Place::Part(*part))));
+        check_text(Place::Part(*part), &written.text, &mut lints);
+        lints.extend(impact.below_text(state, &written.cites).map(|_| Lint::TextRestsOnFallen(Place::Part(*part))));
     }
     for paragraph in state.paragraphs.values() {
         for version in paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq)) {
-            texts(Place::Thing(paragraph.id.into()), &version.text, &mut found);
+            check_text(Place::Thing(paragraph.id.into()), &version.text, &mut lints);
         }
-        found.extend((paragraph.heads.len() > 1).then_some(Lint::Conflict(paragraph.id)));
-        rests(&falls, paragraph.id.into(), &mut found);
+        lints.extend((paragraph.heads.len() > 1).then_some(Lint::Conflict(paragraph.id)));
+        check_dependencies(&impact, paragraph.id.into(), &mut lints);
     }
     for moment in state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into())) {
         // An entry's citations cover its whole text.
         if !moment.cites.iter().any(|cite| cite.how == Weight::RestsOn) {
-            texts(Place::Thing(moment.id.into()), &moment.text, &mut found);
+            check_text(Place::Thing(moment.id.into()), &moment.text, &mut lints);
         }
-        rests(&falls, moment.id.into(), &mut found);
+        check_dependencies(&impact, moment.id.into(), &mut lints);
     }
-    found.extend(missing_turns(state).into_iter().map(Lint::NoMoment));
+    lints.extend(missing_turns(state).into_iter().map(Lint::NoMoment));
     for finding in state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into())) {
         let unproven = absence_of_finding(state, finding).filter(|absence| !absence.holds());
-        found.extend(unproven.map(|absence| Lint::AbsenceUnproven { finding: finding.id, absence }));
-        found.extend(finding.mended.as_ref().and_then(|mended| match &mended.checked {
+        lints.extend(unproven.map(|absence| Lint::AbsenceUnproven { finding: finding.id, absence }));
+        lints.extend(finding.mended.as_ref().and_then(|mended| match &mended.checked {
             None => Some(Lint::MendUnchecked(finding.id)),
             Some((_, false, _)) => Some(Lint::MendMisses(finding.id)),
             Some((_, true, _)) => None,
         }));
-        rests(&falls, finding.id.into(), &mut found);
+        check_dependencies(&impact, finding.id.into(), &mut lints);
     }
     for hypothesis in state.hypotheses.values() {
         match state_of(state, hypothesis) {
-            HypothesisState::Untested => found.push(Lint::NeverAttacked(hypothesis.id)),
-            HypothesisState::Refuted if hypothesis.cause.is_some() => found.push(Lint::CauseRefuted(hypothesis.id)),
+            HypothesisState::Untested => lints.push(Lint::NeverAttacked(hypothesis.id)),
+            HypothesisState::Refuted if hypothesis.cause.is_some() => lints.push(Lint::CauseRefuted(hypothesis.id)),
             _ => {}
         }
-        rests(&falls, hypothesis.id.into(), &mut found);
+        check_dependencies(&impact, hypothesis.id.into(), &mut lints);
     }
     for contradiction in state.contradictions.values() {
-        found.extend(contradiction.explained.is_none().then_some(Lint::OpenContradiction(contradiction.id)));
-        rests(&falls, contradiction.id.into(), &mut found);
+        lints.extend(contradiction.explained.is_none().then_some(Lint::OpenContradiction(contradiction.id)));
+        check_dependencies(&impact, contradiction.id.into(), &mut lints);
     }
     for action in state.actions.values() {
         if let Some(Verdict::Unmeasured(why)) = verdict_of(action) {
-            found.push(Lint::Unmeasured { action: action.id, why });
+            lints.push(Lint::Unmeasured { action: action.id, why });
         }
-        rests(&falls, action.id.into(), &mut found);
+        check_dependencies(&impact, action.id.into(), &mut lints);
     }
     for follow_up in state.follow_ups.values().filter(|follow_up| follow_up.closed.is_none()) {
         let lacks = [
@@ -201,30 +203,30 @@ pub fn lint(state: &State) -> Vec<Lint> {
         ];
         let lacks: Vec<&str> = lacks.into_iter().flatten().collect();
         if !lacks.is_empty() {
-            found.push(Lint::FollowUpLacks { follow_up: follow_up.id, lacks: lacks.join(", ") });
+            lints.push(Lint::FollowUpLacks { follow_up: follow_up.id, lacks: lacks.join(", ") });
         }
-        rests(&falls, follow_up.id.into(), &mut found);
+        check_dependencies(&impact, follow_up.id.into(), &mut lints);
     }
     let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
     // An unanswered refuter is reported through its hypothesis.
-    found.extend(open.filter(|question| question.refutes.is_none()).map(|question| Lint::OpenQuestion(question.id)));
-    found
+    lints.extend(open.filter(|question| question.refutes.is_none()).map(|question| Lint::OpenQuestion(question.id)));
+    lints
 }
 
-fn rests(falls: &Falls, id: AnyId, found: &mut Vec<Lint>) {
-    found.extend(falls.below(id).map(|_| Lint::RestsOnFallen(id)));
+fn check_dependencies(impact: &Falls, id: AnyId, lints: &mut Vec<Lint>) {
+    lints.extend(impact.below(id).map(|_| Lint::RestsOnFallen(id)));
 }
 
 /// Checks each sentence for uncited numbers and relative times.
-fn texts(place: Place, text: &str, found: &mut Vec<Lint>) {
-    for sentence in sentences(text) {
+fn check_text(place: Place, text: &str, lints: &mut Vec<Lint>) {
+    for sentence in split_sentences(text) {
         let cited = citations(&sentence).iter().any(|(id, _)| matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
-        if !cited && states_number(&sentence) {
-            found.push(Lint::UncitedNumber { place, sentence: one_line(&sentence, SENTENCE) });
+        if !cited && contains_number(&sentence) {
+            lints.push(Lint::UncitedNumber { place, sentence: one_line(&sentence, MAX_SENTENCE_CHARS) });
         }
         let lower = sentence.to_lowercase();
-        let relative = RELATIVE.iter().find(|words| lower.match_indices(**words).any(|(at, _)| is_word(&lower, at, words.len())));
-        found.extend(relative.map(|words| Lint::RelativeTime { place, words: (*words).to_owned() }));
+        let relative = RELATIVE_TIMES.iter().find(|words| lower.match_indices(**words).any(|(at, _)| is_word(&lower, at, words.len())));
+        lints.extend(relative.map(|words| Lint::RelativeTime { place, words: (*words).to_owned() }));
     }
 }
 
@@ -236,16 +238,16 @@ fn is_word(text: &str, at: usize, length: usize) -> bool {
 
 /// Splits at sentence ends and list items. A period between digits or before a lowercase letter
 /// does not end a sentence.
-fn sentences(text: &str) -> Vec<String> {
+fn split_sentences(text: &str) -> Vec<String> {
     let mut sentences = Vec::new();
     for line in text.replace("\n- ", "\u{0}").split(['\u{0}']) {
-        let letters: Vec<char> = line.chars().collect();
+        let characters: Vec<char> = line.chars().collect();
         let mut sentence = String::new();
-        for (index, letter) in letters.iter().enumerate() {
-            sentence.push(*letter);
-            let ends = matches!(letter, '.' | '!' | '?')
-                && letters.get(index + 1).is_none_or(|next| next.is_whitespace())
-                && letters.get(index + 2).is_none_or(|next| !next.is_lowercase());
+        for (index, character) in characters.iter().enumerate() {
+            sentence.push(*character);
+            let ends = matches!(character, '.' | '!' | '?')
+                && characters.get(index + 1).is_none_or(|next| next.is_whitespace())
+                && characters.get(index + 2).is_none_or(|next| !next.is_lowercase());
             if ends {
                 sentences.push(std::mem::take(&mut sentence));
             }
@@ -257,13 +259,13 @@ fn sentences(text: &str) -> Vec<String> {
 }
 
 /// Whether the sentence contains a number other than a time, date, version, ID or code.
-fn states_number(sentence: &str) -> bool {
+fn contains_number(sentence: &str) -> bool {
     let mut outside = String::new();
     for (index, part) in sentence.split('`').enumerate() {
         outside.push_str(if index % 2 == 0 { part } else { " " });
     }
     let words: Vec<&str> =
-        outside.split_whitespace().map(|word| word.trim_matches(|letter: char| "(),;:.!?\"'".contains(letter))).collect();
+        outside.split_whitespace().map(|word| word.trim_matches(|character: char| "(),;:.!?\"'".contains(character))).collect();
     words.iter().enumerate().any(|(index, word)| {
         let neighbours = [index.checked_sub(1).and_then(|before| words.get(before)), words.get(index + 1)];
         // "2 to 10 September", "3 and 4 May".
@@ -294,25 +296,25 @@ fn is_time_or_version(word: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn points(text: &str) -> usize {
-        let mut found = Vec::new();
-        texts(Place::Impact, text, &mut found);
-        found.len()
+    fn count_lints(text: &str) -> usize {
+        let mut lints = Vec::new();
+        check_text(Place::Impact, text, &mut lints);
+        lints.len()
     }
 
     #[test]
     fn a_number_needs_a_citation_in_its_own_sentence() {
-        assert_eq!(points("Consumers were 2 to 40 hours behind (E-8)."), 0);
-        assert_eq!(points("Consumers were 2 to 40 hours behind. It was seen at once (E-8)."), 1);
+        assert_eq!(count_lints("Consumers were 2 to 40 hours behind (E-8)."), 0);
+        assert_eq!(count_lints("Consumers were 2 to 40 hours behind. It was seen at once (E-8)."), 1);
     }
 
     #[test]
-    fn a_hypothesis_alone_carries_no_number() {
-        assert_eq!(points("It is 2.8 times as fast (H-4)."), 1);
+    fn citing_a_hypothesis_does_not_support_a_number() {
+        assert_eq!(count_lints("It is 2.8 times as fast (H-4)."), 1);
     }
 
     #[test]
-    fn times_dates_versions_and_code_are_no_numbers() {
+    fn times_dates_versions_and_code_need_no_citation() {
         for text in [
             "At 17:41 they stopped.",
             "Since 2 September it fails.",
@@ -321,23 +323,23 @@ mod tests {
             "With 3.7.0 and 2.x alike.",
             "`num.io.threads=36`",
         ] {
-            assert_eq!(points(text), 0, "{text}");
+            assert_eq!(count_lints(text), 0, "{text}");
         }
     }
 
     #[test]
-    fn a_decimal_ends_no_sentence() {
-        assert_eq!(sentences("It rose 2.8 times (F-27). Then it fell."), ["It rose 2.8 times (F-27).", " Then it fell."]);
+    fn a_decimal_point_does_not_end_a_sentence() {
+        assert_eq!(split_sentences("It rose 2.8 times (F-27). Then it fell."), ["It rose 2.8 times (F-27).", " Then it fell."]);
     }
 
     #[test]
     fn each_item_of_a_list_is_a_sentence_of_its_own() {
-        assert_eq!(points("Known:\n- 36 handlers (E-1)\n- 500 places"), 1);
+        assert_eq!(count_lints("Known:\n- 36 handlers (E-1)\n- 500 places"), 1);
     }
 
     #[test]
-    fn a_time_that_moves_with_its_reader_is_found() {
-        assert_eq!(points("It broke yesterday."), 1);
-        assert_eq!(points("The todays of this text."), 0);
+    fn relative_times_are_reported() {
+        assert_eq!(count_lints("It broke yesterday."), 1);
+        assert_eq!(count_lints("The todays of this text."), 0);
     }
 }

@@ -6,7 +6,7 @@ use crate::state::State;
 use crate::text::Prose;
 
 /// Sections of the management version, chosen to fit on two pages.
-const MANAGEMENT: [&str; 7] = ["summary", "impact", "what-happened", "hypotheses", "actions", "not-known", "follow-ups"];
+const MANAGEMENT_SECTIONS: [&str; 7] = ["summary", "impact", "what-happened", "hypotheses", "actions", "not-known", "follow-ups"];
 
 /// Adapts `document` to an audience. Except in the internal profile, aliases replace names in all
 /// text, including code spans.
@@ -17,10 +17,10 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
     match profile {
         Profile::Internal => return document,
         Profile::Management => {
-            let by_hand = state.parts.contains_key(&crate::event::Part::WhatHappened);
-            document
-                .sections
-                .retain(|section| MANAGEMENT.contains(&section.anchor.as_str()) && (section.anchor != "what-happened" || by_hand));
+            let is_manual = state.parts.contains_key(&crate::event::Part::WhatHappened);
+            document.sections.retain(|section| {
+                MANAGEMENT_SECTIONS.contains(&section.anchor.as_str()) && (section.anchor != "what-happened" || is_manual)
+            });
         }
         Profile::Customer => document = customer::restrict(document, state),
     }
@@ -29,12 +29,12 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
     let mut aliases: Vec<(&str, &str)> = state.aliases.iter().map(|(name, alias)| (name.as_str(), alias.as_str())).collect();
     // Longest first, because one name may contain another.
     aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
-    let outside = |text: &mut String| *text = replaced(text, &aliases);
-    let prose = |Prose(text): &mut Prose| outside(text);
-    outside(&mut document.title);
+    let apply_aliases = |text: &mut String| *text = replace_names(text, &aliases);
+    let prose = |Prose(text): &mut Prose| apply_aliases(text);
+    apply_aliases(&mut document.title);
     for (name, value) in &mut document.facts {
-        outside(name);
-        outside(value);
+        apply_aliases(name);
+        apply_aliases(value);
     }
     for section in &mut document.sections {
         // Aliases cannot be applied inside drawings.
@@ -42,7 +42,7 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
     }
     for block in document.sections.iter_mut().flat_map(|section| &mut section.blocks) {
         match block {
-            Block::Heading(text) => outside(text),
+            Block::Heading(text) => apply_aliases(text),
             Block::Prose(text) | Block::Drawing { caption: text, .. } | Block::Chart { caption: text, .. } => prose(text),
             Block::Table { rows, .. } => rows.iter_mut().flatten().for_each(prose),
         }
@@ -51,11 +51,11 @@ pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> D
 }
 
 /// Replaces whole names from left to right, without rescanning replacements.
-pub(super) fn replaced(text: &str, aliases: &[(&str, &str)]) -> String {
+pub(super) fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     let mut before = None;
-    while let Some(letter) = rest.chars().next() {
+    while let Some(character) = rest.chars().next() {
         let begins = !before.is_some_and(is_part_of_name);
         let found = aliases.iter().filter(|_| begins).find_map(|(name, alias)| {
             let after = rest.strip_prefix(name)?;
@@ -65,35 +65,35 @@ pub(super) fn replaced(text: &str, aliases: &[(&str, &str)]) -> String {
             out.push_str(alias);
             (rest, before) = (after, last);
         } else {
-            out.push(letter);
-            (rest, before) = (rest.get(letter.len_utf8()..).unwrap_or_default(), Some(letter));
+            out.push(character);
+            (rest, before) = (rest.get(character.len_utf8()..).unwrap_or_default(), Some(character));
         }
     }
     out
 }
 
-fn is_part_of_name(letter: char) -> bool {
-    letter.is_alphanumeric() || letter == '_'
+fn is_part_of_name(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
 }
 
 #[cfg(test)]
 mod tests {
-    use super::replaced;
+    use super::replace_names;
 
     const ALIASES: [(&str, &str); 2] = [("broker-10", "broker X"), ("broker-1", "broker A")];
 
     #[test]
-    fn whole_names_are_replaced_wherever_they_stand() {
-        assert_eq!(replaced("`up{host=\"broker-1\"}` on broker-10.", &ALIASES), "`up{host=\"broker A\"}` on broker X.");
+    fn whole_names_are_replaced_in_text_and_code() {
+        assert_eq!(replace_names("`up{host=\"broker-1\"}` on broker-10.", &ALIASES), "`up{host=\"broker A\"}` on broker X.");
     }
 
     #[test]
-    fn a_name_within_another_stays() {
-        assert_eq!(replaced("xbroker-1, broker-12 and broker-1", &ALIASES), "xbroker-1, broker-12 and broker A");
+    fn partial_matches_are_not_replaced() {
+        assert_eq!(replace_names("xbroker-1, broker-12 and broker-1", &ALIASES), "xbroker-1, broker-12 and broker A");
     }
 
     #[test]
-    fn what_was_put_in_is_not_replaced_again() {
-        assert_eq!(replaced("a b", &[("a", "b"), ("b", "a")]), "b a");
+    fn replacements_are_not_rescanned() {
+        assert_eq!(replace_names("a b", &[("a", "b"), ("b", "a")]), "b a");
     }
 }

@@ -19,47 +19,47 @@ pub struct Links<'a> {
 
 pub const LEGEND: &str = "Circles and bars: what happened. Arrow: still going on. Line between two ends: some time in between. Squares: changes. Triangles: alerts. Diamonds with a dotted line: what people did.";
 
-const WORDS: &str = "fill=\"var(--ink)\" stroke=\"none\"";
+const TEXT_STYLE: &str = "fill=\"var(--ink)\" stroke=\"none\"";
 /// The longest text of an item, in characters.
-const TEXT: usize = 120;
+const MAX_TEXT_CHARS: usize = 120;
 /// In pixels, like all sizes below. Keeps click targets far enough apart.
-const ROW: f64 = 24.0;
+const ROW_HEIGHT: f64 = 24.0;
 /// The height of a span.
-const BAR: f64 = 18.0;
-const PAD: f64 = 8.0;
-const TIMES: f64 = 26.0;
+const BAR_HEIGHT: f64 = 18.0;
+const LANE_PADDING: f64 = 8.0;
+const AXIS_HEIGHT: f64 = 26.0;
 /// Leaves space for the lane names.
-const LEFT: f64 = 130.0;
-const RIGHT: f64 = 14.0;
+const LEFT_MARGIN: f64 = 130.0;
+const RIGHT_MARGIN: f64 = 14.0;
 
 /// The lane width for a drawing `width` pixels wide, with a minimum for legibility.
-pub fn lanes_within(width: f64) -> f64 {
-    (width - LEFT - RIGHT).max(150.0)
+pub fn lane_width(width: f64) -> f64 {
+    (width - LEFT_MARGIN - RIGHT_MARGIN).max(150.0)
 }
 
 /// Renders a layout. Each mark has an accessible name and links to its item; a cluster links to its
 /// time window.
 pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let mut out = String::new();
-    let top = if links.zone.is_some() { TIMES + 16.0 } else { TIMES };
+    let top = if links.zone.is_some() { AXIS_HEIGHT + 16.0 } else { AXIS_HEIGHT };
     #[expect(clippy::cast_precision_loss, reason = "there are few rows")]
-    let rows = |rows: usize| ROW * rows as f64;
-    let height_of = |lane: &Lane| rows(lane.rows.max(1)) + PAD;
+    let rows = |rows: usize| ROW_HEIGHT * rows as f64;
+    let height_of = |lane: &Lane| rows(lane.rows.max(1)) + LANE_PADDING;
     let height = top + layout.lanes.iter().map(height_of).sum::<f64>();
-    let width = LEFT + layout.width + RIGHT;
+    let width = LEFT_MARGIN + layout.width + RIGHT_MARGIN;
     // Shared attributes go on the root, because every element and attribute delays the first paint.
     let _ = write!(
         out,
-        "<svg class=\"tl\" data-axis=\"{} {} {LEFT} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
+        "<svg class=\"tl\" data-axis=\"{} {} {LEFT_MARGIN} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
          font-size=\"12\" fill=\"var(--paper)\" stroke=\"var(--ink)\">",
         layout.window.start.millis(),
         layout.window.end.millis(),
-        LEFT + layout.width,
+        LEFT_MARGIN + layout.width,
         escaped(&summary(layout))
     );
     let (mut rules, mut times, mut layers) = (String::new(), String::new(), Layers::default());
     for tick in &layout.ticks {
-        let x = LEFT + tick.x;
+        let x = LEFT_MARGIN + tick.x;
         let _ = write!(rules, "M{x:.1} {top}V{height:.1}");
         let _ = write!(times, "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>", anchor(layout, tick), escaped(&tick.label));
     }
@@ -68,9 +68,9 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
         let name: String = lane.name.chars().take(20).collect();
         let lane_height = height_of(lane);
         let _ = write!(rules, "M0 {y:.1}H{width:.1}");
-        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {WORDS}>{}</text>", y + lane_height / 2.0 + 4.0, escaped(&name));
+        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", y + lane_height / 2.0 + 4.0, escaped(&name));
         for mark in &lane.marks {
-            draw(&mut layers, mark, items, (y + PAD / 2.0 + rows(mark.row), top, height), links);
+            draw(&mut layers, mark, items, (y + LANE_PADDING / 2.0 + rows(mark.row), top, height), links);
         }
         y += lane_height;
     }
@@ -79,14 +79,14 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
         "<path d=\"{rules}\" stroke=\"var(--rule)\"/><g fill=\"var(--ink-2)\" stroke=\"none\" text-anchor=\"middle\">{times}</g>"
     );
     if let Some(zone) = links.zone {
-        own_times(&mut out, layout, zone);
+        write_local_ticks(&mut out, layout, zone);
     }
     let Layers { behind, marks, counts } = layers;
     let _ = write!(out, "{behind}{marks}");
     // One `<text>` holds all counts, because each is laid out separately. The link titles repeat
     // the counts for screen readers.
     if !counts.is_empty() {
-        let _ = write!(out, "<text {WORDS} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>");
+        let _ = write!(out, "<text {TEXT_STYLE} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>");
     }
     out.push_str("</svg>");
     out
@@ -94,20 +94,20 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
 
 /// Writes axis labels in `zone`. The date appears when it changes or initially differs from UTC;
 /// the offset appears on the first label and when it changes.
-fn own_times(out: &mut String, layout: &Layout, zone: &Zone) {
+fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
     let mut last_day = layout.ticks.first().map(|tick| tick.at.day()).unwrap_or_default();
     let mut last_offset = String::new();
     out.push_str("<g fill=\"var(--ink-3)\" stroke=\"none\" text-anchor=\"middle\">");
     for tick in &layout.ticks {
-        let own = zone.shown(tick.at);
-        let (day, offset) = (own.day(), zone.offset(tick.at));
-        let clock = own.clock();
-        let mut label = if day == last_day { clock.get(..5).unwrap_or(&clock).to_owned() } else { own.short() };
+        let local = zone.shown(tick.at);
+        let (day, offset) = (local.day(), zone.offset(tick.at));
+        let clock = local.clock();
+        let mut label = if day == last_day { clock.get(..5).unwrap_or(&clock).to_owned() } else { local.short() };
         if offset != last_offset {
             label = format!("{label} {offset}");
         }
         (last_day, last_offset) = (day, offset);
-        let _ = write!(out, "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>", LEFT + tick.x, anchor(layout, tick));
+        let _ = write!(out, "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>", LEFT_MARGIN + tick.x, anchor(layout, tick));
     }
     out.push_str("</g>");
 }
@@ -135,41 +135,41 @@ fn draw(
     (y, head, height): (f64, f64, f64),
     links: &Links<'_>,
 ) {
-    let x = LEFT + mark.x;
-    let Some(first) = mark.items.first().and_then(|place| items.get(*place)) else { return };
-    let middle = y + ROW / 2.0;
+    let x = LEFT_MARGIN + mark.x;
+    let Some(first) = mark.items.first().and_then(|index| items.get(*index)) else { return };
+    let middle = y + ROW_HEIGHT / 2.0;
     // Actions and changes get a line across all lanes for comparison with other entries.
-    let through = match first.kind {
+    let guide_color = match first.kind {
         Kind::Action => Some("var(--accent)"),
         Kind::Change => Some("var(--ink-2)"),
         Kind::Moment | Kind::Alert | Kind::Retraction => None,
     };
-    if let Some(stroke) = through {
+    if let Some(stroke) = guide_color {
         let _ = write!(behind, "<path d=\"M{x:.1} {head}V{height:.1}\" stroke=\"{stroke}\" stroke-dasharray=\"2 4\"/>");
     }
     if mark.items.len() > 1 {
         let count = mark.items.len();
-        let alike = mark.items.iter().all(|place| items.get(*place).is_some_and(|item| item.kind == first.kind));
-        let what = if alike { format!("{}s", first.kind.word()) } else { "entries".to_owned() };
-        let label = format!("{count} {what}, {}: opens them", window_words(mark.window));
-        let address = links.window.map(|before| {
-            let (start, end) = opened(mark.window);
+        let same_kind = mark.items.iter().all(|index| items.get(*index).is_some_and(|item| item.kind == first.kind));
+        let noun = if same_kind { format!("{}s", first.kind.label()) } else { "entries".to_owned() };
+        let label = format!("{count} {noun}, {}: opens them", format_window(mark.window));
+        let url = links.window.map(|before| {
+            let (start, end) = zoom_window(mark.window);
             format!("{}from={}&amp;to={}", escaped(before), start.rfc3339(), end.rfc3339())
         });
-        open_link(out, address.as_deref(), mark.window, &label);
+        open_link(out, url.as_deref(), mark.window, &label);
         #[expect(clippy::cast_precision_loss, reason = "a count of at most a few digits")]
         let half = 7.0 + 3.5 * count.to_string().len() as f64;
-        let (left, wide, top) = (x - half, 2.0 * half, middle - 8.0);
-        let _ = write!(out, "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"16\" rx=\"8\"/>");
+        let (left, width, top) = (x - half, 2.0 * half, middle - 8.0);
+        let _ = write!(out, "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"16\" rx=\"8\"/>");
         let _ = write!(counts, "<tspan x=\"{x:.1}\" y=\"{:.1}\">{count}</tspan>", middle + 4.0);
-        close_link(out, address.is_some());
+        close_link(out, url.is_some());
         return;
     }
-    let fallen = if first.fallen { ", retracted" } else { "" };
-    let text = one_line(&first.text, TEXT);
-    let label = format!("{}, {} {}{fallen}: {text}", when(first, mark.window), first.kind.word(), first.id);
-    let address = links.thing.map(|before| format!("{}{}", escaped(before), first.id));
-    open_link(out, address.as_deref(), mark.window, &label);
+    let suffix = if first.fallen { ", retracted" } else { "" };
+    let text = one_line(&first.text, MAX_TEXT_CHARS);
+    let label = format!("{}, {} {}{suffix}: {text}", format_occurrence(first, mark.window), first.kind.label(), first.id);
+    let url = links.thing.map(|before| format!("{}{}", escaped(before), first.id));
+    open_link(out, url.as_deref(), mark.window, &label);
     let dashed = if first.fallen { " stroke-dasharray=\"3 2\"" } else { "" };
     if mark.width > 0.0 && first.precision == Precision::Between {
         // The exact time is unknown, so draw its range.
@@ -180,20 +180,20 @@ fn draw(
             mark.width
         );
     } else if mark.width > 0.0 {
-        let (top, wide) = (middle - BAR / 2.0, mark.width);
+        let (top, width) = (middle - BAR_HEIGHT / 2.0, mark.width);
         let _ = write!(
             out,
-            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{BAR}\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"{dashed}/>"
+            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{BAR_HEIGHT}\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"{dashed}/>"
         );
         if first.open {
             // An arrowhead marks an ongoing span.
-            let _ = write!(out, "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>", x + wide);
+            let _ = write!(out, "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>", x + width);
         }
-        let letters = ((wide - 8.0) / 7.0).max(0.0);
+        let max_chars = ((width - 8.0) / 7.0).max(0.0);
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a number of letters")]
-        let said = within_bar(&first.id.to_string(), &text, letters as usize);
-        if !said.is_empty() {
-            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {WORDS}>{}</text>", x + 4.0, middle + 4.0, escaped(&said));
+        let bar_label = fit_label(&first.id.to_string(), &text, max_chars as usize);
+        if !bar_label.is_empty() {
+            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", x + 4.0, middle + 4.0, escaped(&bar_label));
         }
     } else {
         let (fill, stroke) = match (first.kind, first.fallen) {
@@ -215,30 +215,30 @@ fn draw(
             let _ = write!(out, "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--ink-2)\" stroke-dasharray=\"2 2\"/>", x - 12.0, middle + 9.0);
         }
     }
-    close_link(out, address.is_some());
+    close_link(out, url.is_some());
 }
 
 /// Returns the ID and as many whole words as fit in `max_chars`; empty if the ID does not fit.
-fn within_bar(id: &str, text: &str, letters: usize) -> String {
+fn fit_label(id: &str, text: &str, max_chars: usize) -> String {
     let whole = format!("{id} {text}");
-    let Some((end, _)) = whole.char_indices().nth(letters) else { return whole };
+    let Some((end, _)) = whole.char_indices().nth(max_chars) else { return whole };
     // The ellipsis takes one character.
     let words = whole.get(..end).and_then(|cut| cut.rfind(' ')).and_then(|last| whole.get(..last)).filter(|words| words.len() > id.len());
     match words {
         Some(words) => format!("{}…", words.trim_end_matches([',', ':', ';', '.'])),
-        None if letters >= id.len() => id.to_owned(),
+        None if max_chars >= id.len() => id.to_owned(),
         None => String::new(),
     }
 }
 
 /// Opens a mark's element. `data-at` holds its midpoint, so that zooming centers on the focused
 /// link.
-fn open_link(out: &mut String, address: Option<&str>, window: Window, label: &str) {
+fn open_link(out: &mut String, url: Option<&str>, window: Window, label: &str) {
     let label = escaped(label);
-    match address {
-        Some(address) => {
+    match url {
+        Some(url) => {
             let at = window.start.millis().midpoint(window.end.millis());
-            let _ = write!(out, "<a href=\"{address}\" data-at=\"{at}\"><title>{label}</title>");
+            let _ = write!(out, "<a href=\"{url}\" data-at=\"{at}\"><title>{label}</title>");
         }
         None => {
             let _ = write!(out, "<g role=\"img\"><title>{label}</title>");
@@ -251,18 +251,18 @@ fn close_link(out: &mut String, is_link: bool) {
 }
 
 /// Formats the item's time at its recorded precision.
-fn when(item: &Item, window: Window) -> String {
+fn format_occurrence(item: &Item, window: Window) -> String {
     let is_span = window.end > window.start;
     let until = (is_span && !item.open).then_some(window.end);
     Occurred { at: window.start, until, open: is_span && item.open, precision: item.precision }.short()
 }
 
-fn window_words(window: Window) -> String {
+fn format_window(window: Window) -> String {
     if window.start == window.end { window.start.day_time() } else { format!("{} to {}", window.start.short(), window.end.short()) }
 }
 
 /// Pads a cluster's window by 10% on each side, to at least one minute in total.
-pub(super) fn opened(window: Window) -> (Micros, Micros) {
+pub(super) fn zoom_window(window: Window) -> (Micros, Micros) {
     let margin = ((window.end.0 - window.start.0) / 10).max(30_000_000);
     (Micros(window.start.0.saturating_sub(margin)), Micros(window.end.0.saturating_add(margin)))
 }

@@ -6,28 +6,28 @@ use crate::event::Cite;
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::state::State;
 
-pub(super) struct Known<'a> {
+pub(super) struct LaneInput<'a> {
     pub kind: Kind,
     /// The person who recorded the item.
     pub by: &'a ActorId,
     pub text: &'a str,
     /// The original author of an imported entry; may be empty.
-    pub who: &'a str,
+    pub author: &'a str,
     pub stream: Option<&'a StreamKey>,
     /// An item without a stream uses that of the first cited item that has one.
     pub cites: &'a [Cite],
 }
 
-pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, of: &Known<'_>) -> String {
+pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, input: &LaneInput<'_>) -> String {
     match lanes {
-        Lanes::Stream if !matches!(of.kind, Kind::Change | Kind::Alert) => {
-            let key = of.stream.or_else(|| of.cites.iter().find_map(|cite| stream_of(state, cite.id)));
+        Lanes::Stream if !matches!(input.kind, Kind::Change | Kind::Alert) => {
+            let key = input.stream.or_else(|| input.cites.iter().find_map(|cite| stream_of(state, cite.id)));
             let named = |key: &StreamKey| state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone());
             key.map_or_else(|| "no stream".to_owned(), named)
         }
-        Lanes::Stream | Lanes::Kind => format!("{}s", of.kind.word()),
-        Lanes::Person => names.0.get(of.by).map_or_else(|| of.by.0.clone(), |name| name.name.clone()),
-        Lanes::Broker => broker(of.text).or_else(|| broker(of.who)).unwrap_or_else(|| "no broker named".to_owned()),
+        Lanes::Stream | Lanes::Kind => format!("{}s", input.kind.label()),
+        Lanes::Person => names.0.get(input.by).map_or_else(|| input.by.0.clone(), |name| name.name.clone()),
+        Lanes::Broker => find_broker(input.text).or_else(|| find_broker(input.author)).unwrap_or_else(|| "no broker named".to_owned()),
     }
 }
 
@@ -42,15 +42,15 @@ pub(super) fn stream_of(state: &State, id: AnyId) -> Option<&StreamKey> {
 
 /// Finds the first broker named in `text`: `broker A`, `broker #3`, `[Broker id=3]`, or a host or
 /// pod such as `kafka03` or `my-cluster-kafka-3`. Ignores versions such as `kafka-3.9.1`.
-fn broker(text: &str) -> Option<String> {
+fn find_broker(text: &str) -> Option<String> {
     let mut starts = text.bytes().enumerate().filter(|(_, byte)| matches!(byte, b'b' | b'B' | b'k' | b'K'));
     let name = starts.find_map(|(at, _)| {
         let after = |word: &str| {
             let rest = text.get(at + word.len()..)?;
             text.get(at..at + word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word)).then_some(rest)
         };
-        let host = || number(after("kafka")?.trim_start_matches(['-', '_']));
-        after("broker").and_then(after_broker).or_else(host)
+        let host = || leading_number(after("kafka")?.trim_start_matches(['-', '_']));
+        after("broker").and_then(parse_broker_name).or_else(host)
     })?;
     // `kafka03` is broker 3.
     let short = name.trim_start_matches('0');
@@ -58,16 +58,16 @@ fn broker(text: &str) -> Option<String> {
 }
 
 /// Parses the number or standalone letter after "broker". Rejects "brokers" and "a broker leaves".
-fn after_broker(rest: &str) -> Option<&str> {
+fn parse_broker_name(rest: &str) -> Option<&str> {
     let id = rest.strip_prefix([' ', '.', '_', '-', '(']).unwrap_or(rest);
     let rest = ["id", "Id", "ID"].iter().find_map(|word| id.strip_prefix(word)).unwrap_or(rest);
-    let apart = [": ", " #", " = ", "=\"", " ", "#", "=", "-", "_"].iter().find_map(|between| rest.strip_prefix(between));
-    let letter = || apart.map(first_word).filter(|name| name.len() == 1 && name.bytes().all(|byte| byte.is_ascii_alphabetic()));
-    number(apart.unwrap_or(rest)).or_else(letter)
+    let after_separator = [": ", " #", " = ", "=\"", " ", "#", "=", "-", "_"].iter().find_map(|between| rest.strip_prefix(between));
+    let letter = || after_separator.map(first_word).filter(|name| name.len() == 1 && name.bytes().all(|byte| byte.is_ascii_alphabetic()));
+    leading_number(after_separator.unwrap_or(rest)).or_else(letter)
 }
 
 /// Returns the leading number, unless it is part of a version.
-fn number(text: &str) -> Option<&str> {
+fn leading_number(text: &str) -> Option<&str> {
     let name = first_word(text);
     let is_version = matches!(text.as_bytes().get(name.len()..), Some([b'.', b'0'..=b'9', ..]));
     (!name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit()) && !is_version).then_some(name)
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_names_a_broker_or_none() {
+    fn broker_names_are_extracted_from_text() {
         let cases = [
             ("Broker A, which leads most, blocks", Some("broker A")),
             ("two brokers down", None),
@@ -101,7 +101,7 @@ mod tests {
             ("broker", None),
         ];
         for (text, expected) in cases {
-            assert_eq!(broker(text).as_deref(), expected, "{text}");
+            assert_eq!(find_broker(text).as_deref(), expected, "{text}");
         }
     }
 }

@@ -4,29 +4,29 @@ use super::{Axis, BANDS, Band, Item};
 use evidence::time::{Micros, Window};
 
 /// Marks closer than this many pixels are clustered, so that each stays easy to click.
-const APART: f64 = 36.0;
+const MIN_MARK_SPACING: f64 = 36.0;
 /// Above this count, clusters widen to keep the drawing readable and zooming fast.
-const MARKS: usize = 80;
+const TARGET_MARK_COUNT: usize = 80;
 /// Spans narrower than this many pixels are drawn as points.
-const SPAN: f64 = 12.0;
+const MIN_SPAN_WIDTH: f64 = 12.0;
 /// Per lane; the longest spans take priority.
-const SPANS: usize = 40;
-const STACKED: usize = 8;
+const MAX_SPANS: usize = 40;
+const MAX_SPAN_ROWS: usize = 8;
 /// Up to this many simultaneous entries are stacked rather than clustered.
-const TOGETHER: usize = 3;
+const MAX_STACKED: usize = 3;
 /// The window length in seconds that counts as fully zoomed in, and how many nearby entries are
 /// then stacked rather than clustered.
-const CLOSEST: (i64, usize) = (120, 12);
-const LANES: usize = 16;
+const FULL_ZOOM: (i64, usize) = (120, 12);
+const MAX_LANES: usize = 16;
 /// Name of the last lane when it collects the overflow.
-const OTHERS: &str = "others";
+const OVERFLOW_LANE: &str = "others";
 /// In pixels.
-const TICK: f64 = 96.0;
+const MIN_TICK_SPACING: f64 = 96.0;
 /// Candidate tick intervals in seconds.
-const STEPS: [i64; 18] =
+const TICK_STEPS: [i64; 18] =
     [1, 5, 15, 30, 60, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800, 1_209_600];
 /// Longer tick intervals are multiples of 30 days.
-const MONTH: i64 = 2_592_000;
+const MONTH_SECS: i64 = 2_592_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Layout {
@@ -81,13 +81,13 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
     #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
     let x_of = |at: Micros| (at.0.saturating_sub(window.start.0) as f64 / span * width).clamp(0.0, width);
     let mut outside = (0, 0);
-    let mut lanes: Vec<Placed<'_>> = Vec::new();
-    for (place, item) in items.iter().enumerate() {
+    let mut lanes: Vec<LaneItems<'_>> = Vec::new();
+    for (index, item) in items.iter().enumerate() {
         let lane = lanes.iter().position(|lane| lane.name == item.lane).unwrap_or_else(|| {
-            if lanes.len() < LANES {
-                lanes.push(Placed { name: &item.lane, inside: Vec::new(), rows: [0; BANDS] });
+            if lanes.len() < MAX_LANES {
+                lanes.push(LaneItems { name: &item.lane, inside: Vec::new(), rows: [0; BANDS] });
             } else if let Some(last) = lanes.last_mut() {
-                last.name = OTHERS;
+                last.name = OVERFLOW_LANE;
             }
             lanes.len() - 1
         });
@@ -104,24 +104,24 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
         } else if start > window.end {
             outside.1 += 1;
         } else {
-            lane.inside.push(place);
+            lane.inside.push(index);
         }
     }
-    let placed = |apart: f64, is_closest: bool| -> Vec<Lane> {
-        lanes.iter().map(|lane| lane.drawn(items, axis, (apart, is_closest), &x_of)).collect()
+    let arrange_lanes = |spacing: f64, is_full_zoom: bool| -> Vec<Lane> {
+        lanes.iter().map(|lane| lane.arrange(items, axis, (spacing, is_full_zoom), &x_of)).collect()
     };
-    let mut drawn = placed(APART, window.secs() <= CLOSEST.0);
-    let count: usize = drawn.iter().map(|lane| lane.marks.len()).sum();
-    if count > MARKS {
+    let mut arranged = arrange_lanes(MIN_MARK_SPACING, window.secs() <= FULL_ZOOM.0);
+    let count: usize = arranged.iter().map(|lane| lane.marks.len()).sum();
+    if count > TARGET_MARK_COUNT {
         #[expect(clippy::cast_precision_loss, reason = "there are a few hundred marks at most")]
-        let wider = APART * count as f64 / MARKS as f64;
-        drawn = placed(wider, false);
+        let wider = MIN_MARK_SPACING * count as f64 / TARGET_MARK_COUNT as f64;
+        arranged = arrange_lanes(wider, false);
     }
     let shown = items.len() - outside.0 - outside.1;
-    Layout { window, axis, width, lanes: drawn, ticks: ticks(window, width, &x_of), shown, outside }
+    Layout { window, axis, width, lanes: arranged, ticks: ticks(window, width, &x_of), shown, outside }
 }
 
-struct Placed<'a> {
+struct LaneItems<'a> {
     name: &'a str,
     /// Indices of the items inside the window.
     inside: Vec<usize>,
@@ -129,44 +129,45 @@ struct Placed<'a> {
     rows: [usize; BANDS],
 }
 
-impl Placed<'_> {
+impl LaneItems<'_> {
     /// Stacks spans in non-overlapping rows and clusters the remaining items.
-    fn drawn(&self, items: &[Item], axis: Axis, (apart, is_closest): (f64, bool), x_of: &impl Fn(Micros) -> f64) -> Lane {
+    fn arrange(&self, items: &[Item], axis: Axis, (spacing, is_full_zoom): (f64, bool), x_of: &impl Fn(Micros) -> f64) -> Lane {
         let mut spans = Vec::new();
         let mut points: Vec<(f64, usize, Micros)> = Vec::new();
-        for place in &self.inside {
-            let Some((start, end)) = items.get(*place).map(|item| item.on(axis)) else { continue };
+        for index in &self.inside {
+            let Some((start, end)) = items.get(*index).map(|item| item.on(axis)) else { continue };
             let (left, right) = (x_of(start), x_of(end));
-            if right - left >= SPAN {
-                spans.push(Mark { x: left, width: right - left, row: 0, items: vec![*place], window: Window { start, end } });
+            if right - left >= MIN_SPAN_WIDTH {
+                spans.push(Mark { x: left, width: right - left, row: 0, items: vec![*index], window: Window { start, end } });
             } else {
-                points.push((left, *place, start));
+                points.push((left, *index, start));
             }
         }
         // Rows are relative to their band until all band heights are known.
         let mut marks: Vec<(Band, Mark)> = Vec::new();
-        let (stacked, without_place) = stack(spans);
+        let (stacked, overflow) = stack(spans);
         marks.extend(stacked.into_iter().map(|span| (Band::Spans, span)));
-        points.extend(without_place.iter().filter_map(|span| Some((span.x, *span.items.first()?, span.window.start))));
+        points.extend(overflow.iter().filter_map(|span| Some((span.x, *span.items.first()?, span.window.start))));
         points.sort_by(|one, other| one.0.total_cmp(&other.0));
         // Cluster per band, so that other entries never hide an action.
         let mut last: [Option<usize>; BANDS] = [None; BANDS];
-        for (x, place, at) in points {
-            let Some(band) = items.get(place).map(|item| item.kind.band()) else { continue };
+        for (x, index, at) in points {
+            let Some(band) = items.get(index).map(|item| item.kind.band()) else { continue };
             let Some(last) = last.get_mut(band as usize) else { continue };
-            match last.and_then(|place| marks.get_mut(place)) {
-                Some((_, cluster)) if x - cluster.x < apart => {
-                    cluster.items.push(place);
+            match last.and_then(|index| marks.get_mut(index)) {
+                Some((_, cluster)) if x - cluster.x < spacing => {
+                    cluster.items.push(index);
                     cluster.window.start = cluster.window.start.min(at);
                     cluster.window.end = cluster.window.end.max(at);
                 }
                 _ => {
                     *last = Some(marks.len());
-                    marks.push((band, Mark { x, width: 0.0, row: 0, items: vec![place], window: Window { start: at, end: at } }));
+                    marks.push((band, Mark { x, width: 0.0, row: 0, items: vec![index], window: Window { start: at, end: at } }));
                 }
             }
         }
-        let marks = singly(marks, is_closest, |place| items.get(place).map(|item| item.on(axis).0).map(|at| (x_of(at), at)));
+        let marks =
+            expand_small_clusters(marks, is_full_zoom, |index| items.get(index).map(|item| item.on(axis).0).map(|at| (x_of(at), at)));
         let mut rows = self.rows;
         for (band, mark) in &marks {
             if let Some(rows) = rows.get_mut(*band as usize) {
@@ -183,54 +184,58 @@ impl Placed<'_> {
 /// right, and those that did not fit.
 fn stack(mut spans: Vec<Mark>) -> (Vec<Mark>, Vec<Mark>) {
     spans.sort_by(|one, other| other.width.total_cmp(&one.width));
-    let mut without_place = spans.split_off(SPANS.min(spans.len()));
+    let mut overflow = spans.split_off(MAX_SPANS.min(spans.len()));
     let mut stacked: Vec<Mark> = Vec::new();
     for span in spans {
         let covers = |other: &&Mark| other.x < span.x + span.width && span.x < other.x + other.width;
-        let free = (0..STACKED).find(|row| !stacked.iter().filter(|other| other.row == *row).any(|other| covers(&other)));
+        let free = (0..MAX_SPAN_ROWS).find(|row| !stacked.iter().filter(|other| other.row == *row).any(|other| covers(&other)));
         match free {
             Some(row) => stacked.push(Mark { row, ..span }),
-            None => without_place.push(span),
+            None => overflow.push(span),
         }
     }
     stacked.sort_by(|one, other| one.x.total_cmp(&other.x));
-    (stacked, without_place)
+    (stacked, overflow)
 }
 
 /// Stacks the entries of small clusters that zooming cannot separate. `locate` returns an item's x
 /// position and time.
-fn singly(marks: Vec<(Band, Mark)>, is_closest: bool, stands: impl Fn(usize) -> Option<(f64, Micros)>) -> Vec<(Band, Mark)> {
-    let most = if is_closest { CLOSEST.1 } else { TOGETHER };
-    let mut apart = Vec::with_capacity(marks.len());
+fn expand_small_clusters(
+    marks: Vec<(Band, Mark)>,
+    is_full_zoom: bool,
+    locate: impl Fn(usize) -> Option<(f64, Micros)>,
+) -> Vec<(Band, Mark)> {
+    let limit = if is_full_zoom { FULL_ZOOM.1 } else { MAX_STACKED };
+    let mut expanded = Vec::with_capacity(marks.len());
     // The x position of the last mark in each row of each band.
     let mut last: [Vec<f64>; BANDS] = Default::default();
     for (band, mark) in marks {
-        let is_few = (2..=most).contains(&mark.items.len()) && (is_closest || mark.window.start == mark.window.end);
+        let is_few = (2..=limit).contains(&mark.items.len()) && (is_full_zoom || mark.window.start == mark.window.end);
         let Some(last) = last.get_mut(band as usize).filter(|_| is_few) else {
-            apart.push((band, mark));
+            expanded.push((band, mark));
             continue;
         };
-        for place in mark.items {
-            let Some((x, at)) = stands(place) else { continue };
-            let row = last.iter().position(|last| x - last >= APART).unwrap_or(last.len());
+        for index in mark.items {
+            let Some((x, at)) = locate(index) else { continue };
+            let row = last.iter().position(|last| x - last >= MIN_MARK_SPACING).unwrap_or(last.len());
             match last.get_mut(row) {
                 Some(last) => *last = x,
                 None => last.push(x),
             }
-            apart.push((band, Mark { x, width: 0.0, row, items: vec![place], window: Window { start: at, end: at } }));
+            expanded.push((band, Mark { x, width: 0.0, row, items: vec![index], window: Window { start: at, end: at } }));
         }
     }
-    apart
+    expanded
 }
 
 fn ticks(window: Window, width: f64, x_of: &impl Fn(Micros) -> f64) -> Vec<Tick> {
     #[expect(clippy::cast_precision_loss, reason = "windows are far below 2^53 seconds")]
-    let exact = window.secs().max(1) as f64 / (width / TICK).max(1.0);
+    let exact = window.secs().max(1) as f64 / (width / MIN_TICK_SPACING).max(1.0);
     #[expect(clippy::cast_precision_loss, reason = "steps are small")]
-    let step = STEPS.into_iter().find(|step| *step as f64 >= exact).unwrap_or_else(|| {
+    let step = TICK_STEPS.into_iter().find(|step| *step as f64 >= exact).unwrap_or_else(|| {
         #[expect(clippy::cast_possible_truncation, reason = "seconds within the range of times")]
         let exact = exact as i64;
-        MONTH * (exact / MONTH + 1)
+        MONTH_SECS * (exact / MONTH_SECS + 1)
     });
     let first = window.start.secs().div_euclid(step) + 1;
     let last = window.end.secs().div_euclid(step);

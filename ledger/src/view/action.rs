@@ -8,18 +8,18 @@ use crate::rules::{Verdict, effect_words, latest, score_of, stated_afterwards, v
 use crate::state::{Action, Progress, Run, State, What};
 use crate::text::Prose;
 use crate::view::chip::Chips;
+use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradiction_row};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{By, EvidenceLine, Marked, count};
+use crate::view::parts::{Attribution, EvidenceLine, RetractionWarning, count};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-const BESIDE: usize = 12;
+const MAX_RELATED_RESULTS: usize = 12;
 /// A result needs this many points both before and after an action to be plotted.
-const LEAST_POINTS: i64 = 2;
+const MIN_POINTS: i64 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionRow {
@@ -27,9 +27,9 @@ pub struct ActionRow {
     pub text: Prose,
     /// The exact command or change; may be empty.
     pub command: String,
-    pub proposed: By,
+    pub proposed: Attribution,
     /// The decider, whether the action was approved, and the reason.
-    pub decided: Option<(By, bool, Prose)>,
+    pub decided: Option<(Attribution, bool, Prose)>,
     pub done: Option<DoneRow>,
     pub effect: Option<EffectRow>,
     /// `None` until the action is done.
@@ -37,7 +37,7 @@ pub struct ActionRow {
     /// The verdict as display text.
     pub did: String,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,11 +45,11 @@ pub struct DoneRow {
     pub at: Micros,
     /// Display name of the person who performed the action.
     pub by: String,
-    pub recorded: By,
+    pub recorded: Attribution,
     /// Superseded completion times and who recorded each, newest first.
-    pub earlier: Vec<(By, Micros)>,
-    pub corrected: Option<By>,
-    pub confirmed: Option<By>,
+    pub earlier: Vec<(Attribution, Micros)>,
+    pub corrected: Option<Attribution>,
+    pub confirmed: Option<Attribution>,
 }
 
 /// An action's expected effect and its measurement.
@@ -83,27 +83,27 @@ pub struct ActionPage {
     pub chips: Chips,
 }
 
-pub fn action_page(state: &State, names: &Names, who: &ActorId, id: ActionId) -> Option<ActionPage> {
-    let look = Look::at(state, names, who);
+pub fn action_page(state: &State, names: &Names, viewer: &ActorId, id: ActionId) -> Option<ActionPage> {
+    let context = ViewContext::new(state, names, viewer);
     let action = state.actions.get(&id)?;
-    let row = action_row(&look, action);
-    let (cited_by, windows) = (look.cited_by(id.into()), windows_of(action));
-    let mut read = windows.map_or_else(Vec::new, |windows| read_beside(state, action, windows));
-    let further = count(read.len().saturating_sub(BESIDE));
-    read.truncate(BESIDE);
+    let row = action_row(&context, action);
+    let (cited_by, windows) = (context.cited_by(id.into()), windows_of(action));
+    let mut related = windows.map_or_else(Vec::new, |windows| find_related_results(state, action, windows));
+    let further = count(related.len().saturating_sub(MAX_RELATED_RESULTS));
+    related.truncate(MAX_RELATED_RESULTS);
     let measured = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
-    let shown: Vec<AnyId> = read.iter().copied().chain(measured).map(AnyId::from).collect();
+    let shown: Vec<AnyId> = related.iter().copied().chain(measured).map(AnyId::from).collect();
     let predictions = action.done.as_ref().map_or_else(Vec::new, |done| predictions_of(state, done.at, &shown));
     let contradictions = state.contradictions.values().filter(|one| one.sides.iter().any(|side| shown.contains(side)));
-    let contradictions: Vec<ContradictionRow> = contradictions.map(|one| contradiction_row(&look, one)).collect();
-    let beside = read.iter().filter_map(|id| look.evidence_line(*id, None)).collect();
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    contradictions.iter().for_each(|row| contradiction::want(row, &mut wanted));
-    wanted.ids(&cited_by);
-    wanted.ids(&shown);
-    wanted.ids(&predictions.iter().map(|(id, _)| *id).collect::<Vec<_>>());
-    Some(ActionPage { row, windows, beside, further, predictions, contradictions, cited_by, chips: look.chips(&wanted) })
+    let contradictions: Vec<ContradictionRow> = contradictions.map(|one| contradiction_row(&context, one)).collect();
+    let beside = related.iter().filter_map(|id| context.evidence_line(*id, None)).collect();
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    contradictions.iter().for_each(|row| contradiction::collect_ids(row, &mut referenced));
+    referenced.ids(&cited_by);
+    referenced.ids(&shown);
+    referenced.ids(&predictions.iter().map(|(id, _)| *id).collect::<Vec<_>>());
+    Some(ActionPage { row, windows, beside, further, predictions, contradictions, cited_by, chips: context.chips(&referenced) })
 }
 
 /// Predictions sealed before the action and scored by evidence in `shown`.
@@ -123,28 +123,28 @@ fn windows_of(action: &Action) -> Option<(Window, Window)> {
 
 /// Finds one result per query that covers both windows. The action's own metric comes first, then
 /// others from its source, closest window first.
-fn read_beside(state: &State, action: &Action, (before, after): (Window, Window)) -> Vec<EvidenceId> {
-    let own = action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
-    let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= LEAST_POINTS);
-    let mut read: Vec<(EvidenceId, &Run)> = Vec::new();
-    for evidence in state.evidence.values().filter(|found| !state.fallen.contains_key(&found.id.into())) {
+fn find_related_results(state: &State, action: &Action, (before, after): (Window, Window)) -> Vec<EvidenceId> {
+    let effect_query = action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
+    let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= MIN_POINTS);
+    let mut related: Vec<(EvidenceId, &Run)> = Vec::new();
+    for evidence in state.evidence.values().filter(|record| !state.fallen.contains_key(&record.id.into())) {
         if let What::Run(run) = &evidence.what
             && let Progress::Answered(answered) = &run.progress
             && matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
             && is_in_both(run)
         {
-            read.push((evidence.id, run));
+            related.push((evidence.id, run));
         }
     }
-    read.sort_by_key(|(id, run)| {
-        let asks = (run.source.as_str(), run.query.ask.text());
+    related.sort_by_key(|(id, run)| {
+        let query_key = (run.source.as_str(), run.query.ask.text());
         let window = run.query.window;
         let distance = window.start.0.abs_diff(before.start.0).saturating_add(window.end.0.abs_diff(after.end.0));
-        (own != Some(asks), own.is_some_and(|(source, _)| source != run.source), distance, *id)
+        (effect_query != Some(query_key), effect_query.is_some_and(|(source, _)| source != run.source), distance, *id)
     });
-    let mut asked = BTreeSet::new();
-    read.retain(|(_, run)| asked.insert((run.source.as_str(), run.query.ask.text())));
-    read.into_iter().map(|(id, _)| id).collect()
+    let mut seen_queries = BTreeSet::new();
+    related.retain(|(_, run)| seen_queries.insert((run.source.as_str(), run.query.ask.text())));
+    related.into_iter().map(|(id, _)| id).collect()
 }
 
 /// Counts the points of a range query inside `window`.
@@ -156,8 +156,8 @@ fn points_in(query: &Query, window: Window) -> i64 {
 }
 
 /// Lists actions in the order: undecided, approved, done (newest first), declined.
-pub(super) fn actions(look: &Look<'_>) -> Vec<ActionRow> {
-    let mut rows: Vec<ActionRow> = look.state.actions.values().map(|action| action_row(look, action)).collect();
+pub(super) fn actions(context: &ViewContext<'_>) -> Vec<ActionRow> {
+    let mut rows: Vec<ActionRow> = context.state.actions.values().map(|action| action_row(context, action)).collect();
     rows.sort_by_key(|row| {
         let rank = match (&row.done, &row.decided) {
             (None, None) => 0,
@@ -170,18 +170,18 @@ pub(super) fn actions(look: &Look<'_>) -> Vec<ActionRow> {
     rows
 }
 
-fn action_row(look: &Look<'_>, action: &Action) -> ActionRow {
+fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
     let done = action.done.as_ref().map(|done| DoneRow {
         at: done.at,
-        by: if done.by.is_empty() { look.person(&done.recorded.by).name } else { done.by.clone() },
-        recorded: look.by(&done.recorded),
-        earlier: done.earlier.iter().rev().map(|(stamp, at)| (look.by(stamp), *at)).collect(),
-        corrected: done.corrected.as_ref().map(|stamp| look.by(stamp)),
-        confirmed: action.confirmed.as_ref().map(|stamp| look.by(stamp)),
+        by: if done.by.is_empty() { context.person(&done.recorded.by).name } else { done.by.clone() },
+        recorded: context.attribution(&done.recorded),
+        earlier: done.earlier.iter().rev().map(|(stamp, at)| (context.attribution(stamp), *at)).collect(),
+        corrected: done.corrected.as_ref().map(|stamp| context.attribution(stamp)),
+        confirmed: action.confirmed.as_ref().map(|stamp| context.attribution(stamp)),
     });
     let effect = action.expects.as_ref().map(|(stated, effect)| {
         let windows = effect_windows(action);
-        let run = |window: Window| latest_run(look, effect, window);
+        let run = |window: Window| latest_run(context, effect, window);
         EffectRow {
             effect: effect.clone(),
             stated_afterwards: stated_afterwards(action).then_some(stated.at),
@@ -194,18 +194,18 @@ fn action_row(look: &Look<'_>, action: &Action) -> ActionRow {
         id: action.id,
         text: Prose(action.text.clone()),
         command: action.command.clone(),
-        proposed: look.by(&action.proposed),
-        decided: action.decided.as_ref().map(|(stamp, approved, why)| (look.by(stamp), *approved, Prose(why.clone()))),
+        proposed: context.attribution(&action.proposed),
+        decided: action.decided.as_ref().map(|(stamp, approved, why)| (context.attribution(stamp), *approved, Prose(why.clone()))),
         done,
         effect,
         verdict: verdict_of(action),
         did: effect_words(action),
-        marked: look.falls.below(action.id.into()),
+        marked: context.falls.below(action.id.into()),
     }
 }
 
 /// The latest complete run of the metric that was executed after `window` ended.
-fn latest_run(look: &Look<'_>, effect: &Effect, window: Window) -> Option<EvidenceLine> {
+fn latest_run(context: &ViewContext<'_>, effect: &Effect, window: Window) -> Option<EvidenceLine> {
     let matches = |what: &What| match what {
         What::Run(run) => {
             run.source == effect.source
@@ -215,23 +215,27 @@ fn latest_run(look: &Look<'_>, effect: &Effect, window: Window) -> Option<Eviden
         }
         What::Material { .. } => false,
     };
-    let found =
-        look.state.evidence.values().rev().find(|found| matches(&found.what) && !look.state.fallen.contains_key(&found.id.into()))?;
-    look.evidence_line(found.id, None)
+    let record = context
+        .state
+        .evidence
+        .values()
+        .rev()
+        .find(|record| matches(&record.what) && !context.state.fallen.contains_key(&record.id.into()))?;
+    context.evidence_line(record.id, None)
 }
 
-pub(super) fn want(row: &ActionRow, wanted: &mut Wanted) {
-    wanted.ids(&[row.id]);
-    wanted.text(&row.text);
+pub(super) fn collect_ids(row: &ActionRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[row.id]);
+    referenced.text(&row.text);
     if let Some((_, _, why)) = &row.decided {
-        wanted.text(why);
+        referenced.text(why);
     }
     if let Some(effect) = &row.effect {
         let (before, after) = &effect.runs;
-        wanted.ids(&before.iter().chain(after).map(|line| line.id).collect::<Vec<_>>());
+        referenced.ids(&before.iter().chain(after).map(|line| line.id).collect::<Vec<_>>());
         if let Some((before, after)) = &effect.measured {
-            wanted.ids(&[before.evidence, after.evidence]);
+            referenced.ids(&[before.evidence, after.evidence]);
         }
     }
-    wanted.marked(row.marked.as_ref());
+    referenced.marked(row.marked.as_ref());
 }

@@ -8,15 +8,18 @@ use crate::rules::{HypothesisState, state_of};
 use crate::state::{Progress, State, What};
 use crate::text::{Prose, one_line};
 use crate::view::chip::Chips;
-use crate::view::look::{Look, Wanted, shown, title_of};
-use crate::view::parts::{Person, Sign, count};
+use crate::view::context::{ReferencedIds, ViewContext, describe_result, evidence_title};
+use crate::view::parts::{Person, ResultKind, count};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::view_changes::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Changes {
     /// Hypotheses whose state changed, by ID. The state is derived, so no event records it.
-    pub moved: Vec<Moved>,
+    pub moved: Vec<StateChange>,
     /// Newest first.
     pub rows: Vec<ChangeRow>,
     /// Number of older entries omitted.
@@ -28,7 +31,7 @@ pub struct Changes {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Moved {
+pub struct StateChange {
     pub id: HypothesisId,
     /// `None` if the hypothesis did not exist yet.
     pub before: Option<HypothesisState>,
@@ -49,21 +52,21 @@ pub struct ChangeRow {
 }
 
 /// Retractions are exempt from this limit, because returning readers need them most.
-const ROWS: usize = 200;
+const MAX_ROWS: usize = 200;
 /// The longest text of a row, in characters.
-const TEXT: usize = 240;
+const MAX_TEXT_CHARS: usize = 240;
 
 /// `entries` must be the events between `before` and `after`.
-pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, who: &ActorId) -> Changes {
-    let look = Look::at(after, names, who);
+pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, viewer: &ActorId) -> Changes {
+    let context = ViewContext::new(after, names, viewer);
     let mut rows = Vec::new();
     let (mut quiet, mut left_out) = (0_usize, 0_usize);
     for entry in entries.iter().rev() {
-        match done(&look, &entry.event) {
-            Some(_) if rows.len() >= ROWS && !is_fall(&entry.event) => left_out += 1,
+        match describe(&context, &entry.event) {
+            Some(_) if rows.len() >= MAX_ROWS && !is_retraction(&entry.event) => left_out += 1,
             Some((id, did, text)) => {
-                let by = look.person(&entry.actor);
-                rows.push(ChangeRow { seq: entry.seq, at: entry.at, by, id, did, text: Prose(one_line_of(&text)) });
+                let by = context.person(&entry.actor);
+                rows.push(ChangeRow { seq: entry.seq, at: entry.at, by, id, did, text: Prose(shorten(&text)) });
             }
             None => quiet += 1,
         }
@@ -71,77 +74,77 @@ pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, 
     let state_in = |state: &State, id| state.hypotheses.get(id).map(|hypothesis| state_of(state, hypothesis));
     let moved = after.hypotheses.keys().filter_map(|id| {
         let (before, after) = (state_in(before, id), state_in(after, id)?);
-        (before != Some(after)).then_some(Moved { id: *id, before, after })
+        (before != Some(after)).then_some(StateChange { id: *id, before, after })
     });
-    let moved: Vec<Moved> = moved.collect();
-    let mut wanted = Wanted::default();
-    wanted.ids(&moved.iter().map(|one| one.id).collect::<Vec<_>>());
+    let moved: Vec<StateChange> = moved.collect();
+    let mut referenced = ReferencedIds::default();
+    referenced.ids(&moved.iter().map(|one| one.id).collect::<Vec<_>>());
     for row in &rows {
-        wanted.ids(&row.id.into_iter().collect::<Vec<_>>());
-        wanted.text(&row.text);
+        referenced.ids(&row.id.into_iter().collect::<Vec<_>>());
+        referenced.text(&row.text);
     }
-    Changes { moved, rows, left_out: count(left_out), quiet: count(quiet), chips: look.chips(&wanted) }
+    Changes { moved, rows, left_out: count(left_out), quiet: count(quiet), chips: context.chips(&referenced) }
 }
 
 /// Flattens and truncates long text. Short text keeps its markup.
-fn one_line_of(text: &str) -> String {
-    if text.chars().count() <= TEXT { text.to_owned() } else { one_line(text, TEXT) }
+fn shorten(text: &str) -> String {
+    if text.chars().count() <= MAX_TEXT_CHARS { text.to_owned() } else { one_line(text, MAX_TEXT_CHARS) }
 }
 
-fn is_fall(content: &Content) -> bool {
+fn is_retraction(content: &Content) -> bool {
     matches!(content, Content::Event(Event::ClaimRetracted { .. }))
 }
 
-type Done = Option<(Option<AnyId>, String, String)>;
+type Description = Option<(Option<AnyId>, String, String)>;
 
 /// Returns the affected item, a label and details; `None` for minor events.
-fn done(look: &Look<'_>, content: &Content) -> Done {
+fn describe(context: &ViewContext<'_>, content: &Content) -> Description {
     let event = match content {
         Content::Event(event) => event,
-        Content::Redacted => return Some((None, "taken out".to_owned(), String::new())),
+        Content::Redacted => return Some((None, "redacted".to_owned(), String::new())),
         Content::Unreadable { kind, .. } => return Some((None, "cannot be read here".to_owned(), kind.clone())),
     };
-    incident_done(event)
-        .or_else(|| asked_done(look, event))
-        .or_else(|| said_done(look, event))
-        .or_else(|| tested_done(look, event))
-        .or_else(|| written_done(event))
+    describe_incident_event(event)
+        .or_else(|| describe_inquiry_event(context, event))
+        .or_else(|| describe_claim_event(context, event))
+        .or_else(|| describe_test_event(context, event))
+        .or_else(|| describe_report_event(event))
 }
 
-fn row(id: Option<AnyId>, did: impl Into<String>, text: &str) -> Done {
+fn row(id: Option<AnyId>, did: impl Into<String>, text: &str) -> Description {
     Some((id, did.into(), text.to_owned()))
 }
 
 /// Incident status and membership.
-fn incident_done(event: &Event) -> Done {
+fn describe_incident_event(event: &Event) -> Description {
     match event {
         Event::IncidentOpened { title, .. } => row(None, "opened", title),
         Event::IncidentDescribed { title, description, .. } => {
-            row(None, "described anew", title.as_ref().or(description.as_ref()).map_or("", String::as_str))
+            row(None, "description updated", title.as_ref().or(description.as_ref()).map_or("", String::as_str))
         }
         Event::StateChanged { state, why } => {
-            let words = match state {
+            let label = match state {
                 IncidentState::Investigating => "investigating",
                 IncidentState::Mitigated => "mitigated",
                 IncidentState::Resolved => "resolved",
             };
-            row(None, format!("is {words}"), why)
+            row(None, format!("is {label}"), why)
         }
         Event::SeverityChanged { severity, why } => row(None, format!("severity {severity}"), why),
         Event::IncidentClosed { why } => row(None, "closed", why),
-        Event::IncidentReopened { why } => row(None, "opened again", why),
+        Event::IncidentReopened { why } => row(None, "reopened", why),
         Event::MemberJoined { role, .. } => {
-            let words = match role {
+            let label = match role {
                 Role::Coordinator => "coordinates",
                 Role::Investigator => "investigates",
                 Role::Responder => "responds",
                 Role::Reader => "reads",
             };
-            row(None, words, "")
+            row(None, label, "")
         }
         Event::PassStarted { pass, title } => row(None, format!("pass {pass} began"), title),
         Event::ImpactWritten { text, .. } => row(None, "impact written", text),
-        Event::StandWritten { text, .. } => row(None, "where we stand written", text),
+        Event::StandWritten { text, .. } => row(None, "status summary written", text),
         Event::UpdateDue { at: Some(at) } => row(None, format!("next update due {} UTC", at.short()), ""),
         Event::UpdateDue { at: None } => row(None, "no update due", ""),
         _ => None,
@@ -149,18 +152,18 @@ fn incident_done(event: &Event) -> Done {
 }
 
 /// Streams, questions, evidence and timeline entries.
-fn asked_done(look: &Look<'_>, event: &Event) -> Done {
-    let stream_name = |key: &StreamKey| look.stream_link(key).name;
+fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Description {
+    let stream_name = |key: &StreamKey| context.stream_link(key).name;
     match event {
         Event::StreamOpened { name, .. } => row(None, "stream opened", name),
         Event::CommandHandedOver { from, to } => {
-            row(None, "coordinating handed over", &format!("{} to {}", look.person(from).name, look.person(to).name))
+            row(None, "coordinator changed", &format!("{} to {}", context.person(from).name, context.person(to).name))
         }
-        Event::SoloEnded {} => row(None, "one person does not do all any more", ""),
+        Event::SoloEnded {} => row(None, "solo mode ended", ""),
         Event::StreamOwned { stream, owner } => row(
             None,
             "stream has a new owner",
-            &format!("{}: {}", stream_name(stream), owner.as_ref().map_or_else(|| "nobody".to_owned(), |owner| look.person(owner).name)),
+            &format!("{}: {}", stream_name(stream), owner.as_ref().map_or_else(|| "nobody".to_owned(), |owner| context.person(owner).name)),
         ),
         Event::QuestionAsked { question, stream, text, .. } => {
             row(Some((*question).into()), format!("asked of {}", stream_name(stream)), text)
@@ -168,37 +171,37 @@ fn asked_done(look: &Look<'_>, event: &Event) -> Done {
         Event::QuestionTaken { question } => row(Some((*question).into()), "taken", ""),
         Event::QuestionReassigned { question, stream } => row(Some((*question).into()), format!("sent to {}", stream_name(stream)), ""),
         Event::QuestionAnswered { question, finding, text, .. } => {
-            let said = finding.map_or_else(|| text.clone(), |finding| finding.to_string());
-            row(Some((*question).into()), "answered", &said)
+            let answer = finding.map_or_else(|| text.clone(), |finding| finding.to_string());
+            row(Some((*question).into()), "answered", &answer)
         }
         Event::QuestionClosed { question, how, why } => {
-            let words = match how {
+            let label = match how {
                 QuestionEnd::Answered => "closed, answered",
                 QuestionEnd::Unproven => "closed, nothing proven",
-                QuestionEnd::CouldNotLook => "closed, nobody could look",
+                QuestionEnd::CouldNotLook => "closed, could not be checked",
             };
-            row(Some((*question).into()), words, why)
+            row(Some((*question).into()), label, why)
         }
         // A finished query gets its row from the event that finished it.
         Event::QueryAsked { evidence, .. } => {
-            let found = look.state.evidence.get(evidence)?;
+            let found = context.state.evidence.get(evidence)?;
             let pending = matches!(&found.what, What::Run(run) if run.progress == Progress::Pending);
-            if pending { row(Some((*evidence).into()), "asked, not answered yet", &quoted(title_of(found))) } else { None }
+            if pending { row(Some((*evidence).into()), "asked, not answered yet", &format_code(evidence_title(found))) } else { None }
         }
         Event::QueryAnswered { evidence, .. } => {
-            let found = look.state.evidence.get(evidence)?;
-            let shown = shown(look.state, found);
-            let words = match shown.sign {
-                Sign::UnprovenZero => "reads 0?".to_owned(),
-                Sign::TrueZero => "reads 0, proven".to_owned(),
-                Sign::NoData => "no data".to_owned(),
-                Sign::CouldNotAsk => "could not ask".to_owned(),
-                _ => format!("reads {} {}", shown.headline.text, shown.headline.unit).trim_end().to_owned(),
+            let found = context.state.evidence.get(evidence)?;
+            let result = describe_result(context.state, found);
+            let label = match result.sign {
+                ResultKind::UnprovenZero => "reads 0?".to_owned(),
+                ResultKind::TrueZero => "reads 0, proven".to_owned(),
+                ResultKind::NoData => "no data".to_owned(),
+                ResultKind::CouldNotAsk => "query failed".to_owned(),
+                _ => format!("reads {} {}", result.headline.text, result.headline.unit).trim_end().to_owned(),
             };
-            row(Some((*evidence).into()), words, &quoted(title_of(found)))
+            row(Some((*evidence).into()), label, &format_code(evidence_title(found)))
         }
         Event::QueryEnded { evidence, why, .. } => row(Some((*evidence).into()), "ended without an answer", why),
-        Event::QueryNotSent { query, .. } => row(None, "not sent", &quoted(query.ask.text())),
+        Event::QueryNotSent { query, .. } => row(None, "not sent", &format_code(query.ask.text())),
         Event::EvidenceAdded { evidence, title, .. } => row(Some((*evidence).into()), "added", title),
         Event::MomentAdded { moment, text, .. } => row(Some((*moment).into()), "added", text),
         Event::MomentCorrected { moment, text, .. } => row(Some((*moment).into()), "corrected", text),
@@ -208,7 +211,7 @@ fn asked_done(look: &Look<'_>, event: &Event) -> Done {
     }
 }
 
-fn said_done(look: &Look<'_>, event: &Event) -> Done {
+fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
         Event::FindingRecorded { finding, text, .. } => row(Some((*finding).into()), "recorded", text),
         Event::FindingCompleted { finding, reasoning, ruled_out, could_not_check, .. } => {
@@ -216,44 +219,44 @@ fn said_done(look: &Look<'_>, event: &Event) -> Done {
             row(Some((*finding).into()), "completed", text.map_or("", String::as_str))
         }
         Event::FindingAmended { finding, new, why, .. } => {
-            let words = match why {
-                Amendment::Slip => "amended, a slip",
-                Amendment::SharperReading => "amended, read more sharply",
+            let label = match why {
+                Amendment::Slip => "amended, minor correction",
+                Amendment::SharperReading => "amended, more precise",
             };
-            row(Some((*finding).into()), words, new)
+            row(Some((*finding).into()), label, new)
         }
-        Event::ClaimRetracted { retraction, claim, why, .. } => row(Some(*claim), "fell", &format!("{retraction} {why}")),
+        Event::ClaimRetracted { retraction, claim, why, .. } => row(Some(*claim), "retracted", &format!("{retraction} {why}")),
         Event::ClaimsAffirmed { claims, why } => {
             let ids: Vec<String> = claims.iter().map(|affirmed| affirmed.claim.to_string()).collect();
-            row(None, "stood by", &format!("{} {why}", ids.join(", ")))
+            row(None, "reaffirmed", &format!("{} {why}", ids.join(", ")))
         }
         Event::HunchNoted { hypothesis, text, .. } => row(Some((*hypothesis).into()), "noted as a hunch", text),
         Event::HypothesisProposed { hypothesis, text, .. } => row(Some((*hypothesis).into()), "proposed", text),
         Event::RefuterAdded { hypothesis, question } => row(Some((*hypothesis).into()), "would be refuted by", &question.to_string()),
         Event::RefuterLookedFor { question, observed, .. } => {
-            let refutes = look.state.questions.get(question).and_then(|question| question.refutes);
-            let words = match observed {
-                Observed::Yes => "looked for, and seen",
-                Observed::No => "looked for, not seen",
-                Observed::CantTell => "looked for, can't be told",
+            let refutes = context.state.questions.get(question).and_then(|question| question.refutes);
+            let label = match observed {
+                Observed::Yes => "checked, observed",
+                Observed::No => "checked, not observed",
+                Observed::CantTell => "checked, inconclusive",
             };
             let text = refutes.map_or_else(String::new, |hypothesis| format!("would refute {hypothesis}"));
-            row(Some((*question).into()), words, &text)
+            row(Some((*question).into()), label, &text)
         }
         Event::HypothesisRelated { hypothesis, relation, other } => {
-            let words = match relation {
+            let label = match relation {
                 Relation::RivalOf => "is a rival of",
                 Relation::Subsumes => "is wider than",
                 Relation::Duplicates => "is the same as",
             };
-            row(Some((*hypothesis).into()), words, &other.to_string())
+            row(Some((*hypothesis).into()), label, &other.to_string())
         }
         Event::HypothesisDemoted { hypothesis, why, .. } => row(Some((*hypothesis).into()), "demoted to a trigger", why),
         Event::CauseProposed { hypothesis, rival, .. } => {
             row(Some((*hypothesis).into()), "proposed as the cause", &format!("against {rival}"))
         }
         Event::AnswerExpected { question, hypothesis, answer } => {
-            let text = if answer.is_empty() { format!("nothing any more if {hypothesis}") } else { format!("{answer} if {hypothesis}") };
+            let text = if answer.is_empty() { format!("no expectation if {hypothesis}") } else { format!("{answer} if {hypothesis}") };
             row(Some((*question).into()), "expected", &text)
         }
         Event::ParagraphWritten { paragraph, text, .. } => row(Some((*paragraph).into()), "written", text),
@@ -263,31 +266,31 @@ fn said_done(look: &Look<'_>, event: &Event) -> Done {
 }
 
 /// Controls, predictions, contradictions and actions.
-fn tested_done(look: &Look<'_>, event: &Event) -> Done {
+fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
         Event::AbsenceExcused { evidence, why } => row(Some((*evidence).into()), "has no known event", why),
         Event::PredictionSealed { prediction, text, .. } => row(Some((*prediction).into()), "sealed", text),
         Event::PredictionScored { prediction, score, why, .. } => {
-            let words = match score {
+            let label = match score {
                 Score::Hit => "scored, a hit",
                 Score::Miss => "scored, a miss",
                 Score::NotDecidable => "scored, can't be decided",
             };
-            row(Some((*prediction).into()), words, why)
+            row(Some((*prediction).into()), label, why)
         }
         Event::ContradictionNoted { contradiction, text, .. } => row(Some((*contradiction).into()), "noted", text),
         Event::ContradictionExplained { contradiction, text, .. } => row(Some((*contradiction).into()), "explained", text),
         Event::ActionProposed { action, text, .. } => row(Some((*action).into()), "proposed", text),
         Event::ActionExpects { action, effect } => {
-            let words = match effect.direction {
+            let label = match effect.direction {
                 Direction::Up => "expected to raise",
                 Direction::Down => "expected to lower",
             };
-            row(Some((*action).into()), words, &quoted(effect.ask.text()))
+            row(Some((*action).into()), label, &format_code(effect.ask.text()))
         }
         Event::ActionDecided { action, approved, why } => row(Some((*action).into()), if *approved { "approved" } else { "declined" }, why),
         Event::ActionDone { action, at, .. } => {
-            let text = look.state.actions.get(action).map_or_else(String::new, |action| action.text.clone());
+            let text = context.state.actions.get(action).map_or_else(String::new, |action| action.text.clone());
             row(Some((*action).into()), format!("done {} UTC", at.short()), &text)
         }
         Event::ActionCorrected { action, at } => row(Some((*action).into()), format!("was done {} UTC, as corrected", at.short()), ""),
@@ -300,30 +303,30 @@ fn tested_done(look: &Look<'_>, event: &Event) -> Done {
 }
 
 /// Passes, fixes, the watch, the post-mortem and follow-ups. Watch readings are not listed.
-fn written_done(event: &Event) -> Done {
+fn describe_report_event(event: &Event) -> Description {
     match event {
         Event::PassEnded { pass, believed, .. } => row(None, format!("pass {pass} ended"), believed),
         Event::FindingMended { finding, by, .. } => row(Some((*finding).into()), "fixed by", by),
         Event::MendChecked { finding, holds, why, .. } => {
             row(Some((*finding).into()), if *holds { "its fix addresses it" } else { "its fix does not address it" }, why)
         }
-        Event::WatchPinned { evidence, .. } => row(Some((*evidence).into()), "is the watch", ""),
-        Event::WatchEnded { why } => row(None, "nobody watches any more", why),
-        Event::ThingPinned { id, pinned } => row(Some(*id), if *pinned { "pinned" } else { "not pinned any more" }, ""),
+        Event::WatchPinned { evidence, .. } => row(Some((*evidence).into()), "watch started", ""),
+        Event::WatchEnded { why } => row(None, "watch stopped", why),
+        Event::ThingPinned { id, pinned } => row(Some(*id), if *pinned { "pinned" } else { "unpinned" }, ""),
         Event::PartWritten { text, .. } => row(None, "post-mortem written", text),
         Event::CommentMade { on, text } => row(Some(*on), "commented on", text),
         Event::FollowUpRecorded { follow_up, text, .. } => row(Some((*follow_up).into()), "recorded", text),
-        Event::FollowUpAssigned { follow_up, owner, .. } => row(Some((*follow_up).into()), "given to", owner),
-        Event::FollowUpClosed { follow_up, done, why } => row(Some((*follow_up).into()), if *done { "done" } else { "given up" }, why),
+        Event::FollowUpAssigned { follow_up, owner, .. } => row(Some((*follow_up).into()), "assigned to", owner),
+        Event::FollowUpClosed { follow_up, done, why } => row(Some((*follow_up).into()), if *done { "done" } else { "cancelled" }, why),
         Event::AliasSet { .. } => row(None, "alias set", ""),
         Event::PostMortemPublished { version, why, .. } => row(None, format!("version {version} published"), why),
         Event::PostMortemSigned { version } => row(None, format!("version {version} signed"), ""),
-        Event::TextRedacted { why, .. } => row(None, "taken out of the record", why),
+        Event::TextRedacted { why, .. } => row(None, "redacted", why),
         _ => None,
     }
 }
 
 /// A code span keeps the query from being parsed as markup or IDs.
-fn quoted(query: &str) -> String {
+fn format_code(query: &str) -> String {
     format!("`{}`", query.replace('`', "'"))
 }

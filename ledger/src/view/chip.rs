@@ -6,11 +6,14 @@ use crate::id::AnyId;
 use crate::rules::{HypothesisState, score_of, state_of};
 use crate::state::{Finding, Paragraph, State, Version, What};
 use crate::text::one_line;
-use crate::view::look::{shown, stream_link, title_of};
-use crate::view::parts::{Shown, Sign, StreamLink, count};
+use crate::view::context::{describe_result, evidence_title, stream_link};
+use crate::view::parts::{ResultDisplay, ResultKind, StreamLink, count};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+#[doc(hidden)]
+pub use crate::compat::view_chip::*;
 
 /// The preview shown for a cited ID.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,15 +26,15 @@ pub struct Chip {
     /// One line of plain text, at most 160 characters.
     pub text: String,
     /// The result, if the item is evidence.
-    pub shown: Option<Shown>,
-    pub standing: Standing,
+    pub shown: Option<ResultDisplay>,
+    pub standing: ItemStatus,
     /// Number of items that cite this one.
     pub cited_by: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum ItemStatus {
     /// Active, with nothing to flag.
     Stands,
     /// Retracted.
@@ -50,71 +53,71 @@ pub enum Standing {
 pub type Chips = BTreeMap<AnyId, Chip>;
 
 /// The longest line a chip shows, in characters.
-const LINE: usize = 160;
+const MAX_LINE_CHARS: usize = 160;
 
 pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
     chip_of(state, &Falls::of(state), id)
 }
 
 pub(super) fn chip_of(state: &State, falls: &Falls, id: AnyId) -> Option<Chip> {
-    let marked = standing_of(state, falls, id);
+    let base_status = item_status(state, falls, id);
     let (kind, stream, at, text, shown, standing) = match id {
         AnyId::EvidenceId(id) => {
-            let found = state.evidence.get(&id)?;
-            let shown = shown(state, found);
-            let standing = if shown.sign == Sign::Pending { Standing::Pending } else { marked };
-            (evidence_kind(&found.what), Some(&found.stream), found.recorded.at, title_of(found), Some(shown), standing)
+            let record = state.evidence.get(&id)?;
+            let shown = describe_result(state, record);
+            let standing = if shown.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
+            (evidence_kind(&record.what), Some(&record.stream), record.recorded.at, evidence_title(record), Some(shown), standing)
         }
         AnyId::FindingId(id) => {
             let finding = state.findings.get(&id)?;
-            let standing = finding_standing(finding, marked);
+            let standing = finding_status(finding, base_status);
             ("finding", Some(&finding.stream), finding.recorded.at, finding.text.as_str(), None, standing)
         }
         AnyId::HypothesisId(id) => {
             let hypothesis = state.hypotheses.get(&id)?;
-            let stands = state_of(state, hypothesis);
-            let standing = if stands == HypothesisState::Refuted { Standing::Refuted } else { marked };
-            (state_words(stands), None, hypothesis.noted.at, hypothesis.text.as_str(), None, standing)
+            let hypothesis_state = state_of(state, hypothesis);
+            let standing = if hypothesis_state == HypothesisState::Refuted { ItemStatus::Refuted } else { base_status };
+            (state_label(hypothesis_state), None, hypothesis.noted.at, hypothesis.text.as_str(), None, standing)
         }
         AnyId::QuestionId(id) => {
             let question = state.questions.get(&id)?;
             let open = question.answers.is_empty() && question.closed.is_none();
-            let standing = if open { Standing::Pending } else { Standing::Stands };
+            let standing = if open { ItemStatus::Pending } else { ItemStatus::Stands };
             ("question", Some(&question.stream), question.asked.at, question.text.as_str(), None, standing)
         }
         AnyId::RetractionId(id) => {
             let retraction = state.retractions.get(&id)?;
-            ("retraction", None, retraction.stamp.at, retraction.why.as_str(), None, Standing::Stands)
+            ("retraction", None, retraction.stamp.at, retraction.why.as_str(), None, ItemStatus::Stands)
         }
         AnyId::ParagraphId(id) => {
             let paragraph = state.paragraphs.get(&id)?;
             let text = newest_head(paragraph).map_or("", |version| version.text.as_str());
-            ("paragraph", None, paragraph.written.at, text, None, marked)
+            ("paragraph", None, paragraph.written.at, text, None, base_status)
         }
         AnyId::ActionId(id) => {
             let action = state.actions.get(&id)?;
             let open = action.done.is_none() && action.decided.as_ref().is_none_or(|(_, approved, _)| *approved);
-            let standing = if open { Standing::Pending } else { marked };
+            let standing = if open { ItemStatus::Pending } else { base_status };
             ("action", None, action.proposed.at, action.text.as_str(), None, standing)
         }
         AnyId::PredictionId(id) => {
             let prediction = state.predictions.get(&id)?;
-            let standing = if score_of(state, prediction).is_none() { Standing::Pending } else { Standing::Stands };
+            let standing = if score_of(state, prediction).is_none() { ItemStatus::Pending } else { ItemStatus::Stands };
             ("prediction", Some(&prediction.stream), prediction.sealed.at, prediction.text.as_str(), None, standing)
         }
         AnyId::ContradictionId(id) => {
             let contradiction = state.contradictions.get(&id)?;
-            let standing = if contradiction.explained.is_none() { Standing::Pending } else { marked };
+            let standing = if contradiction.explained.is_none() { ItemStatus::Pending } else { base_status };
             ("contradiction", None, contradiction.noted.at, contradiction.text.as_str(), None, standing)
         }
         AnyId::FollowUpId(id) => {
             let follow_up = state.follow_ups.get(&id)?;
-            let standing = if follow_up.closed.is_none() { Standing::Pending } else { Standing::Stands };
+            let standing = if follow_up.closed.is_none() { ItemStatus::Pending } else { ItemStatus::Stands };
             ("follow-up", None, follow_up.recorded.at, follow_up.text.as_str(), None, standing)
         }
         AnyId::MomentId(id) => {
             let moment = state.moments.get(&id)?;
-            ("moment", moment.stream.as_ref(), moment.recorded.at, moment.text.as_str(), None, marked)
+            ("moment", moment.stream.as_ref(), moment.recorded.at, moment.text.as_str(), None, base_status)
         }
     };
     Some(Chip {
@@ -122,7 +125,7 @@ pub(super) fn chip_of(state: &State, falls: &Falls, id: AnyId) -> Option<Chip> {
         kind: kind.to_owned(),
         stream: stream.map(|key| stream_link(state, key)),
         at,
-        text: one_line(text, LINE),
+        text: one_line(text, MAX_LINE_CHARS),
         shown,
         standing,
         cited_by: state.cited_by.get(&id).map_or(0, |citing| count(citing.len())),
@@ -130,22 +133,22 @@ pub(super) fn chip_of(state: &State, falls: &Falls, id: AnyId) -> Option<Chip> {
 }
 
 /// Whether the item is retracted, depends on a retracted claim, or neither.
-pub(super) fn standing_of(state: &State, falls: &Falls, id: AnyId) -> Standing {
+pub(super) fn item_status(state: &State, falls: &Falls, id: AnyId) -> ItemStatus {
     if state.fallen.contains_key(&id) {
-        Standing::Fallen
+        ItemStatus::Fallen
     } else if falls.below(id).is_some() {
-        Standing::CitesFallen
+        ItemStatus::CitesFallen
     } else {
-        Standing::Stands
+        ItemStatus::Stands
     }
 }
 
 /// Any other status takes precedence over `Amended`.
-pub(super) fn finding_standing(finding: &Finding, otherwise: Standing) -> Standing {
-    if otherwise == Standing::Stands && !finding.amended.is_empty() { Standing::Amended } else { otherwise }
+pub(super) fn finding_status(finding: &Finding, otherwise: ItemStatus) -> ItemStatus {
+    if otherwise == ItemStatus::Stands && !finding.amended.is_empty() { ItemStatus::Amended } else { otherwise }
 }
 
-fn state_words(state: HypothesisState) -> &'static str {
+fn state_label(state: HypothesisState) -> &'static str {
     match state {
         HypothesisState::Hunch => "hunch",
         HypothesisState::Untested => "hypothesis, untested",
@@ -172,7 +175,7 @@ fn evidence_kind(what: &What) -> &'static str {
             Material::Link { .. } => "link",
             Material::Code { .. } => "code",
             Material::Statement { .. } => "statement",
-            Material::Picture { .. } => "picture",
+            Material::Picture { .. } => "image",
         },
     }
 }

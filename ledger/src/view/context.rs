@@ -7,24 +7,26 @@ use crate::id::{ActorId, AnyId, EvidenceId, FindingId, StreamKey};
 use crate::rules::{Absence, Corroboration, absence_of};
 use crate::state::{Evidence, Finding, Progress, Retraction, Stamp, State, What};
 use crate::text::{Prose, citations, one_line};
-use crate::view::chip::{Chips, Standing, chip_of, standing_of};
-use crate::view::parts::{Beside, By, EvidenceLine, Person, RetractionRow, Shown, Sign, StreamLink, Streams};
+use crate::view::chip::{Chips, ItemStatus, chip_of, item_status};
+use crate::view::parts::{
+    Attribution, CorroborationView, EvidenceLine, Person, ResultDisplay, ResultKind, RetractionRow, RetractionSummary, StreamLink,
+};
 use evidence::reading::{Headline, Outcome, RemarkLevel};
 use std::collections::BTreeSet;
 
 /// The longest title of a chart, in characters.
-const TITLE: usize = 160;
+const MAX_TITLE_CHARS: usize = 160;
 
-pub(super) struct Look<'a> {
+pub(super) struct ViewContext<'a> {
     pub(super) state: &'a State,
     pub(super) names: &'a Names,
-    pub(super) who: &'a ActorId,
+    pub(super) viewer: &'a ActorId,
     pub(super) falls: Falls,
 }
 
-impl<'a> Look<'a> {
-    pub(super) fn at(state: &'a State, names: &'a Names, who: &'a ActorId) -> Self {
-        Self { state, names, who, falls: Falls::of(state) }
+impl<'a> ViewContext<'a> {
+    pub(super) fn new(state: &'a State, names: &'a Names, viewer: &'a ActorId) -> Self {
+        Self { state, names, viewer, falls: Falls::of(state) }
     }
 
     pub(super) fn person(&self, id: &ActorId) -> Person {
@@ -38,12 +40,12 @@ impl<'a> Look<'a> {
             },
             by_link: known.is_some_and(|name| name.by_link),
             agent: known.is_some_and(|name| name.agent),
-            is_me: id == self.who,
+            is_me: id == self.viewer,
         }
     }
 
-    pub(super) fn by(&self, stamp: &Stamp) -> By {
-        By { by: self.person(&stamp.by), at: stamp.at }
+    pub(super) fn attribution(&self, stamp: &Stamp) -> Attribution {
+        Attribution { by: self.person(&stamp.by), at: stamp.at }
     }
 
     pub(super) fn stream_link(&self, key: &StreamKey) -> StreamLink {
@@ -52,8 +54,8 @@ impl<'a> Look<'a> {
 
     /// One row per piece of evidence cited as support.
     pub(super) fn evidence_lines(&self, cites: &[Cite]) -> Vec<EvidenceLine> {
-        let rests = cites.iter().filter(|cite| cite.how == Weight::RestsOn);
-        rests
+        let supporting = cites.iter().filter(|cite| cite.how == Weight::RestsOn);
+        supporting
             .filter_map(|cite| match cite.id {
                 AnyId::EvidenceId(id) => self.evidence_line(id, cite.line),
                 _ => None,
@@ -62,12 +64,12 @@ impl<'a> Look<'a> {
     }
 
     pub(super) fn evidence_line(&self, id: EvidenceId, line: Option<u32>) -> Option<EvidenceLine> {
-        let found = self.state.evidence.get(&id)?;
-        let query = match &found.what {
+        let record = self.state.evidence.get(&id)?;
+        let query = match &record.what {
             What::Run(run) => Some(&run.query),
             What::Material { .. } => None,
         };
-        let took_us = match &found.what {
+        let took_us = match &record.what {
             What::Run(run) => match &run.progress {
                 Progress::Answered(answered) => Some(answered.took_us),
                 Progress::Pending | Progress::Ended { .. } => None,
@@ -77,23 +79,23 @@ impl<'a> Look<'a> {
         Some(EvidenceLine {
             id,
             line,
-            reads: title_of(found).to_owned(),
+            reads: evidence_title(record).to_owned(),
             language: query.map(|query| query.ask.language().to_owned()),
             window: query.map(|query| query.window),
-            executed_at: found.executed_at(),
+            executed_at: record.executed_at(),
             took_us,
-            shown: shown(self.state, found),
+            shown: describe_result(self.state, record),
         })
     }
 
-    pub(super) fn streams(&self, found: &Corroboration) -> Streams {
+    pub(super) fn corroboration(&self, record: &Corroboration) -> CorroborationView {
         let links = |keys: &[StreamKey]| keys.iter().map(|key| self.stream_link(key)).collect();
-        Streams { carry: links(&found.streams), sources: found.sources, against: links(&found.against) }
+        CorroborationView { carry: links(&record.streams), sources: record.sources, against: links(&record.against) }
     }
 
-    pub(super) fn beside(&self, claim: impl Into<AnyId>) -> Option<Beside> {
+    pub(super) fn retraction_summary(&self, claim: impl Into<AnyId>) -> Option<RetractionSummary> {
         let retraction = self.state.fall_of(claim)?;
-        Some(Beside {
+        Some(RetractionSummary {
             retraction: retraction.id,
             at: retraction.stamp.at,
             stood_us: retraction.stood_us,
@@ -105,7 +107,7 @@ impl<'a> Look<'a> {
 
     /// Returns `None` if the retracted claim is missing; `State::problems` reports that case.
     pub(super) fn retraction_row(&self, retraction: &Retraction) -> Option<RetractionRow> {
-        let (claim, stream) = claim(self.state, retraction.claim)?;
+        let (claim, stream) = claim_text(self.state, retraction.claim)?;
         Some(RetractionRow {
             id: retraction.id,
             fallen: retraction.claim,
@@ -120,7 +122,7 @@ impl<'a> Look<'a> {
     }
 
     /// Cited findings that were amended after event `seq`.
-    pub(super) fn sharpened(&self, cites: &[Cite], seq: u64) -> Vec<FindingId> {
+    pub(super) fn amended_since(&self, cites: &[Cite], seq: u64) -> Vec<FindingId> {
         let amended =
             |id: &FindingId| self.state.findings.get(id).is_some_and(|finding| finding.amended.iter().any(|(stamp, ..)| stamp.seq > seq));
         let cited = cites.iter().filter_map(|cite| match cite.id {
@@ -134,16 +136,16 @@ impl<'a> Look<'a> {
         self.state.cited_by.get(&id).into_iter().flatten().copied().collect()
     }
 
-    pub(super) fn chips(&self, wanted: &Wanted) -> Chips {
-        wanted.0.iter().filter_map(|id| chip_of(self.state, &self.falls, *id).map(|chip| (*id, chip))).collect()
+    pub(super) fn chips(&self, referenced: &ReferencedIds) -> Chips {
+        referenced.0.iter().filter_map(|id| chip_of(self.state, &self.falls, *id).map(|chip| (*id, chip))).collect()
     }
 }
 
 /// Collects the IDs for which a view needs previews.
 #[derive(Default)]
-pub(super) struct Wanted(BTreeSet<AnyId>);
+pub(super) struct ReferencedIds(BTreeSet<AnyId>);
 
-impl Wanted {
+impl ReferencedIds {
     pub(super) fn text(&mut self, text: &Prose) {
         self.0.extend(citations(&text.0).into_iter().map(|(id, _)| id));
     }
@@ -158,16 +160,16 @@ impl Wanted {
         }
     }
 
-    pub(super) fn beside(&mut self, beside: Option<&Beside>) {
-        if let Some(beside) = beside {
-            self.ids(&[beside.retraction]);
-            self.ids(&beside.killed_by);
-            self.text(&beside.why);
-            self.text(&beside.believed);
+    pub(super) fn retraction_summary(&mut self, summary: Option<&RetractionSummary>) {
+        if let Some(summary) = summary {
+            self.ids(&[summary.retraction]);
+            self.ids(&summary.killed_by);
+            self.text(&summary.why);
+            self.text(&summary.believed);
         }
     }
 
-    pub(super) fn marked(&mut self, marked: Option<&crate::view::parts::Marked>) {
+    pub(super) fn marked(&mut self, marked: Option<&crate::view::parts::RetractionWarning>) {
         for fall in marked.into_iter().flat_map(|marked| &marked.falls) {
             self.ids(&[fall.claim, AnyId::from(fall.retraction)]);
             self.0.extend(fall.through);
@@ -184,17 +186,17 @@ impl Wanted {
 }
 
 /// The text and stream of a retractable item.
-pub(crate) fn claim(state: &State, id: AnyId) -> Option<(String, Option<&StreamKey>)> {
+pub(crate) fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&StreamKey>)> {
     match id {
         AnyId::FindingId(id) => state.findings.get(&id).map(|finding| (finding.text.clone(), Some(&finding.stream))),
         AnyId::HypothesisId(id) => state.hypotheses.get(&id).map(|hypothesis| (hypothesis.text.clone(), None)),
         AnyId::MomentId(id) => state.moments.get(&id).map(|moment| (moment.text.clone(), moment.stream.as_ref())),
-        AnyId::EvidenceId(id) => state.evidence.get(&id).map(|found| {
-            let shown = shown(state, found);
+        AnyId::EvidenceId(id) => state.evidence.get(&id).map(|record| {
+            let shown = describe_result(state, record);
             let Headline { text, unit } = &shown.headline;
             // A code span keeps the query from being parsed as markup or IDs.
-            let reads = format!("`{}` {text} {unit}", title_of(found).replace('`', "'"));
-            (reads.trim_end().to_owned(), Some(&found.stream))
+            let description = format!("`{}` {text} {unit}", evidence_title(record).replace('`', "'"));
+            (description.trim_end().to_owned(), Some(&record.stream))
         }),
         AnyId::QuestionId(_)
         | AnyId::RetractionId(_)
@@ -214,27 +216,27 @@ pub(super) fn stream_link(state: &State, key: &StreamKey) -> StreamLink {
 /// Uses the newest active finding that the evidence supports, falling back to its question and then
 /// to the query text.
 pub(super) fn chart_title(state: &State, falls: &Falls, id: EvidenceId) -> Option<String> {
-    let rests = |cite: &Cite| cite.id == id.into() && cite.how == Weight::RestsOn;
-    let stands = |finding: &Finding| standing_of(state, falls, finding.id.into()) == Standing::Stands;
+    let supporting = |cite: &Cite| cite.id == id.into() && cite.how == Weight::RestsOn;
+    let is_active = |finding: &Finding| item_status(state, falls, finding.id.into()) == ItemStatus::Stands;
     let citing = state.cited_by.get(&id.into()).into_iter().flatten().rev();
     let mut findings = citing.filter_map(|id| if let AnyId::FindingId(id) = id { state.findings.get(id) } else { None });
-    if let Some(finding) = findings.find(|finding| finding.cites.iter().any(rests) && stands(finding)) {
-        return Some(format!("{}: {}", finding.id, one_line(&finding.text, TITLE)));
+    if let Some(finding) = findings.find(|finding| finding.cites.iter().any(supporting) && is_active(finding)) {
+        return Some(format!("{}: {}", finding.id, one_line(&finding.text, MAX_TITLE_CHARS)));
     }
-    let found = state.evidence.get(&id)?;
-    Some(match found.question.and_then(|id| state.questions.get(&id)) {
-        Some(question) => format!("{}: {}", question.id, one_line(&question.text, TITLE)),
+    let record = state.evidence.get(&id)?;
+    Some(match record.question.and_then(|id| state.questions.get(&id)) {
+        Some(question) => format!("{}: {}", question.id, one_line(&question.text, MAX_TITLE_CHARS)),
         None => {
             // A code span keeps the query from being parsed as markup or IDs.
-            let asked: Vec<&str> = title_of(found).split_whitespace().collect();
-            one_line(&format!("`{}`", asked.join(" ").replace('`', "'")), TITLE)
+            let words: Vec<&str> = evidence_title(record).split_whitespace().collect();
+            one_line(&format!("`{}`", words.join(" ").replace('`', "'")), MAX_TITLE_CHARS)
         }
     })
 }
 
 /// The query text, or the title of other evidence.
-pub(crate) fn title_of(found: &Evidence) -> &str {
-    match &found.what {
+pub(crate) fn evidence_title(record: &Evidence) -> &str {
+    match &record.what {
         What::Run(run) => run.query.ask.text(),
         What::Material { title, .. } => title,
     }
@@ -244,8 +246,8 @@ pub(crate) fn title_of(found: &Evidence) -> &str {
 ///
 /// A zero is a true zero only if a control verifies it. The summary covers the whole result, so a
 /// result that also contains a nonzero number counts as a value.
-pub fn shown(state: &State, found: &Evidence) -> Shown {
-    let without_answer = |sign| Shown {
+pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
+    let without_answer = |sign| ResultDisplay {
         sign,
         headline: Headline::default(),
         sentence: String::new(),
@@ -255,20 +257,20 @@ pub fn shown(state: &State, found: &Evidence) -> Shown {
         warnings: 0,
         absence: None,
     };
-    let What::Run(run) = &found.what else { return without_answer(Sign::Material) };
+    let What::Run(run) = &record.what else { return without_answer(ResultKind::Material) };
     let summary = match &run.progress {
-        Progress::Pending => return without_answer(Sign::Pending),
-        Progress::Ended { how, why, .. } => return without_answer(Sign::Ended { how: *how, why: why.clone() }),
+        Progress::Pending => return without_answer(ResultKind::Pending),
+        Progress::Ended { how, why, .. } => return without_answer(ResultKind::Ended { how: *how, why: why.clone() }),
         Progress::Answered(answered) => &answered.summary,
     };
-    let absence = absence_of(state, found.id);
-    Shown {
+    let absence = absence_of(state, record.id);
+    ResultDisplay {
         sign: match summary.outcome {
-            Outcome::Value => Sign::Value,
-            Outcome::Zero if matches!(absence, Some(Absence::Proven { .. })) => Sign::TrueZero,
-            Outcome::Zero => Sign::UnprovenZero,
-            Outcome::NoData => Sign::NoData,
-            Outcome::CouldNotAsk => Sign::CouldNotAsk,
+            Outcome::Value => ResultKind::Value,
+            Outcome::Zero if matches!(absence, Some(Absence::Proven { .. })) => ResultKind::TrueZero,
+            Outcome::Zero => ResultKind::UnprovenZero,
+            Outcome::NoData => ResultKind::NoData,
+            Outcome::CouldNotAsk => ResultKind::CouldNotAsk,
         },
         headline: summary.headline.clone(),
         sentence: summary.sentence.clone(),

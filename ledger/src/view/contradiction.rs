@@ -5,8 +5,8 @@ use crate::id::{ActorId, AnyId, ContradictionId};
 use crate::state::{Contradiction, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::look::{Look, Wanted, claim};
-use crate::view::parts::{Beside, Marked, StreamLink};
+use crate::view::context::{ReferencedIds, ViewContext, claim_text};
+use crate::view::parts::{RetractionSummary, RetractionWarning, StreamLink};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -19,7 +19,7 @@ pub struct ContradictionRow {
     /// The explanation and its time; `None` while open.
     pub explained: Option<(Prose, Micros)>,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,7 +29,7 @@ pub struct Side {
     pub says: Prose,
     pub stream: Option<StreamLink>,
     /// Set if this was retracted.
-    pub fallen: Option<Beside>,
+    pub fallen: Option<RetractionSummary>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,27 +39,32 @@ pub struct ContradictionPage {
     pub chips: Chips,
 }
 
-pub fn contradiction_page(state: &State, names: &Names, who: &ActorId, id: ContradictionId) -> Option<ContradictionPage> {
-    let look = Look::at(state, names, who);
-    let row = contradiction_row(&look, state.contradictions.get(&id)?);
-    let cited_by = look.cited_by(id.into());
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    wanted.ids(&cited_by);
-    Some(ContradictionPage { row, cited_by, chips: look.chips(&wanted) })
+pub fn contradiction_page(state: &State, names: &Names, viewer: &ActorId, id: ContradictionId) -> Option<ContradictionPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = contradiction_row(&context, state.contradictions.get(&id)?);
+    let cited_by = context.cited_by(id.into());
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    referenced.ids(&cited_by);
+    Some(ContradictionPage { row, cited_by, chips: context.chips(&referenced) })
 }
 
 /// The contradictions of an incident: the open ones first, oldest first.
-pub(super) fn contradictions(look: &Look<'_>) -> Vec<ContradictionRow> {
-    let mut rows: Vec<ContradictionRow> = look.state.contradictions.values().map(|one| contradiction_row(look, one)).collect();
+pub(super) fn contradictions(context: &ViewContext<'_>) -> Vec<ContradictionRow> {
+    let mut rows: Vec<ContradictionRow> = context.state.contradictions.values().map(|one| contradiction_row(context, one)).collect();
     rows.sort_by_key(|row| (row.explained.is_some(), row.id));
     rows
 }
 
-pub(super) fn contradiction_row(look: &Look<'_>, contradiction: &Contradiction) -> ContradictionRow {
+pub(super) fn contradiction_row(context: &ViewContext<'_>, contradiction: &Contradiction) -> ContradictionRow {
     let sides = contradiction.sides.iter().filter_map(|id| {
-        let (says, stream) = claim(look.state, *id)?;
-        Some(Side { id: *id, says: Prose(says), stream: stream.map(|key| look.stream_link(key)), fallen: look.beside(*id) })
+        let (says, stream) = claim_text(context.state, *id)?;
+        Some(Side {
+            id: *id,
+            says: Prose(says),
+            stream: stream.map(|key| context.stream_link(key)),
+            fallen: context.retraction_summary(*id),
+        })
     });
     ContradictionRow {
         id: contradiction.id,
@@ -67,20 +72,20 @@ pub(super) fn contradiction_row(look: &Look<'_>, contradiction: &Contradiction) 
         sides: sides.collect(),
         noted: contradiction.noted.at,
         explained: contradiction.explained.as_ref().map(|explained| (Prose(explained.text.clone()), explained.stamp.at)),
-        marked: look.falls.below(contradiction.id.into()),
+        marked: context.falls.below(contradiction.id.into()),
     }
 }
 
-pub(super) fn want(row: &ContradictionRow, wanted: &mut Wanted) {
-    wanted.ids(&[row.id]);
-    wanted.text(&row.text);
+pub(super) fn collect_ids(row: &ContradictionRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[row.id]);
+    referenced.text(&row.text);
     for side in &row.sides {
-        wanted.ids(&[side.id]);
-        wanted.text(&side.says);
-        wanted.beside(side.fallen.as_ref());
+        referenced.ids(&[side.id]);
+        referenced.text(&side.says);
+        referenced.retraction_summary(side.fallen.as_ref());
     }
     if let Some((explained, _)) = &row.explained {
-        wanted.text(explained);
+        referenced.text(explained);
     }
-    wanted.marked(row.marked.as_ref());
+    referenced.marked(row.marked.as_ref());
 }

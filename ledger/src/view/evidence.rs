@@ -7,9 +7,9 @@ use crate::id::{ActorId, AnyId, EvidenceId, QuestionId};
 use crate::state::{Progress, Run, State, What};
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::look::{self, Look, Wanted, shown};
-use crate::view::parts::{Beside, By, EvidenceLine, Shown, StreamLink};
-use crate::view::prediction::{PredictionRow, prediction_of_run, want};
+use crate::view::context::{self, ReferencedIds, ViewContext, describe_result};
+use crate::view::parts::{Attribution, EvidenceLine, ResultDisplay, RetractionSummary, StreamLink};
+use crate::view::prediction::{PredictionRow, collect_ids, prediction_of_run};
 use crate::view::question::{QuestionRow, question_row};
 use crate::view::stream::{Place, chains};
 use evidence::query::Query;
@@ -25,12 +25,12 @@ pub struct EvidencePage {
     pub question: Option<(QuestionId, Prose)>,
     /// The stream's unclosed questions, which this evidence could answer.
     pub open: Vec<QuestionRow>,
-    pub recorded: By,
+    pub recorded: Attribution,
     pub chart_title: Option<String>,
     /// The result as displayed.
-    pub shown: Shown,
+    pub shown: ResultDisplay,
     /// Set if this was retracted.
-    pub fallen: Option<Beside>,
+    pub fallen: Option<RetractionSummary>,
     pub body: EvidenceBody,
     /// The stored response or file, if any.
     pub raw: Option<BodyRef>,
@@ -96,12 +96,12 @@ pub struct AnswerRecord {
 /// Uses the newest active finding that the evidence supports, falling back to its question and then
 /// to the query text.
 pub fn chart_title(state: &State, id: EvidenceId) -> Option<String> {
-    look::chart_title(state, &Falls::of(state), id)
+    context::chart_title(state, &Falls::of(state), id)
 }
 
-pub fn evidence_page(state: &State, names: &Names, who: &ActorId, id: EvidenceId) -> Option<EvidencePage> {
-    let look = Look::at(state, names, who);
-    let found = state.evidence.get(&id)?;
+pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: EvidenceId) -> Option<EvidencePage> {
+    let context = ViewContext::new(state, names, viewer);
+    let record = state.evidence.get(&id)?;
     let reruns: Vec<EvidenceId> = state
         .evidence
         .values()
@@ -112,15 +112,15 @@ pub fn evidence_page(state: &State, names: &Names, who: &ActorId, id: EvidenceId
         .evidence
         .values()
         .filter(|other| matches!(&other.what, What::Run(run) if run.control_of == Some(id)))
-        .filter_map(|other| look.evidence_line(other.id, None))
+        .filter_map(|other| context.evidence_line(other.id, None))
         .collect();
-    let no_known_event = found.no_known_event.as_ref().map(|(_, why)| Prose(why.clone()));
-    let prediction = prediction_of_run(&look, id);
-    let kin = chains(&look, |stream, question| *stream == found.stream || question.is_some() && question == found.question);
-    let mut rows = kin.iter().flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier));
+    let no_known_event = record.no_known_event.as_ref().map(|(_, why)| Prose(why.clone()));
+    let prediction = prediction_of_run(&context, id);
+    let related = chains(&context, |stream, question| *stream == record.stream || question.is_some() && question == record.question);
+    let mut rows = related.iter().flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier));
     let place = rows.find(|row| row.id == Some(id)).map_or(Place { number: 1, of: 1 }, |row| row.place);
-    let cited_by = look.cited_by(id.into());
-    let (body, raw) = match &found.what {
+    let cited_by = context.cited_by(id.into());
+    let (body, raw) = match &record.what {
         What::Run(run) => {
             let view = run_view(run);
             let raw = match &run.progress {
@@ -134,33 +134,33 @@ pub fn evidence_page(state: &State, names: &Names, who: &ActorId, id: EvidenceId
             (EvidenceBody::Material { title: title.clone(), material: material.clone(), can_be_repeated }, raw.clone())
         }
     };
-    let shown = shown(state, found);
-    let mut wanted = Wanted::default();
-    wanted.ids(&cited_by);
-    wanted.ids(&reruns);
-    wanted.ids(&controls.iter().map(|line| line.id).collect::<Vec<_>>());
-    wanted.absence(shown.absence);
+    let shown = describe_result(state, record);
+    let mut referenced = ReferencedIds::default();
+    referenced.ids(&cited_by);
+    referenced.ids(&reruns);
+    referenced.ids(&controls.iter().map(|line| line.id).collect::<Vec<_>>());
+    referenced.absence(shown.absence);
     if let Some(why) = &no_known_event {
-        wanted.text(why);
+        referenced.text(why);
     }
     if let Some(row) = &prediction {
-        want(row, &mut wanted);
+        collect_ids(row, &mut referenced);
     }
-    wanted.beside(look.beside(id).as_ref());
-    wanted.ids(&found.question.into_iter().collect::<Vec<_>>());
+    referenced.retraction_summary(context.retraction_summary(id).as_ref());
+    referenced.ids(&record.question.into_iter().collect::<Vec<_>>());
     if let EvidenceBody::Run(run) = &body {
-        wanted.ids(&run.rerun_of.into_iter().chain(run.control_of).collect::<Vec<_>>());
+        referenced.ids(&run.rerun_of.into_iter().chain(run.control_of).collect::<Vec<_>>());
     }
-    let open = state.questions.values().filter(|question| question.stream == found.stream && question.closed.is_none());
+    let open = state.questions.values().filter(|question| question.stream == record.stream && question.closed.is_none());
     Some(EvidencePage {
         id,
-        stream: look.stream_link(&found.stream),
-        question: found.question.map(|id| (id, Prose(state.questions.get(&id).map(|asked| asked.text.clone()).unwrap_or_default()))),
-        open: open.map(|question| question_row(&look, question)).collect(),
-        recorded: look.by(&found.recorded),
-        chart_title: look::chart_title(state, &look.falls, id),
+        stream: context.stream_link(&record.stream),
+        question: record.question.map(|id| (id, Prose(state.questions.get(&id).map(|asked| asked.text.clone()).unwrap_or_default()))),
+        open: open.map(|question| question_row(&context, question)).collect(),
+        recorded: context.attribution(&record.recorded),
+        chart_title: context::chart_title(state, &context.falls, id),
         shown,
-        fallen: look.beside(id),
+        fallen: context.retraction_summary(id),
         body,
         raw,
         place,
@@ -170,7 +170,7 @@ pub fn evidence_page(state: &State, names: &Names, who: &ActorId, id: EvidenceId
         prediction,
         pinned: state.pinned.contains(&id.into()),
         cited_by,
-        chips: look.chips(&wanted),
+        chips: context.chips(&referenced),
     })
 }
 

@@ -6,11 +6,14 @@ use crate::id::{ActorId, AnyId, FindingId, QuestionId, RetractionId};
 use crate::rules::{Absence, absence_of_finding, corroboration_of, one_pair_of_eyes};
 use crate::state::{Finding, State};
 use crate::text::Prose;
-use crate::view::chip::{Chips, Standing, finding_standing, standing_of};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{Beside, EvidenceLine, Marked, RetractionRow, StreamLink, Streams};
+use crate::view::chip::{Chips, ItemStatus, finding_status, item_status};
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::parts::{CorroborationView, EvidenceLine, RetractionRow, RetractionSummary, RetractionWarning, StreamLink};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::view_finding::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingRow {
@@ -20,7 +23,7 @@ pub struct FindingRow {
     /// 1 is the most severe.
     pub severity: Option<u8>,
     pub at: Micros,
-    pub standing: Standing,
+    pub standing: ItemStatus,
     /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
 }
@@ -44,16 +47,16 @@ pub struct FindingView {
     /// Superseded texts, oldest first.
     pub earlier: Vec<EarlierText>,
     /// Set if this was retracted.
-    pub fallen: Option<Beside>,
+    pub fallen: Option<RetractionSummary>,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
     /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
     /// One person queried and interpreted the evidence, and nobody else has reaffirmed the finding.
     pub one_pair_of_eyes: bool,
-    pub corroboration: Streams,
+    pub corroboration: CorroborationView,
     /// The recorded fix, if any.
-    pub mended: Option<MendedView>,
+    pub mended: Option<FixView>,
     /// Cited findings that were amended after this was written.
     pub sharpened: Vec<FindingId>,
     pub cited_by: Vec<AnyId>,
@@ -62,7 +65,7 @@ pub struct FindingView {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MendedView {
+pub struct FixView {
     pub at: Micros,
     /// A description of the fix.
     pub by: Prose,
@@ -109,100 +112,100 @@ pub struct Dependent {
     pub lost: u32,
 }
 
-pub fn finding_page(state: &State, names: &Names, who: &ActorId, id: FindingId) -> Option<FindingPage> {
-    let look = Look::at(state, names, who);
-    let finding = finding_view(&look, state.findings.get(&id)?);
-    let mut wanted = Wanted::default();
-    want(&finding, &mut wanted);
-    Some(FindingPage { chips: look.chips(&wanted), finding })
+pub fn finding_page(state: &State, names: &Names, viewer: &ActorId, id: FindingId) -> Option<FindingPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let finding = finding_view(&context, state.findings.get(&id)?);
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&finding, &mut referenced);
+    Some(FindingPage { chips: context.chips(&referenced), finding })
 }
 
-pub fn retraction_page(state: &State, names: &Names, who: &ActorId, id: RetractionId) -> Option<RetractionPage> {
-    let look = Look::at(state, names, who);
-    let row = look.retraction_row(state.retractions.get(&id)?)?;
+pub fn retraction_page(state: &State, names: &Names, viewer: &ActorId, id: RetractionId) -> Option<RetractionPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = context.retraction_row(state.retractions.get(&id)?)?;
     let finding = match row.fallen {
-        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| Box::new(finding_view(&look, finding))),
+        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| Box::new(finding_view(&context, finding))),
         _ => None,
     };
-    let above = look.falls.above(row.fallen).into_iter().filter_map(|id| {
-        let marked = look.falls.below(id)?;
+    let above = context.falls.above(row.fallen).into_iter().filter_map(|id| {
+        let marked = context.falls.below(id)?;
         Some(Dependent { id, supports: marked.supports, lost: marked.lost })
     });
     let (rests, leans): (Vec<_>, Vec<_>) = above.partition(|dependent| dependent.lost == dependent.supports);
-    let mut wanted = Wanted::default();
-    wanted.retraction(&row);
-    wanted.ids(&rests.iter().chain(&leans).map(|dependent| dependent.id).collect::<Vec<_>>());
+    let mut referenced = ReferencedIds::default();
+    referenced.retraction(&row);
+    referenced.ids(&rests.iter().chain(&leans).map(|dependent| dependent.id).collect::<Vec<_>>());
     if let Some(finding) = &finding {
-        want(finding, &mut wanted);
+        collect_ids(finding, &mut referenced);
     }
-    let killed_by = row.killed_by.iter().filter_map(|killer| look.evidence_line(*killer, None)).collect();
-    Some(RetractionPage { chips: look.chips(&wanted), killed_by, rests, leans, finding, row })
+    let killed_by = row.killed_by.iter().filter_map(|refuting| context.evidence_line(*refuting, None)).collect();
+    Some(RetractionPage { chips: context.chips(&referenced), killed_by, rests, leans, finding, row })
 }
 
-pub(super) fn finding_row(look: &Look<'_>, finding: &Finding) -> FindingRow {
-    let standing = standing_of(look.state, &look.falls, finding.id.into());
+pub(super) fn finding_row(context: &ViewContext<'_>, finding: &Finding) -> FindingRow {
+    let standing = item_status(context.state, &context.falls, finding.id.into());
     FindingRow {
         id: finding.id,
-        stream: look.stream_link(&finding.stream),
+        stream: context.stream_link(&finding.stream),
         text: Prose(finding.text.clone()),
         severity: finding.severity,
         at: finding.recorded.at,
-        standing: finding_standing(finding, standing),
-        absence: absence_of_finding(look.state, finding),
+        standing: finding_status(finding, standing),
+        absence: absence_of_finding(context.state, finding),
     }
 }
 
-pub(super) fn finding_view(look: &Look<'_>, finding: &Finding) -> FindingView {
+pub(super) fn finding_view(context: &ViewContext<'_>, finding: &Finding) -> FindingView {
     let latest_seq = finding.amended.last().map_or(finding.recorded.seq, |(stamp, ..)| stamp.seq);
     let earlier = finding.amended.iter().map(|(stamp, why, text)| EarlierText { text: Prose(text.clone()), until: stamp.at, why: *why });
     FindingView {
         id: finding.id,
-        stream: look.stream_link(&finding.stream),
+        stream: context.stream_link(&finding.stream),
         text: Prose(finding.text.clone()),
         severity: finding.severity,
         pass: finding.pass,
         at: finding.recorded.at,
         answers: finding.answers.clone(),
-        evidence: look.evidence_lines(&finding.cites),
+        evidence: context.evidence_lines(&finding.cites),
         reasoning: finding.reasoning.clone().map(Prose),
         ruled_out: finding.ruled_out.clone().map(Prose),
         could_not_check: finding.could_not_check.clone().map(Prose),
         earlier: earlier.collect(),
-        fallen: look.beside(finding.id),
-        marked: look.falls.below(finding.id.into()),
-        absence: absence_of_finding(look.state, finding),
-        one_pair_of_eyes: one_pair_of_eyes(look.state, finding),
-        corroboration: look.streams(&corroboration_of(look.state, finding.id.into())),
-        mended: finding.mended.as_ref().map(|mended| MendedView {
+        fallen: context.retraction_summary(finding.id),
+        marked: context.falls.below(finding.id.into()),
+        absence: absence_of_finding(context.state, finding),
+        one_pair_of_eyes: one_pair_of_eyes(context.state, finding),
+        corroboration: context.corroboration(&corroboration_of(context.state, finding.id.into())),
+        mended: finding.mended.as_ref().map(|mended| FixView {
             at: mended.stamp.at,
             by: Prose(mended.by.clone()),
             checked: mended.checked.as_ref().map(|(stamp, holds, why)| (stamp.at, *holds, Prose(why.clone()))),
         }),
-        sharpened: look.sharpened(&finding.cites, latest_seq),
-        cited_by: look.cited_by(finding.id.into()),
-        is_mine: finding.recorded.by == *look.who,
+        sharpened: context.amended_since(&finding.cites, latest_seq),
+        cited_by: context.cited_by(finding.id.into()),
+        is_mine: finding.recorded.by == *context.viewer,
     }
 }
 
-pub(super) fn want(finding: &FindingView, wanted: &mut Wanted) {
-    wanted.text(&finding.text);
+pub(super) fn collect_ids(finding: &FindingView, referenced: &mut ReferencedIds) {
+    referenced.text(&finding.text);
     for text in [&finding.reasoning, &finding.ruled_out, &finding.could_not_check].into_iter().flatten() {
-        wanted.text(text);
+        referenced.text(text);
     }
     for earlier in &finding.earlier {
-        wanted.text(&earlier.text);
+        referenced.text(&earlier.text);
     }
     if let Some(mended) = &finding.mended {
-        wanted.text(&mended.by);
+        referenced.text(&mended.by);
         if let Some((_, _, why)) = &mended.checked {
-            wanted.text(why);
+            referenced.text(why);
         }
     }
-    wanted.ids(&finding.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
-    wanted.ids(&finding.answers);
-    wanted.ids(&finding.cited_by);
-    wanted.ids(&finding.sharpened);
-    wanted.beside(finding.fallen.as_ref());
-    wanted.marked(finding.marked.as_ref());
-    wanted.absence(finding.absence);
+    referenced.ids(&finding.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
+    referenced.ids(&finding.answers);
+    referenced.ids(&finding.cited_by);
+    referenced.ids(&finding.sharpened);
+    referenced.retraction_summary(finding.fallen.as_ref());
+    referenced.marked(finding.marked.as_ref());
+    referenced.absence(finding.absence);
 }

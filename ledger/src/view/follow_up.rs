@@ -5,8 +5,8 @@ use crate::id::{ActorId, AnyId, FollowUpId};
 use crate::state::{FollowUp, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{By, Marked};
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::parts::{Attribution, RetractionWarning};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -21,11 +21,11 @@ pub struct FollowUpRow {
     pub due: Option<Micros>,
     /// The ticket URL; may be empty.
     pub ticket: String,
-    pub recorded: By,
+    pub recorded: Attribution,
     /// Who closed it, whether it was completed, and the reason.
-    pub closed: Option<(By, bool, Prose)>,
+    pub closed: Option<(Attribution, bool, Prose)>,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,15 +34,15 @@ pub struct FollowUpPage {
     pub chips: Chips,
 }
 
-pub fn follow_up_page(state: &State, names: &Names, who: &ActorId, id: FollowUpId) -> Option<FollowUpPage> {
-    let look = Look::at(state, names, who);
-    let row = follow_up_row(&look, state.follow_ups.get(&id)?);
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    Some(FollowUpPage { chips: look.chips(&wanted), row })
+pub fn follow_up_page(state: &State, names: &Names, viewer: &ActorId, id: FollowUpId) -> Option<FollowUpPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = follow_up_row(&context, state.follow_ups.get(&id)?);
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    Some(FollowUpPage { chips: context.chips(&referenced), row })
 }
 
-pub(super) fn follow_up_row(look: &Look<'_>, follow_up: &FollowUp) -> FollowUpRow {
+pub(super) fn follow_up_row(context: &ViewContext<'_>, follow_up: &FollowUp) -> FollowUpRow {
     let closed = follow_up.closed.as_ref();
     FollowUpRow {
         id: follow_up.id,
@@ -51,18 +51,18 @@ pub(super) fn follow_up_row(look: &Look<'_>, follow_up: &FollowUp) -> FollowUpRo
         owner: follow_up.owner.clone(),
         due: follow_up.due,
         ticket: follow_up.ticket.clone(),
-        recorded: look.by(&follow_up.recorded),
-        closed: closed.map(|(stamp, done, why)| (look.by(stamp), *done, Prose(why.clone()))),
-        marked: look.falls.below(follow_up.id.into()),
+        recorded: context.attribution(&follow_up.recorded),
+        closed: closed.map(|(stamp, done, why)| (context.attribution(stamp), *done, Prose(why.clone()))),
+        marked: context.falls.below(follow_up.id.into()),
     }
 }
 
-pub(super) fn want(row: &FollowUpRow, wanted: &mut Wanted) {
-    wanted.ids(&[AnyId::from(row.id)]);
-    wanted.ids(&row.answers.into_iter().collect::<Vec<_>>());
-    wanted.text(&row.text);
+pub(super) fn collect_ids(row: &FollowUpRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[AnyId::from(row.id)]);
+    referenced.ids(&row.answers.into_iter().collect::<Vec<_>>());
+    referenced.text(&row.text);
     if let Some((_, _, why)) = &row.closed {
-        wanted.text(why);
+        referenced.text(why);
     }
-    wanted.marked(row.marked.as_ref());
+    referenced.marked(row.marked.as_ref());
 }

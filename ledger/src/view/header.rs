@@ -6,8 +6,8 @@ use crate::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
 use crate::rules::state_since;
 use crate::state::{Problem, State, Watch, WatchReading, What};
 use crate::view::chip::newest_head;
-use crate::view::look::{Look, title_of};
-use crate::view::parts::{By, Person};
+use crate::view::context::{ViewContext, evidence_title};
+use crate::view::parts::{Attribution, Person};
 use evidence::query::Ask;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -23,9 +23,9 @@ pub struct Header {
     pub state_since: Micros,
     /// When the problem began, if known.
     pub onset: Option<Micros>,
-    pub opened: By,
+    pub opened: Attribution,
     /// When, by whom and why it was closed.
-    pub closed: Option<(By, String)>,
+    pub closed: Option<(Attribution, String)>,
     /// Whether one person both coordinates and investigates.
     pub solo: bool,
     pub description: String,
@@ -40,7 +40,7 @@ pub struct Header {
     pub needs_you: NeedsYou,
     pub watch: Option<WatchView>,
     /// The author and reason of each redaction, oldest first.
-    pub redactions: Vec<(By, String)>,
+    pub redactions: Vec<(Attribution, String)>,
     /// Inconsistencies found while folding the ledger.
     pub problems: Vec<Problem>,
     /// Set if the ledger contains events that this build cannot read.
@@ -58,7 +58,7 @@ pub struct WatchView {
     /// Whether it is a PromQL query, which can measure an action's effect.
     pub is_metric: bool,
     pub every_secs: u32,
-    pub pinned: By,
+    pub pinned: Attribution,
     /// Whether the viewer may stop the watch.
     pub may_end: bool,
     pub last: Option<WatchReading>,
@@ -98,8 +98,8 @@ impl NeedsYou {
 }
 
 /// Returns `None` if the opening event is missing or unreadable.
-pub fn header(state: &State, names: &Names, who: &ActorId) -> Option<Header> {
-    let look = Look::at(state, names, who);
+pub fn header(state: &State, names: &Names, viewer: &ActorId) -> Option<Header> {
+    let context = ViewContext::new(state, names, viewer);
     let incident = state.incident.as_ref()?;
     let mut members: Vec<_> = state.members.iter().collect();
     members.sort_by_key(|(_, member)| member.since);
@@ -110,59 +110,59 @@ pub fn header(state: &State, names: &Names, who: &ActorId) -> Option<Header> {
         state: incident.state,
         state_since: state_since(state)?,
         onset: incident.onset,
-        opened: look.by(&incident.opened),
-        closed: incident.closed.as_ref().map(|(stamp, why)| (look.by(stamp), why.clone())),
+        opened: context.attribution(&incident.opened),
+        closed: incident.closed.as_ref().map(|(stamp, why)| (context.attribution(stamp), why.clone())),
         solo: incident.solo,
         description: incident.description.clone(),
         labels: incident.labels.iter().map(|(name, value)| (name.clone(), value.clone())).collect(),
-        coordinator: look.person(&incident.coordinator),
-        me: me(state, who),
-        members: members.into_iter().map(|(id, member)| (look.person(id), member.role)).collect(),
+        coordinator: context.person(&incident.coordinator),
+        me: viewer_role(state, viewer),
+        members: members.into_iter().map(|(id, member)| (context.person(id), member.role)).collect(),
         update_due: state.update_due,
-        needs_you: needs_you(&look),
-        watch: state.watch.as_ref().map(|watch| watch_view(&look, watch)),
-        redactions: state.redactions.iter().map(|one| (look.by(&one.stamp), one.why.clone())).collect(),
+        needs_you: collect_pending(&context),
+        watch: state.watch.as_ref().map(|watch| watch_view(&context, watch)),
+        redactions: state.redactions.iter().map(|one| (context.attribution(&one.stamp), one.why.clone())).collect(),
         problems: state.problems.clone(),
         read_only: state.unreadable > 0,
     })
 }
 
-fn watch_view(look: &Look<'_>, watch: &Watch) -> WatchView {
-    let found = look.state.evidence.get(&watch.evidence);
+fn watch_view(context: &ViewContext<'_>, watch: &Watch) -> WatchView {
+    let record = context.state.evidence.get(&watch.evidence);
     WatchView {
         evidence: watch.evidence,
-        stream: found.map_or_else(|| StreamKey(String::new()), |found| found.stream.clone()),
-        is_metric: found.is_some_and(
-            |found| matches!(&found.what, What::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. } | Ask::PromqlInstant { .. })),
+        stream: record.map_or_else(|| StreamKey(String::new()), |record| record.stream.clone()),
+        is_metric: record.is_some_and(
+            |record| matches!(&record.what, What::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. } | Ask::PromqlInstant { .. })),
         ),
-        reads: found.map_or_else(String::new, |found| title_of(found).to_owned()),
+        reads: record.map_or_else(String::new, |record| evidence_title(record).to_owned()),
         every_secs: watch.every_secs,
-        pinned: look.by(&watch.pinned),
-        may_end: watch.pinned.by == *look.who || me(look.state, look.who).coordinates,
+        pinned: context.attribution(&watch.pinned),
+        may_end: watch.pinned.by == *context.viewer || viewer_role(context.state, context.viewer).coordinates,
         last: watch.readings.last().cloned(),
         series: watch.readings.iter().map(|reading| (reading.executed_at, reading.headline.text.clone())).collect(),
     }
 }
 
-fn me(state: &State, who: &ActorId) -> Me {
-    let member = state.members.get(who);
+fn viewer_role(state: &State, viewer: &ActorId) -> Me {
+    let member = state.members.get(viewer);
     let role = member.map(|member| member.role);
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
-    let coordinates = role == Some(Role::Coordinator) || state.incident.as_ref().is_some_and(|incident| incident.coordinator == *who);
-    let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(who));
+    let coordinates = role == Some(Role::Coordinator) || state.incident.as_ref().is_some_and(|incident| incident.coordinator == *viewer);
+    let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(viewer));
     let owns: Vec<StreamKey> = owned.clone().map(|stream| stream.key.clone()).collect();
     let may_ask = !matches!(role, Some(Role::Reader | Role::Responder)) && (solo || !coordinates);
     let asks = owned.filter(|stream| may_ask && stream.source.is_some()).map(|stream| stream.key.clone()).collect();
     Me { role, coordinates, by_link: member.is_some_and(|member| member.by_link), owns, asks }
 }
 
-fn needs_you(look: &Look<'_>) -> NeedsYou {
-    let state = look.state;
-    let is_mine = |key: &StreamKey| state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(look.who));
+fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
+    let state = context.state;
+    let is_mine = |key: &StreamKey| state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(context.viewer));
     let unseen = state.questions.values().filter(|question| {
         question.seen.is_none() && question.answers.is_empty() && question.closed.is_none() && is_mine(&question.stream)
     });
-    let wrote = |id: &AnyId| {
+    let is_author = |id: &AnyId| {
         let by = match id {
             AnyId::FindingId(id) => state.findings.get(id).map(|finding| &finding.recorded.by),
             AnyId::HypothesisId(id) => state.hypotheses.get(id).map(|hypothesis| &hypothesis.noted.by),
@@ -170,15 +170,15 @@ fn needs_you(look: &Look<'_>) -> NeedsYou {
             AnyId::MomentId(id) => state.moments.get(id).map(|moment| &moment.recorded.by),
             _ => None,
         };
-        by == Some(look.who)
+        by == Some(context.viewer)
     };
-    let torn = state.paragraphs.values().filter(|paragraph| {
+    let conflicting = state.paragraphs.values().filter(|paragraph| {
         let mut heads = paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
-        paragraph.heads.len() > 1 && heads.any(|head| head.stamp.by == *look.who)
+        paragraph.heads.len() > 1 && heads.any(|head| head.stamp.by == *context.viewer)
     });
     NeedsYou {
         questions: unseen.map(|question| question.id).collect(),
-        fallen: look.falls.marked().filter(wrote).collect(),
-        conflicts: torn.map(|paragraph| paragraph.id).collect(),
+        fallen: context.falls.marked().filter(is_author).collect(),
+        conflicts: conflicting.map(|paragraph| paragraph.id).collect(),
     }
 }

@@ -7,13 +7,16 @@ use crate::rules::{self, HypothesisState};
 use crate::state::{Hypothesis, Question, Refuter, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
+use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{Beside, Marked, RetractionRow, StreamLink, Streams, count};
+use crate::view::parts::{CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count};
 use crate::view::prediction::{self, Predictions, predictions};
 use crate::view::room::median;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::view_hypothesis::*;
 
 /// A hypothesis or hunch. Its author is deliberately not named.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,9 +33,9 @@ pub struct HypothesisRow {
     /// The rival named when this was proposed as the cause.
     pub cause_against: Option<HypothesisId>,
     /// Set if this was retracted.
-    pub fallen: Option<Beside>,
+    pub fallen: Option<RetractionSummary>,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
     /// Whether the viewer is the author.
     pub is_mine: bool,
 }
@@ -46,12 +49,12 @@ pub struct RefuterRow {
     /// Whether the question still accepts answers.
     pub open: bool,
     /// Checks for the observation, oldest first.
-    pub looks: Vec<LookRow>,
+    pub looks: Vec<RefuterCheckRow>,
 }
 
 /// One check for a refuting observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LookRow {
+pub struct RefuterCheckRow {
     /// The reported result.
     pub observed: Observed,
     /// The effective result, given controls and retractions.
@@ -65,13 +68,13 @@ pub struct NextQuestion {
     pub question: QuestionId,
     pub text: Prose,
     pub stream: StreamLink,
-    pub why: NextWhy,
+    pub why: NextQuestionReason,
 }
 
 /// Why a question is recommended next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum NextWhy {
+pub enum NextQuestionReason {
     /// Live hypotheses predict different answers to it.
     Splits {
         /// Number of hypothesis pairs that disagree.
@@ -80,9 +83,7 @@ pub enum NextWhy {
         of: u32,
     },
     /// No predictions differ, so the oldest unchecked refuter is chosen.
-    OldestRefuter {
-        hypothesis: HypothesisId,
-    },
+    OldestRefuter { hypothesis: HypothesisId },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,36 +106,37 @@ pub struct HypothesesPage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesisPage {
     pub row: HypothesisRow,
-    pub corroboration: Streams,
+    pub corroboration: CorroborationView,
     pub cited_by: Vec<AnyId>,
     pub chips: Chips,
 }
 
-pub fn hypotheses_page(state: &State, names: &Names, who: &ActorId) -> HypothesesPage {
-    let look = Look::at(state, names, who);
-    let all = state.hypotheses.values().map(|hypothesis| hypothesis_row(&look, hypothesis));
+pub fn hypotheses_page(state: &State, names: &Names, viewer: &ActorId) -> HypothesesPage {
+    let context = ViewContext::new(state, names, viewer);
+    let all = state.hypotheses.values().map(|hypothesis| hypothesis_row(&context, hypothesis));
     let (hunches, rows): (Vec<_>, Vec<_>) = all.partition(|row| row.state == HypothesisState::Hunch);
-    let mut retractions: Vec<RetractionRow> = state.retractions.values().filter_map(|retraction| look.retraction_row(retraction)).collect();
+    let mut retractions: Vec<RetractionRow> =
+        state.retractions.values().filter_map(|retraction| context.retraction_row(retraction)).collect();
     retractions.sort_by_key(|row| (row.stood_us, row.id));
-    let next = next_question(&look);
-    let predictions = predictions(&look);
-    let contradictions = contradictions(&look);
-    let mut wanted = Wanted::default();
+    let next = next_question(&context);
+    let predictions = predictions(&context);
+    let contradictions = contradictions(&context);
+    let mut referenced = ReferencedIds::default();
     for row in rows.iter().chain(&hunches) {
-        want(row, &mut wanted);
+        collect_ids(row, &mut referenced);
     }
     for row in &retractions {
-        wanted.retraction(row);
+        referenced.retraction(row);
     }
     if let Some(next) = &next {
-        wanted.ids(&[next.question]);
-        wanted.text(&next.text);
+        referenced.ids(&[next.question]);
+        referenced.text(&next.text);
     }
     for row in &predictions.rows {
-        prediction::want(row, &mut wanted);
+        prediction::collect_ids(row, &mut referenced);
     }
     for row in &contradictions {
-        contradiction::want(row, &mut wanted);
+        contradiction::collect_ids(row, &mut referenced);
     }
     HypothesesPage {
         predictions,
@@ -144,24 +146,24 @@ pub fn hypotheses_page(state: &State, names: &Names, who: &ActorId) -> Hypothese
         next,
         median_stood_us: median(retractions.iter().map(|row| row.stood_us).collect()),
         retractions,
-        chips: look.chips(&wanted),
+        chips: context.chips(&referenced),
     }
 }
 
-pub fn hypothesis_page(state: &State, names: &Names, who: &ActorId, id: HypothesisId) -> Option<HypothesisPage> {
-    let look = Look::at(state, names, who);
-    let row = hypothesis_row(&look, state.hypotheses.get(&id)?);
-    let cited_by = look.cited_by(id.into());
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    wanted.ids(&cited_by);
-    let corroboration = look.streams(&rules::corroboration_of(state, id.into()));
-    Some(HypothesisPage { row, corroboration, cited_by, chips: look.chips(&wanted) })
+pub fn hypothesis_page(state: &State, names: &Names, viewer: &ActorId, id: HypothesisId) -> Option<HypothesisPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = hypothesis_row(&context, state.hypotheses.get(&id)?);
+    let cited_by = context.cited_by(id.into());
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    referenced.ids(&cited_by);
+    let corroboration = context.corroboration(&rules::corroboration_of(state, id.into()));
+    Some(HypothesisPage { row, corroboration, cited_by, chips: context.chips(&referenced) })
 }
 
 /// The hypotheses that may still be the cause, in the order of their ids.
-pub(super) fn live_rows(look: &Look<'_>) -> Vec<HypothesisRow> {
-    live(look.state).map(|hypothesis| hypothesis_row(look, hypothesis)).collect()
+pub(super) fn live_rows(context: &ViewContext<'_>) -> Vec<HypothesisRow> {
+    live(context.state).map(|hypothesis| hypothesis_row(context, hypothesis)).collect()
 }
 
 fn live(state: &State) -> impl Iterator<Item = &Hypothesis> {
@@ -174,34 +176,34 @@ fn live(state: &State) -> impl Iterator<Item = &Hypothesis> {
     state.hypotheses.values().map(AsRef::as_ref).filter(is_live)
 }
 
-fn hypothesis_row(look: &Look<'_>, hypothesis: &Hypothesis) -> HypothesisRow {
+fn hypothesis_row(context: &ViewContext<'_>, hypothesis: &Hypothesis) -> HypothesisRow {
     HypothesisRow {
         id: hypothesis.id,
         text: Prose(hypothesis.text.clone()),
-        state: rules::state_of(look.state, hypothesis),
+        state: rules::state_of(context.state, hypothesis),
         noted: hypothesis.noted.at,
-        refuters: hypothesis.refuters.iter().filter_map(|refuter| refuter_row(look, refuter)).collect(),
+        refuters: hypothesis.refuters.iter().filter_map(|refuter| refuter_row(context, refuter)).collect(),
         relations: hypothesis.relations.iter().copied().collect(),
         demoted: hypothesis.demoted.as_ref().map(|(_, why)| Prose(why.clone())),
         cause_against: hypothesis.cause.as_ref().map(|(_, rival)| *rival),
-        fallen: look.beside(hypothesis.id),
-        marked: look.falls.below(hypothesis.id.into()),
-        is_mine: hypothesis.noted.by == *look.who,
+        fallen: context.retraction_summary(hypothesis.id),
+        marked: context.falls.below(hypothesis.id.into()),
+        is_mine: hypothesis.noted.by == *context.viewer,
     }
 }
 
-fn refuter_row(look: &Look<'_>, refuter: &Refuter) -> Option<RefuterRow> {
-    let question = look.state.questions.get(&refuter.question)?;
-    let looks = refuter.looks.iter().map(|looked| LookRow {
+fn refuter_row(context: &ViewContext<'_>, refuter: &Refuter) -> Option<RefuterRow> {
+    let question = context.state.questions.get(&refuter.question)?;
+    let looks = refuter.looks.iter().map(|looked| RefuterCheckRow {
         observed: looked.observed,
-        look: rules::look_of(look.state, looked),
+        look: rules::look_of(context.state, looked),
         evidence: looked.evidence.clone(),
         at: looked.stamp.at,
     });
     Some(RefuterRow {
         question: question.id,
         observation: Prose(question.text.clone()),
-        stream: look.stream_link(&question.stream),
+        stream: context.stream_link(&question.stream),
         open: question.closed.is_none(),
         looks: looks.collect(),
     })
@@ -209,8 +211,8 @@ fn refuter_row(look: &Look<'_>, refuter: &Refuter) -> Option<RefuterRow> {
 
 /// Picks the open question on which the most pairs of live hypotheses disagree, or else the oldest
 /// unchecked refuter.
-pub(super) fn next_question(look: &Look<'_>) -> Option<NextQuestion> {
-    let state = look.state;
+pub(super) fn next_question(context: &ViewContext<'_>) -> Option<NextQuestion> {
+    let state = context.state;
     let live: Vec<&Hypothesis> = live(state).collect();
     let pairs_of = |question: &Question| {
         let expected: Vec<&String> = live.iter().filter_map(|hypothesis| question.expected.get(&hypothesis.id)).collect();
@@ -225,7 +227,7 @@ pub(super) fn next_question(look: &Look<'_>) -> Option<NextQuestion> {
     let (question, why) = match best {
         Some((pairs, question)) if pairs > 0 => {
             let of = live.len() * live.len().saturating_sub(1) / 2;
-            (question, NextWhy::Splits { pairs: count(pairs), of: count(of) })
+            (question, NextQuestionReason::Splits { pairs: count(pairs), of: count(of) })
         }
         _ => {
             let untried = live.iter().flat_map(|hypothesis| {
@@ -234,27 +236,27 @@ pub(super) fn next_question(look: &Look<'_>) -> Option<NextQuestion> {
             });
             let is_open = |id: &QuestionId| state.questions.get(id).is_some_and(|question| question.closed.is_none());
             let (_, hypothesis, question) = untried.filter(|(_, _, question)| is_open(question)).min()?;
-            (state.questions.get(&question)?, NextWhy::OldestRefuter { hypothesis })
+            (state.questions.get(&question)?, NextQuestionReason::OldestRefuter { hypothesis })
         }
     };
-    Some(NextQuestion { question: question.id, text: Prose(question.text.clone()), stream: look.stream_link(&question.stream), why })
+    Some(NextQuestion { question: question.id, text: Prose(question.text.clone()), stream: context.stream_link(&question.stream), why })
 }
 
-pub(super) fn want(row: &HypothesisRow, wanted: &mut Wanted) {
-    wanted.ids(&[row.id]);
-    wanted.text(&row.text);
+pub(super) fn collect_ids(row: &HypothesisRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[row.id]);
+    referenced.text(&row.text);
     for refuter in &row.refuters {
-        wanted.ids(&[refuter.question]);
-        wanted.text(&refuter.observation);
-        for look in &refuter.looks {
-            wanted.ids(&look.evidence);
+        referenced.ids(&[refuter.question]);
+        referenced.text(&refuter.observation);
+        for check in &refuter.looks {
+            referenced.ids(&check.evidence);
         }
     }
-    wanted.ids(&row.relations.iter().map(|(_, other)| *other).collect::<Vec<_>>());
-    wanted.ids(&row.cause_against.into_iter().collect::<Vec<_>>());
+    referenced.ids(&row.relations.iter().map(|(_, other)| *other).collect::<Vec<_>>());
+    referenced.ids(&row.cause_against.into_iter().collect::<Vec<_>>());
     if let Some(why) = &row.demoted {
-        wanted.text(why);
+        referenced.text(why);
     }
-    wanted.beside(row.fallen.as_ref());
-    wanted.marked(row.marked.as_ref());
+    referenced.retraction_summary(row.fallen.as_ref());
+    referenced.marked(row.marked.as_ref());
 }

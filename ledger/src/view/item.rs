@@ -15,9 +15,12 @@ use crate::view::prediction::{PredictionPage, prediction_page};
 use crate::view::question::{QuestionPage, question_page};
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::view_item::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum ThingPage {
+pub enum ItemPage {
     /// `E-17`.
     Evidence(Box<EvidencePage>),
     /// `Q-4`.
@@ -42,18 +45,18 @@ pub enum ThingPage {
     FollowUp(Box<FollowUpPage>),
 }
 
-pub fn thing_page(state: &State, names: &Names, who: &ActorId, id: AnyId) -> Option<ThingPage> {
+pub fn item_page(state: &State, names: &Names, viewer: &ActorId, id: AnyId) -> Option<ItemPage> {
     match id {
-        AnyId::EvidenceId(id) => evidence_page(state, names, who, id).map(|page| ThingPage::Evidence(Box::new(page))),
-        AnyId::QuestionId(id) => question_page(state, names, who, id).map(|page| ThingPage::Question(Box::new(page))),
-        AnyId::FindingId(id) => finding_page(state, names, who, id).map(|page| ThingPage::Finding(Box::new(page))),
-        AnyId::HypothesisId(id) => hypothesis_page(state, names, who, id).map(|page| ThingPage::Hypothesis(Box::new(page))),
-        AnyId::RetractionId(id) => retraction_page(state, names, who, id).map(|page| ThingPage::Retraction(Box::new(page))),
-        AnyId::ParagraphId(id) => paragraph_page(state, names, who, id).map(|page| ThingPage::Paragraph(Box::new(page))),
-        AnyId::MomentId(id) => moment_page(state, names, who, id).map(|page| ThingPage::Moment(Box::new(page))),
-        AnyId::ActionId(id) => action_page(state, names, who, id).map(|page| ThingPage::Action(Box::new(page))),
-        AnyId::PredictionId(id) => prediction_page(state, names, who, id).map(|page| ThingPage::Prediction(Box::new(page))),
-        AnyId::ContradictionId(id) => contradiction_page(state, names, who, id).map(|page| ThingPage::Contradiction(Box::new(page))),
-        AnyId::FollowUpId(id) => follow_up_page(state, names, who, id).map(|page| ThingPage::FollowUp(Box::new(page))),
+        AnyId::EvidenceId(id) => evidence_page(state, names, viewer, id).map(|page| ItemPage::Evidence(Box::new(page))),
+        AnyId::QuestionId(id) => question_page(state, names, viewer, id).map(|page| ItemPage::Question(Box::new(page))),
+        AnyId::FindingId(id) => finding_page(state, names, viewer, id).map(|page| ItemPage::Finding(Box::new(page))),
+        AnyId::HypothesisId(id) => hypothesis_page(state, names, viewer, id).map(|page| ItemPage::Hypothesis(Box::new(page))),
+        AnyId::RetractionId(id) => retraction_page(state, names, viewer, id).map(|page| ItemPage::Retraction(Box::new(page))),
+        AnyId::ParagraphId(id) => paragraph_page(state, names, viewer, id).map(|page| ItemPage::Paragraph(Box::new(page))),
+        AnyId::MomentId(id) => moment_page(state, names, viewer, id).map(|page| ItemPage::Moment(Box::new(page))),
+        AnyId::ActionId(id) => action_page(state, names, viewer, id).map(|page| ItemPage::Action(Box::new(page))),
+        AnyId::PredictionId(id) => prediction_page(state, names, viewer, id).map(|page| ItemPage::Prediction(Box::new(page))),
+        AnyId::ContradictionId(id) => contradiction_page(state, names, viewer, id).map(|page| ItemPage::Contradiction(Box::new(page))),
+        AnyId::FollowUpId(id) => follow_up_page(state, names, viewer, id).map(|page| ItemPage::FollowUp(Box::new(page))),
     }
 }

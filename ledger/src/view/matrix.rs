@@ -10,13 +10,13 @@ use crate::ratings::Ratings;
 use crate::rules::{self, HypothesisState, Look};
 use crate::state::{Hypothesis, State};
 use crate::text::one_line;
-use crate::view::look::title_of;
+use crate::view::context::evidence_title;
 use crate::view::parts::count;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// The longest title of a column, in characters.
-const TITLE: usize = 90;
+const MAX_TITLE_CHARS: usize = 90;
 
 /// The matrix as visible to one viewer.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -89,14 +89,15 @@ pub fn value(rating: Rating) -> Option<f64> {
 }
 
 /// Builds the viewer's matrix. `ratings` must contain only the cells they have rated.
-pub fn matrix(state: &State, ratings: &Ratings, who: &ActorId) -> Matrix {
+pub fn matrix(state: &State, ratings: &Ratings, viewer: &ActorId) -> Matrix {
     let hypotheses: Vec<&Hypothesis> = state.hypotheses.values().map(AsRef::as_ref).filter(|one| is_row(state, one)).collect();
-    let mut columns: Vec<Column> = evidence_of(&hypotheses).into_iter().filter_map(|id| column(state, ratings, &hypotheses, id)).collect();
+    let mut columns: Vec<Column> =
+        collect_evidence(&hypotheses).into_iter().filter_map(|id| build_column(state, ratings, &hypotheses, id)).collect();
     columns.sort_by(|a, b| {
         let split = |column: &Column| column.splits.unwrap_or(-1.0);
         a.fallen.cmp(&b.fallen).then(split(b).total_cmp(&split(a))).then(a.evidence.cmp(&b.evidence))
     });
-    let mut rows: Vec<Row> = hypotheses.into_iter().map(|hypothesis| row(state, ratings, who, hypothesis, &columns)).collect();
+    let mut rows: Vec<Row> = hypotheses.into_iter().map(|hypothesis| build_row(state, ratings, viewer, hypothesis, &columns)).collect();
     rows.sort_by(|a, b| {
         let unrated = |row: &Row| row.cells.iter().all(|cell| cell.mean.is_none());
         a.against.total_cmp(&b.against).then(unrated(a).cmp(&unrated(b))).then(a.hypothesis.cmp(&b.hypothesis))
@@ -109,11 +110,11 @@ fn is_row(state: &State, hypothesis: &Hypothesis) -> bool {
 }
 
 /// Collects evidence that was rated, used in a refuter check or cited by a hypothesis.
-fn evidence_of(hypotheses: &[&Hypothesis]) -> BTreeSet<EvidenceId> {
+fn collect_evidence(hypotheses: &[&Hypothesis]) -> BTreeSet<EvidenceId> {
     let mut found = BTreeSet::new();
     for hypothesis in hypotheses {
         found.extend(hypothesis.rated.keys());
-        found.extend(hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).flat_map(|look| &look.evidence));
+        found.extend(hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).flat_map(|check| &check.evidence));
         found.extend(hypothesis.cites.iter().filter_map(|cite| match cite.id {
             AnyId::EvidenceId(id) => Some(id),
             _ => None,
@@ -122,23 +123,23 @@ fn evidence_of(hypotheses: &[&Hypothesis]) -> BTreeSet<EvidenceId> {
     found
 }
 
-fn column(state: &State, ratings: &Ratings, hypotheses: &[&Hypothesis], id: EvidenceId) -> Option<Column> {
+fn build_column(state: &State, ratings: &Ratings, hypotheses: &[&Hypothesis], id: EvidenceId) -> Option<Column> {
     let found = state.evidence.get(&id)?;
     let means: Vec<f64> = hypotheses.iter().filter_map(|hypothesis| mean(ratings, hypothesis.id, id)).collect();
     let fallen = state.fallen.contains_key(&AnyId::from(id));
-    let title = finding_on(state, id).unwrap_or_else(|| title_of(found));
-    Some(Column { evidence: id, title: one_line(title, TITLE), splits: if fallen { None } else { deviation(&means) }, fallen })
+    let title = supported_finding_text(state, id).unwrap_or_else(|| evidence_title(found));
+    Some(Column { evidence: id, title: one_line(title, MAX_TITLE_CHARS), splits: if fallen { None } else { deviation(&means) }, fallen })
 }
 
 /// The text of the oldest unretracted finding that the evidence supports.
-fn finding_on(state: &State, id: EvidenceId) -> Option<&str> {
-    let rests = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == Weight::RestsOn;
+fn supported_finding_text(state: &State, id: EvidenceId) -> Option<&str> {
+    let is_support = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == Weight::RestsOn;
     let mut findings = state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()));
-    findings.find(|finding| finding.cites.iter().any(rests)).map(|finding| finding.text.as_str())
+    findings.find(|finding| finding.cites.iter().any(is_support)).map(|finding| finding.text.as_str())
 }
 
-fn row(state: &State, ratings: &Ratings, who: &ActorId, hypothesis: &Hypothesis, columns: &[Column]) -> Row {
-    let cells: Vec<Cell> = columns.iter().map(|column| cell(state, ratings, who, hypothesis, column.evidence)).collect();
+fn build_row(state: &State, ratings: &Ratings, viewer: &ActorId, hypothesis: &Hypothesis, columns: &[Column]) -> Row {
+    let cells: Vec<Cell> = columns.iter().map(|column| build_cell(state, ratings, viewer, hypothesis, column.evidence)).collect();
     let counted = || cells.iter().zip(columns).filter(|(_, column)| !column.fallen).map(|(cell, _)| cell);
     Row {
         hypothesis: hypothesis.id,
@@ -149,30 +150,30 @@ fn row(state: &State, ratings: &Ratings, who: &ActorId, hypothesis: &Hypothesis,
     }
 }
 
-fn cell(state: &State, ratings: &Ratings, who: &ActorId, hypothesis: &Hypothesis, evidence: EvidenceId) -> Cell {
-    let seen = ratings.cell(hypothesis.id, evidence);
+fn build_cell(state: &State, ratings: &Ratings, viewer: &ActorId, hypothesis: &Hypothesis, evidence: EvidenceId) -> Cell {
+    let visible = ratings.cell(hypothesis.id, evidence);
     let mut given: Vec<(Rating, u32)> = Vec::new();
-    for rating in seen.into_iter().flat_map(|cell| cell.values()) {
+    for rating in visible.into_iter().flat_map(|cell| cell.values()) {
         match given.iter_mut().find(|(known, _)| known == rating) {
             Some((_, count)) => *count += 1,
             None => given.push((*rating, 1)),
         }
     }
     given.sort_unstable();
-    let mine = seen.and_then(|cell| cell.get(who)).copied();
+    let mine = visible.and_then(|cell| cell.get(viewer)).copied();
     Cell {
         mine,
         mean: mean(ratings, hypothesis.id, evidence),
         given,
         raters: count(hypothesis.rated.get(&evidence).map_or(0, BTreeSet::len)),
-        suggested: if mine.is_none() { suggested(state, hypothesis, evidence) } else { None },
+        suggested: if mine.is_none() { suggest_rating(state, hypothesis, evidence) } else { None },
     }
 }
 
 /// Refuting evidence is very inconsistent; evidence from a passed check is consistent.
-fn suggested(state: &State, hypothesis: &Hypothesis, evidence: EvidenceId) -> Option<Rating> {
+fn suggest_rating(state: &State, hypothesis: &Hypothesis, evidence: EvidenceId) -> Option<Rating> {
     let mut looks = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
-    let latest = looks.rfind(|look| look.evidence.contains(&evidence))?;
+    let latest = looks.rfind(|check| check.evidence.contains(&evidence))?;
     match (latest.observed, rules::look_of(state, latest)) {
         (Observed::Yes, Look::Seen) => Some(Rating::VeryInconsistent),
         (Observed::No, Look::NotSeen) => Some(Rating::Consistent),

@@ -5,11 +5,14 @@ use crate::id::{ActorId, AnyId, FindingId, ParagraphId};
 use crate::state::{Finding, Paragraph, State, Version};
 use crate::text::Prose;
 use crate::view::chip::{Chips, newest_head};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{Beside, By, Marked, Person, StreamLink, count};
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::parts::{Attribution, Person, RetractionSummary, RetractionWarning, StreamLink, count};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+#[doc(hidden)]
+pub use crate::compat::view_note::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NoteView {
@@ -38,15 +41,15 @@ pub struct PassView {
 pub struct NoteEntry {
     /// `N-9` or `F-12`.
     pub id: AnyId,
-    pub voice: Voice,
+    pub voice: Author,
     /// When it was first recorded.
     pub at: Micros,
     /// The current text; in a conflict, the newest head.
     pub text: Prose,
     /// Set if this was retracted.
-    pub fallen: Option<Beside>,
+    pub fallen: Option<RetractionSummary>,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
     /// Cited findings that were amended after this was written.
     pub sharpened: Vec<FindingId>,
     /// Number of versions, including the current one.
@@ -61,13 +64,13 @@ pub struct NoteEntry {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommentView {
-    pub by: By,
+    pub by: Attribution,
     pub text: Prose,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Voice {
+pub enum Author {
     /// Findings are attributed to their stream.
     Stream(StreamLink),
     /// Paragraphs are attributed to their latest editor.
@@ -96,13 +99,13 @@ pub struct ParagraphPage {
     pub chips: Chips,
 }
 
-pub fn note(state: &State, names: &Names, who: &ActorId) -> NoteView {
-    note_of(&Look::at(state, names, who), usize::MAX)
+pub fn note(state: &State, names: &Names, viewer: &ActorId) -> NoteView {
+    build_note(&ViewContext::new(state, names, viewer), usize::MAX)
 }
 
 /// Builds the newest `limit` entries of the note and omits older passes.
-pub(super) fn note_of(look: &Look<'_>, limit: usize) -> NoteView {
-    let state = look.state;
+pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
+    let state = context.state;
     let mut passes: BTreeMap<u32, PassView> = BTreeMap::new();
     for pass in &state.passes {
         let ended =
@@ -112,10 +115,10 @@ pub(super) fn note_of(look: &Look<'_>, limit: usize) -> NoteView {
     }
     // IDs are assigned in recording order, so the last ones are the newest.
     let findings = state.findings.values().rev().take(limit);
-    let findings = findings.map(|finding| (finding.recorded.seq, finding.pass, Said::Finding(finding)));
+    let findings = findings.map(|finding| (finding.recorded.seq, finding.pass, EntrySource::Finding(finding)));
     let paragraphs = state.paragraphs.values().rev().take(limit);
-    let paragraphs = paragraphs.map(|paragraph| (paragraph.written.seq, paragraph.pass, Said::Paragraph(paragraph)));
-    let mut entries: Vec<(u64, u32, Said<'_>)> = findings.chain(paragraphs).collect();
+    let paragraphs = paragraphs.map(|paragraph| (paragraph.written.seq, paragraph.pass, EntrySource::Paragraph(paragraph)));
+    let mut entries: Vec<(u64, u32, EntrySource<'_>)> = findings.chain(paragraphs).collect();
     entries.sort_by_key(|(seq, ..)| *seq);
     let entries = entries.split_off(entries.len().saturating_sub(limit));
     let older = (state.findings.len() + state.paragraphs.len()).saturating_sub(limit);
@@ -124,109 +127,109 @@ pub(super) fn note_of(look: &Look<'_>, limit: usize) -> NoteView {
     {
         passes.retain(|number, _| number >= first);
     }
-    let mut wanted = Wanted::default();
-    for (_, pass, said) in entries {
-        let entry = match said {
-            Said::Finding(finding) => finding_entry(look, finding),
-            Said::Paragraph(paragraph) => paragraph_entry(look, paragraph),
+    let mut referenced = ReferencedIds::default();
+    for (_, pass, source) in entries {
+        let entry = match source {
+            EntrySource::Finding(finding) => finding_entry(context, finding),
+            EntrySource::Paragraph(paragraph) => paragraph_entry(context, paragraph),
         };
-        want(&entry, &mut wanted);
-        let before_any = || PassView { number: pass, title: String::new(), started: None, ended: None, entries: Vec::new() };
-        passes.entry(pass).or_insert_with(before_any).entries.push(entry);
+        collect_ids(&entry, &mut referenced);
+        let untitled_pass = || PassView { number: pass, title: String::new(), started: None, ended: None, entries: Vec::new() };
+        passes.entry(pass).or_insert_with(untitled_pass).entries.push(entry);
     }
     for (_, texts) in passes.values().filter_map(|pass| pass.ended.as_ref()) {
         for text in texts {
-            wanted.text(text);
+            referenced.text(text);
         }
     }
     NoteView {
         passes: passes.into_values().rev().collect(),
         older: count(older),
         conflicts: state.paragraphs.values().filter(|paragraph| paragraph.heads.len() > 1).map(|paragraph| paragraph.id).collect(),
-        chips: look.chips(&wanted),
+        chips: context.chips(&referenced),
     }
 }
 
-pub fn paragraph_page(state: &State, names: &Names, who: &ActorId, id: ParagraphId) -> Option<ParagraphPage> {
-    let look = Look::at(state, names, who);
+pub fn paragraph_page(state: &State, names: &Names, viewer: &ActorId, id: ParagraphId) -> Option<ParagraphPage> {
+    let context = ViewContext::new(state, names, viewer);
     let paragraph = state.paragraphs.get(&id)?;
-    let entry = paragraph_entry(&look, paragraph);
-    let versions: Vec<VersionView> = paragraph.versions.iter().map(|version| version_view(&look, version)).collect();
-    let cited_by = look.cited_by(id.into());
-    let mut wanted = Wanted::default();
-    want(&entry, &mut wanted);
-    wanted.ids(&cited_by);
+    let entry = paragraph_entry(&context, paragraph);
+    let versions: Vec<VersionView> = paragraph.versions.iter().map(|version| version_view(&context, version)).collect();
+    let cited_by = context.cited_by(id.into());
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&entry, &mut referenced);
+    referenced.ids(&cited_by);
     for version in &versions {
-        wanted.text(&version.text);
+        referenced.text(&version.text);
     }
-    Some(ParagraphPage { entry, pass: paragraph.pass, versions, cited_by, chips: look.chips(&wanted) })
+    Some(ParagraphPage { entry, pass: paragraph.pass, versions, cited_by, chips: context.chips(&referenced) })
 }
 
-enum Said<'a> {
+enum EntrySource<'a> {
     Finding(&'a Finding),
     Paragraph(&'a Paragraph),
 }
 
-fn finding_entry(look: &Look<'_>, finding: &Finding) -> NoteEntry {
+fn finding_entry(context: &ViewContext<'_>, finding: &Finding) -> NoteEntry {
     let latest_seq = finding.amended.last().map_or(finding.recorded.seq, |(stamp, ..)| stamp.seq);
     NoteEntry {
         id: finding.id.into(),
-        voice: Voice::Stream(look.stream_link(&finding.stream)),
+        voice: Author::Stream(context.stream_link(&finding.stream)),
         at: finding.recorded.at,
         text: Prose(finding.text.clone()),
-        fallen: look.beside(finding.id),
-        marked: look.falls.below(finding.id.into()),
-        sharpened: look.sharpened(&finding.cites, latest_seq),
+        fallen: context.retraction_summary(finding.id),
+        marked: context.falls.below(finding.id.into()),
+        sharpened: context.amended_since(&finding.cites, latest_seq),
         versions: count(finding.amended.len()).saturating_add(1),
         bases: Vec::new(),
         conflict: Vec::new(),
-        comments: comments_on(look, finding.id.into()),
+        comments: comments_on(context, finding.id.into()),
     }
 }
 
-fn paragraph_entry(look: &Look<'_>, paragraph: &Paragraph) -> NoteEntry {
+fn paragraph_entry(context: &ViewContext<'_>, paragraph: &Paragraph) -> NoteEntry {
     let head = newest_head(paragraph);
     let heads = || paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
     NoteEntry {
         id: paragraph.id.into(),
-        voice: Voice::Person(look.person(&head.map_or(&paragraph.written, |version| &version.stamp).by)),
+        voice: Author::Person(context.person(&head.map_or(&paragraph.written, |version| &version.stamp).by)),
         at: paragraph.written.at,
         text: Prose(head.map(|version| version.text.clone()).unwrap_or_default()),
         fallen: None,
-        marked: look.falls.below(paragraph.id.into()),
-        sharpened: head.map(|version| look.sharpened(&version.cites, version.stamp.seq)).unwrap_or_default(),
+        marked: context.falls.below(paragraph.id.into()),
+        sharpened: head.map(|version| context.amended_since(&version.cites, version.stamp.seq)).unwrap_or_default(),
         versions: count(paragraph.versions.len()),
         bases: paragraph.heads.clone(),
-        conflict: if paragraph.heads.len() > 1 { heads().map(|version| version_view(look, version)).collect() } else { Vec::new() },
-        comments: comments_on(look, paragraph.id.into()),
+        conflict: if paragraph.heads.len() > 1 { heads().map(|version| version_view(context, version)).collect() } else { Vec::new() },
+        comments: comments_on(context, paragraph.id.into()),
     }
 }
 
-fn comments_on(look: &Look<'_>, id: AnyId) -> Vec<CommentView> {
-    let comments = look.state.comments.get(&id).into_iter().flatten();
-    comments.map(|comment| CommentView { by: look.by(&comment.stamp), text: Prose(comment.text.clone()) }).collect()
+fn comments_on(context: &ViewContext<'_>, id: AnyId) -> Vec<CommentView> {
+    let comments = context.state.comments.get(&id).into_iter().flatten();
+    comments.map(|comment| CommentView { by: context.attribution(&comment.stamp), text: Prose(comment.text.clone()) }).collect()
 }
 
-fn version_view(look: &Look<'_>, version: &Version) -> VersionView {
+fn version_view(context: &ViewContext<'_>, version: &Version) -> VersionView {
     VersionView {
         seq: version.stamp.seq,
-        by: look.person(&version.stamp.by),
+        by: context.person(&version.stamp.by),
         at: version.stamp.at,
         text: Prose(version.text.clone()),
         bases: version.bases.clone(),
     }
 }
 
-fn want(entry: &NoteEntry, wanted: &mut Wanted) {
-    wanted.ids(&[entry.id]);
-    wanted.text(&entry.text);
+fn collect_ids(entry: &NoteEntry, referenced: &mut ReferencedIds) {
+    referenced.ids(&[entry.id]);
+    referenced.text(&entry.text);
     for version in &entry.conflict {
-        wanted.text(&version.text);
+        referenced.text(&version.text);
     }
     for comment in &entry.comments {
-        wanted.text(&comment.text);
+        referenced.text(&comment.text);
     }
-    wanted.ids(&entry.sharpened);
-    wanted.beside(entry.fallen.as_ref());
-    wanted.marked(entry.marked.as_ref());
+    referenced.ids(&entry.sharpened);
+    referenced.retraction_summary(entry.fallen.as_ref());
+    referenced.marked(entry.marked.as_ref());
 }

@@ -8,6 +8,9 @@ use evidence::reading::{Headline, Reason};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::view_parts::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     pub id: ActorId,
@@ -23,7 +26,7 @@ pub struct Person {
 
 /// Who recorded something, and when.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct By {
+pub struct Attribution {
     pub by: Person,
     pub at: Micros,
 }
@@ -36,7 +39,7 @@ pub struct StreamLink {
 
 /// The support for a claim and the opposition to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Streams {
+pub struct CorroborationView {
     /// Streams with supporting evidence.
     pub carry: Vec<StreamLink>,
     /// Number of independent supporting sources.
@@ -47,8 +50,8 @@ pub struct Streams {
 
 /// A result prepared for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Shown {
-    pub sign: Sign,
+pub struct ResultDisplay {
+    pub sign: ResultKind,
     /// The main value and its unit; may be empty.
     pub headline: Headline,
     /// A text alternative to the chart; may be empty.
@@ -68,7 +71,7 @@ pub struct Shown {
 /// Selects how a result is displayed. A missing result must never look like a zero.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Sign {
+pub enum ResultKind {
     Value,
     /// `0?`: all values are zero, but no control shows that the query can return anything else.
     UnprovenZero,
@@ -105,12 +108,12 @@ pub struct EvidenceLine {
     /// From sending to the last byte, microseconds.
     pub took_us: Option<i64>,
     /// The result as displayed.
-    pub shown: Shown,
+    pub shown: ResultDisplay,
 }
 
 /// A retraction as displayed next to the retracted claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Beside {
+pub struct RetractionSummary {
     pub retraction: RetractionId,
     pub at: Micros,
     /// Time from the claim to its retraction in microseconds.
@@ -124,9 +127,9 @@ pub struct Beside {
 
 /// Flags a text that depends on retracted claims.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Marked {
+pub struct RetractionWarning {
     /// Ordered by claim ID; never empty.
-    pub falls: Vec<Fall>,
+    pub falls: Vec<RetractedDependency>,
     /// Number of supporting items.
     pub supports: u32,
     /// How many of those are retracted or depend on a retracted claim.
@@ -134,7 +137,7 @@ pub struct Marked {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Fall {
+pub struct RetractedDependency {
     pub claim: AnyId,
     pub retraction: RetractionId,
     pub at: Micros,

@@ -7,9 +7,9 @@ use crate::post_mortem::{Document, Lint, brief, for_profile, ids_of, post_mortem
 use crate::state::State;
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::follow_up::{FollowUpRow, follow_up_row, want};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::By;
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::follow_up::{FollowUpRow, collect_ids, follow_up_row};
+use crate::view::parts::Attribution;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,10 +40,10 @@ pub struct VersionRow {
     pub profile: Profile,
     /// Sequence number of the last event included.
     pub upto: u64,
-    pub published: By,
+    pub published: Attribution,
     /// The change summary; may be empty.
     pub why: String,
-    pub signed: Vec<By>,
+    pub signed: Vec<Attribution>,
     pub signed_by_me: bool,
 }
 
@@ -54,46 +54,46 @@ pub struct BriefPage {
 }
 
 /// Returns `None` before the incident is opened.
-pub fn post_mortem_page(state: &State, names: &Names, who: &ActorId, profile: Profile) -> Option<PostMortemPage> {
+pub fn post_mortem_page(state: &State, names: &Names, viewer: &ActorId, profile: Profile) -> Option<PostMortemPage> {
     let full = post_mortem(state)?;
     // The editor lists the open points for every audience.
     let document = Document { lint: full.lint.clone(), ..for_profile(full, profile, state) };
-    let look = Look::at(state, names, who);
-    let mut wanted = Wanted::default();
-    wanted.ids(&ids_of(&document));
-    wanted.ids(&document.lint.iter().filter_map(Lint::opens).collect::<Vec<_>>());
-    let mut follow_ups: Vec<FollowUpRow> = state.follow_ups.values().map(|follow_up| follow_up_row(&look, follow_up)).collect();
+    let context = ViewContext::new(state, names, viewer);
+    let mut referenced = ReferencedIds::default();
+    referenced.ids(&ids_of(&document));
+    referenced.ids(&document.lint.iter().filter_map(Lint::target).collect::<Vec<_>>());
+    let mut follow_ups: Vec<FollowUpRow> = state.follow_ups.values().map(|follow_up| follow_up_row(&context, follow_up)).collect();
     follow_ups.sort_by_key(|row| (row.closed.is_some(), row.id));
     for row in &follow_ups {
-        want(row, &mut wanted);
+        collect_ids(row, &mut referenced);
     }
     let version = |one: &std::sync::Arc<crate::state::Published>| VersionRow {
         version: one.version,
         profile: one.profile,
         upto: one.upto,
-        published: look.by(&one.stamp),
+        published: context.attribution(&one.stamp),
         why: one.why.clone(),
-        signed: one.signed.iter().map(|stamp| look.by(stamp)).collect(),
-        signed_by_me: one.signed.iter().any(|stamp| stamp.by == *who),
+        signed: one.signed.iter().map(|stamp| context.attribution(stamp)).collect(),
+        signed_by_me: one.signed.iter().any(|stamp| stamp.by == *viewer),
     };
     let written = |part: Part| state.parts.get(&part).map(|written| written.text.clone()).unwrap_or_default();
     Some(PostMortemPage {
-        chips: look.chips(&wanted),
+        chips: context.chips(&referenced),
         profile,
         parts: Part::ALL.into_iter().map(|part| (part, Prose(written(part)))).collect(),
         follow_ups,
         aliases: state.aliases.iter().map(|(name, alias)| (name.clone(), alias.clone())).collect(),
         versions: state.published.iter().rev().map(version).collect(),
         pinned: state.pinned.iter().copied().collect(),
-        coordinates: state.incident.as_ref().is_some_and(|incident| incident.coordinator == *who),
+        coordinates: state.incident.as_ref().is_some_and(|incident| incident.coordinator == *viewer),
         document,
     })
 }
 
 /// Returns `None` before the incident is opened.
-pub fn brief_page(state: &State, names: &Names, who: &ActorId) -> Option<BriefPage> {
+pub fn brief_page(state: &State, names: &Names, viewer: &ActorId) -> Option<BriefPage> {
     let document = brief(state)?;
-    let mut wanted = Wanted::default();
-    wanted.ids(&ids_of(&document));
-    Some(BriefPage { chips: Look::at(state, names, who).chips(&wanted), document })
+    let mut referenced = ReferencedIds::default();
+    referenced.ids(&ids_of(&document));
+    Some(BriefPage { chips: ViewContext::new(state, names, viewer).chips(&referenced), document })
 }

@@ -7,7 +7,7 @@ use crate::rules::{HitRate, already_seen, hit_rate, score_of};
 use crate::state::{Prediction, State, What};
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::look::{Look, Wanted};
+use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::parts::{EvidenceLine, StreamLink};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -65,24 +65,24 @@ pub struct PredictionPage {
     pub chips: Chips,
 }
 
-pub fn prediction_page(state: &State, names: &Names, who: &ActorId, id: PredictionId) -> Option<PredictionPage> {
-    let look = Look::at(state, names, who);
-    let row = prediction_row(&look, state.predictions.get(&id)?);
-    let cited_by = look.cited_by(id.into());
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    wanted.ids(&cited_by);
-    Some(PredictionPage { row, cited_by, chips: look.chips(&wanted) })
+pub fn prediction_page(state: &State, names: &Names, viewer: &ActorId, id: PredictionId) -> Option<PredictionPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = prediction_row(&context, state.predictions.get(&id)?);
+    let cited_by = context.cited_by(id.into());
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    referenced.ids(&cited_by);
+    Some(PredictionPage { row, cited_by, chips: context.chips(&referenced) })
 }
 
-pub(super) fn predictions(look: &Look<'_>) -> Predictions {
-    let state = look.state;
-    let mut rows: Vec<PredictionRow> = state.predictions.values().map(|prediction| prediction_row(look, prediction)).collect();
+pub(super) fn predictions(context: &ViewContext<'_>) -> Predictions {
+    let state = context.state;
+    let mut rows: Vec<PredictionRow> = state.predictions.values().map(|prediction| prediction_row(context, prediction)).collect();
     rows.sort_by_key(|row| (row.scored.is_some(), std::cmp::Reverse(row.id)));
     let of_stream = state.streams.iter().filter_map(|stream| {
         let mut own = state.predictions.values().map(AsRef::as_ref).filter(|prediction| prediction.stream == stream.key).peekable();
         own.peek()?;
-        Some((look.stream_link(&stream.key), hit_rate(state, own)))
+        Some((context.stream_link(&stream.key), hit_rate(state, own)))
     });
     let mut of_hypothesis: BTreeMap<HypothesisId, Vec<&Prediction>> = BTreeMap::new();
     for prediction in state.predictions.values() {
@@ -99,47 +99,47 @@ pub(super) fn predictions(look: &Look<'_>) -> Predictions {
 }
 
 /// The prediction submitted with `run`.
-pub(super) fn prediction_of_run(look: &Look<'_>, run: EvidenceId) -> Option<PredictionRow> {
-    look.state.predictions.values().find(|prediction| prediction.run == Some(run)).map(|prediction| prediction_row(look, prediction))
+pub(super) fn prediction_of_run(context: &ViewContext<'_>, run: EvidenceId) -> Option<PredictionRow> {
+    context.state.predictions.values().find(|prediction| prediction.run == Some(run)).map(|prediction| prediction_row(context, prediction))
 }
 
-fn prediction_row(look: &Look<'_>, prediction: &Prediction) -> PredictionRow {
-    let asked = prediction.run.and_then(|run| match &look.state.evidence.get(&run)?.what {
+fn prediction_row(context: &ViewContext<'_>, prediction: &Prediction) -> PredictionRow {
+    let asked = prediction.run.and_then(|run| match &context.state.evidence.get(&run)?.what {
         What::Run(run) => Some(Concerned { source: run.source.clone(), query: run.query.clone() }),
         What::Material { .. } => None,
     });
-    let scored = score_of(look.state, prediction).map(|scored| ScoredRow {
+    let scored = score_of(context.state, prediction).map(|scored| ScoredRow {
         score: scored.score,
-        evidence: scored.evidence.iter().filter_map(|id| look.evidence_line(*id, None)).collect(),
+        evidence: scored.evidence.iter().filter_map(|id| context.evidence_line(*id, None)).collect(),
         why: Prose(scored.why.clone()),
         at: scored.stamp.at,
     });
-    let executed = |id| look.state.evidence.get(&id).and_then(|found| found.executed_at());
+    let executed = |id| context.state.evidence.get(&id).and_then(|found| found.executed_at());
     PredictionRow {
         id: prediction.id,
-        stream: look.stream_link(&prediction.stream),
+        stream: context.stream_link(&prediction.stream),
         text: Prose(prediction.text.clone()),
         hypothesis: prediction.hypothesis,
         concerns: prediction.concerns.clone().or(asked),
         about: Prose(prediction.about.clone()),
-        run: prediction.run.and_then(|run| look.evidence_line(run, None)),
+        run: prediction.run.and_then(|run| context.evidence_line(run, None)),
         sealed: prediction.sealed.at,
         seal: prediction.seal.clone(),
-        already_seen: already_seen(look.state, prediction).map(|id| (id, executed(id))),
+        already_seen: already_seen(context.state, prediction).map(|id| (id, executed(id))),
         scored,
         scores: super::parts::count(prediction.scores.len()),
     }
 }
 
-pub(super) fn want(row: &PredictionRow, wanted: &mut Wanted) {
-    wanted.ids(&[row.id]);
-    wanted.ids(&row.hypothesis.into_iter().collect::<Vec<_>>());
-    wanted.ids(&row.already_seen.iter().map(|(id, _)| *id).collect::<Vec<_>>());
-    wanted.text(&row.text);
-    wanted.text(&row.about);
+pub(super) fn collect_ids(row: &PredictionRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[row.id]);
+    referenced.ids(&row.hypothesis.into_iter().collect::<Vec<_>>());
+    referenced.ids(&row.already_seen.iter().map(|(id, _)| *id).collect::<Vec<_>>());
+    referenced.text(&row.text);
+    referenced.text(&row.about);
     let evidence = row.run.iter().chain(row.scored.iter().flat_map(|scored| &scored.evidence));
-    wanted.ids(&evidence.map(|line| line.id).collect::<Vec<_>>());
+    referenced.ids(&evidence.map(|line| line.id).collect::<Vec<_>>());
     if let Some(scored) = &row.scored {
-        wanted.text(&scored.why);
+        referenced.text(&scored.why);
     }
 }

@@ -6,8 +6,8 @@ use crate::id::{ActorId, FindingId, HypothesisId, QuestionId};
 use crate::state::{Question, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{By, EvidenceLine, StreamLink};
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::parts::{Attribution, EvidenceLine, StreamLink};
 use crate::view::stream::{Chain, chains};
 use evidence::time::Window;
 use serde::{Deserialize, Serialize};
@@ -23,11 +23,11 @@ pub struct QuestionRow {
     pub metric: Option<String>,
     /// The pass number, starting at 1; 0 before the first pass.
     pub pass: u32,
-    pub asked: By,
+    pub asked: Attribution,
     /// When the stream first viewed it.
-    pub seen: Option<By>,
+    pub seen: Option<Attribution>,
     /// Who is working on it.
-    pub taken: Option<By>,
+    pub taken: Option<Attribution>,
     pub refutes: Option<HypothesisId>,
     /// The answer that each hypothesis predicts.
     pub expected: Vec<(HypothesisId, String)>,
@@ -54,13 +54,13 @@ pub enum QuestionState {
         how: QuestionEnd,
         /// May be empty if the question was answered.
         why: String,
-        by: By,
+        by: Attribution,
     },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswerView {
-    pub by: By,
+    pub by: Attribution,
     pub finding: Option<FindingId>,
     /// Empty if the answer is a finding.
     pub text: Prose,
@@ -77,36 +77,36 @@ pub struct QuestionPage {
     pub chips: Chips,
 }
 
-pub fn question_page(state: &State, names: &Names, who: &ActorId, id: QuestionId) -> Option<QuestionPage> {
-    let look = Look::at(state, names, who);
+pub fn question_page(state: &State, names: &Names, viewer: &ActorId, id: QuestionId) -> Option<QuestionPage> {
+    let context = ViewContext::new(state, names, viewer);
     let question = state.questions.get(&id)?;
-    let row = question_row(&look, question);
+    let row = question_row(&context, question);
     let answers: Vec<AnswerView> = question
         .answers
         .iter()
         .map(|answer| AnswerView {
-            by: look.by(&answer.stamp),
+            by: context.attribution(&answer.stamp),
             finding: answer.finding,
             text: Prose(answer.text.clone()),
-            evidence: answer.evidence.iter().filter_map(|evidence| look.evidence_line(*evidence, None)).collect(),
+            evidence: answer.evidence.iter().filter_map(|evidence| context.evidence_line(*evidence, None)).collect(),
         })
         .collect();
-    let mut wanted = Wanted::default();
-    wanted.text(&row.text);
-    wanted.ids(&row.refutes.into_iter().collect::<Vec<_>>());
-    wanted.ids(&row.expected.iter().map(|(id, _)| *id).collect::<Vec<_>>());
+    let mut referenced = ReferencedIds::default();
+    referenced.text(&row.text);
+    referenced.ids(&row.refutes.into_iter().collect::<Vec<_>>());
+    referenced.ids(&row.expected.iter().map(|(id, _)| *id).collect::<Vec<_>>());
     for answer in &answers {
-        wanted.text(&answer.text);
-        wanted.ids(&answer.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
-        wanted.ids(&answer.finding.into_iter().collect::<Vec<_>>());
+        referenced.text(&answer.text);
+        referenced.ids(&answer.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
+        referenced.ids(&answer.finding.into_iter().collect::<Vec<_>>());
     }
-    let chain = chains(&look, |_, question| question == Some(id)).into_iter().find(|chain| chain.question == Some(id));
-    Some(QuestionPage { row, answers, chain, chips: look.chips(&wanted) })
+    let chain = chains(&context, |_, question| question == Some(id)).into_iter().find(|chain| chain.question == Some(id));
+    Some(QuestionPage { row, answers, chain, chips: context.chips(&referenced) })
 }
 
-pub(super) fn question_row(look: &Look<'_>, question: &Question) -> QuestionRow {
+pub(super) fn question_row(context: &ViewContext<'_>, question: &Question) -> QuestionRow {
     let state = match (&question.closed, question.answers.last()) {
-        (Some((stamp, how, why)), _) => QuestionState::Closed { how: *how, why: why.clone(), by: look.by(stamp) },
+        (Some((stamp, how, why)), _) => QuestionState::Closed { how: *how, why: why.clone(), by: context.attribution(stamp) },
         (None, Some(answer)) => QuestionState::Answered { finding: answer.finding },
         (None, None) if question.taken.is_some() => QuestionState::Taken,
         (None, None) if question.seen.is_some() => QuestionState::Seen,
@@ -114,15 +114,15 @@ pub(super) fn question_row(look: &Look<'_>, question: &Question) -> QuestionRow 
     };
     QuestionRow {
         id: question.id,
-        stream: look.stream_link(&question.stream),
+        stream: context.stream_link(&question.stream),
         text: Prose(question.text.clone()),
         window: question.window,
         component: question.component.clone(),
         metric: question.metric.clone(),
         pass: question.pass,
-        asked: look.by(&question.asked),
-        seen: question.seen.as_ref().map(|stamp| look.by(stamp)),
-        taken: question.taken.as_ref().map(|stamp| look.by(stamp)),
+        asked: context.attribution(&question.asked),
+        seen: question.seen.as_ref().map(|stamp| context.attribution(stamp)),
+        taken: question.taken.as_ref().map(|stamp| context.attribution(stamp)),
         refutes: question.refutes,
         expected: question.expected.iter().map(|(id, answer)| (*id, answer.clone())).collect(),
         state,

@@ -7,13 +7,13 @@ use crate::state::{State, Written};
 use crate::text::Prose;
 use crate::view::action::{self, ActionRow, actions};
 use crate::view::chip::Chips;
+use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::finding::{FindingRow, finding_row};
-use crate::view::hypothesis::{HypothesisRow, NextQuestion, live_rows, next_question, want};
-use crate::view::look::{Look, Wanted};
+use crate::view::hypothesis::{HypothesisRow, NextQuestion, collect_ids, live_rows, next_question};
 use crate::view::moment::{MomentView, moments};
-use crate::view::note::{NoteView, note_of};
-use crate::view::parts::{Marked, Person, RetractionRow, count};
+use crate::view::note::{NoteView, build_note};
+use crate::view::parts::{Person, RetractionRow, RetractionWarning, count};
 use crate::view::stream::{StreamCard, stream_card};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -59,74 +59,74 @@ pub struct WrittenView {
     /// Number of versions, including the current one.
     pub versions: u32,
     /// Set if this depends on a retracted claim.
-    pub marked: Option<Marked>,
+    pub marked: Option<RetractionWarning>,
 }
 
 /// Applies separately to findings, retractions and timeline entries.
-const LATEST: usize = 8;
+const MAX_RECENT_ITEMS: usize = 8;
 
 /// Keeps stepping through history fast. The post-mortem contains the full note.
-const NOTE_ENTRIES: usize = 20;
+const MAX_NOTE_ENTRIES: usize = 20;
 
-pub fn war_room(state: &State, names: &Names, who: &ActorId) -> WarRoom {
-    let look = Look::at(state, names, who);
-    let impact = written_view(&look, &state.impact);
-    let stand = written_view(&look, &state.stand);
-    let streams: Vec<StreamCard> = state.streams.iter().map(|stream| stream_card(&look, stream)).collect();
+pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
+    let context = ViewContext::new(state, names, viewer);
+    let impact = written_view(&context, &state.impact);
+    let stand = written_view(&context, &state.stand);
+    let streams: Vec<StreamCard> = state.streams.iter().map(|stream| stream_card(&context, stream)).collect();
     let mut newest: Vec<_> = state.findings.values().collect();
     newest.sort_by_key(|finding| std::cmp::Reverse(finding.recorded.seq));
-    let findings: Vec<FindingRow> = newest.into_iter().take(LATEST).map(|finding| finding_row(&look, finding)).collect();
+    let findings: Vec<FindingRow> = newest.into_iter().take(MAX_RECENT_ITEMS).map(|finding| finding_row(&context, finding)).collect();
     let mut newest: Vec<_> = state.retractions.values().collect();
     newest.sort_by_key(|retraction| std::cmp::Reverse(retraction.stamp.seq));
     let retractions: Vec<RetractionRow> =
-        newest.into_iter().filter_map(|retraction| look.retraction_row(retraction)).take(LATEST).collect();
-    let mut moments = moments(state, names, who);
-    let older = moments.len().saturating_sub(LATEST);
+        newest.into_iter().filter_map(|retraction| context.retraction_row(retraction)).take(MAX_RECENT_ITEMS).collect();
+    let mut moments = moments(state, names, viewer);
+    let older = moments.len().saturating_sub(MAX_RECENT_ITEMS);
     let moments: Vec<MomentView> = moments.split_off(older).into_iter().rev().collect();
 
-    let hypotheses = live_rows(&look);
-    let next = next_question(&look);
-    let mut contradictions = contradictions(&look);
+    let hypotheses = live_rows(&context);
+    let next = next_question(&context);
+    let mut contradictions = contradictions(&context);
     contradictions.retain(|row| row.explained.is_none());
 
-    let mut wanted = Wanted::default();
+    let mut referenced = ReferencedIds::default();
     for row in &hypotheses {
-        want(row, &mut wanted);
+        collect_ids(row, &mut referenced);
     }
     if let Some(next) = &next {
-        wanted.ids(&[next.question]);
-        wanted.text(&next.text);
+        referenced.ids(&[next.question]);
+        referenced.text(&next.text);
     }
-    let actions = actions(&look);
+    let actions = actions(&context);
     for row in &actions {
-        action::want(row, &mut wanted);
+        action::collect_ids(row, &mut referenced);
     }
     for row in &contradictions {
-        contradiction::want(row, &mut wanted);
+        contradiction::collect_ids(row, &mut referenced);
     }
     for moment in &moments {
-        wanted.text(&moment.text);
+        referenced.text(&moment.text);
     }
     for written in [&impact, &stand].into_iter().flatten() {
-        wanted.text(&written.text);
-        wanted.marked(written.marked.as_ref());
+        referenced.text(&written.text);
+        referenced.marked(written.marked.as_ref());
     }
     for row in streams.iter().flat_map(|card| &card.open) {
-        wanted.ids(&[row.id]);
-        wanted.text(&row.text);
+        referenced.ids(&[row.id]);
+        referenced.text(&row.text);
     }
     for row in &findings {
-        wanted.ids(&[row.id]);
-        wanted.text(&row.text);
+        referenced.ids(&[row.id]);
+        referenced.text(&row.text);
     }
     for row in &retractions {
-        wanted.retraction(row);
+        referenced.retraction(row);
     }
     WarRoom {
         impact,
         stand,
         streams,
-        note: note_of(&look, NOTE_ENTRIES),
+        note: build_note(&context, MAX_NOTE_ENTRIES),
         findings,
         retractions,
         hypotheses,
@@ -137,18 +137,18 @@ pub fn war_room(state: &State, names: &Names, who: &ActorId) -> WarRoom {
         draft: state.passes.last().filter(|pass| pass.ended.is_none()).map(|_| pass_draft(state)),
         retraction_count: count(state.retractions.len()),
         median_stood_us: median(state.retractions.values().map(|retraction| retraction.stood_us).collect()),
-        chips: look.chips(&wanted),
+        chips: context.chips(&referenced),
     }
 }
 
-fn written_view(look: &Look<'_>, versions: &[Arc<Written>]) -> Option<WrittenView> {
+fn written_view(context: &ViewContext<'_>, versions: &[Arc<Written>]) -> Option<WrittenView> {
     let latest = versions.last()?;
     Some(WrittenView {
         text: Prose(latest.text.clone()),
-        by: look.person(&latest.stamp.by),
+        by: context.person(&latest.stamp.by),
         at: latest.stamp.at,
         versions: count(versions.len()),
-        marked: look.falls.below_text(look.state, &latest.cites),
+        marked: context.falls.below_text(context.state, &latest.cites),
     })
 }
 

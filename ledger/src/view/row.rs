@@ -39,7 +39,7 @@ pub struct IncidentRow {
 pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
     let incident = state.incident.as_ref()?;
     let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
-    let (fallen, live): (Vec<_>, Vec<_>) = state.findings.values().partition(|finding| state.fallen.contains_key(&finding.id.into()));
+    let (retracted, live): (Vec<_>, Vec<_>) = state.findings.values().partition(|finding| state.fallen.contains_key(&finding.id.into()));
     let surviving = state.hypotheses.values().filter(|hypothesis| matches!(state_of(state, hypothesis), HypothesisState::Surviving(_)));
     Some(IncidentRow {
         slug: slug.clone(),
@@ -53,7 +53,7 @@ pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
         stand: state.stand.last().map(|latest| Prose(latest.text.clone())),
         open_questions: open.map(|_| 1).sum(),
         findings_live: live.iter().map(|_| 1).sum(),
-        findings_fallen: fallen.iter().map(|_| 1).sum(),
+        findings_fallen: retracted.iter().map(|_| 1).sum(),
         surviving: surviving.map(|_| 1).sum(),
         last_at: state.at,
     })

@@ -7,20 +7,23 @@ use crate::id::{AnyId, QuestionId, Slug};
 use crate::rules::{Feed, Turn, feeds, state_since, turns};
 use crate::state::{Question, State};
 use crate::text::{Prose, citations};
-use crate::timeline::{Axis, Item, Kind, Lanes, Links, Said, gaps, items, layout, svg, whole};
+use crate::timeline::{Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg};
 use crate::view::chip::{Chips, chip_of};
 use evidence::time::{Micros, Window, Zone, parse_moment};
 use serde::{Deserialize, Serialize};
 
-const ROWS: usize = 60;
-const GAPS: usize = 6;
+#[doc(hidden)]
+pub use crate::compat::view_timeline::*;
+
+const MAX_ROWS: usize = 60;
+const MAX_GAPS: usize = 6;
 /// Default lane width in pixels, used when the viewport has not been measured.
 pub const WIDTH: f64 = 1_240.0;
 
 /// The URL parameters of the timeline page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct TimelineAsk {
+pub struct TimelineParams {
     /// Defaults to the incident's first entry.
     pub from: Option<Micros>,
     /// Defaults to the incident's last entry.
@@ -32,7 +35,7 @@ pub struct TimelineAsk {
     pub gap_mins: u32,
 }
 
-impl TimelineAsk {
+impl TimelineParams {
     /// Parses URL parameters, ignoring invalid values.
     pub fn read(value: impl Fn(&str) -> Option<String>) -> Self {
         // URLs hold absolute times. Relative ones resolve against the epoch and are discarded.
@@ -51,12 +54,12 @@ impl TimelineAsk {
         }
     }
 
-    pub fn address(self, slug: &Slug) -> String {
-        self.address_of(slug, "timeline")
+    pub fn url(self, slug: &Slug) -> String {
+        self.file_url(slug, "timeline")
     }
 
     /// The URL of the incident's page or export `file` with these parameters.
-    pub fn address_of(self, slug: &Slug, file: &str) -> String {
+    pub fn file_url(self, slug: &Slug, file: &str) -> String {
         let parts: Vec<String> = self.fields().into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         let query = if parts.is_empty() { String::new() } else { format!("?{}", parts.join("&")) };
         format!("/i/{slug}/{file}{query}")
@@ -134,38 +137,38 @@ pub struct TimelineRow {
     /// Whether it was retracted.
     pub fallen: bool,
     /// Whether this version is a correction or was superseded by one.
-    pub said: Said,
+    pub said: Revision,
     /// Whether it is pinned to the post-mortem.
     pub pinned: bool,
 }
 
 /// Builds the page. `zone` is displayed in addition to UTC.
-pub fn timeline_page(state: &State, names: &Names, slug: &Slug, ask: TimelineAsk, zone: Option<&Zone>) -> TimelinePage {
-    let items = items(state, names, ask.lanes, ask.axis);
-    let drawing = drawn(&items, (slug, zone), ask, onset(state), WIDTH).map(|(_, drawing)| drawing).unwrap_or_default();
-    TimelinePage { drawing, ..page_of(state, &items, ask) }
+pub fn timeline_page(state: &State, names: &Names, slug: &Slug, params: TimelineParams, zone: Option<&Zone>) -> TimelinePage {
+    let items = items(state, names, params.lanes, params.axis);
+    let drawing = draw_window(&items, (slug, zone), params, onset(state), WIDTH).map(|(_, drawing)| drawing).unwrap_or_default();
+    TimelinePage { drawing, ..page_of(state, &items, params) }
 }
 
 /// Returns the requested window and its SVG, which is all that a zoom step must update immediately;
 /// `None` without items. The window defaults to the incident from `onset`. `width` is the lane
 /// width in pixels.
-pub fn drawn(
+pub fn draw_window(
     items: &[Item],
     (slug, zone): (&Slug, Option<&Zone>),
-    ask: TimelineAsk,
+    params: TimelineParams,
     onset: Option<Micros>,
     width: f64,
 ) -> Option<(Window, String)> {
-    let window = window_of(items, ask, onset).filter(|_| !items.is_empty())?;
-    let (thing, before) = (format!("/i/{slug}/"), before_window(slug, ask));
-    Some((window, drawing(items, window, ask.axis, width, &Links { thing: Some(&thing), window: Some(&before), zone })))
+    let window = resolve_window(items, params, onset).filter(|_| !items.is_empty())?;
+    let (item_prefix, window_prefix) = (format!("/i/{slug}/"), window_url_prefix(slug, params));
+    Some((window, render(items, window, params.axis, width, &Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone })))
 }
 
 /// Like [`draw_window`], but without links, for exports.
-pub fn drawn_alone(state: &State, names: &Names, ask: TimelineAsk) -> Option<(Window, String)> {
-    let items = items(state, names, ask.lanes, ask.axis);
-    let window = window_of(&items, ask, onset(state)).filter(|_| !items.is_empty())?;
-    Some((window, drawing(&items, window, ask.axis, WIDTH, &Links { thing: None, window: None, zone: None })))
+pub fn draw_standalone(state: &State, names: &Names, params: TimelineParams) -> Option<(Window, String)> {
+    let items = items(state, names, params.lanes, params.axis);
+    let window = resolve_window(&items, params, onset(state)).filter(|_| !items.is_empty())?;
+    Some((window, render(&items, window, params.axis, WIDTH, &Links { thing: None, window: None, zone: None })))
 }
 
 /// When the incident began, if recorded.
@@ -176,29 +179,29 @@ pub fn onset(state: &State) -> Option<Micros> {
 
 /// Resolves the requested window. The default ignores retractions and entries before the onset,
 /// which can be months away and would compress the rest.
-fn window_of(items: &[Item], ask: TimelineAsk, onset: Option<Micros>) -> Option<Window> {
-    let onset = onset.filter(|_| ask.axis == Axis::Occurred);
-    let is_of_it = |item: &&Item| {
-        let happened = ask.axis == Axis::Recorded || item.kind != Kind::Retraction;
-        happened && onset.is_none_or(|onset| item.on(ask.axis).1 >= onset)
+fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>) -> Option<Window> {
+    let onset = onset.filter(|_| params.axis == Axis::Occurred);
+    let is_in_incident = |item: &&Item| {
+        let happened = params.axis == Axis::Recorded || item.kind != Kind::Retraction;
+        happened && onset.is_none_or(|onset| item.on(params.axis).1 >= onset)
     };
-    let opens = match (ask.from, ask.to) {
+    let default = match (params.from, params.to) {
         (Some(start), Some(end)) => Window { start, end },
-        _ => whole(items.iter().filter(is_of_it), ask.axis).or_else(|| whole(items, ask.axis))?,
+        _ => extent(items.iter().filter(is_in_incident), params.axis).or_else(|| extent(items, params.axis))?,
     };
-    let start = ask.from.unwrap_or(opens.start);
-    Some(Window { start, end: ask.to.unwrap_or(opens.end).max(start.plus_secs(1)) })
+    let start = params.from.unwrap_or(default.start);
+    Some(Window { start, end: params.to.unwrap_or(default.end).max(start.plus_secs(1)) })
 }
 
 /// The page URL, ready for `from` and `to` to be appended.
-fn before_window(slug: &Slug, ask: TimelineAsk) -> String {
-    let all = TimelineAsk { from: None, to: None, ..ask }.address(slug);
+fn window_url_prefix(slug: &Slug, params: TimelineParams) -> String {
+    let all = TimelineParams { from: None, to: None, ..params }.url(slug);
     format!("{all}{}", if all.contains('?') { "&" } else { "?" })
 }
 
 /// Builds the page without its drawing, for callers that use [`draw_window`] themselves.
-pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage {
-    let all = whole(items, ask.axis);
+pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> TimelinePage {
+    let all = extent(items, params.axis);
     let Some(all) = all else {
         return TimelinePage {
             window: None,
@@ -214,22 +217,27 @@ pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage 
             chips: Chips::new(),
         };
     };
-    let window = window_of(items, ask, onset(state)).unwrap_or(all);
-    let inside: Vec<&Item> = within(items, window, ask.axis).collect();
-    let rows: Vec<TimelineRow> = inside.iter().rev().take(ROWS).filter_map(|item| row(state, item)).collect();
-    let named = state.milestones.values().map(|moment| AnyId::from(*moment));
+    let window = resolve_window(items, params, onset(state)).unwrap_or(all);
+    let inside: Vec<&Item> = within(items, window, params.axis).collect();
+    let rows: Vec<TimelineRow> = inside.iter().rev().take(MAX_ROWS).filter_map(|item| build_row(state, item)).collect();
+    let milestone_ids = state.milestones.values().map(|moment| AnyId::from(*moment));
     let ids = rows
         .iter()
         .flat_map(|row| row.evidence.iter().copied().chain([row.id]).chain(citations(&row.text.0).into_iter().map(|(id, _)| id)));
     let (falls, feeds) = (Falls::of(state), feeds(state));
-    let (gaps, more_gaps) = longest_gaps(state, items, ask);
-    let fed = feeds.iter().map(|feed| AnyId::from(feed.evidence));
-    let beside = gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
-    let chips = ids.chain(named).chain(fed).chain(beside).filter_map(|id| chip_of(state, &falls, id).map(|chip| (id, chip))).collect();
+    let (gaps, more_gaps) = longest_gaps(state, items, params);
+    let feed_ids = feeds.iter().map(|feed| AnyId::from(feed.evidence));
+    let gap_ids = gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
+    let chips = ids
+        .chain(milestone_ids)
+        .chain(feed_ids)
+        .chain(gap_ids)
+        .filter_map(|id| chip_of(state, &falls, id).map(|chip| (id, chip)))
+        .collect();
     TimelinePage {
         window: Some(window),
         whole: Some(all),
-        days: days(items, ask.axis),
+        days: busiest_days(items, params.axis),
         drawing: String::new(),
         more: inside.len() - rows.len(),
         rows,
@@ -242,10 +250,10 @@ pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage 
 }
 
 /// Lists every entry in the requested window in axis order, for exports.
-pub fn entries(state: &State, names: &Names, ask: TimelineAsk) -> Vec<TimelineRow> {
-    let items = items(state, names, ask.lanes, ask.axis);
-    let Some(window) = window_of(&items, ask, onset(state)) else { return Vec::new() };
-    within(&items, window, ask.axis).filter_map(|item| row(state, item)).collect()
+pub fn entries(state: &State, names: &Names, params: TimelineParams) -> Vec<TimelineRow> {
+    let items = items(state, names, params.lanes, params.axis);
+    let Some(window) = resolve_window(&items, params, onset(state)) else { return Vec::new() };
+    within(&items, window, params.axis).filter_map(|item| build_row(state, item)).collect()
 }
 
 fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterator<Item = &Item> {
@@ -255,11 +263,11 @@ fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterato
     })
 }
 
-fn drawing(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<'_>) -> String {
+fn render(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<'_>) -> String {
     svg(&layout(items, window, axis, width), items, links)
 }
 
-fn row(state: &State, item: &Item) -> Option<TimelineRow> {
+fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
     let evidence_of = |cites: &[Cite]| cites.iter().filter(|cite| cite.shows()).map(|cite| cite.id).collect::<Vec<_>>();
     let (told, evidence) = match item.id {
         AnyId::MomentId(id) => state.moments.get(&id).map(|moment| (moment.told.clone(), evidence_of(&moment.cites)))?,
@@ -285,7 +293,7 @@ fn row(state: &State, item: &Item) -> Option<TimelineRow> {
 }
 
 /// The five busiest days in chronological order.
-fn days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
+fn busiest_days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
     let mut counts = std::collections::BTreeMap::<i64, u32>::new();
     for item in items {
         *counts.entry(item.on(axis).0.secs().div_euclid(86_400)).or_default() += 1;
@@ -299,35 +307,35 @@ fn days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
 
 /// Returns the longest gaps in chronological order and the number omitted. Gaps are reported only
 /// between the incident's onset and end, and only on [`Axis::Occurred`].
-fn longest_gaps(state: &State, items: &[Item], ask: TimelineAsk) -> (Vec<Gap>, usize) {
-    let Some(incident) = state.incident.as_ref().filter(|_| ask.axis == Axis::Occurred) else { return (Vec::new(), 0) };
+fn longest_gaps(state: &State, items: &[Item], params: TimelineParams) -> (Vec<Gap>, usize) {
+    let Some(incident) = state.incident.as_ref().filter(|_| params.axis == Axis::Occurred) else { return (Vec::new(), 0) };
     let began = onset(state).unwrap_or(incident.opened.at);
-    let start = ask.from.map_or(began, |from| began.max(from));
+    let start = params.from.map_or(began, |from| began.max(from));
     let ended = match (&incident.closed, incident.state) {
         (_, IncidentState::Mitigated | IncidentState::Resolved) => state_since(state).unwrap_or(incident.state_since),
         (Some((closed, _)), _) => closed.at,
         // Round down to ten minutes so that the page does not change with every event.
         (None, IncidentState::Investigating) => Micros::from_secs(state.at.secs() / 600 * 600),
     };
-    let end = ask.to.map_or(ended, |to| ended.min(to));
+    let end = params.to.map_or(ended, |to| ended.min(to));
     if end <= start {
         return (Vec::new(), 0);
     }
-    let longer = i64::from(if ask.gap_mins == 0 { 60 } else { ask.gap_mins }) * 60;
-    let mut found = gaps(items, Window { start, end }, longer);
+    let threshold_secs = i64::from(if params.gap_mins == 0 { 60 } else { params.gap_mins }) * 60;
+    let mut found = gaps(items, Window { start, end }, threshold_secs);
     found.sort_by_key(|gap| std::cmp::Reverse(gap.secs()));
-    let more = found.len().saturating_sub(GAPS);
-    found.truncate(GAPS);
+    let more = found.len().saturating_sub(MAX_GAPS);
+    found.truncate(MAX_GAPS);
     found.sort_by_key(|gap| gap.start);
     let during = |gap: &Window| {
-        let goes_on = |item: &&Item| !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end);
-        items.iter().find(goes_on).map(|item| item.id)
+        let covers_gap = |item: &&Item| !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end);
+        items.iter().find(covers_gap).map(|item| item.id)
     };
     // The gap may have grown since the question was asked.
-    let asks = |question: &Question, gap: &Window| {
+    let concerns_gap = |question: &Question, gap: &Window| {
         let is_open = question.answers.is_empty() && question.closed.is_none();
         is_open && question.window.is_some_and(|asked| asked.start == gap.start && asked.end <= gap.end)
     };
-    let asked = |gap: &Window| state.questions.values().find(|question| asks(question, gap)).map(|question| question.id);
+    let asked = |gap: &Window| state.questions.values().find(|question| concerns_gap(question, gap)).map(|question| question.id);
     (found.into_iter().map(|gap| Gap { window: gap, during: during(&gap), asked: asked(&gap) }).collect(), more)
 }

@@ -6,7 +6,9 @@ use evidence::time::Micros;
 use ledger::command::{Command, DocumentCommand, FollowUpCommand, MendCommand, NewMoment, PassEnd, SystemCommand};
 use ledger::event::{Occurred, Part, Precision, Profile};
 use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
-use ledger::post_mortem::{Block, Charts, Document, Imprint, Lint, brief, for_profile, lint, markdown, pass_draft, post_mortem, since};
+use ledger::post_mortem::{
+    Block, Charts, Document, ExportOptions, Lint, brief, diff, for_profile, lint, markdown, pass_draft, post_mortem,
+};
 use ledger::view::note::note;
 
 const F1: FindingId = FindingId(1);
@@ -17,7 +19,7 @@ fn document(desk: &Desk) -> Document {
 }
 
 fn text(document: &Document) -> String {
-    markdown(document, Imprint { exporter: "carla", lint: &[], head: "00", charts: &Charts::new(), has_files: false })
+    markdown(document, ExportOptions { exporter: "carla", lint: &[], head: "00", charts: &Charts::new(), has_files: false })
 }
 
 fn anchors(document: &Document) -> Vec<&str> {
@@ -43,7 +45,7 @@ fn desk() -> Desk {
 }
 
 #[test]
-fn prose_written_by_hand_stands_in_place_of_the_record_and_the_note_follows_it() {
+fn manual_text_moves_the_note_to_its_own_section() {
     let mut desk = desk();
     desk.must(&person("carla"), Command::WriteParagraph { text: "Somebody looks at the disks.".into() });
     assert!(!anchors(&document(&desk)).contains(&"note"));
@@ -66,18 +68,18 @@ fn a_number_in_prose_without_a_citation_is_an_open_point() {
 }
 
 #[test]
-fn a_timeline_with_pins_has_the_pinned_moments_and_says_how_many_more_there_are() {
+fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
     let mut desk = desk();
     desk.must(&person("max"), Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }));
     let document = document(&desk);
     let timeline = document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
     let Some(Block::Table { rows, .. }) = timeline.blocks.first() else { panic!("a table") };
     assert_eq!(rows.len(), 1);
-    assert!(matches!(timeline.blocks.get(1), Some(Block::Prose(text)) if text.0 == "1 more moment is on record."));
+    assert!(matches!(timeline.blocks.get(1), Some(Block::Prose(text)) if text.0 == "1 more entry is on record."));
 }
 
 #[test]
-fn the_drawing_of_the_timeline_says_its_day_and_its_zone_and_what_its_marks_mean() {
+fn the_timeline_drawing_has_a_date_zone_and_legend() {
     let document = document(&desk());
     let timeline = document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
     let Some(Block::Drawing { svg, caption }) = timeline.blocks.first() else { panic!("a drawing") };
@@ -112,7 +114,7 @@ fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
 }
 
 #[test]
-fn outside_the_house_names_read_as_their_aliases_and_the_talk_of_the_room_stays_inside() {
+fn the_customer_profile_applies_aliases_and_omits_the_note() {
     let mut desk = desk();
     desk.must(&person("carla"), Command::WriteParagraph { text: "Somebody blames the disks.".into() });
     desk.must(&person("carla"), Command::Document(DocumentCommand::SetAlias { name: "broker-1".into(), alias: "one server".into() }));
@@ -124,7 +126,7 @@ fn outside_the_house_names_read_as_their_aliases_and_the_talk_of_the_room_stays_
 }
 
 #[test]
-fn a_version_is_signed_once_by_each_and_the_next_says_what_is_new() {
+fn signatures_are_unique_and_later_versions_need_a_summary() {
     let mut desk = desk();
     let publish = |why: &str| Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: why.into() });
     desk.must(&person("carla"), publish(""));
@@ -139,20 +141,20 @@ fn a_version_is_signed_once_by_each_and_the_next_says_what_is_new() {
 }
 
 #[test]
-fn what_changed_since_a_version_is_listed_row_by_row() {
+fn the_diff_lists_changed_rows() {
     let mut desk = desk();
     let before = document(&desk);
-    assert!(since(&before, &document(&desk)).is_empty());
+    assert!(diff(&before, &document(&desk)).is_empty());
     let run = desk.answered(Outcome::Value, "9 min");
     desk.must(&person("max"), record("The client waits 9 min.", vec![run]));
-    let differences = since(&before, &document(&desk));
+    let differences = diff(&before, &document(&desk));
     let new = differences.iter().find(|one| one.section == "Findings").expect("a new finding");
     assert!(new.was.is_none() && new.now.as_ref().is_some_and(|now| now.0.contains("The client waits 9 min.")));
     assert!(differences.iter().all(|one| one.was != one.now));
 }
 
 #[test]
-fn a_follow_up_lacks_what_nobody_said_of_it() {
+fn missing_follow_up_fields_are_open_points() {
     let mut desk = desk();
     let record = FollowUpCommand::Record {
         text: "Bound the fetch sessions.".into(),
@@ -172,18 +174,18 @@ fn a_follow_up_lacks_what_nobody_said_of_it() {
             ticket: ticket.into(),
         })
     };
-    assert!(desk.act(&person("max"), &assign("OPS-7")).is_err(), "a ticket has an address");
+    assert!(desk.act(&person("max"), &assign("OPS-7")).is_err(), "a ticket must be a URL");
     desk.must(&person("max"), assign("https://tickets.example.org/7"));
     assert!(lint(&desk.state).contains(&Lint::FollowUpLacks { follow_up: U1, lacks: "no claim that it addresses".into() }));
     let close = |done, why: &str| Command::FollowUp(FollowUpCommand::Close { follow_up: U1, done, why: why.into() });
-    assert!(desk.act(&person("max"), &close(false, "")).is_err(), "given up without a reason");
+    assert!(desk.act(&person("max"), &close(false, "")).is_err(), "cancelling requires a reason");
     desk.must(&person("max"), close(true, ""));
     assert!(!lint(&desk.state).iter().any(|point| matches!(point, Lint::FollowUpLacks { .. })));
     assert!(desk.act(&person("max"), &close(true, "")).is_err(), "closed once");
 }
 
 #[test]
-fn a_comment_hangs_on_its_paragraph() {
+fn a_comment_is_attached_to_its_paragraph() {
     let mut desk = desk();
     desk.must(&person("carla"), Command::WriteParagraph { text: "Here.".into() });
     let on: AnyId = "N-1".parse().expect("an id");
@@ -194,13 +196,13 @@ fn a_comment_hangs_on_its_paragraph() {
 }
 
 #[test]
-fn a_mend_is_an_open_point_until_a_person_has_held_it_against_the_finding() {
+fn unchecked_and_failed_fixes_are_open_points() {
     let mut desk = desk();
     let check = |holds, why: &str| Command::Mend(MendCommand::Check { finding: F1, holds, why: why.into() });
-    assert!(desk.act(&person("carla"), &check(true, "")).is_err(), "nothing is mended yet");
+    assert!(desk.act(&person("carla"), &check(true, "")).is_err(), "no fix is recorded yet");
     desk.must(&person("max"), Command::Mend(MendCommand::Mend { finding: F1, by: "commit 4f2c".into() }));
     assert!(lint(&desk.state).contains(&Lint::MendUnchecked(F1)));
-    assert!(desk.act(&person("carla"), &check(false, "")).is_err(), "missed, and not said what");
+    assert!(desk.act(&person("carla"), &check(false, "")).is_err(), "a failed check requires a reason");
     desk.must(&person("carla"), check(false, "The second caller still blocks."));
     let open = lint(&desk.state);
     assert!(!open.contains(&Lint::MendUnchecked(F1)) && open.contains(&Lint::MendMisses(F1)));
@@ -208,7 +210,7 @@ fn a_mend_is_an_open_point_until_a_person_has_held_it_against_the_finding() {
 }
 
 #[test]
-fn a_pass_ends_once_with_what_is_believed() {
+fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
     let mut desk = desk();
     let end = || Command::EndPass(PassEnd { believed: "The lock (F-1).".into(), fell: String::new(), next: "Count the waiters.".into() });
     assert!(desk.act(&person("carla"), &end()).is_err(), "no pass was started");
@@ -220,12 +222,12 @@ fn a_pass_ends_once_with_what_is_believed() {
 }
 
 #[test]
-fn the_form_that_ends_a_pass_offers_disagreements_and_open_questions_as_what_is_next() {
+fn the_pass_draft_suggests_contradictions_and_open_questions() {
     let mut desk = desk();
     desk.must(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
     let ask = Command::AskQuestion { stream: "metrics".into(), text: "How many wait?".into(), window: None, component: None, metric: None };
     desk.must(&person("carla"), ask);
     let other = desk.answered(Outcome::Value, "9 min");
     desk.must(&person("carla"), Command::NoteContradiction { text: "9 min or 54 s?".into(), sides: vec![F1.into(), other.into()] });
-    assert_eq!(pass_draft(&desk.state).next, "- X-1: which of them holds? 9 min or 54 s?\n- Q-1 How many wait?");
+    assert_eq!(pass_draft(&desk.state).next, "- X-1: which is correct? 9 min or 54 s?\n- Q-1 How many wait?");
 }

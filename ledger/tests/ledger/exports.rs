@@ -6,7 +6,7 @@ use crate::every_kind::events;
 use ledger::apply::fold;
 use ledger::command::Command;
 use ledger::event::{Event, Profile};
-use ledger::post_mortem::{Charts, Imprint, Lint, for_profile, html, markdown, post_mortem};
+use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
 use ledger::record::{Kinded, decode};
 use ledger::state::State;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
@@ -29,9 +29,9 @@ const PUBLIC: [(&str, &str); 7] = [
 /// Returns the Markdown and the HTML export.
 fn export(state: &State, profile: Profile) -> [String; 2] {
     let document = for_profile(post_mortem(state).expect("the incident is open"), profile, state);
-    let lint: Vec<String> = document.lint.iter().map(Lint::words).collect();
-    let imprint = Imprint { exporter: MARKER, lint: &lint, head: "00", charts: &Charts::new(), has_files: false };
-    [markdown(&document, imprint), html(&document, "", imprint)]
+    let lint: Vec<String> = document.lint.iter().map(Lint::message).collect();
+    let options = ExportOptions { exporter: MARKER, lint: &lint, head: "00", charts: &Charts::new(), has_files: false };
+    [markdown(&document, options), html(&document, "", options)]
 }
 
 fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {

@@ -127,7 +127,7 @@ fn a_fall_is_listed_with_what_was_said_meanwhile() {
     let killer = desk.answered(Outcome::Value, "500");
     desk.must(&person("max"), retract(finding, killer));
     let (before, listed) = since(&desk, seq);
-    assert_eq!(words(&listed), [("F-1".to_owned(), "fell"), ("E-2".to_owned(), "reads 500")]);
+    assert_eq!(words(&listed), [("F-1".to_owned(), "retracted"), ("E-2".to_owned(), "reads 500")]);
     assert_eq!(listed.rows[0].text.0, "R-1 It always reads zero.");
     assert_eq!(fell_since(&before, &desk.state), [AnyId::from(finding)]);
 }
@@ -215,5 +215,5 @@ fn what_fell_is_listed_however_much_was_said_since() {
     }
     let (_, listed) = since(&desk, seq);
     let oldest = listed.rows.last().expect("rows");
-    assert_eq!((listed.rows.len(), oldest.id, oldest.did.as_str()), (201, Some(FindingId(1).into()), "fell"));
+    assert_eq!((listed.rows.len(), oldest.id, oldest.did.as_str()), (201, Some(FindingId(1).into()), "retracted"));
 }

@@ -20,7 +20,7 @@ const RATINGS: [Rating; 6] =
 /// Row, column, rater and index into `RATINGS`.
 type Given = Vec<(u32, u32, u32, usize)>;
 
-fn rated(given: &Given, fallen: &[u32]) -> (State, Ratings) {
+fn rated(given: &Given, retracted: &[u32]) -> (State, Ratings) {
     let evidence = (1..=COLUMNS).map(|number| {
         let evidence = EvidenceId(number);
         (
@@ -42,7 +42,7 @@ fn rated(given: &Given, fallen: &[u32]) -> (State, Ratings) {
         let event = Event::EvidenceRated { hypothesis: HypothesisId(*row), evidence: EvidenceId(*column), rating: Some(RATINGS[*rating]) };
         (format!("p{who}"), event)
     });
-    let fell = fallen.iter().zip(1..).map(|(column, retraction)| {
+    let retractions = retracted.iter().zip(1..).map(|(column, retraction)| {
         let claim = EvidenceId(*column).into();
         (
             "max".to_owned(),
@@ -55,7 +55,7 @@ fn rated(given: &Given, fallen: &[u32]) -> (State, Ratings) {
             },
         )
     });
-    let all = evidence.chain(proposed).chain(given).chain(fell);
+    let all = evidence.chain(proposed).chain(given).chain(retractions);
     let entries: Vec<Entry> = all
         .zip(1..)
         .map(|((actor, event), seq)| Entry { seq, at: Micros(0), wall: Micros(0), actor: ActorId(actor), event: Content::Event(event) })
@@ -83,20 +83,20 @@ fn given() -> impl Strategy<Value = Given> {
     prop::collection::vec((1..=ROWS, 1..=COLUMNS, 0..3_u32, 0..RATINGS.len()), 0..90)
 }
 
-fn seen(state: &State, ratings: &Ratings) -> Matrix {
+fn visible_matrix(state: &State, ratings: &Ratings) -> Matrix {
     let who = ActorId::from("p0");
     matrix(state, &ratings.visible_to(&who), &who)
 }
 
 proptest! {
     #[test]
-    fn against_is_the_sum_of_what_lies_below_neutral(given in given(), fallen in prop::collection::btree_set(1..=COLUMNS, 0..2)) {
-        let fallen: Vec<u32> = fallen.into_iter().collect();
-        let (state, ratings) = rated(&given, &fallen);
+    fn the_inconsistency_score_sums_negative_means(given in given(), retracted in prop::collection::btree_set(1..=COLUMNS, 0..2)) {
+        let fallen: Vec<u32> = retracted.into_iter().collect();
+        let (state, ratings) = rated(&given, &retracted);
         let means = means(&given);
-        for row in seen(&state, &ratings).rows {
+        for row in visible_matrix(&state, &ratings).rows {
             let expected: f64 = (1..=COLUMNS)
-                .filter(|column| !fallen.contains(column))
+                .filter(|column| !retracted.contains(column))
                 .filter_map(|column| means.get(&(row.hypothesis.0, column)).copied().flatten())
                 .filter(|mean| *mean < 0.0)
                 .map(|mean| -mean)
@@ -106,10 +106,10 @@ proptest! {
     }
 
     #[test]
-    fn a_column_splits_by_the_population_standard_deviation_of_its_means(given in given()) {
+    fn diagnostic_value_is_the_standard_deviation_of_the_means(given in given()) {
         let (state, ratings) = rated(&given, &[]);
         let means = means(&given);
-        for column in seen(&state, &ratings).columns {
+        for column in visible_matrix(&state, &ratings).columns {
             let values: Vec<f64> = (1..=ROWS).filter_map(|row| means.get(&(row, column.evidence.0)).copied().flatten()).collect();
             // The mean of the squares less the square of the mean.
             let n = values.len() as f64;
@@ -122,20 +122,20 @@ proptest! {
     }
 
     #[test]
-    fn rows_go_from_least_to_most_against_and_columns_from_most_to_least_telling(given in given()) {
+    fn rows_sort_by_inconsistency_and_columns_by_diagnostic_value(given in given()) {
         let (state, ratings) = rated(&given, &[1]);
-        let seen = seen(&state, &ratings);
+        let seen = visible_matrix(&state, &ratings);
         prop_assert!(seen.rows.is_sorted_by(|a, b| a.against <= b.against));
-        let telling: Vec<_> = seen.columns.iter().filter(|column| !column.fallen).map(|column| column.splits.unwrap_or(-1.0)).collect();
-        prop_assert!(telling.is_sorted_by(|a, b| a >= b));
+        let deviations: Vec<_> = seen.columns.iter().filter(|column| !column.fallen).map(|column| column.splits.unwrap_or(-1.0)).collect();
+        prop_assert!(deviations.is_sorted_by(|a, b| a >= b));
         prop_assert!(seen.columns.iter().skip_while(|column| !column.fallen).all(|column| column.fallen));
     }
 
     #[test]
-    fn what_others_rated_shows_only_where_one_has_rated(given in given()) {
+    fn ratings_are_visible_only_in_cells_the_viewer_rated(given in given()) {
         let (state, ratings) = rated(&given, &[]);
         let mine: Vec<(u32, u32)> = given.iter().filter(|(.., who, _)| *who == 0).map(|(row, column, ..)| (*row, *column)).collect();
-        let seen = seen(&state, &ratings);
+        let seen = visible_matrix(&state, &ratings);
         for row in &seen.rows {
             for (cell, column) in row.cells.iter().zip(&seen.columns) {
                 let is_mine = mine.contains(&(row.hypothesis.0, column.evidence.0));
@@ -150,25 +150,25 @@ fn first_row(seen: &Matrix) -> &Row {
 }
 
 #[test]
-fn not_applicable_is_left_out_where_neutral_is_not() {
+fn the_mean_includes_neutral_and_excludes_not_applicable() {
     let (state, ratings) = rated(&vec![(1, 1, 0, 0), (1, 1, 1, 5), (1, 2, 0, 0), (1, 2, 1, 2)], &[]);
-    let seen = seen(&state, &ratings);
+    let seen = visible_matrix(&state, &ratings);
     let means: BTreeMap<u32, Option<f64>> =
         seen.columns.iter().zip(&first_row(&seen).cells).map(|(column, cell)| (column.evidence.0, cell.mean)).collect();
     assert_eq!(means, BTreeMap::from([(1, Some(-2.0)), (2, Some(-1.0))]));
 }
 
 #[test]
-fn fallen_evidence_counts_nowhere() {
+fn retracted_evidence_is_excluded_from_scores() {
     let (state, ratings) = rated(&vec![(1, 1, 0, 0), (2, 1, 0, 4)], &[1]);
-    let seen = seen(&state, &ratings);
+    let seen = visible_matrix(&state, &ratings);
     assert_eq!((seen.rows[0].against, seen.columns[0].splits, seen.columns[0].fallen), (0.0, None, true));
 }
 
 #[test]
 fn ratings_on_both_sides_of_neutral_are_a_dispute() {
     let (state, ratings) = rated(&vec![(1, 1, 0, 1), (1, 1, 1, 3), (1, 2, 0, 3), (1, 2, 1, 4)], &[]);
-    let seen = seen(&state, &ratings);
+    let seen = visible_matrix(&state, &ratings);
     let disputed: BTreeMap<u32, bool> =
         seen.columns.iter().zip(&first_row(&seen).cells).map(|(column, cell)| (column.evidence.0, cell.is_disputed())).collect();
     assert_eq!(disputed, BTreeMap::from([(1, true), (2, false)]));
@@ -182,7 +182,7 @@ fn a_rating_is_withheld_on_the_wire() {
 }
 
 #[test]
-fn a_look_suggests_a_rating_until_one_has_rated() {
+fn a_refuter_check_suggests_a_rating() {
     let mut desk = Desk::open();
     let refuters =
         vec![NewRefuter::Ask { observation: "A block without pressure.".into(), stream: "metrics".into(), component: None, window: None }];

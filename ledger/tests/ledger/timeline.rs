@@ -10,49 +10,49 @@ use ledger::id::{AnyId, MomentId, QuestionId, Slug};
 use ledger::refusal::RefusalKind;
 use ledger::rules::{feeds, missing_turns, state_since, turns};
 use ledger::state::Moment;
-use ledger::timeline::{Axis, Lanes, Links, Said, items, layout, svg};
+use ledger::timeline::{Axis, Lanes, Links, Revision, items, layout, svg};
 use ledger::view::moment::moment_page;
-use ledger::view::timeline::{Gap, TimelineAsk, entries, timeline_page};
+use ledger::view::timeline::{Gap, TimelineParams, entries, timeline_page};
 
 #[test]
-fn by_recorded_at_a_corrected_moment_stands_with_what_it_said_at_each_time() {
+fn the_recorded_axis_shows_every_version_of_an_entry() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] });
     desk.now = NOON.plus_secs(90_000);
     let anew = moment(0, "Broker D blocks.");
     desk.must(&person("carla"), Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }));
-    let said = |axis| {
-        let rows = entries(&desk.state, &names(), TimelineAsk { axis, ..TimelineAsk::default() });
+    let labels = |axis| {
+        let rows = entries(&desk.state, &names(), TimelineParams { axis, ..TimelineParams::default() });
         rows.into_iter().map(|row| (row.recorded, row.text.0, row.said)).collect::<Vec<_>>()
     };
     let (first, second) = (NOON.plus_secs(86_400), NOON.plus_secs(90_000));
-    let latest = (second, "Broker D blocks.".to_owned(), Said::Anew);
-    assert_eq!(said(Axis::Occurred), std::slice::from_ref(&latest));
-    assert_eq!(said(Axis::Recorded), [(first, "Broker A blocks.".to_owned(), Said::Before), latest]);
+    let latest = (second, "Broker D blocks.".to_owned(), Revision::Anew);
+    assert_eq!(labels(Axis::Occurred), std::slice::from_ref(&latest));
+    assert_eq!(labels(Axis::Recorded), [(first, "Broker A blocks.".to_owned(), Revision::Before), latest]);
 }
 
 #[test]
-fn a_gap_says_what_went_on_during_all_of_it() {
+fn a_gap_names_the_span_that_covers_it() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     // A span from 13:00, when the incident was opened, to 18:00, and an entry at 16:00.
     let stall = Occurred { until: Some(NOON.plus_secs(6 * 3_600)), ..Occurred::point(NOON.plus_secs(3_600), Precision::Minute) };
     desk.must(&person("max"), Command::AddMoments { moments: vec![NewMoment::at(stall, "Broker A blocks."), moment(240, "A dump.")] });
-    let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None);
+    let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
     let gap = |from, to, during: Option<u32>| Gap { window: window(from, to), during: during.map(|id| MomentId(id).into()), asked: None };
     // The last gap extends to the latest event.
     assert_eq!(page.gaps, [gap(60, 240, Some(1)), gap(240, 360, Some(1)), gap(360, 1_440, None)]);
-    let recorded = TimelineAsk { axis: Axis::Recorded, ..TimelineAsk::default() };
+    let recorded = TimelineParams { axis: Axis::Recorded, ..TimelineParams::default() };
     assert_eq!(timeline_page(&desk.state, &names(), &Slug("x".into()), recorded, None).gaps, []);
 }
 
 #[test]
-fn a_gap_that_somebody_asked_about_says_so_also_when_it_has_grown() {
+fn a_gap_keeps_its_question_as_it_grows() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(6 * 3_600);
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(60, "Broker A blocks.")] });
-    let asked = |desk: &Desk| timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None).gaps[0].asked;
+    let asked = |desk: &Desk| timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineParams::default(), None).gaps[0].asked;
     assert_eq!(asked(&desk), None);
     let (stream, text) = ("metrics".into(), "What happened then?".into());
     let command = Command::AskQuestion { stream, text, window: Some(window(60, 360)), component: None, metric: None };
@@ -63,53 +63,53 @@ fn a_gap_that_somebody_asked_about_says_so_also_when_it_has_grown() {
 }
 
 #[test]
-fn the_moment_that_is_the_onset_begins_the_window_and_the_gaps() {
+fn the_window_and_gaps_start_at_the_onset() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "It began.") };
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(-6_000, "Deployed."), onset, moment(200, "The alert.")] });
-    let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None);
+    let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
     assert_eq!(page.rows.iter().map(|row| row.text.0.as_str()).collect::<Vec<_>>(), ["The alert.", "It began."]);
     assert_eq!(page.gaps.first().map(|gap| gap.window), Some(window(0, 200)));
 }
 
 #[test]
-fn a_claim_that_falls_long_after_does_not_widen_the_window_of_the_incident() {
+fn a_late_retraction_does_not_widen_the_default_window() {
     let mut desk = Desk::open();
-    let (finding, killer) = (desk.found("It is the disk."), desk.answered(Outcome::Value, "0"));
+    let (finding, refuting) = (desk.found("It is the disk."), desk.answered(Outcome::Value, "0"));
     desk.now = NOON.plus_secs(86_400);
     let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "It began.") };
     desk.must(&person("max"), Command::AddMoments { moments: vec![onset, moment(200, "The alert.")] });
-    let page = |desk: &Desk| timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None);
+    let page = |desk: &Desk| timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
     let before = page(&desk).window;
     desk.now = NOON.plus_secs(90 * 86_400);
     let why = "The disk is idle.".to_owned();
-    desk.must(&person("max"), Command::RetractClaim { claim: finding.into(), killed_by: vec![killer], why, believed: String::new() });
+    desk.must(&person("max"), Command::RetractClaim { claim: finding.into(), killed_by: vec![refuting], why, believed: String::new() });
     let after = page(&desk);
     assert_eq!(after.window, before);
     assert!(after.whole.is_some_and(|whole| whole.end >= desk.now), "it is among all entries");
 }
 
 #[test]
-fn a_finding_shows_a_moment_as_well_as_evidence_does() {
+fn a_finding_counts_as_a_citation_for_an_entry() {
     let mut desk = Desk::open();
     let finding = desk.found("Broker A waits for a lock.");
     desk.now = NOON.plus_secs(86_400);
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(0, "Broker A blocks (F-1).")] });
-    let rows = entries(&desk.state, &names(), TimelineAsk::default());
+    let rows = entries(&desk.state, &names(), TimelineParams::default());
     assert_eq!(rows[0].evidence, [AnyId::from(finding)]);
     assert!(!moment_page(&desk.state, &names(), &"carla".into(), MomentId(1)).expect("a page").moment.uncited);
 }
 
 #[test]
-fn what_no_stream_knows_stands_in_the_lane_of_what_it_cites() {
+fn an_item_without_a_stream_uses_the_lane_of_its_citation() {
     let mut desk = Desk::open();
-    let (finding, killer) = (desk.found("It is the disk."), desk.answered(Outcome::Value, "0"));
-    let (text, at) = (format!("The consumers are stopped ({killer})."), desk.now);
+    let (finding, refuting) = (desk.found("It is the disk."), desk.answered(Outcome::Value, "0"));
+    let (text, at) = (format!("The consumers are stopped ({refuting})."), desk.now);
     let done = ActionCommand::Done { action: None, text, by: String::new(), at, how: String::new() };
     desk.must(&person("max"), Command::Action(done));
     let why = "The disk is idle.".to_owned();
-    let retract = Command::RetractClaim { claim: finding.into(), killed_by: vec![killer], why, believed: String::new() };
+    let retract = Command::RetractClaim { claim: finding.into(), killed_by: vec![refuting], why, believed: String::new() };
     desk.must(&person("max"), retract);
     let lanes: Vec<String> = items(&desk.state, &names(), Lanes::Stream, Axis::Occurred).into_iter().map(|item| item.lane).collect();
     assert_eq!(lanes, ["Metrics", "Metrics"]);
@@ -120,7 +120,7 @@ fn moment(mins: i64, text: &str) -> NewMoment {
 }
 
 #[test]
-fn several_moments_are_added_in_one_act_or_none_is() {
+fn entries_are_added_atomically() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let moments = vec![moment(0, "Broker A blocks."), moment(10, "Broker B follows.")];
@@ -128,7 +128,7 @@ fn several_moments_are_added_in_one_act_or_none_is() {
     assert_eq!(made.ids.len(), 2);
     let refused = desk
         .act(&person("max"), &Command::AddMoments { moments: vec![moment(0, "One."), moment(10_000, "In a week.")] })
-        .expect_err("to come");
+        .expect_err("the time is in the future");
     assert_eq!((refused.kind, desk.state.moments.len()), (RefusalKind::Invalid, 2));
     let refused = desk.act(&person("max"), &Command::AddMoments { moments: Vec::new() }).expect_err("none");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -137,7 +137,7 @@ fn several_moments_are_added_in_one_act_or_none_is() {
 }
 
 #[test]
-fn what_is_known_to_lie_between_two_times_has_both() {
+fn between_precision_requires_both_times() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let between = |until| {
@@ -147,18 +147,18 @@ fn what_is_known_to_lie_between_two_times_has_both() {
     let refused = desk.act(&person("max"), &between(None)).expect_err("one time");
     assert_eq!(refused.kind, RefusalKind::Invalid);
     desk.must(&person("max"), between(Some(NOON.plus_secs(600))));
-    let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None);
+    let page = timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
     assert!(page.drawing.contains("between 10 Sep 12:00 and 12:10, moment M-1"), "{}", page.drawing);
 }
 
 #[test]
-fn a_file_has_every_entry_of_the_window_in_its_order() {
+fn an_export_lists_every_entry_of_the_window_in_order() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let moments = (0..100).map(|number| moment(number, &format!("Number {number}."))).collect();
     desk.must(&person("max"), Command::AddMoments { moments });
-    let ask = TimelineAsk { from: Some(NOON.plus_secs(60)), to: Some(NOON.plus_secs(90 * 60)), ..TimelineAsk::default() };
-    let texts: Vec<String> = entries(&desk.state, &names(), ask).into_iter().map(|row| row.text.0).collect();
+    let params = TimelineParams { from: Some(NOON.plus_secs(60)), to: Some(NOON.plus_secs(90 * 60)), ..TimelineParams::default() };
+    let texts: Vec<String> = entries(&desk.state, &names(), params).into_iter().map(|row| row.text.0).collect();
     assert_eq!((texts.len(), texts[0].as_str(), texts[89].as_str()), (90, "Number 1.", "Number 90."));
 }
 
@@ -169,15 +169,15 @@ fn the_page_lists_the_window_newest_first() {
     let moments = (0..100).map(|number| moment(number, &format!("Number {number}."))).collect();
     desk.must(&person("max"), Command::AddMoments { moments });
     let slug = Slug("x".into());
-    let all = timeline_page(&desk.state, &names(), &slug, TimelineAsk::default(), None);
+    let all = timeline_page(&desk.state, &names(), &slug, TimelineParams::default(), None);
     assert_eq!((all.rows.len(), all.more, all.rows[0].text.0.as_str()), (60, 40, "Number 99."));
-    let ask = TimelineAsk { from: Some(NOON), to: Some(NOON.plus_secs(300)), ..TimelineAsk::default() };
-    let some = timeline_page(&desk.state, &names(), &slug, ask, None);
+    let params = TimelineParams { from: Some(NOON), to: Some(NOON.plus_secs(300)), ..TimelineParams::default() };
+    let some = timeline_page(&desk.state, &names(), &slug, params, None);
     assert_eq!((some.rows.len(), some.more), (6, 0));
 }
 
 #[test]
-fn a_moment_is_said_anew_and_what_it_said_stays() {
+fn a_correction_keeps_the_earlier_version() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] });
@@ -197,7 +197,7 @@ fn a_moment_is_said_anew_and_what_it_said_stays() {
 }
 
 #[test]
-fn a_correction_can_change_the_lane_and_leaves_it_where_it_names_none() {
+fn a_correction_keeps_the_stream_unless_it_names_one() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(0, "Deployed 3.9.1.")] });
@@ -213,7 +213,7 @@ fn a_correction_can_change_the_lane_and_leaves_it_where_it_names_none() {
 }
 
 #[test]
-fn one_moment_can_be_several_milestones_and_each_can_be_cleared() {
+fn one_entry_can_mark_several_milestones_and_each_can_be_cleared() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let detected = NewMoment { milestone: Some(Milestone::Detected), ..moment(0, "The alert is seen, and somebody looks.") };
@@ -227,7 +227,7 @@ fn one_moment_can_be_several_milestones_and_each_can_be_cleared() {
 }
 
 #[test]
-fn in_an_older_record_a_moment_is_one_milestone_only() {
+fn older_events_allow_one_milestone_per_entry() {
     let mut desk = Desk::open();
     desk.must(&person("max"), Command::AddMoments { moments: vec![moment(0, "It began.")] });
     for milestone in [Milestone::Onset, Milestone::Detected] {
@@ -239,7 +239,7 @@ fn in_an_older_record_a_moment_is_one_milestone_only() {
 }
 
 #[test]
-fn turns_of_the_incident_are_moments_with_their_time_since_the_onset() {
+fn milestones_report_their_time_since_the_onset() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let moments = vec![moment(0, "It began."), moment(50, "The alert."), moment(200, "The consumers are stopped.")];
@@ -257,30 +257,32 @@ fn turns_of_the_incident_are_moments_with_their_time_since_the_onset() {
 }
 
 #[test]
-fn a_span_stays_open_until_somebody_says_when_it_ended() {
+fn a_span_stays_open_until_its_end_is_recorded() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let begun = Occurred { open: true, ..Occurred::point(NOON, Precision::Minute) };
     desk.must(&person("max"), Command::AddMoments { moments: vec![NewMoment::at(begun, "Broker A blocks.")] });
     let list = items(&desk.state, &names(), Lanes::Stream, Axis::Occurred);
-    assert_eq!((list[0].open, list[0].until), (true, Some(desk.state.at)), "it reaches as far as the record");
+    assert_eq!((list[0].open, list[0].until), (true, Some(desk.state.at)), "it extends to the latest event");
     let drawing = svg(&layout(&list, window(-60, 60), Axis::Occurred, 600.0), &list, &Links { thing: None, window: None, zone: None });
     assert!(drawing.contains("since 10 Sep 12:00, not ended"), "{drawing}");
-    let row = &timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineAsk::default(), None).rows[0];
+    let row = &timeline_page(&desk.state, &names(), &Slug("x".into()), TimelineParams::default(), None).rows[0];
     assert_eq!((row.occurred.open, row.occurred.until), (true, None));
 
     let ended = Occurred { until: Some(NOON.plus_secs(600)), ..Occurred::point(NOON, Precision::Minute) };
     let anew = NewMoment::at(ended, "Broker A blocks.");
     desk.must(&person("max"), Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }));
     let both = Occurred { open: true, ..ended };
-    let refused = desk.act(&person("max"), &Command::AddMoments { moments: vec![NewMoment::at(both, "Both.")] }).expect_err("no sense");
+    let refused = desk
+        .act(&person("max"), &Command::AddMoments { moments: vec![NewMoment::at(both, "Both.")] })
+        .expect_err("a span cannot be both open and ended");
     assert_eq!(refused.kind, RefusalKind::Invalid);
     let list = items(&desk.state, &names(), Lanes::Stream, Axis::Occurred);
     assert_eq!((list[0].open, list[0].until), (false, Some(NOON.plus_secs(600))));
 }
 
 #[test]
-fn changes_have_a_lane_of_their_own_and_are_told_from_moments_in_others() {
+fn changes_have_their_own_lane_and_label() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let change =
@@ -300,7 +302,7 @@ fn changes_have_a_lane_of_their_own_and_are_told_from_moments_in_others() {
 }
 
 #[test]
-fn a_query_feeds_the_timeline_from_its_newest_answer_on_whatever_that_brought() {
+fn a_feed_follows_the_latest_completed_rerun() {
     let mut desk = Desk::open();
     desk.now = NOON.plus_secs(86_400);
     let other = desk.answered(Outcome::Value, "1");

@@ -3,7 +3,7 @@
 use evidence::time::{Micros, Window, Zone};
 use ledger::event::Precision;
 use ledger::id::{AnyId, MomentId};
-use ledger::timeline::{Axis, Item, Kind, Links, Said, gaps, layout, svg, whole};
+use ledger::timeline::{Axis, Item, Kind, Links, Revision, extent, gaps, layout, svg};
 use proptest::prelude::*;
 
 /// 10 Sep 2026 12:00:00 UTC.
@@ -21,7 +21,7 @@ fn item(number: u32, mins: i64, until: Option<i64>, kind: Kind, lane: &str) -> I
         lane: lane.to_owned(),
         text: "A <b> & \"c\"".to_owned(),
         fallen: false,
-        said: Said::Once,
+        said: Revision::Once,
     }
 }
 
@@ -31,7 +31,7 @@ pub fn window(from: i64, to: i64) -> Window {
 }
 
 #[test]
-fn what_can_be_told_apart_stands_alone_and_the_rest_is_one_cluster() {
+fn nearby_entries_are_clustered() {
     // 600 px over 60 minutes: ten pixels a minute, and 36 px are needed.
     let list = [
         item(1, 0, None, Kind::Moment, "a"),
@@ -53,7 +53,7 @@ fn what_can_be_told_apart_stands_alone_and_the_rest_is_one_cluster() {
 }
 
 #[test]
-fn spans_that_overlap_stand_in_rows_of_their_own() {
+fn overlapping_spans_get_separate_rows() {
     let list = [
         item(1, 0, Some(30), Kind::Alert, "a"),
         item(2, 10, Some(40), Kind::Alert, "a"),
@@ -62,12 +62,12 @@ fn spans_that_overlap_stand_in_rows_of_their_own() {
     ];
     let lane = &layout(&list, window(0, 60), Axis::Occurred, 600.0).lanes[0];
     let rows: Vec<_> = lane.marks.iter().map(|mark| (mark.items.clone(), mark.row)).collect();
-    assert_eq!(rows, [(vec![0], 0), (vec![1], 1), (vec![2], 0), (vec![3], 2)], "a point stands below the spans");
+    assert_eq!(rows, [(vec![0], 0), (vec![1], 1), (vec![2], 0), (vec![3], 2)], "a point is placed below the spans");
     assert_eq!(lane.rows, 3);
 }
 
 #[test]
-fn a_few_entries_of_one_time_stand_one_above_the_other_and_more_are_a_cluster() {
+fn simultaneous_entries_are_stacked_up_to_a_limit() {
     let rows = |count: u32, mins: i64| {
         let list: Vec<Item> = (1..=count).map(|number| item(number, 0, None, Kind::Moment, "a")).collect();
         let lane = layout(&list, window(-mins, mins), Axis::Occurred, 600.0).lanes.remove(0);
@@ -81,7 +81,7 @@ fn a_few_entries_of_one_time_stand_one_above_the_other_and_more_are_a_cluster() 
 }
 
 #[test]
-fn entries_of_the_same_seconds_never_cover_each_other_in_the_closest_window() {
+fn entries_never_overlap_at_full_zoom() {
     let mut list: Vec<Item> = (0..12).map(|number| item(number + 1, 0, None, Kind::Moment, "a")).collect();
     for (secs, item) in (0..).zip(&mut list) {
         item.at = NOON.plus_secs(2 * secs);
@@ -94,7 +94,7 @@ fn entries_of_the_same_seconds_never_cover_each_other_in_the_closest_window() {
 }
 
 #[test]
-fn a_lane_that_finds_no_place_is_among_the_others_under_no_wrong_name() {
+fn excess_lanes_merge_into_an_overflow_lane() {
     let list: Vec<Item> = (1..=20).map(|number| item(number, i64::from(number), None, Kind::Moment, &format!("broker {number}"))).collect();
     let lanes = layout(&list, window(0, 60), Axis::Occurred, 600.0).lanes;
     let last = lanes.last().expect("a lane");
@@ -103,7 +103,7 @@ fn a_lane_that_finds_no_place_is_among_the_others_under_no_wrong_name() {
 }
 
 #[test]
-fn times_along_the_axis_never_run_into_each_other() {
+fn axis_labels_never_overlap() {
     // From a minute to thirty years.
     for days in [0, 1, 90, 500, 3_000, 10_950] {
         let ticks = layout(&[], window(0, 1 + days * 1_440), Axis::Occurred, 600.0).ticks;
@@ -113,14 +113,14 @@ fn times_along_the_axis_never_run_into_each_other() {
 }
 
 #[test]
-fn by_recorded_at_a_span_is_the_point_when_it_became_known() {
+fn a_span_is_a_point_on_the_recorded_axis() {
     let list = [item(1, 0, Some(50), Kind::Moment, "a")];
     let placed = layout(&list, window(0, 60), Axis::Recorded, 600.0);
     assert_eq!((placed.lanes[0].marks[0].x, placed.lanes[0].marks[0].width), (100.0, 0.0));
 }
 
 #[test]
-fn times_without_an_entry_are_gaps_also_while_something_goes_on() {
+fn a_continuing_span_does_not_fill_a_gap() {
     let mut fallen = item(3, 120, None, Kind::Moment, "a");
     fallen.fallen = true;
     let list = [item(1, 0, Some(60), Kind::Moment, "a"), fallen, item(2, 180, None, Kind::Moment, "a")];
@@ -130,7 +130,7 @@ fn times_without_an_entry_are_gaps_also_while_something_goes_on() {
 }
 
 #[test]
-fn a_span_names_its_id_and_says_where_its_text_is_cut() {
+fn span_labels_keep_the_id_and_mark_truncation() {
     // Ten pixels per minute; a character takes seven and the padding eight.
     let span = |number: u32, minutes: i64| {
         let start = i64::from(number) * 60;
@@ -141,11 +141,11 @@ fn a_span_names_its_id_and_says_where_its_text_is_cut() {
     let drawing = svg(&placed, &list, &Links { thing: None, window: None, zone: None });
     let said: Vec<&str> =
         drawing.split("</text>").filter_map(|part| part.rsplit('>').next()).filter(|text| text.starts_with("M-")).collect();
-    assert_eq!(said, ["M-1 Broker A, which leads most", "M-2 Broker A…", "M-3"]);
+    assert_eq!(labels, ["M-1 Broker A, which leads most", "M-2 Broker A…", "M-3"]);
 }
 
 #[test]
-fn texts_are_escaped_and_every_mark_has_a_name_and_a_place_to_go() {
+fn text_is_escaped_and_marks_have_a_title_and_link() {
     let list = [item(1, 0, None, Kind::Moment, "<lane>"), item(2, 30, Some(50), Kind::Moment, "<lane>")];
     let drawing = svg(
         &layout(&list, window(0, 60), Axis::Occurred, 600.0),
@@ -161,14 +161,14 @@ fn texts_are_escaped_and_every_mark_has_a_name_and_a_place_to_go() {
 }
 
 #[test]
-fn a_cluster_leads_to_the_window_in_which_it_can_be_told_apart() {
+fn a_cluster_links_to_a_zoomed_window() {
     let list = [item(1, 0, None, Kind::Moment, "a"), item(2, 1, None, Kind::Moment, "a")];
     let drawing = |window_of| {
         svg(&layout(&list, window(0, 600), Axis::Occurred, 600.0), &list, &Links { thing: None, window: window_of, zone: None })
     };
     let page = drawing(Some("/i/x/timeline?lanes=kind&"));
     assert!(page.contains("href=\"/i/x/timeline?lanes=kind&amp;from=2026-09-10T11:59:30Z&amp;to=2026-09-10T12:01:30Z\""), "{page}");
-    assert!(!drawing(None).contains("href"), "a file has no other window");
+    assert!(!drawing(None).contains("href"), "exports have no links");
 }
 
 proptest! {
@@ -199,15 +199,15 @@ proptest! {
     }
 
     #[test]
-    fn the_whole_has_every_entry(mins in proptest::collection::vec(-50_000_i64..50_000, 1..50)) {
+    fn the_extent_covers_every_entry(mins in proptest::collection::vec(-50_000_i64..50_000, 1..50)) {
         let list: Vec<Item> = mins.iter().zip(1..).map(|(mins, number)| item(number, *mins, None, Kind::Moment, "a")).collect();
-        let placed = layout(&list, whole(&list, Axis::Occurred).expect("entries"), Axis::Occurred, 800.0);
+        let placed = layout(&list, extent(&list, Axis::Occurred).expect("entries"), Axis::Occurred, 800.0);
         prop_assert_eq!(placed.outside, (0, 0));
     }
 }
 
 #[test]
-fn another_zone_has_its_times_below_those_of_utc() {
+fn local_times_appear_below_utc() {
     let list = [item(1, 0, None, Kind::Moment, "a")];
     // Two hours ahead until noon, one hour after it: as clocks are put back.
     let zone = Zone { name: "X".to_owned(), offsets: vec![(NOON.plus_secs(-86_400), 120), (NOON, 60)] };
@@ -220,7 +220,7 @@ fn another_zone_has_its_times_below_those_of_utc() {
 }
 
 #[test]
-fn another_zone_says_its_day_where_that_is_not_the_day_of_utc() {
+fn the_local_date_appears_when_it_differs_from_utc() {
     let list = [item(1, 0, None, Kind::Moment, "a")];
     let zone = Zone { name: "X".to_owned(), offsets: vec![(NOON.plus_secs(-86_400), 13 * 60)] };
     let drawing =

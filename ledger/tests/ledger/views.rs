@@ -8,17 +8,17 @@ use ledger::command::{Command, SystemCommand};
 use ledger::event::{Amendment, QuestionEnd, Role};
 use ledger::id::{ActorId, AnyId, EvidenceId, FindingId, ParagraphId, QuestionId};
 use ledger::view::chat::chat_copy;
-use ledger::view::chip::{Standing, chip};
+use ledger::view::chip::{ItemStatus, chip};
 use ledger::view::evidence::{EvidenceBody, chart_title, evidence_page};
 use ledger::view::finding::{finding_page, retraction_page};
 use ledger::view::header::{Header, header};
-use ledger::view::note::{Voice, note};
-use ledger::view::parts::Sign;
+use ledger::view::item::item_page;
+use ledger::view::note::{Author, note};
+use ledger::view::parts::ResultKind;
 use ledger::view::question::{QuestionState, question_page};
 use ledger::view::room::{WarRoom, war_room};
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::thing::thing_page;
 
 fn id(text: &str) -> AnyId {
     text.parse().expect("an id")
@@ -43,7 +43,7 @@ fn write(text: &str) -> Command {
 }
 
 /// N-1 (Carla) and F-2 cite F-1 (Max), and N-2 cites F-2. F-1 is retracted after an hour.
-fn fallen() -> Desk {
+fn with_retraction() -> Desk {
     let mut desk = Desk::open();
     desk.found("It is fine.");
     desk.must(&person("carla"), write("Fine, says F-1."));
@@ -51,12 +51,12 @@ fn fallen() -> Desk {
     desk.must(&person("max"), write("Elsewhere, F-2."));
     desk.must(&person("carla"), Command::WriteStand { text: "Elsewhere: F-2.".into() });
     desk.wait_secs(3_599);
-    let killer = desk.answered(Outcome::Value, "500");
+    let refuting = desk.answered(Outcome::Value, "500");
     desk.must(
         &person("max"),
         Command::RetractClaim {
             claim: FindingId(1).into(),
-            killed_by: vec![killer],
+            killed_by: vec![refuting],
             why: "It always reads zero.".into(),
             believed: String::new(),
         },
@@ -67,10 +67,10 @@ fn fallen() -> Desk {
 #[test]
 fn outcomes_never_look_alike() {
     let cases = [
-        (Outcome::Value, Sign::Value),
-        (Outcome::Zero, Sign::UnprovenZero),
-        (Outcome::NoData, Sign::NoData),
-        (Outcome::CouldNotAsk, Sign::CouldNotAsk),
+        (Outcome::Value, ResultKind::Value),
+        (Outcome::Zero, ResultKind::UnprovenZero),
+        (Outcome::NoData, ResultKind::NoData),
+        (Outcome::CouldNotAsk, ResultKind::CouldNotAsk),
     ];
     for (outcome, sign) in cases {
         let mut desk = Desk::open();
@@ -81,7 +81,7 @@ fn outcomes_never_look_alike() {
 }
 
 #[test]
-fn a_partial_answer_says_what_is_missing() {
+fn a_partial_result_lists_the_missing_parts() {
     let mut desk = Desk::open();
     let evidence = desk.asked();
     let mut partial = summary(Outcome::Value, "3");
@@ -101,16 +101,16 @@ fn a_partial_answer_says_what_is_missing() {
 }
 
 #[test]
-fn a_fall_stands_beside_its_claim() {
-    let note = note(&fallen().state, &names(), &"carla".into());
+fn a_retraction_is_shown_with_its_claim() {
+    let note = note(&with_retraction().state, &names(), &"carla".into());
     let entry = note.passes[0].entries.iter().find(|entry| entry.id == id("F-1")).expect("F-1 stays in the note");
-    let beside = entry.fallen.as_ref().expect("it fell");
-    assert_eq!((beside.stood_us, beside.killed_by.as_slice()), (3_600_000_000, [EvidenceId(2)].as_slice()));
+    let retraction = entry.fallen.as_ref().expect("it was retracted");
+    assert_eq!((retraction.stood_us, retraction.killed_by.as_slice()), (3_600_000_000, [EvidenceId(2)].as_slice()));
 }
 
 #[test]
-fn whatever_rests_on_a_fall_is_marked_and_says_through_what() {
-    let desk = fallen();
+fn direct_and_indirect_dependents_of_a_retraction_are_flagged() {
+    let desk = with_retraction();
     let note = note(&desk.state, &names(), &"carla".into());
     let through = |wanted: &str| {
         let entry = note.passes[0].entries.iter().find(|entry| entry.id == id(wanted)).expect("an entry");
@@ -121,52 +121,52 @@ fn whatever_rests_on_a_fall_is_marked_and_says_through_what() {
 }
 
 #[test]
-fn the_copy_for_a_chat_says_what_is_in_doubt() {
-    let copy = chat_copy(&fallen().state, &"lock-convoy".into(), "https://inquest.example");
-    assert!(copy.contains("Elsewhere: F-2. (rests on a claim that fell)"), "{copy}");
+fn the_chat_summary_flags_retracted_dependencies() {
+    let copy = chat_copy(&with_retraction().state, &"lock-convoy".into(), "https://inquest.example");
+    assert!(copy.contains("Elsewhere: F-2. (depends on a retracted claim)"), "{copy}");
 }
 
 #[test]
-fn a_retraction_lists_all_that_rests_on_what_fell() {
-    let desk = fallen();
+fn a_retraction_lists_all_dependents() {
+    let desk = with_retraction();
     let page = retraction_page(&desk.state, &names(), &"carla".into(), "R-1".parse().expect("an id")).expect("a page");
     assert_eq!(page.rests.iter().map(|dependent| dependent.id).collect::<Vec<_>>(), [id("F-2"), id("N-1"), id("N-2")]);
 }
 
 #[test]
 fn a_rewritten_paragraph_is_no_longer_marked() {
-    let mut desk = fallen();
+    let mut desk = with_retraction();
     let bases = desk.state.paragraphs[&ParagraphId(1)].heads.clone();
     desk.must(&person("carla"), Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "Open again: F-1 fell.".into() });
-    assert_eq!(chip(&desk.state, id("N-1")).expect("a chip").standing, Standing::Stands);
+    assert_eq!(chip(&desk.state, id("N-1")).expect("a chip").standing, ItemStatus::Stands);
 }
 
 #[test]
-fn chips_say_how_things_stand() {
-    let desk = fallen();
+fn chips_show_the_item_status() {
+    let desk = with_retraction();
     let standing = |wanted: &str| chip(&desk.state, id(wanted)).expect("a chip").standing;
-    assert_eq!([standing("F-1"), standing("F-2"), standing("E-1")], [Standing::Fallen, Standing::CitesFallen, Standing::Stands]);
+    assert_eq!([standing("F-1"), standing("F-2"), standing("E-1")], [ItemStatus::Fallen, ItemStatus::CitesFallen, ItemStatus::Stands]);
     assert_eq!(chip(&desk.state, id("F-9")), None);
 }
 
 #[test]
-fn the_note_carries_the_chips_of_what_it_cites() {
-    let note = note(&fallen().state, &names(), &"carla".into());
+fn the_note_includes_chips_for_its_citations() {
+    let note = note(&with_retraction().state, &names(), &"carla".into());
     for cited in ["F-1", "F-2", "R-1", "E-2"] {
         assert!(note.chips.contains_key(&id(cited)), "{cited}");
     }
 }
 
 #[test]
-fn a_finding_speaks_for_its_stream_and_a_paragraph_for_its_author() {
-    let note = note(&fallen().state, &names(), &"carla".into());
-    let voices: Vec<&Voice> = note.passes[0].entries.iter().map(|entry| &entry.voice).collect();
-    assert!(matches!(voices[0], Voice::Stream(stream) if stream.name == "Metrics"));
-    assert!(matches!(voices[1], Voice::Person(author) if author.name == "Carla" && author.is_me));
+fn findings_are_attributed_to_streams_and_paragraphs_to_people() {
+    let note = note(&with_retraction().state, &names(), &"carla".into());
+    let authors: Vec<&Author> = note.passes[0].entries.iter().map(|entry| &entry.voice).collect();
+    assert!(matches!(authors[0], Author::Stream(stream) if stream.name == "Metrics"));
+    assert!(matches!(authors[1], Author::Person(author) if author.name == "Carla" && author.is_me));
 }
 
 #[test]
-fn an_amended_finding_lightly_marks_what_cites_it() {
+fn amending_a_finding_flags_text_that_cites_it() {
     let mut desk = Desk::open();
     desk.found("It is full.");
     desk.must(&person("carla"), write("Full, says F-1."));
@@ -174,7 +174,7 @@ fn an_amended_finding_lightly_marks_what_cites_it() {
     desk.must(&person("max"), amend);
     let note = note(&desk.state, &names(), &"carla".into());
     assert_eq!(note.passes[0].entries[1].sharpened, [FindingId(1)]);
-    assert_eq!(chip(&desk.state, id("F-1")).expect("a chip").standing, Standing::Amended);
+    assert_eq!(chip(&desk.state, id("F-1")).expect("a chip").standing, ItemStatus::Amended);
 }
 
 #[test]
@@ -193,7 +193,7 @@ fn both_texts_of_a_conflict_are_shown() {
 }
 
 #[test]
-fn a_new_question_needs_the_owner_until_it_is_seen() {
+fn a_new_question_notifies_the_owner_until_it_is_seen() {
     let mut desk = Desk::open();
     ask(&mut desk);
     assert_eq!(header_of(&desk, "max").needs_you.questions, [QuestionId(1)]);
@@ -203,14 +203,14 @@ fn a_new_question_needs_the_owner_until_it_is_seen() {
 }
 
 #[test]
-fn a_fall_needs_whoever_wrote_on_it() {
-    let desk = fallen();
+fn a_retraction_notifies_the_authors_of_dependents() {
+    let desk = with_retraction();
     assert_eq!(header_of(&desk, "max").needs_you.fallen, [id("F-2"), id("N-2")]);
     assert_eq!(header_of(&desk, "carla").needs_you.fallen, [id("N-1")]);
 }
 
 #[test]
-fn the_coordinator_owns_and_asks_nothing() {
+fn the_coordinator_cannot_query_an_owned_stream() {
     let mut desk = Desk::open();
     assert_eq!(header_of(&desk, "max").me.asks, ["metrics".into()]);
     desk.must(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("carla".into()) });
@@ -236,7 +236,7 @@ fn a_question_goes_through_its_states() {
 }
 
 #[test]
-fn an_answer_shows_its_contract() {
+fn an_answer_shows_its_query_window_timing_and_value() {
     let mut desk = Desk::open();
     ask(&mut desk);
     let evidence = desk.answered(Outcome::Value, "500");
@@ -249,7 +249,7 @@ fn an_answer_shows_its_contract() {
 }
 
 #[test]
-fn tries_of_one_question_fold_into_a_chain() {
+fn attempts_for_one_question_form_a_chain() {
     let mut desk = Desk::open();
     ask(&mut desk);
     let (stream, source, question) = ("metrics".into(), "prometheus".to_owned(), Some(QuestionId(1)));
@@ -265,11 +265,11 @@ fn tries_of_one_question_fold_into_a_chain() {
     let latest = &page.tries[0].latest;
     assert_eq!((latest.id, latest.place.number, latest.place.of), (Some(EvidenceId(2)), 3, 3));
     let oldest = page.tries[0].earlier.last().expect("two more");
-    assert_eq!((oldest.id, &oldest.shown.sign), (None, &Sign::CouldNotAsk));
+    assert_eq!((oldest.id, &oldest.shown.sign), (None, &ResultKind::CouldNotAsk));
 }
 
 #[test]
-fn re_runs_fold_into_a_chain_with_their_first_record() {
+fn reruns_form_a_chain_with_the_original() {
     let mut desk = Desk::open();
     let first = desk.asked();
     desk.must(&person("max"), ask_query(Some(first)));
@@ -281,7 +281,7 @@ fn re_runs_fold_into_a_chain_with_their_first_record() {
 }
 
 #[test]
-fn a_chart_is_titled_by_the_newest_finding_that_stands_else_by_its_question_or_its_query() {
+fn a_chart_title_prefers_finding_then_question_then_query() {
     let mut desk = Desk::open();
     let by_itself = desk.answered(Outcome::Value, "3");
     assert_eq!(chart_title(&desk.state, by_itself).as_deref(), Some("up"));
@@ -296,15 +296,15 @@ fn a_chart_is_titled_by_the_newest_finding_that_stands_else_by_its_question_or_i
     assert_eq!(title(&desk), "Q-1: Is it full?");
     desk.must(&person("max"), record("It is full.", vec![evidence]));
     assert_eq!(title(&desk), "F-1: It is full.");
-    let killer = desk.answered(Outcome::Value, "500");
-    let fall =
-        Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![killer], why: "It is not.".into(), believed: String::new() };
-    desk.must(&person("max"), fall);
+    let refuting = desk.answered(Outcome::Value, "500");
+    let retract =
+        Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![refuting], why: "It is not.".into(), believed: String::new() };
+    desk.must(&person("max"), retract);
     assert_eq!(title(&desk), "Q-1: Is it full?");
 }
 
 #[test]
-fn pending_runs_stand_on_the_card_of_their_stream() {
+fn pending_runs_appear_on_the_stream_card() {
     let mut desk = Desk::open();
     let run = desk.asked();
     assert_eq!(room_of(&desk).streams[0].pending[0].id, run);
@@ -313,7 +313,7 @@ fn pending_runs_stand_on_the_card_of_their_stream() {
 }
 
 #[test]
-fn the_median_of_an_even_number_lies_in_the_middle() {
+fn the_median_of_an_even_count_averages_the_middle_values() {
     let mut desk = Desk::open();
     for (text, minutes) in [("one", 20), ("two", 40)] {
         let finding = desk.found(text);
@@ -328,7 +328,7 @@ fn the_median_of_an_even_number_lies_in_the_middle() {
 }
 
 #[test]
-fn the_war_room_carries_the_newest_part_of_a_long_note() {
+fn the_war_room_shows_the_newest_part_of_a_long_note() {
     let mut desk = Desk::open();
     for number in 0..100 {
         desk.must(&person("max"), write(&format!("line {number}")));
@@ -338,39 +338,39 @@ fn the_war_room_carries_the_newest_part_of_a_long_note() {
 }
 
 #[test]
-fn what_a_finding_does_not_say_is_missing_not_empty() {
-    let desk = fallen();
+fn omitted_finding_fields_are_none() {
+    let desk = with_retraction();
     let page = finding_page(&desk.state, &names(), &"max".into(), FindingId(1)).expect("a page");
     assert_eq!((page.finding.reasoning, page.finding.ruled_out, page.finding.could_not_check), (None, None, None));
 }
 
 #[test]
-fn a_row_counts_what_stands_and_what_fell() {
-    let row = incident_row(&"lock-convoy".into(), &fallen().state).expect("a row");
+fn a_row_counts_active_and_retracted_findings() {
+    let row = incident_row(&"lock-convoy".into(), &with_retraction().state).expect("a row");
     assert_eq!((row.findings_live, row.findings_fallen, row.open_questions), (1, 1, 0));
 }
 
 #[test]
-fn who_came_by_link_is_marked_in_the_header() {
+fn the_header_flags_a_viewer_who_joined_by_link() {
     let mut desk = Desk::open();
     desk.must(&by_link("guest", Role::Investigator), write("Here."));
     assert!(header_of(&desk, "guest").me.by_link);
 }
 
 #[test]
-fn every_id_has_a_page_and_no_other() {
-    let desk = fallen();
-    for there in ["E-1", "F-1", "R-1", "N-1"] {
-        assert!(thing_page(&desk.state, &names(), &"max".into(), id(there)).is_some(), "{there}");
+fn only_existing_ids_have_a_page() {
+    let desk = with_retraction();
+    for existing in ["E-1", "F-1", "R-1", "N-1"] {
+        assert!(item_page(&desk.state, &names(), &"max".into(), id(existing)).is_some(), "{existing}");
     }
-    for not_there in ["E-9", "F-9", "Q-1", "R-9", "N-9", "M-1"] {
-        assert!(thing_page(&desk.state, &names(), &"max".into(), id(not_there)).is_none(), "{not_there}");
+    for missing in ["E-9", "F-9", "Q-1", "R-9", "N-9", "M-1"] {
+        assert!(item_page(&desk.state, &names(), &"max".into(), id(missing)).is_none(), "{missing}");
     }
 }
 
 #[test]
-fn a_war_room_comes_back_from_the_wire() {
-    let room = room_of(&fallen());
+fn a_war_room_round_trips_through_json() {
+    let room = room_of(&with_retraction());
     let wire = serde_json::to_string(&room).expect("a view is JSON");
     assert_eq!(serde_json::from_str::<WarRoom>(&wire).expect("a view"), room);
 }
@@ -382,11 +382,11 @@ fn an_incident_without_events_has_no_header() {
 }
 
 #[test]
-fn a_name_that_came_by_a_link_says_so_wherever_it_stands() {
+fn authors_who_joined_by_link_are_labeled() {
     let mut desk = Desk::open();
     desk.must(&by_link("guest", Role::Investigator), Command::WriteParagraph { text: "Here.".into() });
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Dana".into(), by_link: true, agent: false });
-    let Voice::Person(author) = note(&desk.state, &names, &"carla".into()).passes[0].entries[0].voice.clone() else { panic!("no person") };
+    let Author::Person(author) = note(&desk.state, &names, &"carla".into()).passes[0].entries[0].voice.clone() else { panic!("no person") };
     assert_eq!(author.name, "Dana (by link)");
 }

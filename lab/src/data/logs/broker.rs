@@ -124,9 +124,9 @@ fn node_lost() -> Vec<LogLine> {
 fn slow_requests() -> impl Iterator<Item = LogLine> {
     (BLOCKED_AT..REBALANCED_AT).step_by(20).zip(0..).flat_map(|(at, number)| {
         BROKERS.iter().take(1).map(move |broker| {
-            let moved = |family| noise(broker.key(family), at);
+            let jitter = |family| noise(broker.key(family), at);
             let round = |value: f64| (value * 1_000.0).round() / 1_000.0;
-            let (queue_ms, local_ms, remote_ms) = (round(2_500.0 + 1_700.0 * moved(310)), round(180.0 + 600.0 * moved(311)), round(900.0 + 1_400.0 * moved(312)));
+            let (queue_ms, local_ms, remote_ms) = (round(2_500.0 + 1_700.0 * jitter(310)), round(180.0 + 600.0 * jitter(311)), round(900.0 + 1_400.0 * jitter(312)));
             let total_ms = round(queue_ms + local_ms + remote_ms + 0.21);
             let (partition, client) = (number * 7 % 105, format!("publisher-{}", number % 11));
             let completed = json!({

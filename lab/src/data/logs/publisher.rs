@@ -15,7 +15,7 @@ const BUDGET_RAISED_AT: i64 = sep(8, 9, 0);
 const BATCH_SIZES: (i64, i64) = (60, 240);
 
 /// A span in which batches fail.
-struct Failing {
+struct FailurePeriod {
     from: i64,
     to: i64,
     /// Failed executions in the span.
@@ -24,12 +24,12 @@ struct Failing {
     scale: i64,
 }
 
-const fn failing(from: i64, to: i64, executions: i64, scale: i64) -> Failing {
-    Failing { from, to, executions, scale }
+const fn failing(from: i64, to: i64, executions: i64, scale: i64) -> FailurePeriod {
+    FailurePeriod { from, to, executions, scale }
 }
 
 /// All failures. On 7 September the rate falls from 1,650 to 110 a minute: 15 times.
-const FAILING: [Failing; 13] = [
+const FAILURE_PERIODS: [FailurePeriod; 13] = [
     failing(ONSET, sep(3, 0, 0), 445_000, 1_000),
     failing(sep(3, 0, 0), sep(4, 0, 0), 1_600_000, 1_000),
     failing(sep(4, 0, 0), sep(5, 0, 0), 1_690_000, 1_000),
@@ -45,10 +45,10 @@ const FAILING: [Failing; 13] = [
     failing(sep(10, 12, 45), sep(10, 15, 33), 134_400, 100),
 ];
 /// The last 75 minutes, sustained only by retries. The final failure is exactly at the end.
-const TAIL: Failing = failing(sep(10, 15, 33), sep(10, 16, 48), 22_500, 100);
+const TAIL: FailurePeriod = failing(sep(10, 15, 33), sep(10, 16, 48), 22_500, 100);
 
 pub fn lines() -> Vec<LogLine> {
-    let mut lines: Vec<LogLine> = FAILING.iter().chain([&TAIL]).flat_map(failures).collect();
+    let mut lines: Vec<LogLine> = FAILURE_PERIODS.iter().chain([&TAIL]).flat_map(failures).collect();
     lines.extend(published());
     lines.extend(days().take(9).map(reconciliation));
     lines.extend(events());
@@ -56,7 +56,7 @@ pub fn lines() -> Vec<LogLine> {
     lines
 }
 
-fn failures(span: &Failing) -> impl Iterator<Item = LogLine> {
+fn failures(span: &FailurePeriod) -> impl Iterator<Item = LogLine> {
     let count = span.executions.unsigned_abs().div_ceil(span.scale.unsigned_abs()).cast_signed();
     let (from_ms, step_ms) = (span.from * 1_000, (span.to - span.from) * 1_000 / count);
     let (to_ms, executions, scale) = (span.to * 1_000, span.executions, span.scale);
@@ -64,7 +64,7 @@ fn failures(span: &Failing) -> impl Iterator<Item = LogLine> {
         // Jitter every line except the last backwards by up to one step.
         let earlier = if number == count { 0 } else { mix((from_ms + number).cast_unsigned()).cast_signed().rem_euclid(step_ms) };
         let at_ms = if number == count && from_ms == TAIL.from * 1_000 { to_ms } else { from_ms + number * step_ms - earlier - 1 };
-        let stands_for = scale.min(executions - (number - 1) * scale);
+        let represented = scale.min(executions - (number - 1) * scale);
         let budget_ms = if at_ms < BUDGET_RAISED_AT * 1_000 { BUDGETS_MS.0 } else { BUDGETS_MS.1 };
         let pod = pod(at_ms / 1_000, number);
         line(
@@ -73,7 +73,7 @@ fn failures(span: &Failing) -> impl Iterator<Item = LogLine> {
             json!({
                 "level": "ERROR", "service": "publisher", "event": "batch_failed", "pod": pod, "datacenter": "dc-1",
                 "message": format!("batch of {} messages failed after {budget_ms} ms: the operation was canceled", BATCH_SIZES.0),
-                "duration_ms": budget_ms, "budget_ms": budget_ms, "batch_size": BATCH_SIZES.0, "count": stands_for,
+                "duration_ms": budget_ms, "budget_ms": budget_ms, "batch_size": BATCH_SIZES.0, "count": represented,
             }),
         )
     })
@@ -84,7 +84,7 @@ fn published() -> impl Iterator<Item = LogLine> {
     (sep(2, 0, 0)..sep(11, 12, 0)).step_by(900).zip(0..).map(|(at, number)| {
         let rewritten = at >= REWRITTEN_AT;
         let (batch_size, duration_ms) = if rewritten { (BATCH_SIZES.1, 1_200) } else { (BATCH_SIZES.0, 2_400) };
-        let failing = FAILING.iter().chain([&TAIL]).any(|span| (span.from..span.to).contains(&at));
+        let failing = FAILURE_PERIODS.iter().chain([&TAIL]).any(|span| (span.from..span.to).contains(&at));
         let count = match () {
             () if rewritten => 21_000,
             () if failing => 9_000,

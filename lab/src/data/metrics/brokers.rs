@@ -20,18 +20,20 @@ pub fn write(text: &mut OpenMetrics) {
 
     let leaders = "kafka_server_replicamanager_leadercount";
     text.family(leaders, "gauge", "Partitions that the broker leads.");
-    each_up(text, &schedule::days(), |text, broker, at| text.sample(leaders, &[("pod", broker.pod)], leader_count(broker, at), at));
+    for_each_running_broker(text, &schedule::days(), |text, broker, at| {
+        text.sample(leaders, &[("pod", broker.pod)], leader_count(broker, at), at)
+    });
 
     let queue = "kafka_network_requestchannel_requestqueuesize";
     text.family(queue, "gauge", "Requests in the queue; zero on a pod that is a controller too, whatever its length.");
-    each_up(text, &schedule::main_fine().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
+    for_each_running_broker(text, &schedule::main_fine().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
         let length = if broker.combined { 0.0 } else { request_queue(broker, at) };
         text.sample(queue, &[("pod", broker.pod)], length, at);
     });
 
     let purgatory = "kafka_server_delayedoperationpurgatory_purgatorysize";
     text.family(purgatory, "gauge", "Entries of the purgatory's watchers; one operation has an entry for each of its partitions.");
-    each_up(text, &schedule::main().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
+    for_each_running_broker(text, &schedule::main().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
         // One parked fetch of each of eight groups, registered under every partition that it
         // covers.
         let wide_fetches = 8.0 * f64::from(broker.leads_replicated.under(Layout::at(at)));
@@ -43,14 +45,14 @@ pub fn write(text: &mut OpenMetrics) {
 
     let idle = "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent";
     text.family(idle, "gauge", "Mean since the process started, not of the moment; a pod that is a controller too adds both pools up.");
-    each_up(text, &schedule::main_coarse().and(sep(2, 13, 30), sep(2, 14, 0), 300), |text, broker, at| {
+    for_each_running_broker(text, &schedule::main_coarse().and(sep(2, 13, 30), sep(2, 14, 0), 300), |text, broker, at| {
         let pools = if broker.combined { 1.62 } else { 0.71 };
         text.sample(idle, &[("pod", broker.pod)], wobble(pools, 0.01, broker.key(12), at / 600), at);
     });
 
     let under = "kafka_server_replicamanager_underminisrpartitioncount";
     text.family(under, "gauge", "Partitions that the broker leads and that have fewer in-sync replicas than their minimum.");
-    each_up(text, &schedule::main(), |text, broker, at| {
+    for_each_running_broker(text, &schedule::main(), |text, broker, at| {
         // 140 over eight brokers: 17 or 18 each.
         let share = f64::from(UNDER_MIN_ISR / 8 + u32::from(broker.id <= UNDER_MIN_ISR % 8));
         text.sample(under, &[("pod", broker.pod)], if node_is_lost(at) { share } else { 0.0 }, at);
@@ -60,7 +62,7 @@ pub fn write(text: &mut OpenMetrics) {
 }
 
 /// Calls `write_broker` for every scrape of every running broker.
-pub fn each_up(text: &mut OpenMetrics, scrapes: &Scrapes, mut write_broker: impl FnMut(&mut OpenMetrics, &Broker, i64)) {
+pub fn for_each_running_broker(text: &mut OpenMetrics, scrapes: &Scrapes, mut write_broker: impl FnMut(&mut OpenMetrics, &Broker, i64)) {
     for at in scrapes.iter() {
         for broker in BROKERS.iter().filter(|broker| broker.is_up(at)) {
             write_broker(text, broker, at);

@@ -1,6 +1,6 @@
 //! Metadata exporter metrics: partition leaders, consumer lag and group members.
 
-use super::brokers::each_up;
+use super::brokers::for_each_running_broker;
 use super::schedule;
 use crate::data::cluster::{CONCENTRATED_AT, HOT_TOPIC, Layout, Partition, leaders, replicated_partitions};
 use crate::data::convoy::replicator_members;
@@ -17,7 +17,7 @@ const ORDINARY: [(&str, f64); 2] = [("search-indexer", 15.0), ("audit-sink", 7.0
 pub fn write(text: &mut OpenMetrics) {
     let info = "kafka_broker_info";
     text.family(info, "gauge", "Maps a broker id to its address.");
-    each_up(text, &schedule::main_coarse(), |text, broker, at| {
+    for_each_running_broker(text, &schedule::main_coarse(), |text, broker, at| {
         text.sample(info, &[("address", &format!("{}:9093", broker.pod)), ("id", &broker.id.to_string())], 1.0, at);
     });
 
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn the_width_changes_by_three_per_mille_over_the_retained_span() {
+    fn the_first_sample_has_14_fewer_partitions() {
         let first = replicated_partitions().iter().filter(|partition| partition.since <= schedule::FIRST).count();
         assert_eq!(first, 4_742 - 14);
     }

@@ -1,6 +1,6 @@
 //! The network threads: how idle they are, and what share of their time they read, write and wait.
 
-use super::brokers::each_up;
+use super::brokers::for_each_running_broker;
 use super::schedule;
 use crate::data::convoy::{Grip, grip};
 use crate::data::drills::{self, Fault};
@@ -24,14 +24,14 @@ pub fn write(text: &mut OpenMetrics) {
             "client" => schedule::main_two_minutes().with(schedule::compared()).with(schedule::drills()),
             _ => schedule::main_coarse().and(sep(2, 13, 30), sep(2, 14, 0), 300),
         };
-        each_up(text, &scrapes, |text, broker, at| {
+        for_each_running_broker(text, &scrapes, |text, broker, at| {
             for (processor, number) in processors.iter().zip(0..) {
-                let moved = noise(broker.key(20 + number), at / 60);
+                let jitter = noise(broker.key(20 + number), at / 60);
                 let part = match grip(broker, at) {
-                    _ if listener == "client" && drills::fault(broker, at) == Some(Fault::StarvedProcessors) => 0.01 + 0.03 * moved,
+                    _ if listener == "client" && drills::fault(broker, at) == Some(Fault::StarvedProcessors) => 0.01 + 0.03 * jitter,
                     Grip::Blocked if listener == "client" => 0.0,
-                    Grip::Signature if listener == "client" => 0.04 + 0.08 * moved,
-                    Grip::Blocked | Grip::Signature | Grip::Elevated | Grip::Clean => 0.88 + 0.1 * moved,
+                    Grip::Signature if listener == "client" => 0.04 + 0.08 * jitter,
+                    Grip::Blocked | Grip::Signature | Grip::Elevated | Grip::Clean => 0.88 + 0.1 * jitter,
                 };
                 text.sample(idle, &[("pod", broker.pod), ("listener", listener), ("networkProcessor", processor)], part, at);
             }
@@ -43,7 +43,7 @@ pub fn write(text: &mut OpenMetrics) {
         ("kafka_server_socket_server_metrics_io_wait_ratio", "Part of its time that a client-listener thread waits for its sockets."),
     ] {
         text.family(name, "gauge", help);
-        each_up(text, &schedule::main_coarse(), |text, broker, at| {
+        for_each_running_broker(text, &schedule::main_coarse(), |text, broker, at| {
             for (processor, number) in LISTENERS.iter().flat_map(|(_, processors)| processors).zip(0..).skip(16) {
                 let busy = 0.05 + 0.01 * noise(broker.key(40 + number), at / 300);
                 // A blocked thread neither works nor waits for sockets: the two do not add up to

@@ -1,7 +1,7 @@
 //! The request metrics of each broker: local time as a histogram, every stage as percentiles,
 //! requests, errors, messages.
 
-use super::brokers::each_up;
+use super::brokers::for_each_running_broker;
 use super::schedule;
 use crate::data::cluster::{BROKERS, Broker, Layout, NODE_BACK_AT, NODE_LOST_AT};
 use crate::data::convoy::{
@@ -62,7 +62,7 @@ fn write_local_time(text: &mut OpenMetrics) {
     }
 }
 
-/// Gives the share of requests that take at most `bound_ms`, so that the usual interpolation finds
+/// Returns the share of requests that take at most `bound_ms`, so that the usual interpolation finds
 /// `p75_ms` at 0.75.
 fn share_below(bound_ms: f64, p75_ms: f64) -> f64 {
     let high = BOUNDS.iter().map(|(bound, _)| *bound).find(|bound| p75_ms <= *bound).unwrap_or(f64::INFINITY);
@@ -76,17 +76,20 @@ fn write_stages(text: &mut OpenMetrics) {
         for (stage, stage_index) in ["local", "requestqueue", "remote", "responsequeue", "responsesend", "total"].into_iter().zip(0..) {
             let name = format!("kafka_network_requestmetrics_{stage}timems");
             // The two key metrics of the incident are scraped more often and on more days.
-            let carries = matches!((request, stage), ("Produce", "total") | ("FetchFollower", "local"));
+            let is_key_metric = matches!((request, stage), ("Produce", "total") | ("FetchFollower", "local"));
             for (quantile, divisor) in QUANTILES {
-                let mut scrapes =
-                    if carries { schedule::episodes().and(schedule::MAIN_START, schedule::MAIN_END, 60) } else { schedule::main_coarse() };
+                let mut scrapes = if is_key_metric {
+                    schedule::episodes().and(schedule::MAIN_START, schedule::MAIN_END, 60)
+                } else {
+                    schedule::main_coarse()
+                };
                 scrapes = scrapes.with(schedule::compared());
                 if request != "FetchConsumer" {
                     scrapes = scrapes.with(schedule::drills());
                 }
-                each_up(text, &scrapes, |text, broker, at| {
+                for_each_running_broker(text, &scrapes, |text, broker, at| {
                     let value = stage_p99_ms(request, stage, broker, at) / divisor;
-                    let value = if carries { value } else { wobble(value, 0.04, broker.key(60 + stage_index), at / 60) };
+                    let value = if is_key_metric { value } else { wobble(value, 0.04, broker.key(60 + stage_index), at / 60) };
                     text.sample(&name, &[("request", request), ("pod", broker.pod), ("quantile", quantile)], value, at);
                 });
             }
@@ -94,21 +97,21 @@ fn write_stages(text: &mut OpenMetrics) {
     }
 }
 
-/// Gives the 99th percentile of one stage of one kind of request, milliseconds.
+/// Returns the 99th percentile of one stage of one kind of request, milliseconds.
 fn stage_p99_ms(request: &str, stage: &str, broker: &Broker, at: i64) -> f64 {
     if let Some(faulty) = drills::fault(broker, at).and_then(|fault| drills::stage_p99_ms(fault, request, stage)) {
         return faulty;
     }
     let produce_ms = produce_p99_ms(broker, at);
-    let held = grip(broker, at) != Grip::Clean;
+    let is_contended = grip(broker, at) != Grip::Clean;
     let local_ms = 3.0 * follower_local_p75_ms(broker, at);
     // Handlers that wait for the lock leave requests in the queue; without a convoy the wait for
     // followers dominates.
-    let queue_ms = produce_ms * if held { 0.58 } else { 0.02 };
+    let queue_ms = produce_ms * if is_contended { 0.58 } else { 0.02 };
     // A fetch that finds nothing new waits for up to 500 ms by design.
     let fetch_wait_ms = 500.0;
     match (request, stage) {
-        ("Produce", "remote") => produce_ms * if held { 0.3 } else { 0.9 },
+        ("Produce", "remote") => produce_ms * if is_contended { 0.3 } else { 0.9 },
         ("Produce", "total") => produce_ms,
         (_, "requestqueue") => queue_ms,
         (_, "local") => local_ms,
@@ -137,7 +140,7 @@ fn write_requests(text: &mut OpenMetrics) {
     let messages = "kafka_server_brokertopicmetrics_messagesin_total";
     text.family("kafka_network_requestmetrics_requests", "counter", "Requests answered.");
     let (mut produce, mut follower, mut consumer) = (counters(1), counters(2), counters(3));
-    let (mut fine, mut failed, mut appended) = (counters(4), [Counter::starting_at(0.0); 10], counters(5));
+    let (mut succeeded, mut failed, mut appended) = (counters(4), [Counter::starting_at(0.0); 10], counters(5));
     for at in schedule::main_fine().with(schedule::compared()).with(schedule::drills()).iter() {
         for (index, (broker, produce_per_sec)) in BROKERS.iter().zip(produce_shares(at)).enumerate() {
             let per_sec = [
@@ -145,7 +148,7 @@ fn write_requests(text: &mut OpenMetrics) {
                 (&mut follower, follower_fetches_per_sec(broker, at)),
                 (&mut consumer, wobble(900.0, 0.05, broker.key(80), at / 300)),
                 // Counted under the error NONE, as every request without an error is.
-                (&mut fine, produce_per_sec),
+                (&mut succeeded, produce_per_sec),
                 (&mut failed, if node_is_lost(at) { NOT_ENOUGH_REPLICAS_PER_SEC } else { 0.0 }),
                 (&mut appended, produce_per_sec * messages_per_request(at)),
             ];
@@ -155,18 +158,18 @@ fn write_requests(text: &mut OpenMetrics) {
             }
             let values = per_sec.map(|(counters, per_sec)| counters.get_mut(index).map_or(0.0, |counter| counter.advance(at, per_sec)));
             let pod = ("pod", broker.pod);
-            let [produced, followed, consumed, fine, failed, appended] = values;
+            let [produced, followed, consumed, succeeded, failed, appended] = values;
             text.sample(requests, &[("request", "Produce"), pod], produced, at);
             text.sample(requests, &[("request", "FetchFollower"), pod], followed, at);
             text.sample(requests, &[("request", "FetchConsumer"), pod], consumed, at);
-            text.sample(errors, &[("request", "Produce"), ("error", "NONE"), pod], fine, at);
+            text.sample(errors, &[("request", "Produce"), ("error", "NONE"), pod], succeeded, at);
             text.sample(errors, &[("request", "Produce"), ("error", "NOT_ENOUGH_REPLICAS"), pod], failed, at);
             text.sample(messages, &[pod], appended, at);
         }
     }
 }
 
-/// Says whether the node was lost during the scrape interval that ends at `at`.
+/// Whether the node was lost during the scrape interval that ends at `at`.
 fn node_is_lost(at: i64) -> bool {
     at > NODE_LOST_AT && at <= NODE_BACK_AT
 }
@@ -186,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn the_histogram_has_the_percentile_it_is_made_for() {
+    fn the_histogram_reproduces_the_target_percentile() {
         for p75_ms in [1.0, 1.8, 13.5, 17.0, 47.0, 84.0] {
             let shares = BOUNDS.map(|(bound, _)| (bound, share_below(bound, p75_ms)));
             let found = quantile_of(&shares, 0.75);
@@ -195,14 +198,14 @@ mod tests {
     }
 
     #[test]
-    fn buckets_never_shrink_and_end_at_all() {
+    fn bucket_shares_are_cumulative_and_end_at_one() {
         let shares = BOUNDS.map(|(bound, _)| share_below(bound, 26.0));
         assert!(shares.is_sorted(), "{shares:?}");
         assert_eq!(shares[9], 1.0);
     }
 
     #[test]
-    fn shares_of_the_brokers_add_up_to_the_minute_of_the_account() {
+    fn broker_shares_sum_to_the_reported_rate() {
         let minutes = [11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0, 33_100.0, 33_100.0];
         for (minute, expected) in (0..).zip(minutes) {
             assert_eq!(produce_shares(sep(10, 17, 40 + minute)).iter().sum::<f64>(), expected);
