@@ -1,7 +1,8 @@
-//! Prints how many events a second the fold takes on one core: `cargo run --release -p ledger --example fold_speed`.
+//! Measures single-core fold throughput in events per second:
+//! `cargo run --release -p ledger --example fold_speed`.
 //!
-//! The mix is that of a long incident: for every question a run with its answer, a finding, an answer to the question and a paragraph;
-//! now and then a retraction and a second version.
+//! The event mix models a long incident. Each question has a query run, a result, a finding, an
+//! answer and a paragraph, with occasional retractions and revisions.
 
 use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Summary};

@@ -1,6 +1,7 @@
-//! Writes the golden ledgers of a version, once: `cargo run -p ledger --example write_golden -- tests/ledgers/v1`.
+//! Writes the golden ledgers for a version:
+//! `cargo run -p ledger --example write_golden -- tests/ledgers/v1`.
 //!
-//! A ledger that exists is left alone: a golden ledger that changes proves nothing.
+//! Existing files are never overwritten, because they must stay as that version wrote them.
 
 #[path = "../tests/ledger/every_kind.rs"]
 mod every_kind;

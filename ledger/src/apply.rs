@@ -1,7 +1,8 @@
-//! The fold: what the events come to.
+//! Folds events into the incident state.
 //!
-//! Total: it takes any events in any order and never fails. What it cannot fold as it stands (a reference to what is not there, a second
-//! opening) becomes a [`Problem`] that is shown; nothing is dropped silently.
+//! The fold accepts any events in any order and never fails. An event that cannot be applied (a
+//! dangling reference, a duplicate ID) is reported as a [`Problem`]. Problem messages are part of
+//! the serialized state, so their wording is fixed.
 
 use crate::event::{Cite, Event, Role};
 use crate::record::Kinded;
@@ -28,7 +29,7 @@ mod touched;
 pub use entry::{Content, Entry};
 pub use touched::Touched;
 
-/// Folds all entries from nothing.
+/// Folds `entries` into an empty state.
 pub fn fold(entries: impl IntoIterator<Item = Entry>) -> State {
     let mut state = State::default();
     for entry in entries {
@@ -37,7 +38,7 @@ pub fn fold(entries: impl IntoIterator<Item = Entry>) -> State {
     state
 }
 
-/// Folds one entry onto the state and says which parts of it changed.
+/// Applies one entry and returns the parts of the state that changed.
 pub fn apply(state: &mut State, entry: &Entry) -> Touched {
     let mut touched = Touched::SEQ;
     if entry.seq != state.seq.saturating_add(1) {
@@ -63,7 +64,7 @@ fn problem(state: &mut State, seq: u64, kind: &str, what: String) -> Touched {
     Touched::HEADER
 }
 
-/// Every kind in the order of their definition. An error is the text of a problem: what the event names that is not there.
+/// An error becomes the message of a [`Problem`].
 fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::IncidentOpened { title, severity, onset, description, labels, solo } => {
@@ -350,7 +351,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             revised.versions.push(version);
             revised.heads.retain(|head| !bases.contains(head));
             revised.heads.push(stamp.seq);
-            // Only what the heads say counts as cited; an older version is history.
+            // Only head versions count as citing an item.
             let (heads, old): (Vec<&Version>, Vec<&Version>) =
                 revised.versions.iter().partition(|version| revised.heads.contains(&version.stamp.seq));
             let cites: Vec<Cite> = heads.iter().flat_map(|version| version.cites.iter().copied()).collect();

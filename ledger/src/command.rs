@@ -1,4 +1,4 @@
-//! What somebody wants: the one list of commands. Every door (pages, command line, later REST and MCP) makes these.
+//! The commands that clients can submit.
 
 use crate::event::{Amendment, BodyRef, IncidentState, Material, Observed, QuestionEnd, Rating, Relation, Role, Score};
 use crate::id::{ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId, PredictionId, QuestionId, StreamKey};
@@ -20,380 +20,275 @@ pub use parts::{
 };
 pub use system::SystemCommand;
 
-/// A command to one incident's ledger.
+/// A request to change one incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "command", rename_all = "snake_case")]
 pub enum Command {
-    /// Opens the incident; only on an empty ledger. The actor coordinates.
+    /// Valid only on an empty ledger. The actor becomes the coordinator.
     OpenIncident(NewIncident),
-    /// Writes title, onset or description anew.
+    /// Updates the fields that are `Some`.
     DescribeIncident {
-        /// The new title.
         title: Option<String>,
-        /// The new onset.
         onset: Option<Micros>,
-        /// The new description.
         description: Option<String>,
     },
-    /// Moves the incident in its course.
     ChangeState {
-        /// The new state.
         state: IncidentState,
-        /// Why.
         why: String,
     },
-    /// Raises or lowers severity.
     ChangeSeverity {
-        /// 1 to 5.
+        /// From 1 (most severe) to 5.
         severity: u8,
-        /// Why.
         why: String,
     },
-    /// Closes the incident.
     CloseIncident {
-        /// Why.
         why: String,
     },
-    /// Opens it again.
     ReopenIncident {
-        /// Why.
         why: String,
     },
-    /// Puts the actor on the list, with the role their account or link gives.
+    /// Adds the actor as a member, with a role that their account or link allows.
     Join {
-        /// As what.
         role: Role,
     },
-    /// Gives coordinating to another who takes part. Whoever hands over investigates from then on.
+    /// Makes another member the coordinator. The previous coordinator becomes an investigator.
     HandOver {
-        /// To whom.
         to: ActorId,
     },
-    /// Ends that one person does all. Their streams go to another, or wait for whoever takes them.
+    /// Leaves solo mode. The coordinator's streams go to `streams_to` or become unowned.
     EndSolo {
-        /// To whom.
         streams_to: Option<ActorId>,
     },
-    /// Opens a stream.
     OpenStream(NewStream),
-    /// Gives a stream to somebody, or to nobody.
+    /// Sets or clears the owner of a stream.
     OwnStream {
-        /// Which.
         stream: StreamKey,
-        /// To whom.
         owner: Option<ActorId>,
     },
-    /// Starts the next pass.
     StartPass {
-        /// What it is about.
         title: String,
     },
-    /// Ends a pass.
     EndPass(PassEnd),
-    /// Asks a stream. A sentence and a stream are enough.
     AskQuestion {
-        /// Which stream.
         stream: StreamKey,
-        /// One sentence.
         text: String,
-        /// Absent: the incident's window.
+        /// Defaults to the incident's window.
         window: Option<Window>,
-        /// May be named; else filled from the evidence on answering.
+        /// If omitted, derived from the evidence of the answer.
         component: Option<String>,
-        /// May be named; else filled from the evidence on answering.
+        /// If omitted, derived from the evidence of the answer.
         metric: Option<String>,
     },
-    /// The owner has seen it.
+    /// Marks a question as seen by the stream's owner.
     SeeQuestion {
-        /// Which.
         question: QuestionId,
     },
-    /// The actor works on it.
+    /// Assigns a question to the actor.
     TakeQuestion {
-        /// Which.
         question: QuestionId,
     },
-    /// Sends it to another stream.
     ReassignQuestion {
-        /// Which.
         question: QuestionId,
-        /// Where to.
         stream: StreamKey,
     },
-    /// Answers with evidence, without a finding.
+    /// Answers with evidence, without recording a finding.
     AnswerQuestion {
-        /// Which.
         question: QuestionId,
-        /// At least one.
+        /// Must not be empty.
         evidence: Vec<EvidenceId>,
-        /// In words.
         text: String,
     },
-    /// Is done with it.
     CloseQuestion {
-        /// Which.
         question: QuestionId,
-        /// How it ended.
         how: QuestionEnd,
-        /// Why; required unless answered.
+        /// Required unless the question was answered.
         why: String,
     },
-    /// Asks a source; mints the evidence id. The server runs it afterwards.
+    /// Allocates an evidence ID for a query, which the server then runs.
     AskQuery {
-        /// The stream that asks.
         stream: StreamKey,
-        /// Its source.
         source: String,
-        /// Complete.
         query: Query,
-        /// The limits in force.
+        /// Description of the source limits in effect.
         policy: String,
-        /// For which question.
         question: Option<QuestionId>,
-        /// The record it repeats.
         rerun_of: Option<EvidenceId>,
-        /// The absence it is to prove.
+        /// The zero or no-data result that this control query verifies.
         control_of: Option<EvidenceId>,
-        /// What is expected of it: sealed in the same act, before it runs.
+        /// A prediction to seal before the query runs.
         expects: Option<Expecting>,
     },
-    /// Keeps a try that was never sent.
+    /// Records a query that was rejected before it was sent.
     KeepTry {
-        /// The stream that tried.
         stream: StreamKey,
-        /// Its source.
         source: String,
-        /// What would have been asked.
         query: Query,
-        /// Why it was not.
         reason: Reason,
-        /// For which question.
         question: Option<QuestionId>,
     },
-    /// Stops a query that waits or runs.
+    /// Cancels a queued or running query.
     CancelQuery {
-        /// Which.
         evidence: EvidenceId,
     },
-    /// Adds evidence that is no query run.
+    /// Adds evidence other than a query run.
     AddEvidence {
-        /// The stream it belongs to.
         stream: StreamKey,
-        /// One line on what it is.
         title: String,
-        /// What it is.
         material: Material,
-        /// Its bytes, stored beforehand.
+        /// The content, which must already be in the blob store.
         raw: Option<BodyRef>,
-        /// For which question.
         question: Option<QuestionId>,
     },
-    /// Records a claim; with a question, answers it in the same act. Citations in the text are added to `evidence`.
+    /// Records a finding and answers `question`, if given. Citations in the text are added to
+    /// `evidence`.
     RecordFinding {
-        /// The stream that says it.
         stream: StreamKey,
-        /// The claim, one line.
         text: String,
-        /// What it rests on.
         evidence: Vec<EvidenceId>,
-        /// The question it answers.
         question: Option<QuestionId>,
-        /// Where it ranks.
+        /// From 1 (most severe) to 5.
         severity: Option<u8>,
-        /// Whether what would refute a hypothesis was observed, if the question is that of a refuter.
+        /// Whether the refuting observation was made, if `question` is a refuter.
         observed: Option<Observed>,
     },
-    /// Adds what a finding did not say at first.
+    /// Adds optional details to a finding.
     CompleteFinding {
-        /// Which.
         finding: FindingId,
-        /// Why the evidence means that.
         reasoning: Option<String>,
-        /// What was ruled out.
         ruled_out: Option<String>,
-        /// What could not be checked.
         could_not_check: Option<String>,
     },
-    /// Amends a finding's text.
     AmendFinding {
-        /// Which.
         finding: FindingId,
-        /// The new text.
         text: String,
-        /// A slip, or a sharper reading.
         why: Amendment,
     },
-    /// Says that a finding was mended, or whether its mend holds.
+    /// Records or verifies a fix for a finding.
     Mend(MendCommand),
-    /// Retracts a finding, a moment, or the reading of a piece of evidence.
+    /// Retracts a finding, hypothesis, timeline entry or piece of evidence.
     RetractClaim {
-        /// Which.
         claim: AnyId,
-        /// At least one, executed before now.
+        /// The refuting evidence: at least one item, already executed.
         killed_by: Vec<EvidenceId>,
-        /// In one sentence.
         why: String,
-        /// Why it had been believed; may be empty.
+        /// Why the claim was believed. May be empty.
         believed: String,
     },
-    /// Stands by what rests on fallen claims.
+    /// Reaffirms claims that depend on retracted claims.
     AffirmClaims {
-        /// Which; each rests on something that fell.
         claims: Vec<AnyId>,
-        /// In one sentence, for all of them.
         why: String,
     },
-    /// Notes a hunch.
     NoteHunch {
-        /// One line.
         text: String,
     },
     /// Proposes a hypothesis with at least one refuter; each becomes a question at once.
     ProposeHypothesis {
-        /// The hunch it is made of, if it was one.
+        /// The hunch to promote, if any.
         hunch: Option<HypothesisId>,
-        /// What is held to be so.
         text: String,
-        /// What would refute it.
         refuters: Vec<NewRefuter>,
     },
     /// Adds refuters to a hypothesis.
     AddRefuters {
-        /// Which hypothesis.
         hypothesis: HypothesisId,
-        /// What would refute it; at least one.
+        /// Must not be empty.
         refuters: Vec<NewRefuter>,
     },
-    /// Says whether what would refute was observed; answers the refuter's question in the same act.
+    /// Records the result of testing a refuter and answers its question.
     LookFor {
-        /// The question of the refuter.
         question: QuestionId,
-        /// What was seen.
         observed: Observed,
-        /// At least one, unless it can't be told.
+        /// May be empty only with [`Observed::CantTell`].
         evidence: Vec<EvidenceId>,
-        /// In words; may be empty.
         text: String,
     },
     /// Relates a hypothesis to another.
     RelateHypothesis {
-        /// Which.
         hypothesis: HypothesisId,
-        /// How.
         relation: Relation,
-        /// To which other.
         other: HypothesisId,
     },
     /// Demotes a hypothesis to a trigger.
     DemoteHypothesis {
-        /// Which.
         hypothesis: HypothesisId,
-        /// In one sentence.
         why: String,
     },
     /// Proposes a hypothesis as the cause, in the note.
     ProposeCause {
-        /// Which.
         hypothesis: HypothesisId,
-        /// The strongest rival.
+        /// The strongest competing hypothesis.
         rival: HypothesisId,
-        /// The paragraph.
         text: String,
     },
-    /// Rates how well a piece of evidence fits a hypothesis.
     RateEvidence {
-        /// Which hypothesis.
         hypothesis: HypothesisId,
-        /// Which evidence.
         evidence: EvidenceId,
-        /// How well.
         rating: Rating,
     },
-    /// Says what answer a question would have if a hypothesis held.
+    /// Records the answer that a hypothesis predicts for a question.
     ExpectAnswer {
-        /// Which question.
         question: QuestionId,
-        /// If which hypothesis held.
         hypothesis: HypothesisId,
-        /// In a few words; empty takes the expectation back.
+        /// An empty string clears the expectation.
         answer: String,
     },
-    /// Says that no control can be run, because no known event of the kind exists.
+    /// Waives the control for a zero or no-data result because no known event exists to test it on.
     ExcuseAbsence {
-        /// The evidence that shows nothing.
         evidence: EvidenceId,
-        /// In one sentence.
         why: String,
     },
-    /// Seals what is expected before anybody looks.
+    /// Records a prediction before its result is known.
     SealPrediction(NewPrediction),
-    /// Says how what came stands to what had been expected.
     ScorePrediction {
-        /// Which.
         prediction: PredictionId,
-        /// How.
         score: Score,
-        /// At least one, executed after the seal, unless it can't be decided.
+        /// Must have been executed after sealing. May be empty only with [`Score::NotDecidable`].
         evidence: Vec<EvidenceId>,
-        /// In words; required where it can't be decided.
+        /// Required with [`Score::NotDecidable`].
         why: String,
     },
-    /// Notes that readings can't all hold.
+    /// Records that several claims cannot all be true.
     NoteContradiction {
-        /// What does not go together.
         text: String,
-        /// The sides, at least two.
+        /// The conflicting claims, at least two.
         sides: Vec<AnyId>,
     },
-    /// Explains a contradiction.
     ExplainContradiction {
-        /// Which.
         contradiction: ContradictionId,
-        /// How all sides can be, or which of them fell.
         text: String,
     },
-    /// Proposes, decides on, records or measures an action.
     Action(ActionCommand),
-    /// Pins or ends the watch.
     Watch(WatchCommand),
-    /// Shapes the post-mortem.
+    /// Edits or publishes the post-mortem.
     Document(DocumentCommand),
-    /// Concerns what is to be done after the incident.
     FollowUp(FollowUpCommand),
-    /// Writes the impact.
     WriteImpact {
-        /// The text.
         text: String,
     },
-    /// Writes where we stand.
+    /// Writes the status summary.
     WriteStand {
-        /// The text.
         text: String,
     },
-    /// Says when the next update is due.
+    /// Sets or clears the time of the next status update.
     SetUpdateDue {
-        /// When; none: no update is due.
         at: Option<Micros>,
     },
     /// Adds a paragraph to the current pass.
     WriteParagraph {
-        /// The text.
         text: String,
     },
-    /// Saves a version of a paragraph. On an old base the paragraph is in conflict; both texts stay.
+    /// Saves a new version. An outdated base creates a conflict in which both texts are kept.
     ReviseParagraph {
-        /// Which.
         paragraph: ParagraphId,
-        /// The heads it was written on.
+        /// Sequence numbers of the versions that were edited.
         bases: Vec<u64>,
-        /// The text.
         text: String,
     },
-    /// Says a moment anew, or that it is a turn of the incident.
+    /// Corrects a timeline entry or assigns a milestone.
     Moment(MomentCommand),
-    /// Adds moments to the world timeline: all of them, or none.
+    /// Adds timeline entries atomically, allocating IDs in order.
     AddMoments {
-        /// Each of them, in the order of their ids to come.
         moments: Vec<NewMoment>,
     },
 }

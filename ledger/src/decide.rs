@@ -1,10 +1,11 @@
-//! The decision: a command on a state becomes events, or a refusal that says what to do.
+//! Validates a command against the state and returns events or a refusal.
 //!
-//! Pure: the same state, permit, command and time give the same events. What somebody may is asked before, by [`may`](crate::may::may).
+//! Deciding is pure: the same state, permit, command and time give the same events. Authorization
+//! happens earlier, in [`may`](crate::may::may).
 //!
-//! While an incident is closed no new claim and no new question is taken; reopening is one command. What stays possible is what must not
-//! be lost or must not stay wrong: evidence and its runs, answers of sources (marked late), retractions, amendments, completions,
-//! versions of paragraphs, closing questions, joining, owning streams.
+//! A closed incident accepts no new claims or questions. It still accepts data that must not be
+//! lost, such as evidence and late query results, and corrections, such as retractions and
+//! amendments.
 
 use crate::actor::Via;
 use crate::command::{ActionCommand, Command, Made, SystemCommand};
@@ -33,12 +34,11 @@ mod wide;
 
 pub(crate) use action::windows as effect_windows;
 
-/// What a command comes to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Decision {
-    /// The events to append; none: it is so already.
+    /// Empty if the command would change nothing.
     pub events: Vec<Event>,
-    /// A hint that refuses nothing.
+    /// Non-blocking advice, such as how to narrow a broad question.
     pub hint: Option<String>,
 }
 
@@ -48,7 +48,7 @@ impl From<Event> for Decision {
     }
 }
 
-/// The words of one attempt, so that every refusal begins with what was attempted.
+/// The inputs shared by all checks of one command.
 struct Case<'a> {
     state: &'a State,
     permit: &'a Permit<'a>,
@@ -62,7 +62,7 @@ impl Case<'_> {
     }
 }
 
-/// Decides on a command at a time. The permit must be for this very command.
+/// Decides `command` at time `now`. `permit` must have been issued for the same command.
 pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros) -> Result<Decision, Refusal> {
     let case = Case { state, permit, now, what: attempt(Act::Write(command)) };
     let opens = matches!(command, Command::OpenIncident(_));
@@ -204,7 +204,7 @@ fn decide_command(case: &Case<'_>, command: &Command) -> Result<Decision, Refusa
     }
 }
 
-/// What the server itself writes. Never refused: what no longer fits comes to no event.
+/// Decides a system command. An obsolete command yields no events instead of a refusal.
 pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
     let progress = |evidence| match state.evidence.get(evidence).map(|found| &found.what) {
         Some(What::Run(run)) => Some(&run.progress),
@@ -212,7 +212,7 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
     };
     match command {
         SystemCommand::RecordAnswer { evidence, summary, raw, executed_at, took_us, status, source_build, replayed } => {
-            // A run that was ended can still be answered: the answer is kept and marked late.
+            // A result that arrives after the run ended is kept and marked late.
             if !matches!(progress(evidence), Some(Progress::Pending | Progress::Ended { .. })) {
                 return Vec::new();
             }
@@ -244,7 +244,7 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
     }
 }
 
-/// What accepted events made, as a client is told. `state` is the state after them.
+/// Summarizes accepted events for the client. `state` must already include them.
 pub fn made(state: &State, events: &[Event]) -> Made {
     let mut made = Made { seq: state.seq, ..Made::default() };
     for event in events {
@@ -258,7 +258,6 @@ pub fn made(state: &State, events: &[Event]) -> Made {
     made
 }
 
-/// The id an event gives to something new.
 fn minted(event: &Event) -> Option<AnyId> {
     match event {
         Event::QuestionAsked { question, .. } => Some((*question).into()),

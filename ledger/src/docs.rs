@@ -1,18 +1,17 @@
-//! What events can be found by: their texts.
+//! Extracts the searchable text of events.
 
 use crate::event::{Event, Material};
 use crate::id::AnyId;
 
-/// The text of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Doc {
-    /// What it belongs to; none: the incident as a whole.
+    /// The item that the text belongs to, or `None` for the incident itself.
     pub thing: Option<AnyId>,
-    /// The text; never empty.
+    /// Never empty.
     pub text: String,
 }
 
-/// What an event can be found by; none if it holds no text.
+/// Returns `None` if the event has no searchable text.
 pub fn doc(event: &Event) -> Option<Doc> {
     let (thing, parts): (Option<AnyId>, Vec<&str>) = match event {
         Event::IncidentOpened { title, description, labels, .. } => {

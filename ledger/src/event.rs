@@ -1,7 +1,7 @@
-//! What happened: the events of an incident's ledger.
+//! The events of an incident ledger.
 //!
-//! Invariant: a released kind name and its fields keep their meaning for ever; a changed shape is a new version, upcast on read.
-//! Events hold what was observed or decided, never what follows from other events.
+//! Invariant: released kind names and fields never change meaning. A new shape needs a new version,
+//! which is upcast on read. Events store observations and decisions, never derived data.
 
 use crate::id::{
     ActionId, ActorId, AnyId, BodyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId,
@@ -25,786 +25,523 @@ pub use parts::{
     Rating, Relation, Replayed, Role, Score, Weight,
 };
 
-/// One event. The name in `rename` is its kind in storage and on the wire, where it stands before the body: a tag inside the body would
-/// make the browser load the code that reads each body twice.
+/// The serde name of each variant is its kind in storage and on the wire. The enum is externally
+/// tagged because an internal tag would double the deserialization code in the browser.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Event {
     /// The first event of every incident.
     #[serde(rename = "incident.opened")]
     IncidentOpened {
-        /// What is failing, as seen; not what is thought to cause it.
+        /// The observed symptom, not the suspected cause.
         title: String,
-        /// 1 is worst, 5 is least.
+        /// From 1 (most severe) to 5.
         severity: u8,
-        /// When it began in the world, if known.
+        /// When the problem began, if known.
         onset: Option<Micros>,
-        /// Free text, may be empty.
+        /// May be empty.
         description: String,
-        /// Labels of the alert it was opened from, else empty.
+        /// Labels of the originating alert, if any.
         labels: BTreeMap<String, String>,
-        /// One person does all, on the record: the coordinator may query too.
+        /// Solo mode: the coordinator may also run queries.
         solo: bool,
     },
-    /// Title, onset or description written anew; what is absent stays.
+    /// Updates the fields that are `Some`.
     #[serde(rename = "incident.described")]
-    IncidentDescribed {
-        /// The new title.
-        title: Option<String>,
-        /// The new onset.
-        onset: Option<Micros>,
-        /// The new description.
-        description: Option<String>,
-    },
-    /// Where the incident stands in its course.
+    IncidentDescribed { title: Option<String>, onset: Option<Micros>, description: Option<String> },
     #[serde(rename = "incident.state_changed")]
     StateChanged {
-        /// The new state.
         state: IncidentState,
-        /// Why, may be empty.
+        /// May be empty.
         why: String,
     },
-    /// Severity raised or lowered.
     #[serde(rename = "incident.severity_changed")]
     SeverityChanged {
-        /// 1 is worst, 5 is least.
+        /// From 1 (most severe) to 5.
         severity: u8,
-        /// Why, may be empty.
+        /// May be empty.
         why: String,
     },
-    /// The incident is over; open questions stay open and visible.
+    /// Open questions stay open and visible.
     #[serde(rename = "incident.closed")]
-    IncidentClosed {
-        /// Why.
-        why: String,
-    },
-    /// It was not over.
+    IncidentClosed { why: String },
     #[serde(rename = "incident.reopened")]
-    IncidentReopened {
-        /// Why.
-        why: String,
-    },
-    /// Somebody takes part, with a role.
+    IncidentReopened { why: String },
     #[serde(rename = "member.joined")]
     MemberJoined {
-        /// Who.
         member: ActorId,
-        /// As what.
         role: Role,
-        /// Came by a join link: the name is their own word.
+        /// Joined through a link, so the display name is unverified.
         by_link: bool,
     },
-    /// Coordinating went from one to another. Whoever hands over investigates from then on.
+    /// The coordinator changed. The previous coordinator becomes an investigator.
     #[serde(rename = "command.handed_over")]
-    CommandHandedOver {
-        /// From whom.
-        from: ActorId,
-        /// To whom.
-        to: ActorId,
-    },
-    /// One person does not do all any more: whoever coordinates asks no source from then on.
+    CommandHandedOver { from: ActorId, to: ActorId },
+    /// Solo mode ended, so the coordinator can no longer run queries.
     #[serde(rename = "solo.ended")]
     SoloEnded {},
     /// A stream: one evidence source with one owner.
     #[serde(rename = "stream.opened")]
     StreamOpened {
-        /// Its address.
         stream: StreamKey,
-        /// Its name.
         name: String,
-        /// The configured source it asks; none for people, repositories, dumps.
+        /// Name of a configured source. `None` for manual evidence such as statements, code or
+        /// dumps.
         source: Option<String>,
-        /// Its owner, if there is one yet.
         owner: Option<ActorId>,
     },
-    /// A stream has a new owner, or none.
+    /// The owner of a stream was set or cleared.
     #[serde(rename = "stream.owned")]
-    StreamOwned {
-        /// Which.
-        stream: StreamKey,
-        /// By whom.
-        owner: Option<ActorId>,
-    },
-    /// A new batch of questions begins.
+    StreamOwned { stream: StreamKey, owner: Option<ActorId> },
+    /// A new round of questions began.
     #[serde(rename = "pass.started")]
     PassStarted {
-        /// From 1, one more than the last.
+        /// Consecutive, starting at 1.
         pass: u32,
-        /// What it is about.
         title: String,
     },
-    /// A question that can be closed.
     #[serde(rename = "question.asked")]
     QuestionAsked {
-        /// Its id.
         question: QuestionId,
-        /// To which stream.
         stream: StreamKey,
-        /// One sentence.
         text: String,
-        /// The window it concerns; absent: the incident's.
+        /// Defaults to the incident's window.
         window: Option<Window>,
-        /// The component it concerns, if named.
         component: Option<String>,
-        /// The metric it concerns, if named.
         metric: Option<String>,
-        /// The pass it was asked in; 0 before the first.
+        /// The current pass, or 0 before the first.
         pass: u32,
     },
-    /// The stream's owner has it on screen.
+    /// The stream's owner viewed the question.
     #[serde(rename = "question.seen")]
-    QuestionSeen {
-        /// Which.
-        question: QuestionId,
-    },
-    /// The actor works on it.
+    QuestionSeen { question: QuestionId },
+    /// The actor started working on the question.
     #[serde(rename = "question.taken")]
-    QuestionTaken {
-        /// Which.
-        question: QuestionId,
-    },
-    /// It went to another stream.
+    QuestionTaken { question: QuestionId },
     #[serde(rename = "question.reassigned")]
-    QuestionReassigned {
-        /// Which.
-        question: QuestionId,
-        /// Where to.
-        stream: StreamKey,
-    },
-    /// An answer. The contract (query, window, executed at, duration, number, unit) is that of the evidence.
+    QuestionReassigned { question: QuestionId, stream: StreamKey },
+    /// The query, window, timing and value of the answer come from its evidence.
     #[serde(rename = "question.answered")]
     QuestionAnswered {
-        /// Which.
         question: QuestionId,
-        /// The finding that says it, if one does.
         finding: Option<FindingId>,
-        /// The evidence it rests on.
         evidence: Vec<EvidenceId>,
-        /// Words, if there is no finding.
+        /// The answer as free text, if there is no finding.
         text: String,
     },
-    /// It is done with.
     #[serde(rename = "question.closed")]
     QuestionClosed {
-        /// Which.
         question: QuestionId,
-        /// How it ended.
         how: QuestionEnd,
-        /// Why; required unless answered.
+        /// Required unless the question was answered.
         why: String,
     },
-    /// A query was handed to a source's lane. Mints the evidence id.
+    /// A query was queued. Allocates the evidence ID.
     #[serde(rename = "query.asked")]
     QueryAsked {
-        /// The evidence it will be.
         evidence: EvidenceId,
-        /// The stream that asks.
         stream: StreamKey,
-        /// The configured source.
         source: String,
-        /// Text, step and absolute window.
         query: Query,
-        /// The limits in force, as the source page shows them.
+        /// Description of the source limits in effect.
         policy: String,
         /// The question it was run for, if any.
         question: Option<QuestionId>,
-        /// The record it repeats, if it is a re-run.
         rerun_of: Option<EvidenceId>,
-        /// The absence it is to prove, if it is a control: the same query over a window with a known event.
+        /// The zero or no-data result that this control verifies by running the same query over a
+        /// window with a known event.
         control_of: Option<EvidenceId>,
     },
-    /// The source answered, or it could not be asked. Never refused, even late.
+    /// A query returned a result or failed. Recorded even if it arrives late.
     #[serde(rename = "query.answered")]
     QueryAnswered {
-        /// Which.
         evidence: EvidenceId,
-        /// What the answer says.
         summary: Box<Summary>,
-        /// The raw answer, if there was one.
+        /// The raw response.
         raw: Option<BodyRef>,
-        /// When the request left.
+        /// When the request was sent.
         executed_at: Micros,
-        /// From sending to the last byte, in microseconds.
+        /// Time from sending the request to the last byte of the response.
         took_us: i64,
-        /// The HTTP status, if there was one.
+        /// HTTP status code.
         status: Option<u16>,
         /// Product and version of the source, if known.
         source_build: Option<String>,
-        /// Present when a recording answered, not a live source.
+        /// Set if the response came from a recording.
         replayed: Option<Replayed>,
     },
-    /// It ended without an answer.
+    /// A query ended without a result.
     #[serde(rename = "query.ended")]
-    QueryEnded {
-        /// Which.
-        evidence: EvidenceId,
-        /// How.
-        how: QueryEnd,
-        /// Details.
-        why: String,
-    },
-    /// A try that was never sent: a syntax error or a refusal by policy. It is kept, and it is no evidence.
+    QueryEnded { evidence: EvidenceId, how: QueryEnd, why: String },
+    /// A query was rejected for its syntax or by policy. It is kept but is not evidence.
     #[serde(rename = "query.not_sent")]
-    QueryNotSent {
-        /// The stream that tried.
-        stream: StreamKey,
-        /// The configured source.
-        source: String,
-        /// What would have been asked.
-        query: Query,
-        /// Why it was not, and what to do.
-        reason: Reason,
-        /// The question it was meant for, if any.
-        question: Option<QuestionId>,
-    },
-    /// Evidence that is no query run.
+    QueryNotSent { stream: StreamKey, source: String, query: Query, reason: Reason, question: Option<QuestionId> },
+    /// Evidence other than a query run was added.
     #[serde(rename = "evidence.added")]
     EvidenceAdded {
-        /// Its id.
         evidence: EvidenceId,
-        /// The stream it belongs to.
         stream: StreamKey,
-        /// One line on what it is.
         title: String,
-        /// What it is.
         material: Material,
-        /// Its bytes, if it has any here.
+        /// The stored content, if any.
         raw: Option<BodyRef>,
-        /// The question it was brought for, if any.
         question: Option<QuestionId>,
     },
-    /// A claim that cites evidence.
     #[serde(rename = "finding.recorded")]
     FindingRecorded {
-        /// Its id.
         finding: FindingId,
-        /// The stream that says it.
         stream: StreamKey,
-        /// The claim.
         text: String,
-        /// What it rests on and mentions.
         cites: Vec<Cite>,
-        /// Where it ranks, 1 is worst; as in a code review.
+        /// From 1 (most severe) to 5.
         severity: Option<u8>,
-        /// The pass it was said in; 0 before the first.
+        /// The current pass, or 0 before the first.
         pass: u32,
     },
-    /// What a finding did not say at first: offered, never demanded.
+    /// Optional details were added to a finding.
     #[serde(rename = "finding.completed")]
     FindingCompleted {
-        /// Which.
         finding: FindingId,
-        /// Why the evidence means that.
         reasoning: Option<String>,
-        /// What was ruled out.
         ruled_out: Option<String>,
-        /// What could not be checked.
         could_not_check: Option<String>,
-        /// What these texts cite.
         cites: Vec<Cite>,
     },
-    /// A slip or a sharper reading: no retraction; dependents get a light mark.
+    /// A typo was corrected or the wording refined. Unlike a retraction, this does not invalidate
+    /// dependent claims.
     #[serde(rename = "finding.amended")]
     FindingAmended {
-        /// Which.
         finding: FindingId,
-        /// The text before.
         old: String,
-        /// The text now.
         new: String,
-        /// All that the finding cites from now on: the evidence it was recorded with, and what the new text cites.
+        /// Replaces all citations: the attached evidence plus those in the new text.
         cites: Vec<Cite>,
-        /// Which of the two.
         why: Amendment,
     },
-    /// A claim fell: a finding, a moment, or the reading of a piece of evidence. It is never removed.
+    /// A finding, hypothesis, timeline entry or piece of evidence was retracted. It stays visible.
     #[serde(rename = "claim.retracted")]
     ClaimRetracted {
-        /// Its own id.
         retraction: RetractionId,
-        /// Which fell.
         claim: AnyId,
-        /// What killed it: executed before this event.
+        /// The refuting evidence, executed before this event.
         killed_by: Vec<EvidenceId>,
-        /// Why, in one sentence.
         why: String,
-        /// Why it had been believed; may be empty.
+        /// Why the claim was believed. May be empty.
         believed: String,
     },
-    /// Somebody stands by what rests on fallen claims, knowing of the falls.
+    /// Claims were reaffirmed despite retracted dependencies.
     #[serde(rename = "claims.affirmed")]
-    ClaimsAffirmed {
-        /// What is stood by, and despite which falls.
-        claims: Vec<Affirmed>,
-        /// Why, in one sentence for all of them.
-        why: String,
-    },
-    /// A hunch: one line without a state, a rating or the right to be called a cause.
+    ClaimsAffirmed { claims: Vec<Affirmed>, why: String },
+    /// A hunch is an idea without a refuter. It cannot be rated or proposed as the cause.
     #[serde(rename = "hunch.noted")]
     HunchNoted {
-        /// The id it keeps when it becomes a hypothesis.
+        /// Kept when the hunch becomes a hypothesis.
         hypothesis: HypothesisId,
-        /// The hunch.
         text: String,
-        /// What it cites.
         cites: Vec<Cite>,
     },
-    /// A hypothesis, new or made of a hunch. A refuter follows in the same command.
+    /// A hypothesis was created or promoted from a hunch. The same command adds a refuter.
     #[serde(rename = "hypothesis.proposed")]
-    HypothesisProposed {
-        /// Its id, that of the hunch if it was one.
-        hypothesis: HypothesisId,
-        /// What is held to be so.
-        text: String,
-        /// What it cites.
-        cites: Vec<Cite>,
-    },
-    /// What would refute a hypothesis, with the question that goes and looks.
+    HypothesisProposed { hypothesis: HypothesisId, text: String, cites: Vec<Cite> },
     #[serde(rename = "refuter.added")]
     RefuterAdded {
-        /// Which hypothesis.
         hypothesis: HypothesisId,
-        /// The question, asked before this event: its text is the observation, its stream owns it.
+        /// An existing question whose text is the observation that would refute the hypothesis.
         question: QuestionId,
     },
-    /// Somebody looked for what would refute a hypothesis.
+    /// A refuter was tested.
     #[serde(rename = "refuter.looked_for")]
     RefuterLookedFor {
-        /// The question of the refuter.
         question: QuestionId,
-        /// What was seen.
         observed: Observed,
-        /// What it rests on, executed before this event; may be empty only where it can't be told.
+        /// Executed before this event. May be empty only with [`Observed::CantTell`].
         evidence: Vec<EvidenceId>,
     },
-    /// How one hypothesis stands to another.
     #[serde(rename = "hypothesis.related")]
-    HypothesisRelated {
-        /// Which.
-        hypothesis: HypothesisId,
-        /// How.
-        relation: Relation,
-        /// To which other.
-        other: HypothesisId,
-    },
-    /// No cause, but kept as a trigger.
+    HypothesisRelated { hypothesis: HypothesisId, relation: Relation, other: HypothesisId },
+    /// A hypothesis was reclassified as a trigger rather than the cause.
     #[serde(rename = "hypothesis.demoted")]
-    HypothesisDemoted {
-        /// Which.
-        hypothesis: HypothesisId,
-        /// Why, in one sentence.
-        why: String,
-        /// What that cites.
-        cites: Vec<Cite>,
-    },
+    HypothesisDemoted { hypothesis: HypothesisId, why: String, cites: Vec<Cite> },
     /// A hypothesis is proposed as the cause, in the note.
     #[serde(rename = "cause.proposed")]
     CauseProposed {
-        /// Which.
         hypothesis: HypothesisId,
-        /// The strongest rival, as whoever proposes it sees it.
+        /// The strongest competing hypothesis, according to the proposer.
         rival: HypothesisId,
-        /// The paragraph that says so.
         paragraph: ParagraphId,
     },
-    /// Somebody rates how well a piece of evidence fits a hypothesis. Others see that, and the rating once they have rated it themselves.
+    /// Other members see who rated, but see the rating only after giving their own.
     #[serde(rename = "evidence.rated")]
     EvidenceRated {
-        /// Which hypothesis.
         hypothesis: HypothesisId,
-        /// Which evidence.
         evidence: EvidenceId,
-        /// How well it fits; none where it is withheld from a reader who has not rated it.
+        /// `None` when withheld from the reader.
         rating: Option<Rating>,
     },
-    /// What answer a question would have if a hypothesis held.
+    /// Records the answer that a hypothesis predicts for a question.
     #[serde(rename = "answer.expected")]
     AnswerExpected {
-        /// Which question.
         question: QuestionId,
-        /// If which hypothesis held.
         hypothesis: HypothesisId,
-        /// In a few words, compared as they stand; empty: none any more.
+        /// Compared as text. An empty string clears the expectation.
         answer: String,
     },
-    /// There is no known event of the kind that a query did not find, so no control can be run.
+    /// The control for a zero or no-data result was waived because no known event exists to test it
+    /// on.
     #[serde(rename = "absence.excused")]
-    AbsenceExcused {
-        /// The evidence that shows nothing.
-        evidence: EvidenceId,
-        /// Why there is none, in one sentence.
-        why: String,
-    },
-    /// What is expected, written before the looking.
+    AbsenceExcused { evidence: EvidenceId, why: String },
+    /// A prediction was recorded before its result was known.
     #[serde(rename = "prediction.sealed")]
     PredictionSealed {
-        /// Its id.
         prediction: PredictionId,
-        /// The stream that predicts.
         stream: StreamKey,
-        /// What is expected: a value, a ranking, names of frames, a direction.
+        /// The expected result, such as a value, ranking, stack frame or direction.
         text: String,
-        /// The hypothesis it follows from, if one.
+        /// The hypothesis that implies this result.
         hypothesis: Option<HypothesisId>,
-        /// The query it concerns, if it is not run in the same command.
+        /// The query whose result is predicted, unless `run` is set.
         concerns: Option<Box<Concerned>>,
-        /// What else it concerns, in words, such as the next thread dump; may be empty.
+        /// The subject as free text, such as "the next thread dump". May be empty.
         about: String,
-        /// The run of the same command.
+        /// The run started by the same command.
         run: Option<EvidenceId>,
-        /// sha256 in hex over what is sealed and when, so that it can be held against what somebody wrote down elsewhere.
+        /// Hex SHA-256 of the content and time, for comparison with an external copy.
         seal: String,
     },
-    /// A person compared what came with what had been expected.
     #[serde(rename = "prediction.scored")]
     PredictionScored {
-        /// Which.
         prediction: PredictionId,
-        /// How it came.
         score: Score,
-        /// What shows it, executed after the seal; may be empty only where it can't be decided.
+        /// Executed after sealing. May be empty only with [`Score::NotDecidable`].
         evidence: Vec<EvidenceId>,
-        /// In words; may be empty.
+        /// May be empty.
         why: String,
     },
-    /// Readings that can't all hold.
     #[serde(rename = "contradiction.noted")]
     ContradictionNoted {
-        /// Its id.
         contradiction: ContradictionId,
-        /// What does not go together.
         text: String,
-        /// The sides: evidence, findings, hypotheses or moments, at least two.
+        /// At least two conflicting items: evidence, findings, hypotheses or timeline entries.
         sides: Vec<AnyId>,
     },
-    /// A contradiction is none any more.
     #[serde(rename = "contradiction.explained")]
-    ContradictionExplained {
-        /// Which.
-        contradiction: ContradictionId,
-        /// How all sides can be, or which of them fell.
-        text: String,
-        /// What that rests on.
-        cites: Vec<Cite>,
-    },
-    /// Something that may be done to the system, or was.
+    ContradictionExplained { contradiction: ContradictionId, text: String, cites: Vec<Cite> },
+    /// Also precedes `ActionDone` for an action that was performed without a proposal.
     #[serde(rename = "action.proposed")]
     ActionProposed {
-        /// Its id.
         action: ActionId,
-        /// What is or was done, in words.
         text: String,
         /// The exact command or change; may be empty.
         command: String,
-        /// What the text cites.
         cites: Vec<Cite>,
     },
-    /// What an action is to change, chosen before it is done.
+    /// The expected effect was set, before the action was done.
     #[serde(rename = "action.expects")]
-    ActionExpects {
-        /// Which.
-        action: ActionId,
-        /// The metric, the direction and the windows.
-        effect: Box<Effect>,
-    },
+    ActionExpects { action: ActionId, effect: Box<Effect> },
     /// An action was approved or declined.
     #[serde(rename = "action.decided")]
     ActionDecided {
-        /// Which.
         action: ActionId,
-        /// Approved; else declined.
         approved: bool,
-        /// Why; may be empty where it was approved.
+        /// May be empty if approved.
         why: String,
     },
-    /// An action was done.
     #[serde(rename = "action.done")]
     ActionDone {
-        /// Which.
         action: ActionId,
-        /// When.
         at: Micros,
-        /// By whom, as the room calls them; empty: by whoever recorded it.
+        /// Who performed it, as free text. Empty means the actor.
         by: String,
-        /// The exact command or change; empty: as proposed.
+        /// The exact command or change. Empty means as proposed.
         command: String,
     },
-    /// An action was done at another time than was recorded. The earlier time stays beside it, and its effect is to be measured anew.
+    /// The time of an action was corrected. The previous time stays visible and the effect must be
+    /// measured again.
     #[serde(rename = "action.corrected")]
-    ActionCorrected {
-        /// Which.
-        action: ActionId,
-        /// When it was done.
-        at: Micros,
-    },
-    /// Whoever did it, or somebody else who knows, says that it was done so.
+    ActionCorrected { action: ActionId, at: Micros },
+    /// A second person confirmed that the action was performed as recorded.
     #[serde(rename = "action.confirmed")]
-    ActionConfirmed {
-        /// Which.
-        action: ActionId,
-    },
-    /// The metric of an action was compared before and after.
+    ActionConfirmed { action: ActionId },
     #[serde(rename = "effect.measured")]
-    EffectMeasured {
-        /// Which.
-        action: ActionId,
-        /// Before it.
-        before: Measured,
-        /// After it.
-        after: Measured,
-    },
-    /// Who and what is hurt, for everybody who comes in.
+    EffectMeasured { action: ActionId, before: Measured, after: Measured },
+    /// The impact statement was updated.
     #[serde(rename = "impact.written")]
-    ImpactWritten {
-        /// The text.
-        text: String,
-        /// What it cites.
-        cites: Vec<Cite>,
-    },
-    /// Where we stand, in a few sentences.
+    ImpactWritten { text: String, cites: Vec<Cite> },
+    /// The status summary was updated.
     #[serde(rename = "stand.written")]
-    StandWritten {
-        /// The text.
-        text: String,
-        /// What it cites.
-        cites: Vec<Cite>,
-    },
-    /// When the next update is due, or that none is.
+    StandWritten { text: String, cites: Vec<Cite> },
+    /// The time of the next status update was set or cleared.
     #[serde(rename = "update.due")]
-    UpdateDue {
-        /// When.
-        at: Option<Micros>,
-    },
-    /// A new paragraph of the note.
+    UpdateDue { at: Option<Micros> },
     #[serde(rename = "paragraph.written")]
     ParagraphWritten {
-        /// Its id.
         paragraph: ParagraphId,
-        /// The pass it stands in; 0 before the first.
+        /// The current pass, or 0 before the first.
         pass: u32,
-        /// The text in the note's inline grammar.
+        /// Uses the markup of [`crate::text`].
         text: String,
-        /// What it cites.
         cites: Vec<Cite>,
     },
-    /// A version of a paragraph. On an old base it is a second head: a conflict until a version names both.
+    /// An outdated base creates a second head. The conflict lasts until a version lists both heads
+    /// as bases.
     #[serde(rename = "paragraph.revised")]
     ParagraphRevised {
-        /// Which.
         paragraph: ParagraphId,
-        /// The versions it was written on: seq numbers of their events.
+        /// Sequence numbers of the versions that were edited.
         bases: Vec<u64>,
-        /// The text.
         text: String,
-        /// What it cites.
         cites: Vec<Cite>,
     },
-    /// An entry of the world timeline.
+    /// A timeline entry was added.
     #[serde(rename = "moment.added")]
     MomentAdded {
-        /// Its id.
         moment: MomentId,
-        /// When it happened.
         occurred: Occurred,
-        /// What happened.
         text: String,
-        /// What it cites.
         cites: Vec<Cite>,
-        /// The stream that knows it, if one does.
         stream: Option<StreamKey>,
-        /// What it is.
         #[serde(default, alias = "change", deserialize_with = "MomentKind::or_flag", skip_serializing_if = "MomentKind::is_usual")]
         kind: MomentKind,
-        /// Who wrote it first, when it was taken over.
+        /// Origin of an imported entry.
         #[serde(default, skip_serializing_if = "Told::is_empty")]
         told: Told,
     },
-    /// A moment is said anew: another time, an end that came later, other words. What it said before stays on record.
+    /// A timeline entry was corrected. The previous version is kept.
     #[serde(rename = "moment.corrected")]
     MomentCorrected {
-        /// Which.
         moment: MomentId,
-        /// When it happened.
         occurred: Occurred,
-        /// What happened.
         text: String,
-        /// What it cites.
         cites: Vec<Cite>,
-        /// What it is, if that changed.
+        /// `None` if unchanged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         kind: Option<MomentKind>,
-        /// The stream that knows it, if that changed.
+        /// `None` if unchanged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         stream: Option<StreamKey>,
     },
-    /// A moment is a turn of the incident, in the place of the one that was.
+    /// A milestone was assigned to a timeline entry, replacing any previous assignment.
     #[serde(rename = "milestone.named")]
     MilestoneNamed {
-        /// Which turn.
         milestone: Milestone,
-        /// The moment; none: no moment is that turn any more.
+        /// `None` clears the milestone.
         moment: Option<MomentId>,
-        /// It stays whatever other turn it is; in older records a moment is one turn only.
+        /// Keep the entry's other milestones. `false` in older records, which allowed one per
+        /// entry.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         also: bool,
     },
-    /// A batch of questions is over: what the room takes from it.
     #[serde(rename = "pass.ended")]
     PassEnded {
-        /// Which.
         pass: u32,
-        /// What is believed now.
+        /// The current understanding.
         believed: String,
-        /// What fell; may be empty.
+        /// The claims retracted during the pass. May be empty.
         fell: String,
-        /// What is next; may be empty.
+        /// Next steps. May be empty.
         next: String,
-        /// What the three texts cite.
         cites: Vec<Cite>,
     },
-    /// What a finding complains of was mended, as somebody says; whether it holds is checked later.
+    /// A fix was recorded for a finding. It is verified separately.
     #[serde(rename = "finding.mended")]
     FindingMended {
-        /// Which.
         finding: FindingId,
-        /// What mends it: a commit, a setting, a release.
+        /// The fix, such as a commit, setting or release.
         by: String,
-        /// What that cites.
         cites: Vec<Cite>,
     },
-    /// Somebody held a mend against its finding.
+    /// A fix was verified.
     #[serde(rename = "mend.checked")]
     MendChecked {
-        /// Which finding.
         finding: FindingId,
-        /// The mend does away with what the finding says; else it misses it.
+        /// Whether the fix resolves the finding.
         holds: bool,
-        /// In words.
         why: String,
-        /// What that cites.
         cites: Vec<Cite>,
     },
-    /// The one query that everybody keeps an eye on.
+    /// The query of a run became the watch, which repeats periodically.
     #[serde(rename = "watch.pinned")]
-    WatchPinned {
-        /// The run it repeats.
-        evidence: EvidenceId,
-        /// How often, seconds.
-        every_secs: u32,
-    },
-    /// The watch was asked again: one more reading of the same record, not a record of its own.
+    WatchPinned { evidence: EvidenceId, every_secs: u32 },
+    /// The watch produced a reading. No evidence ID is allocated.
     #[serde(rename = "watch.read")]
     WatchRead {
-        /// The run it repeats.
         evidence: EvidenceId,
-        /// When the request left.
+        /// When the request was sent.
         executed_at: Micros,
-        /// What the answer alone says.
         outcome: Outcome,
-        /// The number or phrase with its unit.
         headline: Headline,
-        /// Why nothing was learnt, if so.
+        /// Why the query gave no result, if it did not.
         reason: Option<Reason>,
     },
-    /// Nobody watches any more.
     #[serde(rename = "watch.ended")]
     WatchEnded {
-        /// Why; may be empty.
+        /// May be empty.
         why: String,
     },
-    /// Something goes into the post-mortem, or no longer does.
+    /// An item was included in the post-mortem or removed from it.
     #[serde(rename = "thing.pinned")]
-    ThingPinned {
-        /// Which.
-        id: AnyId,
-        /// It goes in.
-        pinned: bool,
-    },
-    /// Prose for a part of the post-mortem.
+    ThingPinned { id: AnyId, pinned: bool },
+    /// The text of a post-mortem section was written.
     #[serde(rename = "part.written")]
     PartWritten {
-        /// Which part.
         part: Part,
-        /// The text; empty: none any more.
+        /// An empty string removes the text.
         text: String,
-        /// What it cites.
         cites: Vec<Cite>,
     },
-    /// A remark that hangs on something and changes nothing.
     #[serde(rename = "comment.made")]
-    CommentMade {
-        /// On what.
-        on: AnyId,
-        /// The remark.
-        text: String,
-    },
-    /// What is to be done after the incident.
+    CommentMade { on: AnyId, text: String },
     #[serde(rename = "follow_up.recorded")]
     FollowUpRecorded {
-        /// Its id.
         follow_up: FollowUpId,
-        /// What is to be done.
         text: String,
-        /// What the text cites.
         cites: Vec<Cite>,
-        /// The claim it answers.
+        /// The claim that this follow-up addresses.
         answers: Option<AnyId>,
     },
-    /// Who does a follow-up until when, and where it is kept.
     #[serde(rename = "follow_up.assigned")]
     FollowUpAssigned {
-        /// Which.
         follow_up: FollowUpId,
-        /// Who, as the room calls them: a team or a role; may be empty.
+        /// A team or role, as free text. May be empty.
         owner: String,
-        /// Until when.
         due: Option<Micros>,
-        /// The address of its ticket; may be empty.
+        /// Ticket URL. May be empty.
         ticket: String,
     },
-    /// A follow-up is done, or will not be.
     #[serde(rename = "follow_up.closed")]
     FollowUpClosed {
-        /// Which.
         follow_up: FollowUpId,
-        /// Done; else given up.
+        /// `false` means abandoned.
         done: bool,
-        /// In words; may be empty where it is done.
+        /// May be empty if done.
         why: String,
     },
-    /// What a name reads as outside the house.
+    /// Sets the replacement for a name in external documents.
     #[serde(rename = "alias.set")]
     AliasSet {
-        /// The name, as it stands in texts.
         name: String,
-        /// What stands in its place; empty: the name itself.
+        /// An empty string removes the alias.
         alias: String,
     },
-    /// A version of the post-mortem went out.
     #[serde(rename = "post_mortem.published")]
     PostMortemPublished {
-        /// From 1, one more than the last.
+        /// Consecutive, starting at 1.
         version: u32,
-        /// For whom.
         profile: Profile,
-        /// The seq of the last event it was made of.
+        /// Sequence number of the last event included.
         upto: u64,
-        /// What is new, in words; may be empty.
+        /// The changes since the previous version. May be empty.
         why: String,
     },
-    /// Somebody stands by a published version.
     #[serde(rename = "post_mortem.signed")]
-    PostMortemSigned {
-        /// Which.
-        version: u32,
-    },
-    /// Something was taken out of earlier events and bodies: a secret, personal data. The chain holds: it covers digests.
+    PostMortemSigned { version: u32 },
+    /// A secret or personal data was removed from earlier events and blobs. The hash chain covers
+    /// digests, so it still verifies.
     #[serde(rename = "text.redacted")]
     TextRedacted {
-        /// The events that read otherwise now.
         rewritten: Vec<Rewritten>,
-        /// The bodies that are gone.
+        /// The deleted blobs.
         bodies: Vec<BodyId>,
-        /// Why. It does not repeat what was taken out.
+        /// Does not repeat the redacted text.
         why: String,
     },
 }

@@ -1,4 +1,4 @@
-//! What rests on claims that fell, directly or through others.
+//! Finds the claims that depend on retracted claims, directly or transitively.
 
 use crate::event::{Cite, Weight};
 use crate::id::AnyId;
@@ -7,12 +7,12 @@ use crate::view::parts::{Fall, Marked, count};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The falls below everything that still stands and that nobody has affirmed since.
+/// Maps each active claim to its unacknowledged retracted dependencies.
 pub(crate) struct Falls(BTreeMap<AnyId, Marked>);
 
 impl Falls {
-    /// Walks up from everything that fell. The walk ends at what fell itself, whose own fall says more, and at what somebody stands by
-    /// knowing of the fall: what rests on that rests on their word.
+    /// Follows citations backwards from every retracted claim. The traversal stops at claims that
+    /// are themselves retracted or were reaffirmed despite that retraction.
     pub(crate) fn of(state: &State) -> Self {
         let mut falls: BTreeMap<AnyId, Vec<Fall>> = BTreeMap::new();
         for (root, retraction) in &state.fallen {
@@ -38,22 +38,22 @@ impl Falls {
         Self(falls.into_iter().map(mark).collect())
     }
 
-    /// Everything that something fell below.
+    /// Iterates over the affected claims in ID order.
     pub(crate) fn marked(&self) -> impl Iterator<Item = AnyId> {
         self.0.keys().copied()
     }
 
-    /// What lies fallen below a thing of its own.
+    /// Returns the retracted dependencies of an item.
     pub(crate) fn below(&self, id: AnyId) -> Option<Marked> {
         self.0.get(&id).cloned()
     }
 
-    /// Everything that is marked, in the order of the ids.
+    /// Lists the affected claims in ID order.
     pub(crate) fn all(&self) -> Vec<AnyId> {
         self.0.keys().copied().collect()
     }
 
-    /// What lies fallen below a text that has no id.
+    /// Returns the retracted dependencies of a text that has no ID.
     pub(crate) fn below_text(&self, state: &State, cites: &[Cite]) -> Option<Marked> {
         let supports = carrying(cites);
         let mut falls: Vec<Fall> = Vec::new();
@@ -70,7 +70,7 @@ impl Falls {
         (!falls.is_empty()).then_some(Marked { falls, supports: count(supports.len()), lost: count(lost) })
     }
 
-    /// Everything that stands above one fallen claim.
+    /// Lists the claims affected by the retraction of `claim`.
     pub(crate) fn above(&self, claim: AnyId) -> Vec<AnyId> {
         self.0.iter().filter(|(_, marked)| marked.falls.iter().any(|fall| fall.claim == claim)).map(|(id, _)| *id).collect()
     }
@@ -84,17 +84,16 @@ fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {
     state.affirmed.get(&id).into_iter().flatten().any(|affirmation| affirmation.despite.contains(&retraction.id))
 }
 
-/// Whether something that still stands leans on another with its weight.
+/// Whether `citing` is unretracted and cites `cited` as support.
 fn stands_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
     !state.fallen.contains_key(&citing) && cites(state, citing).iter().any(|cite| cite.id == cited && cite.how == Weight::RestsOn)
 }
 
-/// What carries a thing.
 fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
     carrying(&cites(state, id))
 }
 
-/// What a thing cites. A paragraph stands on what its heads cite; an older version is history.
+/// Returns an item's citations. For a paragraph, only head versions count.
 pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
     let cites = match id {
         AnyId::FindingId(id) => state.findings.get(&id).map(|finding| finding.cites.as_slice()),
@@ -108,7 +107,7 @@ pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
         }
         AnyId::ActionId(id) => {
             let Some(action) = state.actions.get(&id) else { return Cow::Borrowed(&[]) };
-            // What it did is read from the two windows.
+            // The measured effect depends on the runs for both windows.
             let windows = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
             let read = windows.map(|id| Cite { id: id.into(), line: None, how: Weight::RestsOn });
             return action.cites.iter().copied().chain(read).collect();

@@ -1,13 +1,13 @@
-//! The house ledger: what belongs to no incident. The same records, the same chain.
+//! The system ledger, for events outside any incident. It uses the same record format and hash
+//! chain.
 
 use crate::id::ActorId;
 use crate::record::Kinded;
 use serde::{Deserialize, Serialize};
 
-/// One event of the house. The name in `rename` is its kind in storage.
+/// The serde name of each variant is its kind in storage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HouseEvent {
-    /// The server came up.
     #[serde(rename = "server.started")]
     ServerStarted {
         /// The version of Inquest.
@@ -17,22 +17,15 @@ pub enum HouseEvent {
         /// The names of the configured sources.
         sources: Vec<String>,
     },
-    /// Somebody got an account.
+    /// An account was created.
     #[serde(rename = "person.added")]
     PersonAdded {
-        /// Who; the name stands outside the chain.
+        /// The display name is stored outside the hash chain.
         actor: ActorId,
     },
-    /// Somebody switched a source on or off.
+    /// A source was enabled or disabled.
     #[serde(rename = "source.switched")]
-    SourceSwitched {
-        /// Which.
-        source: String,
-        /// On or off.
-        on: bool,
-        /// Why.
-        why: String,
-    },
+    SourceSwitched { source: String, on: bool, why: String },
 }
 
 impl Kinded for HouseEvent {

@@ -1,9 +1,9 @@
-//! Ids. Short ones are permanent within their incident and usable in text and addresses: `E-17`, `F-12`.
+//! Identifier types. Short IDs such as `E-17` are permanent within an incident and appear in text
+//! and URLs.
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
-/// A text that should have been an id and is not.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{0}\" is no id of this kind")]
 pub struct NotAnId(pub String);
@@ -17,12 +17,12 @@ macro_rules! short_ids {
             pub struct $name(pub u32);
 
             impl $name {
-                /// The id that the next thing of this kind gets: one more than the last.
+                /// Returns the ID after the highest in `known`.
                 pub fn next<V>(known: &BTreeMap<Self, V>) -> Self {
                     Self(known.last_key_value().map_or(1, |(last, _)| last.0.saturating_add(1)))
                 }
 
-                /// The known id whose number is closest.
+                /// Returns the ID in `known` with the closest number.
                 pub fn nearest<V>(self, known: &BTreeMap<Self, V>) -> Option<Self> {
                     known.keys().copied().min_by_key(|key| key.0.abs_diff(self.0))
                 }
@@ -66,7 +66,7 @@ macro_rules! short_ids {
             }
         )*
 
-        /// Any short id: what a text can cite.
+        /// A short ID of any kind.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
         #[serde(into = "String", try_from = "String")]
         pub enum AnyId {
@@ -74,7 +74,7 @@ macro_rules! short_ids {
         }
 
         impl AnyId {
-            /// The letter that stands before the number.
+            /// The prefix, such as `E` in `E-17`.
             pub fn letter(self) -> &'static str {
                 match self { $(Self::$name(_) => $letter,)* }
             }
@@ -110,27 +110,22 @@ macro_rules! short_ids {
 }
 
 short_ids! {
-    /// A piece of evidence: one query run, file, paste, link, statement or picture.
+    /// A query run, file, pasted text, link, statement or image.
     EvidenceId = "E";
-    /// A finding: one claim of a stream that cites evidence.
+    /// A claim supported by evidence.
     FindingId = "F";
     /// A hypothesis, or a hunch that may become one.
     HypothesisId = "H";
     /// A question to one stream.
     QuestionId = "Q";
-    /// A retraction of a finding.
     RetractionId = "R";
     /// A paragraph of the running note.
     ParagraphId = "N";
-    /// A moment of the world timeline.
+    /// A timeline entry.
     MomentId = "M";
-    /// A prediction, sealed before the looking.
     PredictionId = "P";
-    /// A contradiction: readings that can't all hold.
     ContradictionId = "X";
-    /// An action: something that somebody did to the system, or may do.
     ActionId = "A";
-    /// A follow-up: what is to be done after the incident.
     FollowUpId = "U";
 }
 
@@ -156,21 +151,21 @@ macro_rules! text_ids {
 }
 
 text_ids! {
-    /// Who acts: opaque, so that no name stands in the chain.
+    /// Opaque, so that the hash chain contains no names.
     ActorId;
-    /// One ledger (an incident, or the house): a uuid of version 7 as text.
+    /// The UUIDv7 of an incident ledger or the system ledger.
     LedgerId;
-    /// Made by the client for each command; a repeat returns the first outcome.
+    /// A client-generated idempotency key. Repeating a command returns its first result.
     CommandId;
-    /// A stored body of evidence.
+    /// Identifies content in the blob store.
     BodyId;
-    /// An incident's address: `lock-convoy`.
+    /// An incident's URL segment, such as `lock-convoy`.
     Slug;
-    /// A stream's address within its incident: `broker-logs`.
+    /// A stream's URL segment within its incident, such as `broker-logs`.
     StreamKey;
 }
 
-/// Makes an address of a name: ASCII letters and digits in lower case, words joined by `-`, at most 60 characters.
+/// Converts a name to at most 60 lowercase ASCII letters, digits and hyphens.
 pub fn slug_of(name: &str) -> String {
     let mut slug = String::new();
     for letter in name.chars() {

@@ -1,8 +1,8 @@
-//! The investigation.
+//! The domain model of an investigation: events, authorization ([`may`](may::may)), validation
+//! ([`decide`](decide::decide)), the fold ([`apply`](apply::apply)) and views.
 //!
-//! Pure code: events, the fold ([`apply`](apply::apply), total), the decision ([`decide`](decide::decide)) and the views.
-//! No I/O, no clock, no randomness; builds for wasm32. The server and the browser run this very code.
-//! What is hard here: nothing may ever be edited or lost, so every correction is an event, and the fold takes any events in any order.
+//! The crate uses no I/O, clock or randomness, and runs on both the server and wasm32. The ledger
+//! is append-only: every correction is a new event, and the fold accepts any events in any order.
 
 pub mod actor;
 pub mod apply;

@@ -1,7 +1,7 @@
-//! Who may do what: one table.
+//! Authorization.
 //!
-//! Two questions stand behind every answer. What is somebody here: see `Standing`. What does the act ask for: see `Rule`.
-//! Whether the act fits the state of the incident (closed, answered, already retracted) is not asked here but in [`decide`](crate::decide).
+//! Each check compares the actor's `AccessLevel` with the `Rule` for the operation. Whether the
+//! operation is valid in the current state is checked later, in [`decide`](crate::decide).
 
 use crate::actor::{Actor, Nature, Via};
 use crate::command::{ActionCommand, Command, DocumentCommand, MendCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
@@ -14,30 +14,24 @@ mod words;
 
 pub(crate) use words::attempt;
 
-/// What somebody wants to do.
+/// An operation that requires authorization.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Act<'a> {
-    /// Reads the list of incidents.
     ListIncidents,
-    /// Reads this incident.
     ReadIncident,
-    /// Opens an incident.
     OpenIncident,
-    /// Writes to this incident.
     Write(&'a Command),
-    /// Gets help for a query from a stream's source: metadata, completion.
+    /// Fetches metadata and query completions from a stream's source.
     GetHelp(&'a StreamKey),
     /// Creates, lists or revokes join links to this incident.
     MakeLink,
-    /// Makes an upload token for a stream.
     MakeUploadToken(&'a StreamKey),
-    /// Takes something out of the record: a secret, personal data.
     Redact,
-    /// Sees and switches what belongs to the house: people, sources.
+    /// Administers users and sources.
     RunHouse,
 }
 
-/// Proof that somebody may do something. Made by [`may`] only.
+/// Proof of authorization. Only [`may`] can create one.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Permit<'a> {
     actor: &'a Actor,
@@ -46,88 +40,78 @@ pub struct Permit<'a> {
 }
 
 impl<'a> Permit<'a> {
-    /// Who may.
     pub fn actor(&self) -> &'a Actor {
         self.actor
     }
 
-    /// Do what.
     pub fn act(&self) -> Act<'a> {
         self.act
     }
 
-    /// What they are in the incident, or become with their first write.
+    /// The actor's role in the incident, or the role they get with their first write.
     pub fn role(&self) -> Role {
         self.role
     }
 }
 
-/// What somebody is, as far as this incident is concerned.
+/// An actor's effective access to one incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Standing {
-    /// Inquest itself.
     System,
     /// An upload token.
     Upload,
-    /// Reads.
     Reader,
-    /// Records what is done to the system; asks no source.
     Responder {
-        /// Has an account, rather than a link to this incident.
+        /// Signed in with an account rather than a join link.
         account: bool,
     },
-    /// Owns streams, asks sources.
     Investigator {
-        /// Has an account, rather than a link to this incident.
+        /// Signed in with an account rather than a join link.
         account: bool,
     },
-    /// Weighs the answers.
     Coordinator,
-    /// A person who manages people and sources, and does not coordinate here.
+    /// An administrator who is not this incident's coordinator.
     Admin,
 }
 
-/// What an act asks for.
+/// Who may perform an operation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Rule<'a> {
-    /// Anybody who got through the door.
+    /// Any authenticated caller except an upload token.
     Anybody,
-    /// Anybody with an account.
     Account,
-    /// A person with an account.
     PersonWithAccount,
-    /// Whoever manages people and sources.
     Admin,
-    /// Whoever coordinates, or an admin.
+    /// The coordinator or an administrator.
     Coordinate,
-    /// Everybody but readers.
+    /// Any member except readers.
     Contribute,
-    /// As [`Rule::Contribute`], and a person: what stands in spite of a fall, and what the cause is, no program says.
+    /// Like [`Rule::Contribute`], but excludes agents because it needs human judgement.
     Judge,
-    /// As [`Rule::Contribute`]; an upload token too, for a file to its own stream.
+    /// Like [`Rule::Contribute`]. An upload token may also add files to its stream.
     AddEvidence(&'a StreamKey, &'a Material),
-    /// As [`Rule::Contribute`]; an upload token too, for what its own stream knows.
+    /// Like [`Rule::Contribute`]. An upload token may also add entries to its stream.
     AddMoments(&'a [NewMoment]),
-    /// As [`Rule::Contribute`]; an upload token too, for what its own stream said goes on: an alert fires, and later it is resolved.
+    /// Like [`Rule::Contribute`]. An upload token may also correct its stream's ongoing entries,
+    /// for example to resolve an alert.
     CorrectMoment(MomentId),
-    /// The owner of the stream, who does not also weigh the answers.
+    /// The stream's owner, if their role may run queries.
     Ask(&'a StreamKey),
-    /// As [`Rule::Ask`] for the stream of a run; and whoever asked for it.
+    /// Like [`Rule::Ask`] for the run's stream, or the actor who started the run.
     Cancel(EvidenceId),
-    /// As [`Rule::Ask`] for the stream of a run: it asks its source again and again.
+    /// Like [`Rule::Ask`] for the run's stream.
     Watch(EvidenceId),
-    /// Whoever pinned the watch, whoever coordinates.
+    /// The actor who started the watch, or the coordinator.
     EndWatch,
-    /// The owner of the stream a question went to; anybody who contributes while nobody owns it.
+    /// The owner of the question's stream, or any contributor if it has no owner.
     TakeQuestion(QuestionId),
-    /// The owner of the stream, whoever asked, whoever coordinates.
+    /// The stream's owner, the question's author or the coordinator.
     CloseQuestion(QuestionId),
-    /// An account may open a stream for itself or for nobody; for others, as [`Rule::Coordinate`].
-    /// A guest is limited to the sources that the incident already uses.
-    OpenStream(&'a NewStream),
-    /// An owned stream: its owner, or as [`Rule::Coordinate`]. A free one: everybody who contributes, for themselves.
+    /// An account may open an unowned stream or its own. Other owners need [`Rule::Coordinate`].
+    OpenStream(Option<&'a ActorId>),
+    /// The current owner or [`Rule::Coordinate`]. Any contributor may claim an unowned stream.
     OwnStream(&'a StreamKey, Option<&'a ActorId>),
-    /// With the role that account or link gives.
+    /// Anyone whose account or link allows the role.
     Join(Role),
 }
 
@@ -204,7 +188,7 @@ fn rule(act: Act<'_>) -> Rule<'_> {
     }
 }
 
-/// A program never coordinates and never manages: people hold the levers.
+/// Agents never get coordinator or administrator access.
 fn standing(state: &State, actor: &Actor) -> Standing {
     let person = actor.nature == Nature::Person;
     let recorded = state.members.get(&actor.id).map(|member| member.role);
@@ -228,7 +212,7 @@ fn standing(state: &State, actor: &Actor) -> Standing {
     }
 }
 
-/// Says whether somebody may do something, or why not and what to do instead.
+/// Authorizes `act`, or returns a refusal with the reason and a next step.
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
     let standing = standing(state, actor);
     let coordinates = matches!(standing, Standing::Coordinator | Standing::Admin);
@@ -310,7 +294,8 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
     Ok(Permit { actor, act, role })
 }
 
-/// Whoever weighs the answers does not pick the readings, unless it is on record that one person does all.
+/// To limit confirmation bias, the coordinator evaluates evidence but does not select it, except in
+/// solo mode.
 fn may_ask(standing: Standing, solo: bool) -> bool {
     match standing {
         Standing::Investigator { .. } | Standing::Admin => true,
@@ -331,7 +316,6 @@ fn no_question(question: QuestionId) -> Refusal {
     missing(&question.to_string(), "this incident has no such question", "Check the id.")
 }
 
-/// The words for somebody who may not.
 fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
     let what = attempt(act);
     let (why, todo) = match (rule(act), standing) {

@@ -1,7 +1,8 @@
-//! How people rated evidence against hypotheses: a second input beside the state, because a reader sees only part of it.
+//! Ratings of evidence against hypotheses. They are kept outside the state because visibility
+//! differs per reader.
 //!
-//! Whoever has not rated a cell does not see how others rated it, so that nobody rates by looking at the others. The log is the same for
-//! all; what is withheld travels as an event without its rating.
+//! To keep ratings independent, a member sees other ratings of a matrix cell only after rating it.
+//! All clients receive the same log, with the rating values removed.
 
 use crate::apply::{Content, Entry};
 use crate::event::{Event, Rating};
@@ -15,19 +16,18 @@ use std::collections::BTreeMap;
 pub struct Ratings(pub BTreeMap<HypothesisId, BTreeMap<EvidenceId, BTreeMap<ActorId, Rating>>>);
 
 impl Ratings {
-    /// Takes in one entry; any that holds no rating changes nothing.
+    /// Records the entry's rating, if it has one.
     pub fn add(&mut self, entry: &Entry) {
         if let Content::Event(Event::EvidenceRated { hypothesis, evidence, rating: Some(rating) }) = &entry.event {
             self.0.entry(*hypothesis).or_default().entry(*evidence).or_default().insert(entry.actor.clone(), *rating);
         }
     }
 
-    /// The ratings of one cell.
     pub fn cell(&self, hypothesis: HypothesisId, evidence: EvidenceId) -> Option<&BTreeMap<ActorId, Rating>> {
         self.0.get(&hypothesis)?.get(&evidence)
     }
 
-    /// What somebody may see: the cells they have rated themselves.
+    /// Keeps only the cells that `who` has rated.
     #[must_use]
     pub fn visible_to(&self, who: &ActorId) -> Self {
         let mut visible = Self::default();
@@ -39,7 +39,8 @@ impl Ratings {
         visible
     }
 
-    /// Those that had been given by a state. A rating that was changed after it is as it is now: the log that readers have leaves them out.
+    /// Keeps only the ratings that existed in `state`. Values are current rather than historical,
+    /// because the client's log omits them.
     #[must_use]
     pub fn given_by(&self, state: &State) -> Self {
         let mut given = Self::default();
@@ -56,7 +57,7 @@ impl Ratings {
     }
 }
 
-/// An entry as it travels to readers: without its rating. Each page asks for the ratings its reader may see apart.
+/// Removes the rating before an entry is sent to clients, which fetch visible ratings separately.
 #[must_use]
 pub fn without_rating(mut entry: Entry) -> Entry {
     if let Content::Event(Event::EvidenceRated { rating, .. }) = &mut entry.event {

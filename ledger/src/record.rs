@@ -1,7 +1,8 @@
-//! The stored form of an event, and the chain that holds the events together.
+//! The stored form of events and the hash chain that links them.
 //!
-//! The hash of a record covers the digest of its body, not the bytes, so a body can be taken out and the chain still verifies.
-//! Stored bytes are never encoded again. A chain without an anchor outside shows partial change, not a full rewrite or a cut tail.
+//! A record's hash covers the digest of its body, so the chain still verifies after a redaction.
+//! Stored bytes are never re-encoded. Without an external anchor, the chain detects partial changes
+//! but not a full rewrite or truncation.
 
 use crate::apply::{Content, Entry};
 use crate::id::{ActorId, CommandId, LedgerId};
@@ -18,16 +19,15 @@ mod text;
 pub use chain::{Broken, Chain, Head, verify};
 pub use redact::{REDACTED, Unfit, body_sha256, redact};
 
-/// The most bytes the body of one event may have.
 pub const MAX_BODY_BYTES: usize = 64 * 1024;
 
-/// What stands before the first record.
+/// The `prev_hash` of the first record.
 pub const GENESIS: [u8; 32] = [0; 32];
 
-/// Begins what is hashed, so that no hash made here can be one made elsewhere for something else.
+/// Domain separation prefix for record hashes.
 const DOMAIN: &[u8] = b"inquest ledger record 1";
 
-/// The events of one kind of ledger: serialised as `{kind: body}`.
+/// The event type of a ledger, serialized as `{kind: body}`.
 pub trait Kinded: Serialize + DeserializeOwned {
     /// Every kind this build reads, with the version it writes.
     const KINDS: &'static [(&'static str, u16)];
@@ -36,77 +36,67 @@ pub trait Kinded: Serialize + DeserializeOwned {
     fn kind(&self) -> &'static str;
 }
 
-/// An event as it is stored.
+/// A stored event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
-    /// The ledger it belongs to.
     pub ledger: LedgerId,
-    /// Its place, from 1.
+    /// Position in the ledger, starting at 1.
     pub seq: u64,
-    /// When it was recorded: never before the record before it.
+    /// Recording time. Never earlier than that of the previous record.
     pub at: Micros,
-    /// What the server's clock said then.
+    /// The server's wall clock at recording time.
     pub wall: Micros,
-    /// Who did it.
     pub actor: ActorId,
-    /// The command it came from.
     pub command: CommandId,
-    /// The kind of event.
     pub kind: String,
-    /// The version of that kind.
+    /// Schema version of `kind`.
     pub version: u16,
-    /// Random bytes that keep a short body from being guessed by its digest. Gone with the body, and where something was taken out of it.
+    /// Prevents guessing a short body from its digest. Removed on redaction.
     #[serde(with = "text::hex_option")]
     pub nonce: Option<[u8; 32]>,
-    /// sha256 of nonce and body.
+    /// SHA-256 of the nonce and the original body.
     #[serde(with = "text::hex")]
     pub body_digest: [u8; 32],
-    /// The JSON of the event, without its kind; none: it was taken out as a whole. Without a nonce beside it: it reads otherwise than it
-    /// was written, and a later event holds the digest of how it reads.
+    /// The event's JSON without its kind, or `None` if erased. A body without a nonce was redacted,
+    /// and a later event holds its new digest.
     #[serde(with = "text::utf8_option")]
     pub body: Option<Vec<u8>>,
-    /// The hash of the record before it.
     #[serde(with = "text::hex")]
     pub prev_hash: [u8; 32],
-    /// Its own hash.
     #[serde(with = "text::hex")]
     pub hash: [u8; 32],
 }
 
-/// Where a new record goes: all of it but the event.
+/// The metadata of a new record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Envelope {
     /// The hash of the last record, or [`GENESIS`].
     pub prev_hash: [u8; 32],
-    /// The ledger.
     pub ledger: LedgerId,
-    /// One more than the last.
+    /// The previous sequence number plus one.
     pub seq: u64,
-    /// The later of the clock and the last record's time.
+    /// The later of `wall` and the previous record's time.
     pub at: Micros,
-    /// The clock.
+    /// The server's wall clock at recording time.
     pub wall: Micros,
-    /// Who acts.
     pub actor: ActorId,
-    /// The command.
     pub command: CommandId,
 }
 
-/// An event that does not fit a record.
+/// An event body exceeds [`MAX_BODY_BYTES`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("an event of kind {kind} has {size_bytes} bytes; at most {MAX_BODY_BYTES} fit: shorten the text, or attach it as a file")]
 pub struct TooLarge {
-    /// The kind of event.
     pub kind: &'static str,
-    /// Bytes of its body.
     pub size_bytes: usize,
 }
 
-/// Makes the record of an event. `nonce` must be random and used once.
+/// Serializes and hashes an event. `nonce` must be random and never reused.
 pub fn seal<E: Kinded>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> Result<Record, TooLarge> {
     let kind = event.kind();
     let version = E::KINDS.iter().find(|known| known.0 == kind).map_or(1, |known| known.1);
-    // Our events hold no maps with keys that are not text, which is all that makes this conversion fail; a null would be found by `decode`.
+    // Serialization fails only for non-string map keys, which no event has. `decode` would report
+    // the resulting null.
     let mut whole = serde_json::to_value(event).unwrap_or_default();
     let body = whole.get_mut(kind).map(Value::take).unwrap_or_default().to_string().into_bytes();
     if body.len() > MAX_BODY_BYTES {
@@ -131,9 +121,9 @@ pub fn seal<E: Kinded>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> Result
     Ok(record)
 }
 
-/// Reads a record. What cannot be read is an entry too, and says why.
+/// Decodes a record. Failures become [`Content::Unreadable`].
 ///
-/// A shape of an earlier version is made into today's here, between the parse and the typed event, and nowhere else.
+/// Upcasts from older versions belong here, between JSON parsing and typed deserialization.
 pub fn decode<E: Kinded>(record: &Record) -> Entry<E> {
     let event = match &record.body {
         None => Content::Redacted,
@@ -157,7 +147,8 @@ fn digest_of(nonce: &[u8; 32], body: &[u8]) -> [u8; 32] {
     Sha256::new().chain_update(nonce).chain_update(body).finalize().into()
 }
 
-/// sha256 over the domain and every fixed field, each behind its length as eight bytes, most significant first.
+/// SHA-256 of the domain prefix and all immutable fields, each preceded by its length as a
+/// big-endian `u64`.
 fn hash_of(record: &Record) -> [u8; 32] {
     let fields: [&[u8]; 10] = [
         &record.prev_hash,

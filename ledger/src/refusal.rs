@@ -1,4 +1,4 @@
-//! A command that was not accepted, and what to do about it.
+//! The error type for rejected commands.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,34 +6,31 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{what}: {why}")]
 pub struct Refusal {
-    /// What kind of refusal.
     pub kind: RefusalKind,
-    /// What was attempted, on what.
+    /// The attempted operation.
     pub what: String,
-    /// Why not.
     pub why: String,
-    /// What to do next.
+    /// A hint on what to do next.
     pub todo: String,
 }
 
-/// The kinds a door tells apart.
+/// Refusal categories; each maps to an HTTP status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RefusalKind {
-    /// The actor may not (403).
+    /// The actor lacks permission (403).
     Forbidden,
-    /// What it names is not there (404).
+    /// A referenced item does not exist (404).
     Missing,
-    /// What was typed is not usable (422).
+    /// The input is invalid (422).
     Invalid,
-    /// It no longer fits the state: closed, answered, already retracted (409).
+    /// The command conflicts with the current state (409).
     Conflict,
-    /// This server must not write to this incident (409).
+    /// This server must not write to the incident (409).
     ReadOnly,
 }
 
 impl Refusal {
-    /// A refusal of a kind: what was attempted on what, why not, what to do next.
     pub fn new(kind: RefusalKind, what: impl Into<String>, why: impl Into<String>, todo: impl Into<String>) -> Self {
         Self { kind, what: what.into(), why: why.into(), todo: todo.into() }
     }

@@ -1,6 +1,7 @@
-//! What follows from what was seen: tables, not taste.
+//! Rules that derive conclusions from recorded observations.
 //!
-//! Nobody types the state of a hypothesis. It is computed from what was looked for and seen, so that it moves at once when evidence falls.
+//! For example, the state of a hypothesis is computed from its tests rather than entered, so it
+//! changes as soon as evidence is retracted.
 
 use crate::event::Observed;
 use crate::id::{AnyId, EvidenceId, HypothesisId};
@@ -23,59 +24,56 @@ pub use feed::{Feed, feeds};
 pub use milestone::{Turn, missing_turns, state_since, turns};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
 
-/// The version of these rules. A state that was computed by others says so.
+/// Identifies the rules that a derived state was computed with.
 pub const RULES_VERSION: u16 = 1;
 
-/// How a hypothesis stands. There is no "confirmed".
+/// There is deliberately no "confirmed" state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum HypothesisState {
-    /// A hunch: it has no state.
+    /// Has no refuter yet.
     Hunch,
-    /// Nobody has looked for what would refute it.
     Untested,
-    /// Looked for so many times, never seen.
+    /// Survived this many refutation attempts.
     Surviving(u32),
-    /// Looked for, and it could not be told.
+    /// Tested without a conclusive result.
     Inconclusive,
-    /// A prediction of it was missed, or a contradiction with it is not explained.
+    /// Has a missed prediction or an unexplained contradiction.
     Contradicted,
-    /// No cause; kept as a trigger.
+    /// A trigger rather than the cause.
     Demoted,
-    /// What would refute it was seen.
     Refuted,
-    /// It was retracted.
     Retracted,
 }
 
-/// What one look comes to.
+/// The outcome of testing a refuter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Look {
-    /// It was seen.
+    /// The refuting observation was made.
     Seen,
-    /// It was not seen, and the evidence could have shown it: a failed attempt to refute.
+    /// Not observed, by evidence able to detect it. Counts as a survived attempt.
     NotSeen,
-    /// It was not seen, but nothing shows that the evidence could have shown it: no attempt.
+    /// Not observed, but the evidence may be unable to detect it. Does not count as an attempt.
     Unproven,
-    /// It could not be told: no attempt.
+    /// Inconclusive. Does not count as an attempt.
     Undecided,
-    /// What it rested on fell: it counts for nothing.
+    /// Ignored because its evidence was retracted.
     Fallen,
 }
 
-/// How a hypothesis stands: the first row that fits.
+/// Computes the state of a hypothesis. The first matching row applies.
 ///
-/// | the hypothesis | state |
+/// | Condition | State |
 /// |---|---|
-/// | was retracted | retracted |
-/// | was never given a refuter | hunch |
-/// | was demoted by a person | demoted |
-/// | one look saw what would refute it | refuted |
-/// | a prediction that follows from it was missed, or a contradiction with it is not explained | contradicted |
-/// | n looks did not see it and could have | surviving (n) |
-/// | somebody looked | inconclusive |
-/// | nobody looked | untested |
+/// | retracted | `Retracted` |
+/// | no refuter | `Hunch` |
+/// | demoted by a person | `Demoted` |
+/// | a test made the refuting observation | `Refuted` |
+/// | missed prediction or unexplained contradiction | `Contradicted` |
+/// | n tests could have refuted it and did not | `Surviving(n)` |
+/// | any other test | `Inconclusive` |
+/// | no test | `Untested` |
 pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
     let looks: Vec<Look> = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).map(|look| look_of(state, look)).collect();
     let survived = looks.iter().filter(|look| **look == Look::NotSeen).count();
@@ -103,7 +101,6 @@ fn is_contradicted(state: &State, id: HypothesisId) -> bool {
     state.contradictions.values().any(|contradiction| unexplained(contradiction)) || prediction::has_missed(state, id)
 }
 
-/// What one look comes to.
 pub fn look_of(state: &State, look: &LookedFor) -> Look {
     if !look.stands(state) {
         return Look::Fallen;
@@ -116,11 +113,11 @@ pub fn look_of(state: &State, look: &LookedFor) -> Look {
     }
 }
 
-/// Whether evidence could have shown what it does not show.
+/// Whether the evidence would have shown an event had it occurred.
 ///
-/// A query that shows other values of the same thing is its own control. One that shows nothing or only zeros is a claim about the
-/// query until a control has found a known event; what was missing or cut off may be the very thing. What is no query was looked at by a
-/// person.
+/// A complete result with values is its own control. A zero or no-data result needs a control that
+/// found a known event. A partial result never qualifies. Other evidence qualifies because a person
+/// inspected it.
 pub fn could_show(state: &State, id: EvidenceId) -> bool {
     let Some(found) = state.evidence.get(&id) else { return false };
     match &found.what {
@@ -136,7 +133,8 @@ pub fn could_show(state: &State, id: EvidenceId) -> bool {
     }
 }
 
-/// Whether one person had asked, read and weighed a finding, and no other has stood by it since. Only where one person does all.
+/// Whether one person in solo mode asked the question, gathered the evidence and recorded the
+/// finding, and no one else has reaffirmed it.
 pub fn one_pair_of_eyes(state: &State, finding: &Finding) -> bool {
     let Some(incident) = &state.incident else { return false };
     let by = &finding.recorded.by;
@@ -150,7 +148,7 @@ pub fn one_pair_of_eyes(state: &State, finding: &Finding) -> bool {
     alone && asked && read && !stood_by
 }
 
-/// Whether an attempt to refute a hypothesis is on record: somebody looked and could tell.
+/// Whether any refuter was tested conclusively.
 pub fn was_attacked(state: &State, hypothesis: &Hypothesis) -> bool {
     let mut looks = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
     looks.any(|look| matches!(look_of(state, look), Look::Seen | Look::NotSeen))

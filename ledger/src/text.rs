@@ -1,17 +1,16 @@
-//! The small grammar of every text people write: bold, code, links, lists and ids.
+//! The markup for user-written text: bold, code, links, lists and IDs.
 //!
-//! The server and the browser parse with this very code, so both show the same. Nothing is an error: what is no markup is text.
-//! Not here on purpose: headings, pictures, raw HTML, nested lists.
+//! The server and the browser share this parser. It never fails: invalid markup is plain text.
+//! Headings, images, raw HTML and nested lists are deliberately unsupported.
 
 use crate::id::AnyId;
 use serde::{Deserialize, Serialize};
 
-/// A text as it was written. It travels as its source and is parsed where it is shown.
+/// Markup source. It is sent unparsed and parsed when rendered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Prose(pub String);
 
-/// A block of a text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", content = "of", rename_all = "snake_case")]
 pub enum Block {
@@ -21,7 +20,6 @@ pub enum Block {
     List(Vec<Vec<Inline>>),
 }
 
-/// A piece of a line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", content = "of", rename_all = "snake_case")]
 pub enum Inline {
@@ -32,31 +30,24 @@ pub enum Inline {
     /// `` `code` ``: nothing inside is parsed.
     Code(String),
     /// `[text](https://...)`; only http and https.
-    Link {
-        /// What is shown.
-        text: String,
-        /// Where it leads.
-        url: String,
-    },
+    Link { text: String, url: String },
     /// `E-17`, or one line of it: `E-28:4`.
     Id {
-        /// What is cited.
         id: AnyId,
-        /// Which line of it, from 1.
+        /// Starts at 1.
         line: Option<u32>,
     },
 }
 
-/// The longest address that is still taken for a link.
+/// Longer URLs are left as plain text.
 const MAX_URL_BYTES: usize = 2_048;
 
 impl Prose {
-    /// The text in blocks.
     pub fn blocks(&self) -> Vec<Block> {
         parse(&self.0)
     }
 
-    /// A text of one line; line breaks and list signs are text.
+    /// Parses inline markup only. Line breaks and list markers stay text.
     pub fn inline(&self) -> Vec<Inline> {
         parse_inline(&self.0)
     }
@@ -68,7 +59,7 @@ impl From<&str> for Prose {
     }
 }
 
-/// Reads a text of paragraphs and lists.
+/// Parses paragraphs and lists.
 pub fn parse(source: &str) -> Vec<Block> {
     let mut blocks = Vec::new();
     let mut paragraph: Vec<&str> = Vec::new();
@@ -82,7 +73,8 @@ pub fn parse(source: &str) -> Vec<Block> {
             (Some(item), Some(Block::List(items))) => items.push(parse_inline(item)),
             (Some(item), _) => blocks.push(Block::List(vec![parse_inline(item)])),
             (None, _) if line.trim().is_empty() => {
-                // An empty paragraph keeps two lists with a blank line between them apart; it is dropped below.
+                // An empty paragraph keeps two lists with a blank line between them apart; it is
+                // dropped below.
                 blocks.push(Block::Paragraph(Vec::new()));
             }
             (None, _) => paragraph.push(line),
@@ -95,12 +87,12 @@ pub fn parse(source: &str) -> Vec<Block> {
     blocks
 }
 
-/// Reads the pieces of one line or paragraph.
+/// Parses the content of one line or paragraph.
 pub fn parse_inline(source: &str) -> Vec<Inline> {
     pieces(source, true)
 }
 
-/// What a text cites, in order and without duplicates; ids inside code are not cited.
+/// Lists the citations in order, without duplicates. IDs inside code spans are ignored.
 pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
     let mut found = Vec::new();
     for block in parse(source) {
@@ -112,7 +104,8 @@ pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
     found
 }
 
-/// A text that was written elsewhere: a word that looks like an id and is none here stays a word, as code. Its own code marks go.
+/// Prepares imported text: removes its backticks, then wraps unknown IDs in backticks so they are
+/// not parsed as citations.
 pub fn taken_over(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
     let word = |word: &str| {
         let is_no_id = citations(word).into_iter().any(|(id, _)| !is_known(id));
@@ -121,7 +114,8 @@ pub fn taken_over(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
     source.replace('`', "").split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// The characters of `text` without terminal colour codes and without the characters that XML forbids.
+/// The characters of `text` without terminal colour codes and without the characters that XML
+/// forbids.
 pub fn printable(text: &str) -> impl Iterator<Item = char> {
     fn skip_colour_code(after_escape: &str) -> Option<&str> {
         after_escape.strip_prefix('[')?.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';').strip_prefix('m')
@@ -131,7 +125,7 @@ pub fn printable(text: &str) -> impl Iterator<Item = char> {
     uncoloured.flat_map(str::chars).filter(|letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..))
 }
 
-/// A text as the content or an attribute of an element of HTML or SVG.
+/// Escapes text for HTML or SVG content and double-quoted attributes.
 pub fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in printable(text) {
@@ -146,9 +140,9 @@ pub fn escaped(text: &str) -> String {
     out
 }
 
-/// The text without its markup on one line, cut after `limit` characters with an ellipsis.
+/// Strips markup and line breaks, and truncates to `limit` characters plus an ellipsis.
 pub fn one_line(source: &str, limit: usize) -> String {
-    // Most texts have no markup, and a timeline reads thousands of them for each change.
+    // Fast path: most texts have no markup, and the timeline processes thousands per update.
     if !source.contains(['*', '`', '[', '\n']) && !source.starts_with("- ") {
         return cut(source, limit);
     }
@@ -166,7 +160,7 @@ pub fn one_line(source: &str, limit: usize) -> String {
     cut(&plain, limit)
 }
 
-/// The words with one space between them, cut between two of them where there are more than `limit` characters: half a number is another.
+/// Collapses whitespace and truncates at a word boundary, since a partial number would mislead.
 fn cut(text: &str, limit: usize) -> String {
     let mut words = String::with_capacity(text.len());
     for word in text.split_whitespace() {
@@ -178,7 +172,7 @@ fn cut(text: &str, limit: usize) -> String {
     if let Some((end, _)) = words.char_indices().nth(limit) {
         let is_whole = words.get(end..).is_some_and(|rest| rest.starts_with(' '));
         words.truncate(end);
-        // A single word as long as half the line, an address say, is cut within.
+        // A word longer than half the limit, such as a URL, is split.
         let last = words.rfind(' ').filter(|last| !is_whole && *last > end / 2);
         words.truncate(last.unwrap_or(end));
         words.truncate(words.trim_end().len());
@@ -197,7 +191,6 @@ fn collect_ids(inlines: &[Inline], found: &mut Vec<(AnyId, Option<u32>)>) {
     }
 }
 
-/// Adds the text of all leaves.
 fn write_plain(inlines: &[Inline], plain: &mut String) {
     for inline in inlines {
         match inline {
@@ -247,7 +240,7 @@ fn pieces(source: &str, strong_allowed: bool) -> Vec<Inline> {
     found
 }
 
-/// Letters before or after which `E-17` is part of a longer word.
+/// Whether an adjacent `letter` makes `E-17` part of a longer word.
 fn joins_a_word(letter: char) -> bool {
     letter.is_alphanumeric() || matches!(letter, '-' | '_' | '/')
 }
@@ -264,7 +257,7 @@ fn strong(rest: &str) -> Option<(Inline, &str)> {
 
 fn link(rest: &str) -> Option<(Inline, &str)> {
     let inside = rest.strip_prefix('[')?;
-    // The text ends at the first bracket of either kind, so that a row of opening brackets is not searched again and again.
+    // Stop at either bracket to avoid quadratic time on a run of `[`.
     let (text, after) = inside.split_at(inside.find(['[', ']'])?);
     let address = after.strip_prefix("](")?;
     let end = address.bytes().take(MAX_URL_BYTES).position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
@@ -288,7 +281,8 @@ fn id(rest: &str) -> Option<(Inline, &str)> {
     (!after.chars().next().is_some_and(joins_a_word)).then_some((Inline::Id { id, line }, after))
 }
 
-/// How many digits of a number without leading zeros stand at `start`; at most nine, so that it fits an id.
+/// Counts the digits at `start`. Returns `None` unless there are one to nine, without a leading
+/// zero.
 fn digits_at(text: &str, start: usize) -> Option<usize> {
     let digits = text.get(start..)?.bytes().take_while(u8::is_ascii_digit).take(10).count();
     (1..=9).contains(&digits).then_some(digits).filter(|_| text.as_bytes().get(start) != Some(&b'0'))

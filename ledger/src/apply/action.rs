@@ -1,4 +1,4 @@
-//! The fold of actions.
+//! Applies action events.
 
 use super::links::{link, link_all, unlink};
 use super::{Touched, known, new};
@@ -6,7 +6,6 @@ use crate::event::Event;
 use crate::state::{Action, Done, Stamp, State};
 use std::sync::Arc;
 
-/// Folds an event that concerns actions; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::ActionProposed { action, text, command, cites } => {
@@ -45,7 +44,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 action.command.clone_from(command);
             }
             action.done = Some(Done { recorded: stamp.clone(), at: *at, by: by.clone(), earlier: Vec::new(), corrected: None });
-            // Whoever did it and says so needs nobody to confirm it.
+            // An action recorded by the person who performed it needs no confirmation.
             action.confirmed = by.is_empty().then(|| stamp.clone());
         }
         Event::ActionCorrected { action, at } => {
@@ -53,9 +52,9 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let Some(done) = &mut corrected.done else { return Err(format!("{action} is not on record as done")) };
             let said = done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
             done.earlier.push((said, std::mem::replace(&mut done.at, *at)));
-            // What others confirmed was the earlier time.
+            // An existing confirmation applied to the previous time.
             corrected.confirmed = (done.by.is_empty() && done.recorded.by == stamp.by).then(|| stamp.clone());
-            // Both windows moved, so what was compared says nothing any more.
+            // Both windows moved, which invalidates the measurement.
             let (measured, cites) = (corrected.measured.take(), corrected.cites.clone());
             for id in measured.into_iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]) {
                 unlink(state, id.into(), (*action).into());

@@ -1,4 +1,4 @@
-//! The fold of contradictions.
+//! Applies contradiction events.
 
 use super::links::{link, link_all, unlink_all};
 use super::{Touched, known, new};
@@ -6,7 +6,6 @@ use crate::event::Event;
 use crate::state::{Contradiction, Explained, Stamp, State};
 use std::sync::Arc;
 
-/// Folds an event that concerns contradictions; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::ContradictionNoted { contradiction, text, sides } => {

@@ -1,4 +1,4 @@
-//! The fold of what goes with the post-mortem, of the watch, and of redactions.
+//! Applies post-mortem, follow-up, watch and redaction events.
 
 use super::links::{link, link_all};
 use super::{Touched, known, new};
@@ -6,7 +6,6 @@ use crate::event::Event;
 use crate::state::{Comment, FollowUp, Published, READINGS, Redaction, Stamp, State, Watch, WatchReading, Written};
 use std::sync::Arc;
 
-/// Folds an event that concerns these; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::WatchPinned { evidence, every_secs } => {

@@ -1,45 +1,40 @@
-//! An event in its place.
+//! Decoded ledger entries.
 
 use crate::event::Event;
 use crate::id::ActorId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// An event in its place: what the store reads and the live wire carries. `E` is what the ledger is about: an incident, or the house.
+/// An event with its metadata, as read from the store and sent to live clients. `E` is the event
+/// type of an incident ledger or of the system ledger.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry<E = Event> {
-    /// Its place in the ledger, from 1.
+    /// Position in the ledger, starting at 1.
     pub seq: u64,
-    /// When it was recorded: never before the event before it.
+    /// Recording time. Never earlier than that of the previous entry.
     pub at: Micros,
-    /// What the server's clock said then.
+    /// The server's wall clock at recording time.
     pub wall: Micros,
-    /// Who did it.
     pub actor: ActorId,
-    /// What happened.
     pub event: Content<E>,
 }
 
-/// What is left of an event.
+/// The payload of an entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Content<E = Event> {
-    /// The event.
     Event(E),
-    /// It was taken out: who did and why stands in a later event.
+    /// The body was erased. A later event records by whom and why.
     Redacted,
-    /// This build cannot read it. The incident is read-only here.
+    /// This build cannot decode the event, which makes the incident read-only.
     Unreadable {
-        /// Its kind.
         kind: String,
-        /// The version of that kind.
         version: u16,
-        /// Why.
         why: String,
     },
 }
 
 impl<E> Content<E> {
-    /// What the problem of an event that was taken out is called, in the place of its kind.
+    /// The problem kind reported for an erased event.
     pub const REDACTED: &'static str = "redacted";
 }

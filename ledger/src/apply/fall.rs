@@ -1,4 +1,4 @@
-//! The fold of claims that fall, and of what is stood by all the same.
+//! Applies retractions and reaffirmations.
 
 use super::links::link;
 use super::{Touched, new, not_there};
@@ -6,7 +6,6 @@ use crate::event::{Affirmed, Event};
 use crate::state::{Affirmation, Retraction, Stamp, State};
 use std::sync::Arc;
 
-/// Folds a fall or an affirmation; any other event touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::ClaimRetracted { retraction, claim, killed_by, why, believed } => {

@@ -1,4 +1,4 @@
-//! The fold of what concerns hypotheses.
+//! Applies hypothesis events.
 
 use super::links::{link, link_all, unlink_all};
 use super::{Touched, known, new, not_there};
@@ -8,7 +8,6 @@ use crate::state::{Hypothesis, LookedFor, Refuter, Stamp, State};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Folds an event that concerns hypotheses; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::HunchNoted { hypothesis, text, cites } => {
@@ -57,7 +56,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         Event::HypothesisDemoted { hypothesis, why, cites } => {
             let demoted = known(&mut state.hypotheses, hypothesis)?;
             demoted.demoted = Some((stamp.clone(), why.clone()));
-            // If the reason falls, so does the right to write it off.
+            // Retracting the evidence for a demotion must flag the hypothesis.
             let further: Vec<_> = cites.iter().filter(|cite| !demoted.cites.contains(cite)).copied().collect();
             demoted.cites.extend(further);
             link_all(state, (*hypothesis).into(), cites);

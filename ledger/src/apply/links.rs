@@ -1,4 +1,4 @@
-//! Who cites what, turned round.
+//! Maintains the reverse citation index, [`State::cited_by`].
 
 use crate::event::Cite;
 use crate::id::AnyId;

@@ -1,4 +1,4 @@
-//! The fold of moments.
+//! Applies timeline events.
 
 use super::links::{link_all, unlink_all};
 use super::{Touched, known, new};
@@ -6,7 +6,6 @@ use crate::event::Event;
 use crate::state::{Moment, Stamp, State};
 use std::sync::Arc;
 
-/// Folds an event that concerns moments; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::MomentAdded { moment, occurred, text, cites, stream, kind, told } => {

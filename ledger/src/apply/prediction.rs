@@ -1,4 +1,4 @@
-//! The fold of predictions.
+//! Applies prediction events.
 
 use super::links::link;
 use super::{Touched, known, new, not_there};
@@ -6,7 +6,6 @@ use crate::event::Event;
 use crate::state::{Prediction, Scored, Stamp, State};
 use std::sync::Arc;
 
-/// Folds an event that concerns predictions; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::PredictionSealed { prediction, stream, text, hypothesis, concerns, about, run, seal } => {

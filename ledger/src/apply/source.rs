@@ -1,4 +1,4 @@
-//! The fold of evidence: queries and everything that is brought in otherwise.
+//! Applies events for query runs and other evidence.
 
 use super::{Touched, known, new};
 use crate::event::Event;
@@ -6,7 +6,6 @@ use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::state::{Answered, Evidence, Progress, Run, Stamp, State, Try, What};
 use std::sync::Arc;
 
-/// Folds an event that concerns evidence; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::QueryAsked { evidence, stream, source, query, policy, question, rerun_of, control_of } => {

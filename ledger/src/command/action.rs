@@ -1,71 +1,46 @@
-//! The commands that concern actions: people hold the levers.
+//! Commands for actions, such as mitigations.
 
 use crate::event::{Effect, Measured};
 use crate::id::ActionId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// What somebody wants to do about an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum ActionCommand {
-    /// Proposes an action.
     Propose {
-        /// What would be done.
         text: String,
         /// The exact command or change; may be empty.
         how: String,
-        /// What it is to change; may follow until it is done.
+        /// The expected effect. Can be added until the action is done.
         effect: Option<Effect>,
     },
-    /// Says what an action is to change.
-    Expect {
-        /// Which.
-        action: ActionId,
-        /// What.
-        effect: Effect,
-    },
+    /// Sets the expected effect.
+    Expect { action: ActionId, effect: Effect },
     /// Approves or declines an action.
     Decide {
-        /// Which.
         action: ActionId,
-        /// Approves; else declines, with a reason.
         approve: bool,
-        /// Why.
+        /// Required when declining.
         why: String,
     },
-    /// Records that something was done, proposed before or not.
+    /// Records that an action was performed.
     Done {
-        /// The proposal; none: it was not proposed here.
+        /// The proposal, if there was one.
         action: Option<ActionId>,
-        /// What was done, if it was not proposed here.
+        /// The description. Used only without a proposal.
         text: String,
-        /// By whom, as the room calls them; empty: by the actor.
+        /// Who performed it, as free text. Empty means the actor.
         by: String,
-        /// When.
         at: Micros,
-        /// The exact command or change; empty: as proposed, or not known.
+        /// The exact command or change. Empty means as proposed, or unknown.
         how: String,
     },
-    /// Says anew when an action was done.
-    Correct {
-        /// Which.
-        action: ActionId,
-        /// When.
-        at: Micros,
-    },
-    /// Says that an action was done as recorded.
-    Confirm {
-        /// Which.
-        action: ActionId,
-    },
-    /// Compares the metric of an action before and after. The server reads the numbers; no door takes them.
-    Measure {
-        /// Which.
-        action: ActionId,
-        /// Before it.
-        before: Measured,
-        /// After it.
-        after: Measured,
-    },
+    /// Corrects the time at which an action was performed.
+    Correct { action: ActionId, at: Micros },
+    /// Confirms that an action was performed as recorded.
+    Confirm { action: ActionId },
+    /// Records the metric before and after an action. The server computes the values; no endpoint
+    /// accepts them from a client.
+    Measure { action: ActionId, before: Measured, after: Measured },
 }

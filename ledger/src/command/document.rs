@@ -1,91 +1,70 @@
-//! The commands that shape the post-mortem, and those that concern what is to be done after it.
+//! Commands for the post-mortem and follow-ups.
 
 use crate::event::{Part, Profile};
 use crate::id::{AnyId, FollowUpId};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// What somebody wants to do about the post-mortem.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum DocumentCommand {
-    /// Writes the prose of a part.
+    /// Writes the text of a section.
     Write {
-        /// Which part.
         part: Part,
-        /// The text; empty: the part is made of the record alone.
+        /// If empty, the section has only generated content.
         text: String,
     },
-    /// Takes something in, or leaves it out again.
+    /// Includes an item in the post-mortem, or removes it.
     Pin {
-        /// Which.
         id: AnyId,
-        /// Takes it in.
         pinned: bool,
     },
-    /// Remarks on something.
     Comment {
-        /// On what.
         on: AnyId,
-        /// The remark.
         text: String,
     },
-    /// Says what a name reads as outside the house.
+    /// Sets the replacement for a name in external documents.
     SetAlias {
-        /// The name.
         name: String,
-        /// What stands in its place; empty: the name itself.
+        /// An empty string removes the alias.
         alias: String,
     },
-    /// Puts a version out.
     Publish {
-        /// For whom.
         profile: Profile,
-        /// What is new.
+        /// The changes since the previous version.
         why: String,
     },
-    /// Stands by a version.
+    /// Signs off on a published version.
     Sign {
-        /// Which.
         version: u32,
     },
 }
 
-/// What somebody wants to do about a follow-up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum FollowUpCommand {
-    /// Records one.
     Record {
-        /// What is to be done.
         text: String,
-        /// The claim it answers.
+        /// The claim that this follow-up addresses.
         answers: Option<AnyId>,
-        /// Who does it; may be empty.
+        /// May be empty.
         owner: String,
-        /// Until when.
         due: Option<Micros>,
-        /// The address of its ticket; may be empty.
+        /// Ticket URL. May be empty.
         ticket: String,
     },
-    /// Says who does it until when.
     Assign {
-        /// Which.
         follow_up: FollowUpId,
-        /// Who; may be empty.
+        /// May be empty.
         owner: String,
-        /// Until when.
         due: Option<Micros>,
-        /// The address of its ticket; may be empty.
+        /// Ticket URL. May be empty.
         ticket: String,
     },
-    /// Is done with it.
     Close {
-        /// Which.
         follow_up: FollowUpId,
-        /// Done; else given up, with a reason.
+        /// `false` means abandoned, which requires a reason.
         done: bool,
-        /// In words.
         why: String,
     },
 }

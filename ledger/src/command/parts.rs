@@ -1,4 +1,4 @@
-//! What commands are made of, and what they make.
+//! Command arguments and results.
 
 use crate::event::{Cite, Concerned, Milestone, MomentKind, Occurred, Told, between};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId, MomentId, QuestionId, StreamKey};
@@ -6,186 +6,161 @@ use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// What somebody expects to see.
+/// The expected result of a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Expecting {
-    /// A value, a ranking, names of frames or a direction, as short as it comes.
+    /// A short description, such as a value, ranking, stack frame or direction.
     pub text: String,
-    /// The hypothesis it follows from.
+    /// The hypothesis that implies this result.
     pub hypothesis: Option<HypothesisId>,
 }
 
-/// An incident about to be opened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewIncident {
-    /// What is failing, as seen.
+    /// The observed symptom.
     pub title: String,
-    /// 1 to 5.
+    /// From 1 (most severe) to 5.
     pub severity: u8,
-    /// When it began.
     pub onset: Option<Micros>,
-    /// Free text.
     pub description: String,
-    /// Labels of an alert.
+    /// Labels of the originating alert.
     pub labels: BTreeMap<String, String>,
-    /// The streams to open with it.
     pub streams: Vec<NewStream>,
-    /// One person does all.
+    /// Solo mode: the coordinator may also run queries.
     pub solo: bool,
 }
 
-/// A prediction of something that is to come.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewPrediction {
-    /// The stream that predicts.
     pub stream: StreamKey,
-    /// What is expected.
     pub expects: Expecting,
-    /// The query it concerns.
+    /// The query whose result is predicted.
     pub concerns: Option<Concerned>,
-    /// What else it concerns, in words; may be empty beside a query.
+    /// The subject as free text. May be empty if `concerns` is set.
     pub about: String,
 }
 
-/// An observation that would kill a hypothesis.
+/// An observation that would refute a hypothesis.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NewRefuter {
-    /// A question that is open already asks for it.
+    /// Reuses an open question.
     Asked(QuestionId),
-    /// It becomes a question at once.
+    /// Creates a new question.
     Ask {
-        /// The observation, in words.
         observation: String,
-        /// The stream that goes and looks.
+        /// The stream that will check for the observation.
         stream: StreamKey,
-        /// The component it concerns.
         component: Option<String>,
-        /// The window it concerns; none: the incident's.
+        /// Defaults to the incident's window.
         window: Option<Window>,
     },
 }
 
-/// What the room takes from a pass.
+/// The summary written at the end of a pass.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PassEnd {
-    /// What is believed now.
+    /// The current understanding.
     pub believed: String,
-    /// What fell; may be empty.
+    /// The claims retracted during the pass. May be empty.
     pub fell: String,
-    /// What is next; may be empty.
+    /// Next steps. May be empty.
     pub next: String,
 }
 
-/// What becomes of a finding after somebody mended what it complains of.
+/// Tracks the fix for the problem that a finding describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum MendCommand {
-    /// Says that it was mended.
+    /// Records a fix.
     Mend {
-        /// Which finding.
         finding: FindingId,
-        /// By what.
+        /// The fix, such as a commit, setting or release.
         by: String,
     },
-    /// Says whether the mend holds.
+    /// Records whether the fix works.
     Check {
-        /// Which finding.
         finding: FindingId,
-        /// It does; else it misses the finding.
         holds: bool,
-        /// In words; required where it misses.
+        /// Required if the fix does not work.
         why: String,
     },
 }
 
-/// The one query that everybody keeps an eye on.
+/// Controls the watch, a periodically repeated query shown to all members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum WatchCommand {
-    /// Repeats a run from now on.
+    /// Starts repeating the query of a run.
     Pin {
-        /// Which.
         evidence: EvidenceId,
-        /// How often, seconds: 15 to 3600.
+        /// From 15 to 3600.
         every_secs: u32,
     },
-    /// Repeats nothing any more.
     End {
-        /// Why; may be empty.
+        /// May be empty.
         why: String,
     },
 }
 
-/// A stream to be opened. Its address is made of its name.
+/// A stream to open. Its key is derived from its name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewStream {
-    /// Its name.
     pub name: String,
-    /// The configured source it asks.
+    /// Name of a configured source.
     pub source: Option<String>,
-    /// Its owner.
     pub owner: Option<ActorId>,
 }
 
-/// What an accepted command made: enough for a client to show and link it.
+/// The result of an accepted command.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Made {
-    /// The seq after the command's last event.
+    /// Sequence number of the command's last event.
     pub seq: u64,
-    /// The ids minted, in order.
+    /// Newly allocated IDs, in order.
     pub ids: Vec<AnyId>,
-    /// A hint that refuses nothing: a narrower form for a question too wide to be closed.
+    /// Non-blocking advice, such as how to narrow a broad question.
     pub hint: Option<String>,
-    /// What the texts cite, as understood.
+    /// Citations parsed from the command's text.
     pub cites: Vec<Cite>,
 }
 
-/// What somebody wants to do about a moment that is on record.
+/// Changes an existing timeline entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum MomentCommand {
-    /// Says it anew: another time, an end that came later, other words.
     Correct {
-        /// Which.
         moment: MomentId,
-        /// All of it, as it reads from now on. Without a stream it stays with its own; who wrote it first, and which turn it is,
-        /// stay in any case.
+        /// The complete replacement. The stream is kept if omitted. Provenance and milestones are
+        /// always kept.
         anew: Box<NewMoment>,
     },
-    /// Names it as a turn of the incident.
+    /// Assigns a milestone to an entry.
     Name {
-        /// Which turn.
         milestone: Milestone,
-        /// The moment; none: no moment is that turn any more.
+        /// `None` clears the milestone.
         moment: Option<MomentId>,
     },
 }
 
-/// The most moments that one act adds.
 pub const MOST_MOMENTS: usize = 500;
 
-/// Something that happened in the world.
+/// A timeline entry to add.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewMoment {
-    /// When it happened.
     pub occurred: Occurred,
-    /// What happened.
     pub text: String,
-    /// Which stream knows it.
     pub stream: Option<StreamKey>,
-    /// What it rests on: whole evidence, or one line of it.
+    /// Supporting evidence, each with an optional line number.
     pub evidence: Vec<(EvidenceId, Option<u32>)>,
-    /// What it is.
     pub kind: MomentKind,
-    /// Who wrote it first, when it is taken over.
+    /// Origin of an imported entry.
     pub told: Told,
-    /// The turn of the incident that it is, if it is named as one at once.
     pub milestone: Option<Milestone>,
 }
 
 impl NewMoment {
-    /// Something that happened at a time and rests on nothing yet.
+    /// Creates a plain entry without evidence.
     pub fn at(occurred: Occurred, text: impl Into<String>) -> Self {
         Self {
             occurred,
@@ -198,7 +173,8 @@ impl NewMoment {
         }
     }
 
-    /// What whoever added them hears: `Added 40 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC`. The days are there so that a wrong one is seen.
+    /// Formats a confirmation such as `Added 40 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC`. The
+    /// dates help the user notice a wrong day.
     pub fn added(moments: &[Self]) -> String {
         let times = || moments.iter().map(|moment| moment.occurred.at);
         let span = times().min().zip(times().max()).map(|(first, last)| {

@@ -1,4 +1,4 @@
-//! Actions: people hold the levers. Agents may propose; a person decides, does and says so.
+//! Decides action commands. Agents may propose actions; only people approve and perform them.
 
 use super::check::{PARAGRAPH, SENTENCE, TITLE};
 use super::{Case, Decision};
@@ -10,10 +10,9 @@ use crate::state::{Action, Done, Progress, What};
 use evidence::query::Query;
 use evidence::time::{Micros, Window};
 
-/// The longest window of an effect, seconds.
+/// Upper limit for an effect's comparison windows and settling time.
 const MAX_WINDOW_SECS: u32 = 86_400;
 
-/// What is recorded as done.
 struct Doing<'a> {
     action: Option<ActionId>,
     text: &'a str,
@@ -22,7 +21,6 @@ struct Doing<'a> {
     how: &'a str,
 }
 
-/// Decides on what somebody wants to do about an action.
 pub(super) fn on(case: &Case<'_>, command: &ActionCommand) -> Result<Decision, Refusal> {
     match command {
         ActionCommand::Propose { text, how, effect } => propose(case, text, how, effect.as_ref()),
@@ -44,7 +42,7 @@ fn propose(case: &Case<'_>, text: &str, command: &str, effect: Option<&Effect>) 
     Ok(decision)
 }
 
-/// What an action is to change is chosen before it is done: afterwards one would choose what moved.
+/// The expected effect must be set before the action is done, to prevent cherry-picking a metric.
 fn expect(case: &Case<'_>, action: ActionId, effect: &Effect) -> Result<Decision, Refusal> {
     let known = case.action(action)?;
     if let Some(done) = &known.done {
@@ -98,7 +96,7 @@ fn done(case: &Case<'_>, doing: &Doing<'_>) -> Result<Decision, Refusal> {
     Ok(decision)
 }
 
-/// Says anew when an action was done. Its effect has to be measured anew: both windows move with it.
+/// Correcting the time moves both windows, so the effect must be measured again.
 fn correct(case: &Case<'_>, action: ActionId, at: Micros) -> Result<Decision, Refusal> {
     let done = case.done(action)?;
     check_past(case, at)?;
@@ -128,7 +126,7 @@ fn confirm(case: &Case<'_>, action: ActionId) -> Result<Decision, Refusal> {
     Ok(Event::ActionConfirmed { action }.into())
 }
 
-/// The two windows follow from what was chosen before and from when it was done; nobody picks them afterwards.
+/// The windows are derived from the expected effect and the action's time, never chosen afterwards.
 fn measure(case: &Case<'_>, action: ActionId, before: &Measured, after: &Measured) -> Result<Decision, Refusal> {
     let known = case.action(action)?;
     let Some((window_before, window_after)) = windows(known) else {
@@ -153,7 +151,7 @@ fn check_window(case: &Case<'_>, action: &Action, id: EvidenceId, window: Window
         let why = format!("{id} was executed on {} UTC, before that window had ended", executed.day_time());
         return Err(case.refuse(RefusalKind::Invalid, why, todo));
     }
-    // What did not answer would look like a fall.
+    // Missing data would look like a drop in the metric.
     if let What::Run(run) = &found.what
         && let Progress::Answered(answered) = &run.progress
         && !answered.summary.missing.is_empty()
@@ -164,7 +162,7 @@ fn check_window(case: &Case<'_>, action: &Action, id: EvidenceId, window: Window
     Ok(())
 }
 
-/// Refuses a run over the window after an action while that window lasts: the answer would hold a part of it only.
+/// Refuses to query an action's "after" window before it ends, as the result would be incomplete.
 pub(super) fn check_has_ended(case: &Case<'_>, source: &str, query: &Query) -> Result<(), Refusal> {
     let window = query.window;
     if window.end <= case.now {
@@ -180,7 +178,7 @@ fn asks_metric(action: &Action, source: &str, query: &Query) -> bool {
     action.expects.as_ref().is_some_and(|(_, effect)| effect.source == source && effect.ask == query.ask)
 }
 
-/// The windows before and after an action that are compared.
+/// Returns the comparison windows before and after an action.
 pub(crate) fn windows(action: &Action) -> Option<(Window, Window)> {
     let (at, (_, effect)) = (action.done.as_ref()?.at, action.expects.as_ref()?);
     let secs = |secs: u32| i64::from(secs);

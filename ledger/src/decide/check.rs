@@ -1,4 +1,4 @@
-//! Checks that every topic needs: texts, references, citations.
+//! Shared validation of text, references and citations.
 
 use super::Case;
 use crate::event::{Cite, Weight};
@@ -8,15 +8,13 @@ use crate::state::{Evidence, Finding, Paragraph, Progress, Question, State, Stre
 use crate::text::citations;
 use evidence::reading::Outcome;
 
-/// The most characters of a title.
 pub(super) const TITLE: usize = 200;
-/// The most characters of a claim, a question, a reason.
+/// Applies to claims, questions and reasons.
 pub(super) const SENTENCE: usize = 2_000;
-/// The most characters of a paragraph.
 pub(super) const PARAGRAPH: usize = 20_000;
 
 impl Case<'_> {
-    /// A text that has to be there, without the white space around it.
+    /// Trims required text and checks its length in characters.
     pub(super) fn text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
         let text = self.optional_text(name, text, limit)?;
         if text.is_empty() {
@@ -25,7 +23,7 @@ impl Case<'_> {
         Ok(text)
     }
 
-    /// A text that may be empty.
+    /// Like [`Self::text`], but allows empty text.
     pub(super) fn optional_text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
         let text = text.trim();
         let length = text.chars().count();
@@ -48,7 +46,7 @@ impl Case<'_> {
         self.state.questions.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
     }
 
-    /// A question that still takes answers.
+    /// Looks up a question and requires that it is not closed.
     pub(super) fn open_question(&self, id: QuestionId) -> Result<&Question, Refusal> {
         let question = self.question(id)?;
         match &question.closed {
@@ -64,14 +62,13 @@ impl Case<'_> {
         self.state.findings.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
     }
 
-    /// A finding that has not fallen.
+    /// Looks up a finding and requires that it is not retracted.
     pub(super) fn live_finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
         let finding = self.finding(id)?;
         self.stands(id)?;
         Ok(finding)
     }
 
-    /// Refuses what has fallen.
     pub(super) fn stands(&self, claim: impl Into<AnyId>) -> Result<(), Refusal> {
         let claim = claim.into();
         match self.state.fallen.get(&claim) {
@@ -91,7 +88,7 @@ impl Case<'_> {
         self.state.evidence.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
     }
 
-    /// Evidence that something can rest on: it says something, and did so before now.
+    /// Looks up evidence that can support a claim: it already has a result and is not retracted.
     pub(super) fn executed(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
         let found = self.evidence(id)?;
         if let Some(retraction) = self.state.fallen.get(&id.into()) {
@@ -117,7 +114,7 @@ impl Case<'_> {
         }
     }
 
-    /// At least one piece of evidence, each of which something can rest on; doubles are dropped.
+    /// Requires at least one ID, checks each with [`Self::usable_evidence`] and removes duplicates.
     pub(super) fn some_executed(&self, ids: &[EvidenceId], todo: &str) -> Result<Vec<EvidenceId>, Refusal> {
         if ids.is_empty() {
             return Err(self.refuse(RefusalKind::Invalid, "no evidence is named", todo));
@@ -132,7 +129,6 @@ impl Case<'_> {
         Ok(found)
     }
 
-    /// Whether a source could not be asked: nobody could look, which says nothing about the system.
     pub(super) fn is_silent(&self, id: EvidenceId) -> bool {
         match self.state.evidence.get(&id).map(|found| &found.what) {
             Some(What::Run(run)) => {
@@ -142,7 +138,7 @@ impl Case<'_> {
         }
     }
 
-    /// Evidence that shows something: what could not be asked is no observation.
+    /// Like [`Self::require_evidence`], but also refuses a list of only failed queries.
     pub(super) fn some_telling(&self, ids: &[EvidenceId], todo: &str) -> Result<Vec<EvidenceId>, Refusal> {
         let found = self.some_executed(ids, todo)?;
         if found.iter().all(|id| self.is_silent(*id)) {
@@ -152,10 +148,12 @@ impl Case<'_> {
         Ok(found)
     }
 
-    /// What a text cites. An id that is not there is refused: a slip in an id must not become a claim about something else.
+    /// Resolves the citations in `text`. Unknown IDs are refused, so that a typo cannot later refer
+    /// to an unrelated item.
     ///
-    /// Evidence and findings carry the text. What has fallen, and a run without an answer, carry nothing: they are named only,
-    /// so a text rewritten after a fall no longer rests on what fell.
+    /// Evidence, findings and hypotheses are cited as support. Retracted claims and runs without a
+    /// result are only mentioned, so text rewritten after a retraction no longer depends on the
+    /// retracted claim.
     pub(super) fn cites(&self, text: &str) -> Result<Vec<Cite>, Refusal> {
         let mut cites = Vec::new();
         for (id, line) in citations(text) {
@@ -185,7 +183,7 @@ impl Case<'_> {
     }
 }
 
-/// The id of the same kind whose number is closest.
+/// Finds the existing ID of the same kind with the closest number.
 fn nearest(state: &State, id: AnyId) -> Option<AnyId> {
     match id {
         AnyId::EvidenceId(id) => id.nearest(&state.evidence).map(Into::into),

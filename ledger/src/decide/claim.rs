@@ -1,4 +1,4 @@
-//! Findings: recorded, completed, amended, retracted.
+//! Decides commands that record, complete, amend and fix findings.
 
 use super::check::{PARAGRAPH, SENTENCE};
 use super::hypothesis::unproven_hint;
@@ -10,7 +10,6 @@ use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{Progress, What};
 use crate::text::citations;
 
-/// A claim about to be recorded.
 pub(super) struct Saying<'a> {
     pub stream: &'a StreamKey,
     pub text: &'a str,
@@ -39,7 +38,8 @@ pub(super) fn record(case: &Case<'_>, saying: &Saying<'_>) -> Result<Decision, R
     }
     let carried = cites.iter().any(|cite| cite.how == Weight::RestsOn);
     for cite in cites.iter().filter(|cite| cite.how == Weight::Mentions) {
-        // A run in the text that has not answered yet may turn the claim round. One that ended may be named beside what carries the claim.
+        // A pending run could still contradict the claim. A run that ended without a result may be
+        // mentioned if other evidence supports the claim.
         if let AnyId::EvidenceId(id) = cite.id
             && (!carried || is_pending(case, id))
         {
@@ -86,7 +86,7 @@ pub(super) fn complete(case: &Case<'_>, finding: FindingId, parts: [Option<&str>
         let Some(part) = part else { continue };
         let written = case.text(name, part, PARAGRAPH)?;
         for cite in case.cites(&written)? {
-            // These texts explain the claim. It stands on what it was recorded with, so they name and do not carry.
+            // These fields only explain the finding, so their citations are not dependencies.
             add_cite(&mut cites, Cite { how: Weight::Mentions, ..cite });
         }
         *text = Some(written);
@@ -107,7 +107,7 @@ pub(super) fn amend(case: &Case<'_>, finding: FindingId, text: &str, why: Amendm
     if citations(&new).iter().any(|(id, _)| *id == AnyId::FindingId(finding)) {
         return Err(case.refuse(RefusalKind::Invalid, "a finding cannot rest on itself", "Leave its own id out of the text."));
     }
-    // What it was recorded with beside the text stays; what only the old text named goes with that text.
+    // Keep explicitly attached evidence; drop citations that came from the old text.
     let old_text = citations(&known.text);
     let mut cites: Vec<Cite> = known.cites.iter().filter(|cite| !old_text.contains(&(cite.id, cite.line))).copied().collect();
     for cite in case.cites(&new)? {
@@ -120,7 +120,7 @@ pub(super) fn amend(case: &Case<'_>, finding: FindingId, text: &str, why: Amendm
     Ok(Event::FindingAmended { finding, old: known.text.clone(), new, cites, why }.into())
 }
 
-/// Adds a citation unless it is there; one that carries wins over one that names.
+/// Adds a citation without duplicating it. Support takes precedence over a mention.
 fn add_cite(cites: &mut Vec<Cite>, cite: Cite) {
     match cites.iter_mut().find(|known| known.id == cite.id && known.line == cite.line) {
         Some(known) if cite.how == Weight::RestsOn => known.how = Weight::RestsOn,
@@ -151,7 +151,7 @@ fn could_not_ask_hint(case: &Case<'_>, rests_on: &[EvidenceId]) -> Option<String
     Some(format!("{silent} could not be asked: it says nothing about the system, only that nobody could look."))
 }
 
-/// A mend is a claim of its own until somebody has held it against the finding.
+/// Records a fix or its verification. A fix is unverified until someone checks it.
 pub(super) fn mend(case: &Case<'_>, command: &MendCommand) -> Result<Decision, Refusal> {
     match command {
         MendCommand::Mend { finding, by } => {

@@ -1,4 +1,4 @@
-//! Contradictions: readings that can't all hold. They stay open until somebody explains them.
+//! Decides contradiction commands. A contradiction stays open until it is explained.
 
 use super::check::SENTENCE;
 use super::{Case, Decision};
@@ -6,7 +6,6 @@ use crate::event::{Event, Weight};
 use crate::id::{AnyId, ContradictionId};
 use crate::refusal::{Refusal, RefusalKind};
 
-/// The most sides of one contradiction.
 const MAX_SIDES: usize = 12;
 
 pub(super) fn note(case: &Case<'_>, text: &str, sides: &[AnyId]) -> Result<Decision, Refusal> {
@@ -38,7 +37,7 @@ pub(super) fn note(case: &Case<'_>, text: &str, sides: &[AnyId]) -> Result<Decis
     Ok(Event::ContradictionNoted { contradiction, text, sides: known }.into())
 }
 
-/// An explanation rests on something: without that it would be one more claim.
+/// An explanation must cite support, unless one of the sides has been retracted.
 pub(super) fn explain(case: &Case<'_>, contradiction: ContradictionId, text: &str) -> Result<Decision, Refusal> {
     let known = case.state.contradictions.get(&contradiction).ok_or_else(|| case.unknown(contradiction.into()))?;
     let text = case.text("the explanation", text, SENTENCE)?;

@@ -1,4 +1,4 @@
-//! What shapes the post-mortem, and what is to be done after it.
+//! Decides post-mortem and follow-up commands.
 
 use super::check::{PARAGRAPH, SENTENCE, TITLE};
 use super::{Case, Decision};
@@ -9,7 +9,7 @@ use crate::refusal::{Refusal, RefusalKind};
 use crate::state::FollowUp;
 use evidence::time::Micros;
 
-/// The shortest name that can have an alias: a shorter one stands in the middle of too many words.
+/// A shorter name would match inside too many words.
 const SHORTEST_NAME: usize = 2;
 
 pub(super) fn on(case: &Case<'_>, command: &DocumentCommand) -> Result<Decision, Refusal> {
@@ -55,7 +55,7 @@ fn set_alias(case: &Case<'_>, name: &str, alias: &str) -> Result<Decision, Refus
     Ok(Event::AliasSet { name, alias }.into())
 }
 
-/// Nothing keeps a version from going out: what is open stands on its first page.
+/// Open issues do not block publishing; the document lists them on its first page.
 fn publish(case: &Case<'_>, profile: Profile, why: &str) -> Result<Decision, Refusal> {
     let why = case.optional_text("what is new", why, SENTENCE)?;
     let last = case.state.published.last();

@@ -1,4 +1,4 @@
-//! Claims that fall, and what is stood by although something below it fell.
+//! Decides retractions and reaffirmations.
 
 use super::check::SENTENCE;
 use super::{Case, Decision};
@@ -40,7 +40,7 @@ pub(super) fn retract(case: &Case<'_>, claim: AnyId, killed_by: &[EvidenceId], w
     Ok(Event::ClaimRetracted { retraction, claim, killed_by, why, believed }.into())
 }
 
-/// Whether a second person looks at what one person had asked, read and weighed.
+/// Whether the actor is reviewing a finding that someone else produced alone.
 fn is_second_look(case: &Case<'_>, claim: AnyId) -> bool {
     let AnyId::FindingId(id) = claim else { return false };
     let Some(finding) = case.state.findings.get(&id) else { return false };
@@ -61,7 +61,7 @@ pub(super) fn affirm(case: &Case<'_>, claims: &[AnyId], why: &str) -> Result<Dec
             affirmed.push(Affirmed { claim: *claim, despite: Vec::new() });
             continue;
         }
-        // Somebody else was faster, or it was written anew: what is wanted is so already.
+        // Nothing to do if the claim has already been reaffirmed or revised.
         let Some(marked) = falls.below(*claim) else { continue };
         if !affirmed.iter().any(|known| known.claim == *claim) {
             affirmed.push(Affirmed { claim: *claim, despite: marked.falls.iter().map(|fall| fall.retraction).collect() });

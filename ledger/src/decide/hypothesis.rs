@@ -1,4 +1,4 @@
-//! Hunches and hypotheses: written down to be killed.
+//! Decides hunch and hypothesis commands.
 
 use super::check::{PARAGRAPH, SENTENCE, TITLE};
 use super::{Case, Decision, question};
@@ -9,7 +9,7 @@ use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::{HypothesisState, could_show, state_of, was_attacked};
 use crate::state::Hypothesis;
 
-/// The most refuters that come with one command.
+/// Limit per command.
 const MAX_REFUTERS: usize = 12;
 
 pub(super) fn note(case: &Case<'_>, text: &str) -> Result<Decision, Refusal> {
@@ -44,7 +44,7 @@ pub(super) fn more_refuters(case: &Case<'_>, hypothesis: HypothesisId, refuters:
     Ok(decision)
 }
 
-/// Each refuter is a question to the stream that owns it, and says whose refuter that question is.
+/// Links each refuter to the hypothesis, creating its question if necessary.
 fn add_refuters(case: &Case<'_>, hypothesis: HypothesisId, refuters: &[NewRefuter], decision: &mut Decision) -> Result<(), Refusal> {
     if refuters.is_empty() {
         let todo = "Say what observation would kill it, and which stream goes and looks; or note it as a hunch. Starters: it was there \
@@ -55,7 +55,7 @@ fn add_refuters(case: &Case<'_>, hypothesis: HypothesisId, refuters: &[NewRefute
         let why = format!("{} refuters are named, at most {MAX_REFUTERS} fit", refuters.len());
         return Err(case.refuse(RefusalKind::Invalid, why, "Begin with the ones that would kill it fastest."));
     }
-    // All questions of one command are minted from the same state.
+    // Every new question is decided against the same state, so the IDs need an offset.
     let mut minted = 0;
     for refuter in refuters {
         let (observation, stream, component, window) = match refuter {
@@ -110,7 +110,7 @@ pub(super) fn look_for(
     Ok(decision)
 }
 
-/// What is said when something was not seen by evidence that might never have shown it.
+/// Warns when "not observed" is based on evidence that might be unable to detect the observation.
 pub(super) fn unproven_hint(case: &Case<'_>, observed: Observed, evidence: &[EvidenceId]) -> Option<String> {
     let unproven = observed == Observed::No && !evidence.iter().any(|id| could_show(case.state, *id));
     unproven.then(|| "It counts as no attempt yet: nothing shows that this query would have found it.".to_owned())
@@ -135,7 +135,7 @@ pub(super) fn demote(case: &Case<'_>, hypothesis: HypothesisId, why: &str) -> Re
     Ok(Event::HypothesisDemoted { hypothesis, why, cites }.into())
 }
 
-/// A cause is proposed only after the strongest rival is named and somebody tried to refute both.
+/// Requires a refutation attempt on both the hypothesis and its strongest rival.
 pub(super) fn propose_cause(case: &Case<'_>, hypothesis: HypothesisId, rival: HypothesisId, text: &str) -> Result<Decision, Refusal> {
     let known = case.live_hypothesis(hypothesis)?;
     let other = case.hypothesis(rival)?;
@@ -194,7 +194,7 @@ impl Case<'_> {
         self.state.hypotheses.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
     }
 
-    /// A hypothesis that has a refuter and has not fallen.
+    /// Looks up a hypothesis and requires that it is neither a hunch nor retracted.
     pub(super) fn live_hypothesis(&self, id: HypothesisId) -> Result<&Hypothesis, Refusal> {
         let known = self.hypothesis(id)?;
         self.stands(id)?;

@@ -1,4 +1,4 @@
-//! The incident itself, its members, its streams.
+//! Decides commands for incident details, members and streams.
 
 use super::check::{PARAGRAPH, SENTENCE, TITLE};
 use super::{Case, Decision};
@@ -9,7 +9,7 @@ use crate::id::{ActorId, StreamKey, slug_of};
 use crate::refusal::{Refusal, RefusalKind};
 use evidence::time::Micros;
 
-/// The most streams an incident is opened with, and the most labels it keeps.
+/// Applies separately to the labels and the initial streams of a new incident.
 const MAX_PARTS: usize = 64;
 
 pub(super) fn open(case: &Case<'_>, opening: &NewIncident) -> Result<Decision, Refusal> {
@@ -39,7 +39,7 @@ pub(super) fn open(case: &Case<'_>, opening: &NewIncident) -> Result<Decision, R
         let mut opened = opened(case, stream, &taken)?;
         if let Event::StreamOpened { stream, owner, .. } = &mut opened {
             taken.push(stream.clone());
-            // One person does all, so every stream is theirs from the start.
+            // In solo mode the coordinator owns every stream by default.
             if opening.solo && owner.is_none() {
                 *owner = Some(actor.id.clone());
             }
@@ -107,7 +107,7 @@ pub(super) fn join(case: &Case<'_>, role: Role) -> Result<Decision, Refusal> {
     Ok(Event::MemberJoined { member: actor.id.clone(), role, by_link }.into())
 }
 
-/// Coordinating goes to somebody who takes part and may write. The record says from whom, so that nobody has to guess.
+/// The new coordinator must be a member with write access.
 pub(super) fn hand_over(case: &Case<'_>, to: &ActorId) -> Result<Decision, Refusal> {
     let Some(incident) = &case.state.incident else { return Ok(Decision::default()) };
     if incident.coordinator == *to {
@@ -121,7 +121,7 @@ pub(super) fn hand_over(case: &Case<'_>, to: &ActorId) -> Result<Decision, Refus
         Some(Role::Coordinator | Role::Investigator | Role::Responder) => {
             let from = &incident.coordinator;
             let mut decision = Decision::from(Event::CommandHandedOver { from: from.clone(), to: to.clone() });
-            // Whoever coordinates asks no source, so the streams they own go to whom they relieve.
+            // A coordinator cannot run queries, so their streams go to the previous coordinator.
             let theirs = case.state.streams.iter().filter(|stream| stream.source.is_some() && stream.owner.as_ref() == Some(to));
             let given = theirs.map(|stream| Event::StreamOwned { stream: stream.key.clone(), owner: Some(from.clone()) });
             decision.events.extend(given.filter(|_| !incident.solo));
@@ -130,7 +130,8 @@ pub(super) fn hand_over(case: &Case<'_>, to: &ActorId) -> Result<Decision, Refus
     }
 }
 
-/// Whoever coordinates a split incident asks no source, so the streams they own go to another or to nobody.
+/// Outside solo mode the coordinator cannot run queries, so their streams are reassigned or
+/// released.
 pub(super) fn end_solo(case: &Case<'_>, streams_to: Option<&ActorId>) -> Result<Decision, Refusal> {
     let Some(incident) = case.state.incident.as_ref().filter(|incident| incident.solo) else { return Ok(Decision::default()) };
     if let Some(to) = streams_to
@@ -149,7 +150,7 @@ pub(super) fn open_stream(case: &Case<'_>, stream: &NewStream) -> Result<Decisio
     Ok(opened(case, stream, &[])?.into())
 }
 
-/// A stream's event. Its address is made of its name; a taken one gets a number.
+/// Derives the stream key from the name, adding a numeric suffix if the key is taken.
 fn opened(case: &Case<'_>, stream: &NewStream, taken: &[StreamKey]) -> Result<Event, Refusal> {
     let name = case.text("the name of the stream", &stream.name, TITLE)?;
     let base = match slug_of(&name) {

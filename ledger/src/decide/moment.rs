@@ -1,4 +1,4 @@
-//! Moments of the world: added, said anew, named as turns of the incident.
+//! Decides commands for timeline entries and milestones.
 
 use super::check::SENTENCE;
 use super::{Case, Decision};
@@ -7,7 +7,7 @@ use crate::event::{Cite, Event, Milestone, Precision, Weight};
 use crate::id::MomentId;
 use crate::refusal::{Refusal, RefusalKind};
 
-/// Adds moments of the world: all of them, or none.
+/// Adds all entries, or none if any is invalid.
 pub(super) fn add_moments(case: &Case<'_>, moments: &[NewMoment]) -> Result<Decision, Refusal> {
     if moments.is_empty() || moments.len() > MOST_MOMENTS {
         let why = format!("there are {} moments in it", moments.len());
@@ -25,7 +25,7 @@ pub(super) fn add_moments(case: &Case<'_>, moments: &[NewMoment]) -> Result<Deci
     Ok(Decision { events, hint: None })
 }
 
-/// The text and what it cites, of a moment that can have happened.
+/// Validates an entry and returns its trimmed text and citations.
 fn said(case: &Case<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>), Refusal> {
     let occurred = new.occurred;
     let text = case.text("what happened", &new.text, SENTENCE)?;

@@ -1,4 +1,4 @@
-//! What is written for everybody: impact, where we stand, passes, paragraphs.
+//! Decides commands for the impact statement, status summary, passes and paragraphs.
 
 use super::check::{PARAGRAPH, TITLE};
 use super::{Case, Decision};
@@ -10,7 +10,7 @@ use crate::refusal::{Refusal, RefusalKind};
 pub(super) fn write_impact(case: &Case<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = case.text("the impact", text, PARAGRAPH)?;
     let cites = case.cites(&text)?;
-    // The same words after a fall rest on less: writing them again affirms them.
+    // Compare citations too: saving the same text after a retraction drops that dependency.
     if case.state.impact.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
         return Ok(Decision::default());
     }
@@ -31,7 +31,7 @@ pub(super) fn start_pass(case: &Case<'_>, title: &str) -> Result<Decision, Refus
     Ok(Event::PassStarted { pass: case.state.current_pass().saturating_add(1), title }.into())
 }
 
-/// A pass ends once; what came later belongs to the next.
+/// A pass can be ended only once.
 pub(super) fn end_pass(case: &Case<'_>, end: &PassEnd) -> Result<Decision, Refusal> {
     let Some(current) = case.state.passes.last() else {
         return Err(case.refuse(RefusalKind::Missing, "no pass was started", "Start one, or write where we stand."));
@@ -61,7 +61,7 @@ pub(super) fn write_paragraph(case: &Case<'_>, text: &str) -> Result<Decision, R
     Ok(Event::ParagraphWritten { paragraph, pass: case.state.current_pass(), text, cites }.into())
 }
 
-/// A save on old bases is taken: the paragraph is then in conflict, and both texts stay.
+/// Accepts outdated bases. The paragraph is then in conflict and both texts are kept.
 pub(super) fn revise_paragraph(case: &Case<'_>, paragraph: ParagraphId, bases: &[u64], text: &str) -> Result<Decision, Refusal> {
     let known = case.paragraph(paragraph)?;
     let text = case.text("the paragraph", text, PARAGRAPH)?;

@@ -1,4 +1,4 @@
-//! Predictions: sealed before the looking, scored by a person after it.
+//! Decides commands that seal and score predictions.
 
 use super::check::{PARAGRAPH, SENTENCE};
 use super::source::Asking;
@@ -12,7 +12,7 @@ use crate::state::{Prediction, Stamp};
 use sha2::{Digest, Sha256};
 use std::fmt::Write;
 
-/// Seals a prediction about a query or about something that is to come.
+/// Seals a prediction about a query or another future observation.
 pub(super) fn seal(case: &Case<'_>, new: &NewPrediction) -> Result<Decision, Refusal> {
     let about = case.optional_text("what it concerns", &new.about, SENTENCE)?;
     if new.concerns.is_none() && about.is_empty() {
@@ -22,7 +22,7 @@ pub(super) fn seal(case: &Case<'_>, new: &NewPrediction) -> Result<Decision, Ref
     sealed(case, &new.stream, &new.expects, new.concerns.clone(), about, None)
 }
 
-/// Seals a prediction about a run of the same command.
+/// Seals a prediction about the run that the same command starts.
 pub(super) fn seal_run(
     case: &Case<'_>,
     stream: &StreamKey,
@@ -65,14 +65,15 @@ fn sealed(
     let hint = already_seen(case.state, &seen).map(|id| {
         format!("{id} had asked the same before: {prediction} is kept, and counts in no score because the answer was on record.")
     });
-    // The query stands in the run of the same command; it is not written twice.
+    // The run already stores the query.
     let concerns = concerns.filter(|_| run.is_none()).map(Box::new);
     let event =
         Event::PredictionSealed { prediction, stream: stream.clone(), text, hypothesis: expects.hypothesis, concerns, about, run, seal };
     Ok(Decision { events: vec![event], hint })
 }
 
-/// sha256 over what is sealed and when, each part with its length before it. The text alone could be guessed; the time can be checked.
+/// SHA-256 of the length-prefixed content and time. The text alone could be guessed, and including
+/// the time makes it verifiable.
 fn seal_of(case: &Case<'_>, id: PredictionId, text: &str, concerns: Option<&Concerned>, about: &str) -> String {
     let asked = concerns.map_or_else(String::new, |concerned| {
         let window = concerned.query.window;
@@ -90,7 +91,7 @@ fn seal_of(case: &Case<'_>, id: PredictionId, text: &str, concerns: Option<&Conc
     })
 }
 
-/// Evidence executed before the seal can't satisfy a prediction: whoever sealed it could have known.
+/// Refuses evidence executed before sealing, since the author could have known its result.
 pub(super) fn score(
     case: &Case<'_>,
     prediction: PredictionId,

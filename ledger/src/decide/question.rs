@@ -1,4 +1,4 @@
-//! Questions: asked, seen, taken, sent on, answered, closed.
+//! Decides question commands.
 
 use super::check::{SENTENCE, TITLE};
 use super::{Case, Decision, wide};
@@ -7,7 +7,7 @@ use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use evidence::time::Window;
 
-/// `concerns` is the component and the metric, if the asker names them.
+/// `concerns` holds the optional component and metric.
 pub(super) fn ask(
     case: &Case<'_>,
     stream: &StreamKey,
@@ -35,7 +35,7 @@ pub(super) fn ask(
     Ok(Decision { events: vec![event], hint })
 }
 
-/// Seen is seen: a second look is no event.
+/// Only the first view is recorded.
 pub(super) fn see(case: &Case<'_>, question: QuestionId) -> Result<Decision, Refusal> {
     if case.question(question)?.seen.is_some() {
         return Ok(Decision::default());
@@ -89,7 +89,7 @@ pub(super) fn close(case: &Case<'_>, question: QuestionId, how: QuestionEnd, why
 }
 
 impl Case<'_> {
-    /// A window that came over the wire may be turned round.
+    /// Deserialization does not guarantee that `start <= end`.
     pub(super) fn window(&self, window: Option<Window>) -> Result<(), Refusal> {
         match window {
             Some(window) if window.end < window.start => {

@@ -1,4 +1,4 @@
-//! Evidence: queries and everything that is brought in otherwise.
+//! Decides commands for query runs and other evidence.
 
 use super::check::{SENTENCE, TITLE};
 use super::{Case, Decision, action, prediction};
@@ -11,8 +11,8 @@ use crate::state::{Progress, What};
 use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
 
-/// The most characters of a query: with its window and its policy it must fit one event.
-const QUERY: usize = evidence::query::MAX_QUERY_CHARS;
+/// The query, its window and its policy must fit in one event.
+const QUERY: usize = 16_000;
 
 pub(super) struct Asking<'a> {
     pub stream: &'a StreamKey,
@@ -23,7 +23,7 @@ pub(super) struct Asking<'a> {
     pub expects: Option<&'a Expecting>,
 }
 
-/// What a query belongs to.
+/// The items that a query is run for.
 #[derive(Clone, Copy)]
 pub(super) struct Of {
     pub question: Option<QuestionId>,
@@ -64,7 +64,8 @@ pub(super) fn ask(case: &Case<'_>, asking: &Asking<'_>) -> Result<Decision, Refu
     Ok(decision)
 }
 
-/// A control asks the very same of another window. Anything else would prove that some other query finds what it looks for.
+/// A control must run the same query over a different window. A different query would prove nothing
+/// about the original.
 fn check_control(case: &Case<'_>, asking: &Asking<'_>, absence: EvidenceId) -> Result<(), Refusal> {
     let invalid = |why: String, todo: &str| Err(case.refuse(RefusalKind::Invalid, why, todo));
     let What::Run(run) = &case.evidence(absence)?.what else {
@@ -87,7 +88,7 @@ fn check_control(case: &Case<'_>, asking: &Asking<'_>, absence: EvidenceId) -> R
     Ok(())
 }
 
-/// No control can be run. That does not prove the absence, it says why nobody can.
+/// Records why no control can be run. This does not prove the absence.
 pub(super) fn excuse(case: &Case<'_>, evidence: EvidenceId, why: &str) -> Result<Decision, Refusal> {
     case.executed(evidence)?;
     let why = case.text("the reason", why, SENTENCE)?;
@@ -188,7 +189,7 @@ fn check_query(case: &Case<'_>, query: &Query) -> Result<(), Refusal> {
     }
 }
 
-/// What each kind of material cannot do without.
+/// Checks the required fields of each kind of material.
 fn check_material(case: &Case<'_>, material: &Material, raw: Option<&BodyRef>) -> Result<(), Refusal> {
     match material {
         Material::File { name } => {

@@ -1,4 +1,4 @@
-//! The watch: an investigator lets one query of their stream be asked again and again.
+//! Decides commands that start and stop the watch, a periodically repeated query.
 
 use super::check::SENTENCE;
 use super::{Case, Decision};
@@ -8,7 +8,6 @@ use crate::id::EvidenceId;
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::What;
 
-/// How often a watch may be asked, seconds.
 const EVERY_SECS: std::ops::RangeInclusive<u32> = 15..=3_600;
 
 pub(super) fn on(case: &Case<'_>, command: &WatchCommand) -> Result<Decision, Refusal> {

@@ -1,6 +1,6 @@
-//! Questions that cannot be closed with the evidence at hand. They get a hint, never a refusal.
+//! Detects questions that are too broad to answer. They get a hint, never a refusal.
 
-/// What such questions contain, in lower case, and a form that can be closed.
+/// Lowercase phrases that indicate a broad question, each with a suggestion.
 const WIDE: &[(&str, &str)] = &[
     ("root cause", "narrow the cause to one component, and say what you would need next"),
     ("what is the cause", "narrow the cause to one component, and say what you would need next"),
@@ -20,7 +20,7 @@ const WIDE: &[(&str, &str)] = &[
     ("investigate", "ask for one number, one component and one window"),
 ];
 
-/// A narrower form, if the question is too wide to be closed.
+/// Suggests how to narrow a broad question.
 pub(super) fn hint(question: &str) -> Option<String> {
     let question = question.to_lowercase();
     let (_, narrower) = WIDE.iter().find(|(words, _)| question.contains(words))?;

@@ -1,35 +1,31 @@
-//! Parts of events that concern what leaves the house.
+//! Types used by post-mortem and redaction events.
 
 use serde::{Deserialize, Serialize};
 
-/// A part of the post-mortem that can begin with prose.
+/// A post-mortem section that can start with authored text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Part {
-    /// The summary; else it is "where we stand".
+    /// Defaults to the status summary.
     Summary,
-    /// The impact; else it is that of the war room.
+    /// Defaults to the war room's impact statement.
     Impact,
-    /// What happened; else it is the note.
+    /// Defaults to the note.
     WhatHappened,
-    /// What stands.
     Findings,
-    /// What was held to be so.
     Hypotheses,
-    /// What was done.
     Actions,
-    /// What could not be checked.
+    /// Points that could not be checked.
     NotKnown,
-    /// What is to be done.
     FollowUps,
 }
 
 impl Part {
-    /// All, in the order of the document.
+    /// In document order.
     pub const ALL: [Self; 8] =
         [Self::Summary, Self::Impact, Self::WhatHappened, Self::Findings, Self::Hypotheses, Self::Actions, Self::NotKnown, Self::FollowUps];
 
-    /// The anchor of its section in the document.
+    /// The section's URL fragment.
     pub fn anchor(self) -> &'static str {
         match self {
             Self::Summary => "summary",
@@ -44,24 +40,23 @@ impl Part {
     }
 }
 
-/// For whom a post-mortem is written.
+/// The audience of a post-mortem.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Profile {
-    /// Those who investigate and run the system: everything.
+    /// The full document, for investigators and operators.
     #[default]
     Internal,
-    /// Those who decide: two pages.
+    /// A two-page summary.
     Management,
-    /// Those who were hurt.
+    /// For affected customers.
     Customer,
 }
 
-/// An event whose body reads otherwise since something was taken out of it.
+/// An event whose body was changed by a redaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rewritten {
-    /// Which event.
     pub seq: u64,
-    /// sha256 in hex of the body as it reads now.
+    /// Hex SHA-256 of the redacted body.
     pub digest: String,
 }

@@ -4,7 +4,7 @@ use super::Event;
 use crate::record::Kinded;
 
 impl Kinded for Event {
-    /// All at their first version: the place to add an upcast is [`decode`](crate::record::decode).
+    /// Every kind is at version 1. Upcasts belong in [`decode`](crate::record::decode).
     const KINDS: &'static [(&'static str, u16)] = &[
         ("incident.opened", 1),
         ("incident.described", 1),

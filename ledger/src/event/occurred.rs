@@ -1,34 +1,33 @@
-//! When something happened, how well that is known, and who said it first.
+//! Time, precision, kind and provenance of timeline entries.
 
 use evidence::time::Micros;
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// When something happened in the world.
+/// When something happened, as opposed to when it was recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Occurred {
-    /// When, or when it began.
+    /// The instant, or the start of a span.
     pub at: Micros,
-    /// When it ended; absent: a point, or a span that is `open`.
+    /// The end of a span. `None` for an instant or an ongoing span.
     pub until: Option<Micros>,
-    /// It had begun and not ended when this was said.
+    /// The span was still ongoing when recorded.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub open: bool,
-    /// How well it is known.
     pub precision: Precision,
 }
 
 impl Occurred {
-    /// A point in time.
     pub fn point(at: Micros, precision: Precision) -> Self {
         Self { at, until: None, open: false, precision }
     }
 
-    /// In words, no sharper than it is known, UTC without saying so: `10 Sep 13:18 to 10 Sep 15:49`, `about 10 Sep 13:18`.
+    /// Formats in UTC at the known precision, without a zone suffix: `10 Sep 13:18 to 15:49`,
+    /// `about 10 Sep 13:18`.
     pub fn short(self) -> String {
         self.words(Micros::short, Micros::day_time)
     }
 
-    /// The same with the year: `10 Sep 2026 13:18 to 15:49`.
+    /// Like [`Self::short`], with the year: `10 Sep 2026 13:18 to 15:49`.
     pub fn full(self) -> String {
         self.words(|at| at.day_time().rsplit_once(':').map_or_else(String::new, |(minute, _)| minute.to_owned()), Micros::day_time)
     }
@@ -51,7 +50,7 @@ impl Occurred {
     }
 }
 
-/// From one time to another; the day of the second only when it is another: `10 Sep 2026 12:48:00 to 12:57:00`.
+/// Joins two formatted times, omitting a repeated date: `10 Sep 2026 12:48:00 to 12:57:00`.
 pub fn between(from: &str, to: &str) -> String {
     match (from.rsplit_once(' '), to.rsplit_once(' ')) {
         _ if from == to => from.to_owned(),
@@ -60,62 +59,60 @@ pub fn between(from: &str, to: &str) -> String {
     }
 }
 
-/// Where a moment comes from: whoever wrote its words, when they were taken over from a chat, a log or another tool, or the series of a
-/// chart that it was noted on.
+/// The origin of a timeline entry that was imported from another tool or added on a chart. Unknown
+/// values are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Told {
-    /// Whoever wrote them, as the tool names them; may be empty.
+    /// The author's name in the original tool.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub who: String,
-    /// Where they stand there; may be empty.
+    /// URL of the original.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub link: String,
-    /// When they were last changed there, if they were.
+    /// When the original was last edited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edited: Option<Micros>,
-    /// By which clock their time was read, where they do not name it: `+02:00`, `Europe/Berlin`; empty: UTC.
+    /// The zone assumed for a timestamp without one, such as `+02:00` or `Europe/Berlin`. Empty
+    /// means UTC.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub zone: String,
-    /// The series, by its name in the chart of the cited evidence; empty: it was not noted on one.
+    /// The series in the cited evidence's chart on which the entry was added.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub series: String,
-    /// What their tool knows it by while its words change: the fingerprint of an alert. May be empty.
+    /// A stable ID in the original tool, such as an alert fingerprint.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub id: String,
-    /// Every entry of that answer was taken over: its query feeds the timeline.
+    /// All entries of the query result were imported, which makes the query a timeline feed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub whole: bool,
 }
 
 impl Told {
-    /// Whether nothing is known of it.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }
 
-/// What a moment is: each kind but the first has a lane of its own.
+/// The kind of a timeline entry. Changes and alerts have their own lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MomentKind {
-    /// Something happened.
     #[default]
     Moment,
-    /// It changed the system: a deploy, a configuration, an election.
+    /// A change to the system, such as a deploy, configuration change or election.
     Change,
-    /// Something raised an alarm.
     Alert,
 }
 
 impl MomentKind {
-    /// All, the usual first, each with what it means.
+    /// Every kind with its description, default first.
     pub const ALL: [(Self, &'static str); 3] = [
         (Self::Moment, "something happened"),
         (Self::Change, "the system was changed: a deploy, a configuration, an election"),
         (Self::Alert, "an alert fired"),
     ];
 
-    /// The word for it, as it is written.
+    /// The serialized name.
     pub fn word(self) -> &'static str {
         match self {
             Self::Moment => "moment",
@@ -124,12 +121,11 @@ impl MomentKind {
         }
     }
 
-    /// Whether it is the usual kind, which is not written.
     pub(crate) fn is_usual(&self) -> bool {
         *self == Self::default()
     }
 
-    /// Reads a kind, or the yes or no to "was it a change?" of earlier records.
+    /// Also accepts the boolean `change` field of older records.
     pub(crate) fn or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(untagged)]
@@ -145,27 +141,25 @@ impl MomentKind {
     }
 }
 
-/// A turn of the incident that everybody asks for.
+/// A key point in the incident's lifecycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Milestone {
-    /// It began.
     Onset,
-    /// Somebody noticed.
     Detected,
-    /// Somebody began to work on it.
+    /// The response began.
     Responding,
-    /// Nobody was hurt any more.
+    /// The impact ended.
     Mitigated,
-    /// The cause was gone.
+    /// The cause was removed.
     Resolved,
 }
 
 impl Milestone {
-    /// All, in their order.
+    /// In lifecycle order.
     pub const ALL: [Self; 5] = [Self::Onset, Self::Detected, Self::Responding, Self::Mitigated, Self::Resolved];
 
-    /// The word for it.
+    /// The serialized name.
     pub fn word(self) -> &'static str {
         match self {
             Self::Onset => "onset",
@@ -177,27 +171,24 @@ impl Milestone {
     }
 }
 
-/// How well a time is known.
+/// How precisely a time is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Precision {
-    /// To the second.
     Second,
-    /// To the minute.
     Minute,
-    /// To the day.
     Day,
-    /// About.
+    /// Approximate.
     About,
-    /// A point somewhere between its two times.
+    /// An unknown instant between `at` and `until`.
     Between,
 }
 
 impl Precision {
-    /// All, the usual first.
+    /// The most common comes first.
     pub const ALL: [Self; 5] = [Self::Minute, Self::Second, Self::Day, Self::About, Self::Between];
 
-    /// The word for it, as records have it.
+    /// The serialized name.
     pub fn word(self) -> &'static str {
         match self {
             Self::Second => "second",

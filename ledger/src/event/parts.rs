@@ -1,4 +1,4 @@
-//! What events are made of.
+//! Types used in event fields.
 
 use crate::id::{AnyId, BodyId, EvidenceId, RetractionId, StreamKey};
 use evidence::query::{Ask, Query};
@@ -6,290 +6,256 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The course of an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum IncidentState {
-    /// The cause is looked for.
     Investigating,
-    /// The harm is held down.
+    /// The impact is contained.
     Mitigated,
-    /// The cause is gone; it is watched.
+    /// The cause has been removed.
     Resolved,
 }
 
-/// What somebody is in an incident.
+/// A member's role in an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
-    /// Asks, orders, writes the note; no data access.
+    /// Asks questions, sets priorities and writes the note. Cannot run queries.
     Coordinator,
-    /// Owns streams, queries their sources.
+    /// Owns streams and queries their sources.
     Investigator,
-    /// Records what is done to the system; asks no source.
+    /// Records actions. Cannot run queries.
     Responder,
-    /// Reads.
     Reader,
 }
 
-/// How a question ended.
+/// The resolution of a closed question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum QuestionEnd {
-    /// With an answer.
     Answered,
-    /// Looked; nothing proven.
+    /// Investigated without a conclusion.
     Unproven,
-    /// Nobody could look.
+    /// Could not be investigated.
     CouldNotLook,
 }
 
-/// How a query ended without an answer.
+/// Why a query ended without a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum QueryEnd {
-    /// Somebody stopped it.
     Cancelled,
-    /// The server stopped while it waited or ran.
+    /// The server stopped while the query was queued or running.
     ServerStopped,
-    /// The source's lane was full or switched off.
+    /// The source's queue was full or the source was disabled.
     Refused,
 }
 
-/// What a piece of evidence is, when it is no query run.
+/// Evidence other than a query run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "snake_case")]
 pub enum Material {
-    /// A file: a dump, tool output.
     File {
-        /// Its name where it came from.
+        /// The original file name.
         name: String,
     },
-    /// Pasted text.
     Paste,
-    /// An address that was not asked here.
+    /// A URL that Inquest did not fetch.
     Link {
-        /// The address.
         url: String,
-        /// Why it was not asked here.
+        /// Why it was not run as a query.
         why: String,
     },
-    /// A place in a repository.
+    /// A location in a repository.
     Code {
-        /// Which repository.
         repository: String,
-        /// Which commit.
         commit: String,
-        /// Which file.
         path: String,
         /// First and last line, from 1.
         lines: Option<(u32, u32)>,
     },
-    /// What somebody said. It can't be run again.
+    /// A person's statement.
     Statement {
-        /// Who said it: a role or a name as the room uses it.
+        /// The speaker's name or role.
         who: String,
-        /// When it was said.
         said_at: Micros,
-        /// Seen by the speaker, or told to them.
+        /// Whether the speaker observed it directly.
         first_hand: bool,
     },
-    /// A picture from the clipboard. It can't be run again.
+    /// An image.
     Picture {
-        /// What it shows, in words.
+        /// A text description of the image.
         shows: String,
     },
 }
 
 impl Material {
-    /// Whether asking again could give the same: not for links, statements and pictures.
+    /// Whether the evidence can be reproduced.
     pub fn can_be_repeated(&self) -> bool {
         !matches!(self, Self::Link { .. } | Self::Statement { .. } | Self::Picture { .. })
     }
 }
 
-/// Bytes kept apart from the ledger.
+/// A reference to content in the blob store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BodyRef {
-    /// Where.
     pub body: BodyId,
-    /// sha256 over a secret salt and the bytes, in hex: proves them without giving them away once they are gone.
+    /// Hex SHA-256 of a secret salt and the content. The salt prevents guessing deleted content.
     pub digest: String,
-    /// How many bytes.
     pub size_bytes: u64,
-    /// The media type the source gave, may be empty.
+    /// As reported by the source. May be empty.
     pub media_type: String,
-    /// Only the first part was kept.
+    /// Whether the content was truncated.
     pub cut: bool,
 }
 
-/// An answer that came from a recording.
+/// Details of a response that came from a recording.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replayed {
-    /// When the real source was asked.
+    /// When the original source was queried.
     pub recorded_at: Micros,
-    /// Its product and version.
+    /// Product and version of the original source.
     pub source_build: String,
 }
 
-/// One citation.
+/// A citation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Cite {
-    /// What is cited.
     pub id: AnyId,
-    /// One line of it: `E-28:4`.
+    /// The cited line, as in `E-28:4`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line: Option<u32>,
-    /// Whether the text falls with it.
     pub how: Weight,
 }
 
 impl Cite {
-    /// Whether it shows what the text says: evidence does, and a finding. A hypothesis is itself to be shown.
+    /// Whether this cites evidence or a finding as support. A hypothesis is unproven and does not
+    /// count.
     pub fn shows(&self) -> bool {
         self.how == Weight::RestsOn && matches!(self.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
     }
 }
 
-/// How a text leans on what it cites.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Weight {
-    /// It falls with it.
+    /// A dependency: retracting the cited item flags the citing text.
     RestsOn,
-    /// It names it.
+    /// A reference without a dependency.
     Mentions,
 }
 
-/// One claim that is stood by although something it rests on fell.
+/// A claim reaffirmed despite retracted dependencies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Affirmed {
-    /// Which.
     pub claim: AnyId,
-    /// The falls that were known when it was said.
+    /// The acknowledged retractions.
     pub despite: Vec<RetractionId>,
 }
 
-/// Why a finding was amended.
+/// The reason for amending a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Amendment {
-    /// A slip of the pen.
+    /// A typo.
     Slip,
-    /// The same evidence read more sharply.
+    /// A more precise interpretation of the same evidence.
     SharperReading,
 }
 
-/// What was seen when somebody went to look for what would refute a hypothesis.
+/// Whether the observation that would refute a hypothesis was made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Observed {
-    /// It was there: the hypothesis is refuted.
+    /// The hypothesis is refuted.
     Yes,
-    /// It was not there.
     No,
-    /// The evidence does not decide it.
+    /// The evidence is inconclusive.
     CantTell,
 }
 
-/// How what came stands to what had been expected.
+/// How a result compares with its prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Score {
-    /// It came as predicted.
     Hit,
-    /// It came otherwise.
     Miss,
-    /// What came does not decide it.
     NotDecidable,
 }
 
-/// A query that a prediction concerns.
+/// The query whose result a prediction is about.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Concerned {
-    /// The configured source.
     pub source: String,
-    /// What will be asked.
     pub query: Query,
 }
 
-/// What an action is to change, chosen before it is done.
+/// The expected effect of an action, chosen before it is done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Effect {
-    /// The stream that asks.
     pub stream: StreamKey,
-    /// Its source.
     pub source: String,
-    /// The metric, asked over both windows.
+    /// The query to run over both windows.
     pub ask: Ask,
-    /// Where it is expected to move.
     pub direction: Direction,
-    /// The window before ends when the action is done; its length in seconds.
+    /// Length of the "before" window, which ends at the time of the action.
     pub before_secs: u32,
-    /// How long after the action the window after begins, seconds.
+    /// Delay between the action and the start of the "after" window.
     pub settle_secs: u32,
-    /// The length of the window after, seconds.
+    /// Length of the "after" window.
     pub after_secs: u32,
 }
 
-/// Where a number moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Direction {
-    /// It rises.
     Up,
-    /// It falls.
     Down,
 }
 
-/// A metric over one window, as the server read it: all its series together. Numbers are decimal text: events are compared byte for byte.
+/// Statistics of a metric over one window, across all series. Numbers are decimal strings because
+/// events are compared byte for byte.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Measured {
-    /// The run.
     pub evidence: EvidenceId,
-    /// How many points have a finite number.
+    /// Number of finite samples.
     pub points: u32,
-    /// The least of them; empty without points.
+    /// The minimum. Empty if there are no samples.
     pub low: String,
-    /// The middle one; of an even number the mean of the two in the middle.
+    /// For an even count, the mean of the two middle samples.
     pub median: String,
-    /// The greatest.
+    /// The maximum.
     pub high: String,
-    /// Between which values the median lies when the points are drawn anew, so that the difference of two medians lies within both ranges
-    /// in at least 95 of 100 cases. None with few points, and in older records.
+    /// Bootstrap confidence interval of the median, wide enough that two of them bound a difference
+    /// of medians with at least 95% confidence. `None` for few samples and in older records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub median_range: Option<[String; 2]>,
-    /// Each series by itself, by its labels. Empty where both windows have one, and in older records.
+    /// Statistics per series, keyed by labels. Empty if both windows have a single series, and in
+    /// older records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub series: BTreeMap<String, Measured>,
 }
 
-/// How one hypothesis stands to another.
+/// A relation between two hypotheses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Relation {
-    /// Both can't be the cause.
+    /// At most one of the two is the cause.
     RivalOf,
-    /// It says all that the other says, and more.
+    /// Includes and extends the other.
     Subsumes,
-    /// It says the same in other words.
     Duplicates,
 }
 
-/// How well a piece of evidence fits a hypothesis.
+/// How consistent a piece of evidence is with a hypothesis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Rating {
-    /// Hard to believe together.
     VeryInconsistent,
-    /// Does not fit.
     Inconsistent,
-    /// Says nothing either way.
     Neutral,
-    /// Fits.
     Consistent,
-    /// To be expected if the hypothesis holds.
     VeryConsistent,
-    /// Has nothing to do with it; left out of every sum, which neutral is not.
+    /// Excluded from all totals, unlike `Neutral`.
     NotApplicable,
 }

@@ -1,9 +1,9 @@
-//! What was attempted, as refusals begin.
+//! Describes operations for refusal messages.
 
 use super::Act;
 use crate::command::{ActionCommand, Command, DocumentCommand, FollowUpCommand, MendCommand, MomentCommand, WatchCommand};
 
-/// What was attempted, in words.
+/// Returns a phrase such as "closing the incident".
 pub(crate) fn attempt(act: Act<'_>) -> String {
     let command = match act {
         Act::ListIncidents => return "listing the incidents".to_owned(),

@@ -1,4 +1,4 @@
-//! Checks that records hang together.
+//! Hash chain verification.
 
 use super::{GENESIS, Record, body_sha256, digest_of, hash_of};
 use crate::event::Rewritten;
@@ -8,41 +8,36 @@ use serde::Deserialize;
 use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
-/// Where a chain ends. Printed with every export: it is what an outside anchor would hold.
+/// The last record of a chain. Exports include it for use as an external anchor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Head {
-    /// The ledger; none while the chain is empty.
+    /// `None` for an empty chain.
     pub ledger: Option<LedgerId>,
-    /// The last seq; 0 while the chain is empty.
+    /// 0 for an empty chain.
     pub seq: u64,
-    /// The last record's time.
     pub at: Micros,
-    /// The last record's hash.
     pub hash: [u8; 32],
 }
 
-/// The first place where a chain does not hold.
+/// The first verification failure in a chain.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the chain breaks at event {seq}: {what}")]
 pub struct Broken {
-    /// Which record.
     pub seq: u64,
-    /// What is wrong with it.
     pub what: String,
 }
 
-/// A chain that is followed record by record, so that a ledger need not be in memory as a whole.
+/// An incremental verifier, so that a ledger need not fit in memory.
 #[derive(Clone, Debug)]
 pub struct Chain {
-    /// Where it ends so far.
     pub head: Head,
-    /// What events read otherwise than they were written: the digests of how they read.
+    /// Actual digests of modified bodies, by sequence number.
     rewritten: BTreeMap<u64, String>,
-    /// The same, as the events that took something out say it; the last word counts.
+    /// Digests declared by redaction events. The latest declaration wins.
     announced: BTreeMap<u64, String>,
 }
 
-/// What an event says that took something out.
+/// The part of a `text.redacted` body needed for verification.
 #[derive(Deserialize)]
 struct Announcement {
     rewritten: Vec<Rewritten>,
@@ -56,7 +51,7 @@ impl Default for Chain {
 }
 
 impl Chain {
-    /// Takes the next record, if it fits.
+    /// Verifies the next record and advances the head.
     pub fn follow(&mut self, record: &Record) -> Result<(), Broken> {
         if let Some(what) = self.misfit(record) {
             return Err(Broken { seq: record.seq, what });
@@ -74,14 +69,14 @@ impl Chain {
         Ok(())
     }
 
-    /// Says, after the last record, whether every event that reads otherwise than it was written was announced to read so.
+    /// Checks that a redaction accounts for every modified body. Call this after the last record.
     pub fn finish(&self) -> Result<(), Broken> {
         let unannounced = self.rewritten.iter().find(|(seq, digest)| self.announced.get(seq) != Some(digest));
         let what = "its content was changed or erased, and no recorded redaction accounts for that";
         unannounced.map_or(Ok(()), |(seq, _)| Err(Broken { seq: *seq, what: what.to_owned() }))
     }
 
-    /// How many events read otherwise than they were written.
+    /// The number of records with a modified body.
     pub fn rewritten(&self) -> usize {
         self.rewritten.len()
     }
@@ -105,19 +100,20 @@ impl Chain {
         match (&record.nonce, &record.body) {
             (Some(nonce), Some(body)) if record.body_digest == digest_of(nonce, body) => None,
             (Some(_), Some(_)) => Some("its body does not give its digest".to_owned()),
-            // Whether it may read so is asked at the end.
+            // Checked in `finish`.
             (None, None | Some(_)) => None,
             (Some(_), None) => Some("a redaction takes the nonce with the body; here the nonce is left".to_owned()),
         }
     }
 }
 
-/// The bundle of an open incident omits the content of ratings, so that nobody can read them before giving their own.
+/// The bundle of an open incident omits the content of ratings, so that nobody can read them before
+/// giving their own.
 fn is_withheld_rating(record: &Record) -> bool {
     record.kind == "evidence.rated" && record.body.is_none()
 }
 
-/// Follows a whole ledger from its first record.
+/// Verifies a complete ledger.
 pub fn verify(records: impl IntoIterator<Item = impl Borrow<Record>>) -> Result<Head, Broken> {
     let mut chain = Chain::default();
     for record in records {

@@ -1,7 +1,7 @@
-//! Taking a text out of a record: a secret, personal data.
+//! Removes secrets and personal data from records.
 //!
-//! The record keeps its digest and its hash, so the chain holds; nonce and bytes go, and what is left of the body stands in their place.
-//! A later event, `text.redacted`, holds the digest of that, so nobody can change it unseen.
+//! A redacted record keeps its digest and hash but loses its nonce. A later `text.redacted` event
+//! stores the digest of the new body, so further changes are detectable.
 
 use super::{Record, decode};
 use crate::apply::Content;
@@ -9,18 +9,17 @@ use crate::event::Event;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-/// What stands in the place of a text that was taken out.
+/// The replacement for redacted text.
 pub const REDACTED: &str = "[redacted]";
 
-/// A text that can't be taken out, because it is part of something that is no text: an id, a name of a kind.
+/// The text is part of a structural value, such as an ID or enum tag, and cannot be redacted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("event {seq} can't be read any more without it")]
 pub struct Unfit {
-    /// Which event.
     pub seq: u64,
 }
 
-/// The record without a text, wherever that stands in it; none if it does not.
+/// Replaces every occurrence of `text`. Returns `None` if the record does not contain it.
 pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, Unfit> {
     let Some(body) = &record.body else { return Ok(None) };
     let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
@@ -34,13 +33,13 @@ pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, Unfit> {
     }
 }
 
-/// sha256 in hex of a record's body as it reads now; of none, of nothing.
+/// Hex SHA-256 of the current body. An erased body is hashed as empty.
 pub fn body_sha256(record: &Record) -> String {
     let digest = Sha256::digest(record.body.as_deref().unwrap_or_default());
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Answers whether the text was there.
+/// Returns whether anything was replaced.
 fn take_out(value: &mut Value, text: &str) -> bool {
     match value {
         Value::String(held) if held.contains(text) => {

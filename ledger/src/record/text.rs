@@ -1,4 +1,4 @@
-//! Bytes of a record as JSON text: digests in hex, the body as the text it is.
+//! Serde adapters that encode digests as hex and bodies as UTF-8 strings.
 
 use serde::{Deserialize, Deserializer, Serializer};
 

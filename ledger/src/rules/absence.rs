@@ -1,4 +1,5 @@
-//! When a zero is a true zero: nothing is absent until the same query has found a known event of its kind.
+//! Decides whether a zero or no-data result can be trusted. The same query must first find a known
+//! event.
 
 use crate::event::Weight;
 use crate::id::{AnyId, EvidenceId};
@@ -6,48 +7,43 @@ use crate::state::{Answered, Finding, Progress, Run, State, What};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 
-/// What a zero, or an answer without data, says about absence. Worse comes later, so that the worst of several counts.
+/// How well a zero or no-data result proves absence. Ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Absence {
-    /// The same query over another window found what it looks for: it would have shown it here.
-    Proven {
-        /// The run that found it.
-        control: EvidenceId,
-    },
-    /// Somebody said, with a reason, that no known event of that kind exists.
+    /// The same query found data in another window.
+    Proven { control: EvidenceId },
+    /// The control was waived because no known event exists.
     NoKnownEvent,
-    /// Nothing on record shows that this query would have found it.
+    /// No control has been run.
     Unproven,
-    /// A part of the answer is missing or cut off, and it may be the very part.
+    /// The result is incomplete or truncated.
     Partial,
-    /// The same query over a window with a known event did not find that either.
-    ControlFailed {
-        /// The run that should have found it.
-        control: EvidenceId,
-    },
+    /// The same query also missed a known event.
+    ControlFailed { control: EvidenceId },
 }
 
 impl Absence {
-    /// Whether a claim of absence may lean on it.
+    /// Whether this can support a claim of absence.
     pub fn holds(self) -> bool {
         matches!(self, Self::Proven { .. } | Self::NoKnownEvent)
     }
 }
 
-/// What a piece of evidence says about absence; none where it shows a value, was no query, or did not answer. The first row that fits:
+/// Classifies a zero or no-data result; returns `None` for other evidence. The first matching row
+/// applies.
 ///
-/// | the evidence is a zero, or holds no data, and | absence |
+/// | Condition | Result |
 /// |---|---|
-/// | a part of the answer is missing | partial |
-/// | the latest control of its shape found what it looks for | proven |
-/// | the latest control of its shape did not | control failed |
-/// | somebody said that no known event exists | no known event |
-/// | none of these | unproven |
+/// | the result is incomplete | `Partial` |
+/// | the latest control found data | `Proven` |
+/// | the latest control found nothing | `ControlFailed` |
+/// | the control was waived | `NoKnownEvent` |
+/// | otherwise | `Unproven` |
 ///
-/// A control is a run of the same shape (see [`Query::shape`](evidence::query::Query::shape)) on the same source over another window that
-/// stands: one that was asked as a control, or any that shows a value. A shape names its component, so a control of one component proves
-/// nothing of another.
+/// A control is an unretracted run with the same source and [shape](evidence::query::Query::shape)
+/// over another window, which either was run as a control or returned a value. The shape includes
+/// the component, so a control for one component proves nothing about another.
 pub fn absence_of(state: &State, id: EvidenceId) -> Option<Absence> {
     let found = state.evidence.get(&id)?;
     let (run, answered) = answered(&found.what)?;
@@ -65,7 +61,7 @@ pub fn absence_of(state: &State, id: EvidenceId) -> Option<Absence> {
     })
 }
 
-/// What a finding rests on that shows nothing: the worst of it; none where all its evidence shows something.
+/// The worst [`Absence`] among a finding's supporting evidence, if any.
 pub fn absence_of_finding(state: &State, finding: &Finding) -> Option<Absence> {
     let rests = finding.cites.iter().filter(|cite| cite.how == Weight::RestsOn);
     let evidence = rests.filter_map(|cite| match cite.id {
@@ -75,7 +71,7 @@ pub fn absence_of_finding(state: &State, finding: &Finding) -> Option<Absence> {
     evidence.max()
 }
 
-/// The latest control of a run, and whether it found what it looks for.
+/// Returns the latest control of a run and whether it found data.
 fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceId, bool)> {
     let peers = state.shapes.get(&run.shape_key())?;
     let controls = peers.iter().filter(|peer| **peer != id).filter_map(|peer| {

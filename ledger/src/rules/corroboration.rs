@@ -1,4 +1,4 @@
-//! How many independent sources carry a claim, and which speak against it.
+//! Counts the independent sources for and against a claim.
 
 use crate::event::Weight;
 use crate::id::{AnyId, EvidenceId, StreamKey};
@@ -7,21 +7,21 @@ use crate::state::{State, What};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What carries a claim, and what speaks against it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Corroboration {
-    /// The streams whose evidence carries it, in the order of their addresses.
+    /// Streams with supporting evidence, sorted by key.
     pub streams: Vec<StreamKey>,
-    /// How many independent sources that are: two streams that ask the same source are one, and so are all without a source of their own
-    /// that are the same stream.
+    /// Number of independent sources. Streams that query the same source count once; manual
+    /// evidence counts once per stream.
     pub sources: u32,
-    /// The streams whose evidence speaks against it: what refuted it, and the other sides of contradictions nobody has explained.
+    /// Streams with refuting evidence, or evidence on another side of an unexplained contradiction.
     pub against: Vec<StreamKey>,
 }
 
-/// What carries a finding, a hypothesis, a moment or a paragraph. What fell carries nothing.
+/// Computes the support for a claim, ignoring retracted items.
 ///
-/// A hypothesis is carried by the looks that did not refute it; what it cites is what led to it, and no test.
+/// A hypothesis is supported by the tests it survived. Its citations only motivated it and do not
+/// count.
 pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
     let mut carrying = BTreeSet::new();
     let mut against = BTreeSet::new();
@@ -54,26 +54,22 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
     }
 }
 
-/// The evidence that a claim rests on, directly or through others.
-fn below(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>) {
-    let mut visited = BTreeSet::new();
-    // A chain of citations can be deeper than the call stack.
-    let mut pending = vec![claim];
-    while let Some(id) = pending.pop() {
-        match id {
-            _ if state.fallen.contains_key(&id) => {}
-            AnyId::EvidenceId(id) => {
-                found.insert(id);
-            }
-            _ if visited.insert(id) => {
-                pending.extend(crate::falls::cites(state, id).iter().filter(|cite| cite.how == Weight::RestsOn).map(|cite| cite.id));
-            }
-            _ => {}
-        }
+/// Collects the evidence that supports a claim, directly or transitively.
+fn below(state: &State, claim: AnyId, met: &mut BTreeSet<AnyId>, found: &mut BTreeSet<EvidenceId>) {
+    if state.fallen.contains_key(&claim) || !met.insert(claim) {
+        return;
+    }
+    if let AnyId::EvidenceId(id) = claim {
+        found.insert(id);
+        return;
+    }
+    let cites = crate::falls::cites(state, claim);
+    for cite in cites.iter().filter(|cite| cite.how == Weight::RestsOn) {
+        below(state, cite.id, met, found);
     }
 }
 
-/// The streams of pieces of evidence, each with the name of what it is read from.
+/// Maps the stream of each piece of evidence to a key for its independent source.
 fn streams_of(state: &State, evidence: &BTreeSet<EvidenceId>) -> BTreeMap<StreamKey, String> {
     let found = evidence.iter().filter_map(|id| state.evidence.get(id));
     let read_from = found.map(|found| {

@@ -1,4 +1,4 @@
-//! What an action did: a table, not an opinion.
+//! Evaluates the effect of an action.
 
 use crate::event::{Direction, Measured};
 use crate::state::Action;
@@ -6,42 +6,38 @@ use evidence::reduce::LEAST_POINTS;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// What an action did to the metric that was chosen before it.
+/// The effect of an action on its chosen metric. "Noise" is the range of values before the action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// It moved beyond the noise of the window before, in the direction that was expected.
+    /// Moved beyond the noise in the expected direction.
     Improved,
-    /// It stayed within that noise. A result like any other.
+    /// Stayed within the noise.
     None,
-    /// It moved beyond the noise, in the other direction.
+    /// Moved beyond the noise in the opposite direction.
     Worse,
-    /// Some of its series moved as expected, others the other way.
+    /// Some series improved and others got worse.
     Mixed,
-    /// None of its series went the other way, but one can't be compared: it is gone or new, or has too few points.
+    /// No series got worse, but one disappeared, is new or has too few points.
     Incomplete,
-    /// What it would change was said only after it was done: measured, but nothing was predicted.
+    /// Measured, but the expected effect was recorded after the action.
     StatedAfterwards,
-    /// It was not measured.
     Unmeasured(Unmeasured),
 }
 
-/// Why an action was not measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Unmeasured {
-    /// Nobody said what it would change.
+    /// No expected effect was recorded.
     NoExpectation,
-    /// The two windows were not compared yet.
     NotCompared,
-    /// No series has a number in both windows.
+    /// No series has values in both windows.
     NoNumbers,
-    /// No series has enough points in both windows to tell a move from noise.
+    /// No series has enough points in both windows to distinguish a change from noise.
     TooFewPoints,
 }
 
 impl Verdict {
-    /// The verdict in words.
     pub fn words(self) -> &'static str {
         match self {
             Self::Improved => "improved",
@@ -58,7 +54,8 @@ impl Verdict {
     }
 }
 
-/// What an action did, in words. With too few points for a verdict these are the numbers: an obvious jump is seen without one.
+/// Returns the verdict's label. With too few points for a verdict, reports the values instead so
+/// that an obvious jump is still visible.
 pub fn effect_words(action: &Action) -> String {
     match (verdict_of(action), &action.measured) {
         (Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)), Some((_, before, after))) => moved(before, after),
@@ -66,26 +63,26 @@ pub fn effect_words(action: &Action) -> String {
     }
 }
 
-/// The title of what shows an effect: the action and what it did.
+/// Formats a one-line title as `action: effect`.
 pub fn effect_title(text: &str, did: &str) -> String {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     format!("{}: {did}", text.trim_end_matches('.'))
 }
 
-/// What an action did; none while it is not done. The first row that fits:
+/// Evaluates an action, or returns `None` if it is not done. The first matching row applies.
 ///
-/// | the action is done, and | verdict |
+/// | Condition | Verdict |
 /// |---|---|
-/// | nothing was expected | unmeasured, no expectation |
-/// | the windows were not compared | unmeasured, not compared |
-/// | no series has a number in both windows | unmeasured, no numbers |
-/// | none of them has enough points in both | too few points |
-/// | the expectation was recorded after it was done | stated afterwards |
-/// | some moved where it was expected, some the other way | mixed |
-/// | all that moved went the other way | worse |
-/// | a series has numbers in one window only, or too few points | incomplete |
-/// | all that moved did so where it was expected | improved |
-/// | no series moved beyond its noise | none |
+/// | no expected effect | `NoExpectation` |
+/// | windows not compared | `NotCompared` |
+/// | no series has values in both windows | `NoNumbers` |
+/// | no series has enough points in both | `TooFewPoints` |
+/// | expectation recorded after the action | `StatedAfterwards` |
+/// | series moved in both directions | `Mixed` |
+/// | series moved only against the expectation | `Worse` |
+/// | a series is in only one window or has too few points | `Incomplete` |
+/// | series moved only as expected | `Improved` |
+/// | no series moved beyond its noise | `None` |
 pub fn verdict_of(action: &Action) -> Option<Verdict> {
     action.done.as_ref()?;
     let Some((_, effect)) = &action.expects else { return Some(Verdict::Unmeasured(Unmeasured::NoExpectation)) };
@@ -106,37 +103,37 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
     })
 }
 
-/// Whether it was said only after an action was done what it would change: by then one can choose what moved.
+/// Whether the expected effect was recorded after the action, when it could have been
+/// cherry-picked.
 pub(crate) fn stated_afterwards(action: &Action) -> bool {
     action.done.as_ref().zip(action.expects.as_ref()).is_some_and(|(done, (stated, _))| stated.at > latest(done.at))
 }
 
-/// The latest time at which an action can have been done. Without seconds its time was typed to the minute, of which this is the end.
+/// A time with zero seconds is assumed to have minute precision, so this returns the end of that
+/// minute.
 pub(crate) fn latest(done: Micros) -> Micros {
     if done.0 % 60_000_000 == 0 { done.plus_secs(60) } else { done }
 }
 
-/// One series of a metric before and after an action.
+/// One series before and after an action.
 #[derive(Clone, Copy, Debug)]
 pub struct Move<'a> {
-    /// Its labels; empty where the metric has one series.
+    /// The series labels. Empty if the metric has a single series.
     pub name: &'a str,
-    /// Before.
     pub before: &'a Measured,
-    /// After.
     pub after: &'a Measured,
-    /// Where its median went, if that lies beyond the least and the greatest value before. None with too few points to tell.
+    /// The direction in which the median left the range of the "before" window. `None` if it did
+    /// not, or if there are too few points.
     pub beyond: Option<Direction>,
 }
 
 impl Move<'_> {
-    /// Whether both windows have enough points to tell a move from noise.
     fn can_tell(&self) -> bool {
         [self.before, self.after].iter().all(|one| usize::try_from(one.points).is_ok_and(|points| points >= LEAST_POINTS))
     }
 
-    /// By how much the middle of the window after differs from that of the window before, with the range of 95 in 100, and as a ratio unless
-    /// it stayed within its noise; with too few points also that.
+    /// Formats the difference of the medians with its 95% interval. Adds the ratio unless the
+    /// change is within the noise, and a caveat if there are too few points.
     pub fn difference(&self) -> String {
         let (Some(first), Some(second)) = (number(&self.before.median), number(&self.after.median)) else { return String::new() };
         let range = |measured: &Measured| measured.median_range.as_ref().and_then(|[low, high]| Some((number(low)?, number(high)?)));
@@ -151,7 +148,6 @@ impl Move<'_> {
         format!("{}{within}{times}{}", signed(second - first), self.few())
     }
 
-    /// The reserve where that is so: too few points.
     fn few(&self) -> String {
         if self.can_tell() {
             return String::new();
@@ -159,7 +155,7 @@ impl Move<'_> {
         format!(" (too few points to tell it from noise: {} before, {} after)", self.before.points, self.after.points)
     }
 
-    /// How it went: `rose from 11870 to 33100, +21200, 2.79 times`.
+    /// For example, `rose from 11870 to 33100, +21200, 2.79 times`.
     fn words(&self) -> String {
         if self.before.median == self.after.median && !self.can_tell() {
             return format!("stayed at {}{}", self.after.median, self.few());
@@ -174,8 +170,8 @@ impl Move<'_> {
     }
 }
 
-/// Compares each series with itself: a broker that recovers stays within the spread of its peers. Those that moved come first; a series
-/// without a number in one of the windows is left out.
+/// Compares each series separately, because one broker's recovery can hide within the spread of its
+/// peers. Changed series come first. Series without values in both windows are omitted.
 pub fn moves<'a>(before: &'a Measured, after: &'a Measured) -> Vec<Move<'a>> {
     let pairs: Vec<(&str, &Measured, &Measured)> = if before.series.is_empty() && after.series.is_empty() {
         vec![("", before, after)]
@@ -199,18 +195,18 @@ pub fn moves<'a>(before: &'a Measured, after: &'a Measured) -> Vec<Move<'a>> {
     moves
 }
 
-/// The series that have a number in one window and none in the other: gone after the action, or new.
+/// Lists the series that have values in `one` but not in `other`.
 fn only_in<'a>(one: &'a Measured, other: &Measured) -> Vec<&'a str> {
     let has_number = |measured: &Measured| number(&measured.median).is_some();
     let is_alone = |name: &str, measured: &Measured| has_number(measured) && !other.series.get(name).is_some_and(has_number);
     one.series.iter().filter(|(name, measured)| is_alone(name, measured)).map(|(name, _)| name.as_str()).collect()
 }
 
-/// The most series that are named in a sentence.
 const NAMED: usize = 5;
 
-/// How a metric moved, as the end of a sentence in the grammar of notes: `the median rose from 11870 to 33100, +21200, 2.79 times`. Of
-/// several series also which of them could not be compared.
+/// Describes the change in note markup, such as
+/// `the median rose from 11870 to 33100, +21200, 2.79 times`. Also lists series that could not be
+/// compared.
 pub fn moved(before: &Measured, after: &Measured) -> String {
     let moves = moves(before, after);
     if let [one] = moves.as_slice()
@@ -238,19 +234,18 @@ pub fn moved(before: &Measured, after: &Measured) -> String {
     parts.join("; ")
 }
 
-/// A name between backticks: what looks like an id in a label is none.
+/// Wraps a name in backticks so that labels are not parsed as citations.
 fn quoted(name: &str) -> String {
     format!("`{}`", name.replace('`', "'"))
 }
 
-/// The first few, and how many more there are.
 fn listed(all: impl ExactSizeIterator<Item = String>) -> String {
     let more = all.len().saturating_sub(NAMED);
     let more = (more > 0).then(|| format!("and {more} more"));
     all.take(NAMED).chain(more).collect::<Vec<_>>().join("; ")
 }
 
-/// The least and the greatest value of a window.
+/// The minimum and maximum of a window.
 fn noise_of(measured: &Measured) -> Option<(f64, f64)> {
     number(&measured.low).zip(number(&measured.high)).filter(|_| measured.points > 0)
 }
@@ -259,7 +254,7 @@ fn number(text: &str) -> Option<f64> {
     text.parse().ok().filter(|value: &f64| value.is_finite())
 }
 
-/// `, 2.93 times`; what did not double is told by its share: `, -81.8 %`.
+/// Formats as `, 2.93 times`, or below a factor of two as a percentage: `, -81.8 %`.
 fn ratio_text(ratio: f64) -> String {
     if ratio >= 2.0 { format!(", {} times", figures(ratio)) } else { format!(", {} %", signed(100.0 * (ratio - 1.0))) }
 }
@@ -269,7 +264,7 @@ fn signed(value: f64) -> String {
     format!("{sign}{}", figures(value))
 }
 
-/// Three telling digits: medians of metrics know no more.
+/// Rounds to three significant digits; metric medians are no more precise than that.
 fn figures(value: f64) -> String {
     if value == 0.0 || !value.is_finite() {
         return "0".to_owned();
@@ -298,7 +293,7 @@ mod tests {
         Measured { evidence: EvidenceId(1), points: 20, low, median, high, median_range, series: BTreeMap::new() }
     }
 
-    /// Brokers by their name, each with its least, middle and greatest value.
+    /// Builds one series per broker from its minimum, median and maximum.
     fn brokers<const COUNT: usize>(all: [(&str, [&str; 3]); COUNT]) -> Measured {
         let series = all.map(|(name, values)| (name.to_owned(), measured(values, None)));
         Measured { series: series.into(), ..measured(["1", "16", "47"], None) }
@@ -325,7 +320,7 @@ mod tests {
         assert_eq!(title, "Stop the eight replication consumers: improved");
     }
 
-    /// More publishers: the range says that no more than a few hundred requests a second can have been missed.
+    /// The interval bounds any undetected effect to a few hundred requests per second.
     #[test]
     fn no_effect_has_its_range_too() {
         let before = measured(["11491", "11700", "11907"], Some(["11600", "11800"]));
@@ -350,7 +345,7 @@ mod tests {
         assert_eq!(moves(&Measured { points: 8, ..before }, &after).first().and_then(|one| one.beyond), Some(Direction::Up));
     }
 
-    /// FetchFollower local time, p75 in ms: D, the signature broker, falls from 12 to 15 to 1; E goes on at 17 to 47.
+    /// FetchFollower local time, p75 in ms: D drops from 12-15 to 1, while E stays at 17-47.
     #[test]
     fn a_broker_that_recovers_is_found_among_peers_that_do_not() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);

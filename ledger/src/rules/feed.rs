@@ -1,4 +1,4 @@
-//! Queries whose answers feed the timeline: alerts that fired, deploys in a log, partitions that were reassigned.
+//! Finds the queries that feed the timeline, such as alerts, deploys or partition reassignments.
 
 use crate::event::{Cite, MomentKind, Occurred};
 use crate::id::{AnyId, EvidenceId, StreamKey};
@@ -9,31 +9,30 @@ use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A query of whose answer every entry was taken over. Where somebody chose among them, it is not for a query to add more.
+/// A query whose result was imported in full. A hand-picked selection does not create a feed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Feed {
-    /// The record that all others of the query repeat: it stays the same.
+    /// The original run, which is the feed's stable identity.
     pub first: EvidenceId,
-    /// Its newest answer.
+    /// The latest run with a result.
     pub evidence: EvidenceId,
-    /// The stream that asked.
     pub stream: StreamKey,
-    /// What its entries are.
     pub kind: MomentKind,
-    /// Up to when it was asked.
+    /// End of the latest queried window.
     pub until: Micros,
-    /// From when on it is asked again: a series from one of its own times a little before the end of what it brought to the timeline, a
-    /// search from its newest entry, because it brings only so many, the oldest first.
+    /// Start of the next window. A metric resumes at a sample time shortly before the end of the
+    /// imported data. A search resumes at its newest entry, because it returns a limited number of
+    /// hits, oldest first.
     pub from: Micros,
-    /// Its newest answer was full of lines of this one time. There may be more of them; the next run begins after it all the same, because
-    /// the same lines would come again.
+    /// Set if the latest result was filled by hits with this one timestamp. More may exist, but the
+    /// next run skips past it to avoid fetching the same hits forever.
     pub crowded: Option<Micros>,
 }
 
-/// Sources may get samples so many seconds late: the end of an answer is asked for again.
+/// Overlap between consecutive windows, to catch samples that reach the source late.
 const LATE_SECS: i64 = 300;
 
-/// An entry of a run's answer on the timeline.
+/// A timeline entry imported from a query result.
 struct Line<'a> {
     moment: &'a Moment,
     evidence: EvidenceId,
@@ -46,12 +45,12 @@ impl<'a> Line<'a> {
         Some(Self { moment, evidence, run })
     }
 
-    /// When it happened as the source said it, whatever it was corrected to.
+    /// The time reported by the source, before any corrections.
     fn said(&self) -> Occurred {
         self.moment.earlier.first().map_or(self.moment.occurred, |(_, said, _)| *said)
     }
 
-    /// How much of the answer it is: a document, or all samples of a stretch.
+    /// The number of result items covered: one document, or all samples of a span.
     fn items(&self) -> u64 {
         let Ask::PromqlRange { step_secs, .. } = self.run.query.ask else { return 1 };
         let said = self.said();
@@ -61,22 +60,22 @@ impl<'a> Line<'a> {
     }
 }
 
-/// What was taken over of a query's answers.
+/// Aggregates the entries imported from one query.
 struct Taken<'a> {
     ask: &'a Ask,
     newest: Micros,
-    /// What the last entry is that was not retracted.
+    /// The kind of the last unretracted entry.
     kind: Option<MomentKind>,
 }
 
-/// All of them, in the order in which they were first asked.
+/// Lists the feeds in the order of their first run.
 pub fn feeds(state: &State) -> Vec<Feed> {
     let lines: Vec<Line<'_>> = state.moments.values().filter_map(|moment| Line::of(state, moment)).collect();
     let mut items: BTreeMap<EvidenceId, u64> = BTreeMap::new();
     for line in &lines {
         *items.entry(line.evidence).or_default() += line.items();
     }
-    // Older moments don't say whether all was taken over: it was if nothing of the answer is missing among them.
+    // Older entries lack the `whole` flag, so infer it from the item count.
     let is_whole = |line: &&Line<'_>| line.moment.told.whole || items.get(&line.evidence).copied() == items_of(line.run);
     let mut taken: BTreeMap<EvidenceId, Taken<'_>> = BTreeMap::new();
     let mut brought: BTreeSet<EvidenceId> = BTreeSet::new();
@@ -90,16 +89,16 @@ pub fn feeds(state: &State) -> Vec<Feed> {
         }
     }
     let mut feeds: BTreeMap<EvidenceId, Feed> = BTreeMap::new();
-    // Up to where a series has brought all it holds. An answer without anything counts too, if nothing is left out before it; one that only
-    // somebody looked at does not.
+    // How far each metric feed has been imported. An empty result advances this if it leaves no
+    // gap; a result that was not imported does not.
     let mut reached: BTreeMap<EvidenceId, Micros> = BTreeMap::new();
-    // Nothing is looked up where nothing feeds: most incidents have more evidence than that.
+    // Skip the lookups if there are no feeds, since incidents can have a lot of evidence.
     for record in state.evidence.values().filter(|_| !taken.is_empty()) {
         let What::Run(run) = &record.what else { continue };
         let first = first_of(state, record.id);
         let Some((taken, kind)) = taken.get(&first).and_then(|taken| Some((taken, taken.kind?))) else { continue };
         let Progress::Answered(answered) = &run.progress else { continue };
-        // What could not be asked is still to be asked.
+        // The window of a failed query must be queried again.
         let is_answer = answered.summary.outcome != Outcome::CouldNotAsk;
         if !is_answer || !asks_the_same(&run.query.ask, taken.ask) {
             continue;
@@ -114,7 +113,7 @@ pub fn feeds(state: &State) -> Vec<Feed> {
             continue;
         }
         let crowded = Some(taken.newest).filter(|newest| is_crowded(run, *newest));
-        // Search engines keep milliseconds.
+        // Search engines have millisecond resolution.
         let after = Micros((taken.newest.millis() + 1) * 1_000);
         let from = match run.query.ask {
             Ask::PromqlRange { .. } => run.query.window.start,
@@ -126,16 +125,16 @@ pub fn feeds(state: &State) -> Vec<Feed> {
     feeds.into_values().map(|feed| Feed { from: reached.get(&feed.first).copied().unwrap_or(feed.from), ..feed }).collect()
 }
 
-/// Up to when an answer says all there is of a series, at one of its own times; none if it is of no series.
+/// The sample time up to which a range query's result is complete. `None` for other queries.
 fn series_end(run: &Run, answered: &Answered) -> Option<Micros> {
     let Ask::PromqlRange { step_secs, .. } = run.query.ask else { return None };
     let (window, step) = (run.query.window, i64::from(step_secs.max(1)));
-    // What is missing may be anywhere in it.
+    // Missing data could be anywhere in the window.
     let is_whole = answered.summary.missing.is_empty();
     Some(if is_whole { window.start.plus_secs((window.secs() - LATE_SECS.max(step)).max(0) / step * step) } else { window.start })
 }
 
-/// Whether two queries are one, in however many pieces each was asked.
+/// Compares queries, ignoring how they were split into requests.
 fn asks_the_same(one: &Ask, other: &Ask) -> bool {
     match (one, other) {
         (Ask::PromqlRange { text, step_secs, .. }, Ask::PromqlRange { text: same, step_secs: every, .. }) => {
@@ -145,18 +144,18 @@ fn asks_the_same(one: &Ask, other: &Ask) -> bool {
     }
 }
 
-/// How many documents or samples an answer holds.
+/// The number of documents or samples in a result.
 fn items_of(run: &Run) -> Option<u64> {
     if let Progress::Answered(answered) = &run.progress { Some(answered.summary.items) } else { None }
 }
 
-/// Whether a search that began with the newest entry brought as many lines as it may, and none that is newer.
+/// Whether a search starting at the newest entry hit its size limit without finding a newer one.
 fn is_crowded(run: &Run, newest: Micros) -> bool {
     let is_full = |size: u32| items_of(run).is_some_and(|items| items >= u64::from(size));
     run.query.window.start == newest && matches!(run.query.ask, Ask::QueryString { size, .. } if is_full(size))
 }
 
-/// The run of whose answer a line is cited.
+/// Resolves a line citation to its query run.
 fn run_of<'a>(state: &'a State, cite: &Cite) -> Option<(EvidenceId, &'a Run)> {
     match (cite.id, cite.line) {
         (AnyId::EvidenceId(id), Some(_)) => match &state.evidence.get(&id)?.what {
@@ -167,12 +166,12 @@ fn run_of<'a>(state: &'a State, cite: &Cite) -> Option<(EvidenceId, &'a Run)> {
     }
 }
 
-/// The record that one repeats, however often it was run again.
+/// Follows `rerun_of` back to the original run.
 fn first_of(state: &State, id: EvidenceId) -> EvidenceId {
     let mut first = id;
     while let Some(What::Run(run)) = state.evidence.get(&first).map(|record| &record.what) {
         match run.rerun_of {
-            // An id is only ever repeated by later ones.
+            // A rerun always has a higher ID. The guard rules out cycles.
             Some(earlier) if earlier < first => first = earlier,
             _ => break,
         }
@@ -199,7 +198,7 @@ mod tests {
         Stamp { seq: 1, at: at(0), by: "max".into() }
     }
 
-    /// An answer over the minutes from `start` to 60 that holds so many documents or samples.
+    /// Adds a run from `start` to minute 60 that returned `items` documents or samples.
     fn answer(state: &mut State, ask: &Ask, start: Micros, items: u64) -> EvidenceId {
         let id = EvidenceId::next(&state.evidence);
         let summary = Summary { items, ..Reading::understood(Outcome::Value, Headline::default(), Data::Nothing).summary() };
@@ -219,7 +218,7 @@ mod tests {
         id
     }
 
-    /// Puts a line of an answer on the timeline, as it was before moments said whether all was taken over.
+    /// Imports a result line in the older format, without the `whole` flag.
     fn take(state: &mut State, evidence: EvidenceId, line: u32, (from, until): (i64, Option<i64>)) {
         let id = MomentId::next(&state.moments);
         let moment = Moment {
@@ -241,7 +240,7 @@ mod tests {
         Ask::QueryString { index: "kafka-*".to_owned(), text: "deployed".to_owned(), time_field: "@timestamp".to_owned(), size }
     }
 
-    /// How many queries feed the timeline after each of these lines was taken over.
+    /// Returns the number of feeds after importing each line.
     fn fed(ask: &Ask, items: u64, lines: &[(i64, Option<i64>)]) -> Vec<usize> {
         let mut state = State::default();
         let evidence = answer(&mut state, ask, at(0), items);
@@ -255,7 +254,7 @@ mod tests {
     #[test]
     fn an_older_record_feeds_the_timeline_once_nothing_of_its_answer_is_missing_there() {
         assert_eq!(fed(&search(20), 3, &[(10, None), (20, None), (30, None)]), [0, 0, 1]);
-        // A sample a minute: one from 10 to 14, one at 20, one from 30 to 31.
+        // One sample per minute: 10 to 14, 20, and 30 to 31.
         let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
         assert_eq!(fed(&series, 8, &[(10, Some(14)), (20, None), (30, Some(31))]), [0, 0, 1]);
     }
@@ -288,7 +287,7 @@ mod tests {
         take(&mut state, first, 2, (20, None));
         let next = |state: &State| feeds(state).first().map(|feed| (feed.from, feed.crowded));
         assert_eq!(next(&state), Some((at(20), None)));
-        // It brings line 2 again and another one of that time.
+        // The rerun returns line 2 again, plus another hit with the same timestamp.
         let second = answer(&mut state, &search(2), at(20), 2);
         take(&mut state, second, 2, (20, None));
         let after = Micros(at(20).0 + 1_000);

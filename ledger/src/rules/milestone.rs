@@ -1,4 +1,4 @@
-//! The turns of an incident that everybody asks for, and how long each took.
+//! Computes the times of incident milestones.
 
 use crate::event::{IncidentState, Milestone};
 use crate::id::MomentId;
@@ -6,20 +6,19 @@ use crate::state::State;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A turn of the incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Turn {
-    /// Which.
     pub milestone: Milestone,
-    /// The moment that it is; none: nobody named one.
+    /// The timeline entry assigned to the milestone.
     pub moment: Option<MomentId>,
-    /// When it was. The onset is that of the incident while no moment is named.
+    /// Without an entry, the onset milestone falls back to the incident's onset.
     pub at: Option<Micros>,
-    /// Seconds since the onset; none for the onset itself, and where one of the two is not known.
+    /// `None` for the onset itself, or if either time is unknown.
     pub since_onset_secs: Option<i64>,
 }
 
-/// Since when the incident is in its state: the moment that was named as that turn, else when the state was changed on record.
+/// When the incident entered its current state: the matching milestone if assigned, otherwise the
+/// recorded state change.
 pub fn state_since(state: &State) -> Option<Micros> {
     let incident = state.incident.as_ref()?;
     let milestone = match incident.state {
@@ -31,7 +30,7 @@ pub fn state_since(state: &State) -> Option<Micros> {
     Some(named.unwrap_or(incident.state_since))
 }
 
-/// All turns in their order. A moment that fell is none.
+/// Returns all milestones in order, ignoring retracted entries.
 pub fn turns(state: &State) -> [Turn; 5] {
     let incident_onset = state.incident.as_ref().and_then(|incident| incident.onset);
     let named = |milestone: Milestone| {
@@ -47,7 +46,7 @@ pub fn turns(state: &State) -> [Turn; 5] {
     })
 }
 
-/// The turns that the incident has taken by its own state, and that no moment tells.
+/// Lists the milestones that the incident has passed but that have no time.
 pub fn missing_turns(state: &State) -> Vec<Milestone> {
     let Some(incident) = &state.incident else { return Vec::new() };
     let taken = match incident.state {

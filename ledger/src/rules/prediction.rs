@@ -1,11 +1,11 @@
-//! What a prediction is worth: only what was written before the looking counts.
+//! Evaluates predictions. Only those sealed before the result was available count.
 
 use crate::event::Score;
 use crate::id::{AnyId, EvidenceId, HypothesisId};
 use crate::state::{Prediction, Progress, Scored, State, What};
 
-/// The run on record that had asked the same before the prediction was sealed: same source and shape, an overlapping window. Such a
-/// prediction was no risk, so it counts in no score.
+/// Finds a run that revealed the result before sealing: same source and shape, overlapping window.
+/// Such a prediction is excluded from the hit rate.
 pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId> {
     let concerned = match (&prediction.concerns, prediction.run) {
         (Some(concerned), _) => (concerned.shape_key(), concerned.query.window),
@@ -25,24 +25,21 @@ pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId
     state.shapes.get(&key)?.iter().find(seen_before).copied()
 }
 
-/// The score that counts: the latest whose evidence stands.
+/// The latest score whose evidence is not retracted.
 pub fn score_of<'a>(state: &State, prediction: &'a Prediction) -> Option<&'a Scored> {
     let stands = |scored: &&Scored| !scored.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)));
     prediction.scores.iter().rev().find(stands)
 }
 
-/// Whether a prediction that follows from a hypothesis was missed.
 pub(super) fn has_missed(state: &State, hypothesis: HypothesisId) -> bool {
     let follows = state.predictions.values().filter(|prediction| prediction.hypothesis == Some(hypothesis));
     follows.into_iter().any(|prediction| score_of(state, prediction).is_some_and(|scored| scored.score == Score::Miss))
 }
 
-/// Hits and misses, of predictions that nobody had seen the answer to.
+/// Counts only predictions whose result was unknown when they were sealed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct HitRate {
-    /// Came as predicted.
     pub hits: u32,
-    /// Came otherwise.
     pub misses: u32,
 }
 

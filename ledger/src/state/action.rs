@@ -1,4 +1,4 @@
-//! Actions in the state: what people did to the system.
+//! Actions taken on the affected system.
 
 use super::Stamp;
 use crate::event::{Cite, Effect, Measured};
@@ -6,48 +6,40 @@ use crate::id::ActionId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// An action: proposed, decided on, done, measured.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Action {
-    /// Its id.
     pub id: ActionId,
-    /// What is or was done, in words.
     pub text: String,
-    /// What it cites.
     pub cites: Vec<Cite>,
     /// The exact command or change; may be empty.
     pub command: String,
-    /// When and by whom it was first written.
     pub proposed: Stamp,
-    /// What it is expected to change, chosen before it was done.
+    /// The expected effect.
     pub expects: Option<(Stamp, Effect)>,
-    /// Approved or declined: when, by whom, which, why.
+    /// Whether it was approved, and why.
     pub decided: Option<(Stamp, bool, String)>,
-    /// That it was done.
     pub done: Option<Done>,
-    /// Whoever did it, or somebody who saw it, confirmed it.
     pub confirmed: Option<Stamp>,
-    /// What the metric was before and after.
+    /// The metric before and after the action.
     pub measured: Option<(Stamp, Measured, Measured)>,
 }
 
-/// That an action was done.
+/// The record of an action being performed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Done {
-    /// When and by whom it was recorded.
     pub recorded: Stamp,
-    /// When it was done.
+    /// When the action was performed.
     pub at: Micros,
-    /// By whom, as the room calls them; empty: by whoever recorded it.
+    /// Who performed it, as free text. Empty means the person who recorded it.
     pub by: String,
-    /// The times that were corrected: when and by whom each was said.
+    /// Previous values of `at`, each with the event that set it.
     pub earlier: Vec<(Stamp, Micros)>,
-    /// When and by whom its time was last corrected.
+    /// The latest correction.
     pub corrected: Option<Stamp>,
 }
 
 impl Done {
-    /// When and by whom the time that stands was said.
+    /// The stamp of the event that set the current `at`.
     pub fn said(&self) -> &Stamp {
         self.corrected.as_ref().unwrap_or(&self.recorded)
     }

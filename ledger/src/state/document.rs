@@ -1,4 +1,4 @@
-//! What goes with the post-mortem, in the state.
+//! Comments, follow-ups, published post-mortems and redactions.
 
 use super::Stamp;
 use crate::event::{Cite, Profile};
@@ -6,64 +6,51 @@ use crate::id::{AnyId, BodyId, FollowUpId};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A remark that hangs on something.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Comment {
-    /// When, by whom.
     pub stamp: Stamp,
-    /// The remark.
     pub text: String,
 }
 
-/// What is to be done after the incident.
+/// A task for after the incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowUp {
-    /// Its id.
     pub id: FollowUpId,
-    /// What is to be done.
     pub text: String,
-    /// What the text cites.
     pub cites: Vec<Cite>,
-    /// The claim it answers.
+    /// The claim that this follow-up addresses.
     pub answers: Option<AnyId>,
-    /// Who does it: a team or a role; may be empty.
+    /// A team or role. May be empty.
     pub owner: String,
-    /// Until when.
     pub due: Option<Micros>,
-    /// The address of its ticket; may be empty.
+    /// Ticket URL. May be empty.
     pub ticket: String,
-    /// When and by whom it was recorded.
     pub recorded: Stamp,
-    /// How it ended: when, whether it was done, in words.
+    /// Whether it was completed (`true`) or abandoned, and why.
     pub closed: Option<(Stamp, bool, String)>,
 }
 
-/// A version of the post-mortem that went out.
+/// A published version of the post-mortem.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Published {
-    /// From 1.
+    /// Starts at 1.
     pub version: u32,
-    /// For whom.
     pub profile: Profile,
-    /// The seq of the last event it was made of.
+    /// Sequence number of the last event included.
     pub upto: u64,
-    /// What is new in it; may be empty.
+    /// The changes since the previous version. May be empty.
     pub why: String,
-    /// When, by whom.
     pub stamp: Stamp,
-    /// Who stands by it, in the order of signing.
+    /// Sign-offs, oldest first.
     pub signed: Vec<Stamp>,
 }
 
-/// Something was taken out of the record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Redaction {
-    /// When, by whom.
     pub stamp: Stamp,
-    /// The events that read otherwise since.
+    /// Sequence numbers of the rewritten events.
     pub events: Vec<u64>,
-    /// The bodies that are gone since.
+    /// The deleted blobs.
     pub bodies: Vec<BodyId>,
-    /// Why.
     pub why: String,
 }

@@ -1,4 +1,4 @@
-//! Evidence in the state.
+//! Evidence and query runs.
 
 use super::Stamp;
 use crate::event::{BodyRef, Concerned, Material, QueryEnd, Replayed};
@@ -8,106 +8,83 @@ use evidence::reading::Summary;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A piece of evidence.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Evidence {
-    /// Its id.
     pub id: EvidenceId,
-    /// The stream.
     pub stream: StreamKey,
-    /// Brought for which question.
     pub question: Option<QuestionId>,
-    /// Asked or added at.
+    /// When the query was submitted or the material added.
     pub recorded: Stamp,
-    /// Somebody said that there is no known event of the kind it did not find: when, by whom, why.
+    /// Set, with the reason, if the control for this result was waived.
     pub no_known_event: Option<(Stamp, String)>,
-    /// What it is.
     pub what: What,
 }
 
-/// What a piece of evidence is.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum What {
-    /// A query run.
     Run(Box<Run>),
-    /// Anything else.
+    /// Evidence other than a query run.
     Material {
-        /// One line on what it is.
         title: String,
-        /// What it is.
         material: Material,
-        /// Its bytes.
         raw: Option<BodyRef>,
     },
 }
 
-/// A query run.
+/// One execution of a query.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Run {
-    /// The configured source.
+    /// Name of a configured source.
     pub source: String,
-    /// What was asked.
     pub query: Query,
-    /// The limits in force.
+    /// Description of the source limits in effect.
     pub policy: String,
-    /// The record it repeats.
     pub rerun_of: Option<EvidenceId>,
-    /// The absence it is to prove, if it is a control.
+    /// The zero or no-data result that this control verifies.
     pub control_of: Option<EvidenceId>,
-    /// How it went.
     pub progress: Progress,
 }
 
-/// How a run goes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Progress {
-    /// It waits or runs.
+    /// Queued or running.
     Pending,
-    /// It ended without an answer.
-    Ended {
-        /// When.
-        at: Micros,
-        /// How.
-        how: QueryEnd,
-        /// Details.
-        why: String,
-    },
-    /// It was answered, or could not be asked.
+    /// Ended without a result.
+    Ended { at: Micros, how: QueryEnd, why: String },
+    /// Returned a result or failed.
     Answered(Box<Answered>),
 }
 
-/// An answer of a source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Answered {
-    /// What it says.
     pub summary: Summary,
-    /// The raw answer.
+    /// The raw response.
     pub raw: Option<BodyRef>,
-    /// When the request left.
+    /// When the request was sent.
     pub executed_at: Micros,
-    /// From sending to the last byte, microseconds.
+    /// Time from sending the request to the last byte of the response.
     pub took_us: i64,
-    /// The HTTP status.
+    /// HTTP status code.
     pub status: Option<u16>,
     /// Product and version of the source.
     pub source_build: Option<String>,
-    /// A recording answered.
+    /// Set if the response came from a recording.
     pub replayed: Option<Replayed>,
-    /// It came after the incident was closed, or after the run had been ended.
+    /// Arrived after the incident was closed or the run ended.
     pub late: bool,
 }
 
 impl Run {
-    /// The key under which runs that ask the same are found.
+    /// Groups runs of the same query on the same source, regardless of window.
     pub fn shape_key(&self) -> String {
         shape_key(&self.source, &self.query)
     }
 }
 
 impl Concerned {
-    /// The key under which runs that ask the same are found.
+    /// Groups runs of the same query on the same source, regardless of window.
     pub fn shape_key(&self) -> String {
         shape_key(&self.source, &self.query)
     }
@@ -118,7 +95,8 @@ fn shape_key(source: &str, query: &Query) -> String {
 }
 
 impl Evidence {
-    /// When the source was asked, or when the material was recorded here: never a typed time. None while a run waits.
+    /// When the query ran or the material was recorded; never a user-supplied time. `None` for a
+    /// run without a result.
     pub fn executed_at(&self) -> Option<Micros> {
         match &self.what {
             What::Run(run) => match &run.progress {

@@ -1,4 +1,4 @@
-//! The watch: one query that is asked again and again, and whose headline everybody sees.
+//! The watch: a periodically repeated query whose latest value all members see.
 
 use super::Stamp;
 use crate::id::EvidenceId;
@@ -6,31 +6,25 @@ use evidence::reading::{Headline, Outcome, Reason};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// How many readings are kept in memory; the ledger keeps all.
+/// Limits the readings in the state. The ledger keeps all of them.
 pub const READINGS: usize = 240;
 
-/// The query that everybody keeps an eye on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Watch {
-    /// The run it repeats.
+    /// The run whose query is repeated.
     pub evidence: EvidenceId,
-    /// How often, seconds.
     pub every_secs: u32,
-    /// Since when, by whom.
     pub pinned: Stamp,
     /// The latest readings, oldest first.
     pub readings: Vec<WatchReading>,
 }
 
-/// One reading of the watch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WatchReading {
-    /// When the request left.
+    /// When the request was sent.
     pub executed_at: Micros,
-    /// What the answer alone says.
     pub outcome: Outcome,
-    /// The number or phrase with its unit.
     pub headline: Headline,
-    /// Why nothing was learnt, if so.
+    /// Why the query gave no result, if it did not.
     pub reason: Option<Reason>,
 }

@@ -1,4 +1,4 @@
-//! A zero is a true zero only after the same query has found a known event.
+//! A zero counts as verified only after the same query has found a known event.
 
 use crate::desk::{Desk, names, person, record};
 use evidence::reading::Outcome;

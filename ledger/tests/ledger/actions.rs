@@ -1,4 +1,4 @@
-//! People hold the levers: proposed by anyone, decided and done by persons, measured by what was chosen before.
+//! Proposing, approving, recording and measuring actions.
 
 use crate::desk::{Desk, THIRTEEN, answer, names, person};
 use evidence::query::{Ask, Query};
@@ -16,7 +16,8 @@ use std::collections::BTreeMap;
 
 const A1: ActionId = ActionId(1);
 
-/// Produce requests a second of the experiment: each minute of the ten before the stop, and each half minute from 17:45:14 on.
+/// Produce requests per second: every minute for ten minutes before the action, then every 30
+/// seconds from 17:45:14.
 const BEFORE: [f64; 11] = [11_791.0, 11_583.0, 11_770.0, 11_615.0, 11_472.0, 11_556.0, 11_883.0, 11_818.0, 11_728.0, 11_870.0, 11_400.0];
 const AFTER: [f64; 9] = [35_900.0, 35_900.0, 36_300.0, 36_300.0, 35_000.0, 35_000.0, 33_100.0, 33_100.0, 33_100.0];
 
@@ -49,7 +50,7 @@ fn verdict(desk: &Desk) -> Option<Verdict> {
     verdict_of(desk.state.actions.get(&A1).expect("A-1"))
 }
 
-/// Max runs the metric over a window and gets an answer after it has ended.
+/// Runs the action's metric over `window` and records a result.
 fn run(desk: &mut Desk, window: Window) -> EvidenceId {
     run_of(desk, ask(), window)
 }
@@ -86,7 +87,7 @@ fn measured(evidence: EvidenceId, values: &[f64]) -> Measured {
     Measured { evidence, points, low: sorted[0].to_string(), median: median.to_string(), high, median_range: None, series: BTreeMap::new() }
 }
 
-/// The action is done at 13:10 and measured over the windows that follow.
+/// Records the action as done at 13:10 and measures it over the resulting windows.
 fn measure(desk: &mut Desk, before: &[f64], after: &[f64]) -> Result<(), Refusal> {
     let at = THIRTEEN.plus_secs(600);
     desk.now = at;
@@ -173,7 +174,7 @@ fn nobody_picks_the_windows_afterwards() {
     assert!(refusal.why.contains("after"), "{refusal}");
 }
 
-/// Half of the stores did not answer after the action: their sum looks like a fall.
+/// Half of the storage nodes did not respond after the action, so the sum looks like a drop.
 #[test]
 fn a_partial_answer_is_no_effect() {
     let mut desk = Desk::open();
@@ -242,7 +243,7 @@ fn what_an_action_did_is_marked_when_a_reading_of_its_windows_falls() {
     assert_eq!(chip(&desk.state, A1.into()).expect("A-1").standing, Standing::CitesFallen);
 }
 
-/// The action of [`measure`] is done at this time.
+/// When [`measure`] records the action as done.
 const DONE: Micros = Micros(THIRTEEN.0 + 600_000_000);
 
 fn window(from: i64, to: i64) -> Window {
@@ -280,7 +281,7 @@ fn the_window_after_is_not_run_before_it_has_ended() {
     desk.must(&person("max"), ask);
 }
 
-/// Recorded ten minutes late without a time, so that the windows lay wrong.
+/// The action was recorded late without an explicit time, so its windows were wrong.
 #[test]
 fn a_corrected_time_moves_the_windows_and_the_earlier_one_stays_beside_it() {
     let mut desk = Desk::open();
@@ -315,7 +316,7 @@ fn what_is_not_done_has_no_time_to_correct() {
     assert_eq!(desk.act(&person("max"), &correct(THIRTEEN)).expect_err("not done").kind, RefusalKind::Conflict);
 }
 
-/// Proposed and recorded at once, with a time from before: whoever does that has seen what moved.
+/// The author of a backdated action has already seen its effect.
 #[test]
 fn an_expectation_from_after_the_action_predicts_nothing() {
     let mut desk = Desk::open();
@@ -344,7 +345,8 @@ fn an_expectation_from_the_minute_of_the_action_is_a_prediction() {
 /// FetchFollower local time of E, in ms.
 const E: &[f64] = &[17.0, 30.0, 47.0];
 
-/// FetchFollower local time of two brokers: D falls from 12 to 15 ms to 1, E does what is given; with nothing given it is not there.
+/// Measures two brokers. D drops from 12-15 ms to 1 ms. E has the given values; an empty slice
+/// omits it.
 fn measure_two_brokers(e_before: &[f64], e_after: &[f64]) -> Option<Verdict> {
     let mut desk = Desk::open();
     desk.must(&person("max"), propose(Some(effect(Direction::Down))));
@@ -388,7 +390,7 @@ fn each_metric_read_before_and_after_an_action_stands_beside_it_once_its_own_fir
     desk.must(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
     let idle = run_of(&mut desk, range("min(idle)", 60), window(-3_600, 800));
-    // As the minutes of the experiment were read: from just before the stop.
+    // Starts just before the action.
     let latency = run_of(&mut desk, range("produce_total_time_ms_p99", 60), window(-74, 466));
     run_of(&mut desk, range("produce_total_time_ms_p99", 60), window(-74, 466));
     let own = run(&mut desk, window(-600, 720));

@@ -1,4 +1,4 @@
-//! Records and their chain.
+//! Records, hash chain verification and redaction.
 
 use crate::every_kind::events;
 use evidence::time::Micros;
@@ -9,7 +9,7 @@ use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::record::{Envelope, GENESIS, Kinded, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
 use proptest::prelude::*;
 
-/// Seals events into a chain with nonces that are different and not random.
+/// Seals events into a chain with distinct, deterministic nonces.
 pub fn chain<E: Kinded>(events: &[E]) -> Vec<Record> {
     let mut records: Vec<Record> = Vec::new();
     for (event, seq) in events.iter().zip(1u64..) {
@@ -107,7 +107,7 @@ fn half_a_redaction_does_not_verify() {
     assert_eq!(broken_at(&records), Some(4));
 }
 
-/// Takes a text out of a chain, as a server does.
+/// Redacts `text` and appends the redaction event, as the server does.
 fn taken_out(mut records: Vec<Record>, text: &str) -> Vec<Record> {
     let mut rewritten = Vec::new();
     for record in &mut records {
@@ -210,14 +210,14 @@ fn a_body_above_64_kib_is_too_large() {
     assert_eq!(refused.size_bytes, 65_537);
 }
 
-/// Every part of a record that someone might alter.
+/// Corrupts the field selected by `part`.
 fn alter(record: &mut Record, part: usize, bit: usize) {
     let flip = |bytes: &mut [u8]| {
         let index = bit / 8 % bytes.len();
         bytes[index] ^= 1 << (bit % 8);
     };
     let flip_text = |text: &mut String| {
-        // One letter becomes another, so that the text stays text.
+        // Replace a letter so that the string stays valid UTF-8.
         let index = bit % text.len();
         let other = if text.as_bytes()[index] == b'x' { "y" } else { "x" };
         text.replace_range(index..=index, other);

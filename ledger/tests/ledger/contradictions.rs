@@ -1,4 +1,4 @@
-//! Readings that can't all hold stay open until somebody explains them with what shows it.
+//! A contradiction stays open until it is explained with evidence.
 
 use crate::desk::{Desk, names, person};
 use evidence::reading::Outcome;

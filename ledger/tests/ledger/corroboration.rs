@@ -1,4 +1,4 @@
-//! How many independent sources carry a claim, and which speak against it.
+//! Counting the independent sources for and against a claim.
 
 use crate::desk::{Desk, person, record};
 use evidence::reading::Outcome;

@@ -1,4 +1,4 @@
-//! Given a state, when a command comes, then these events, or this refusal.
+//! The events or refusal that each command produces.
 
 use crate::desk::{Desk, THIRTEEN, answer, ask_query, by_link, open_incident, person, query, record};
 use evidence::query::{Ask, Query};
@@ -12,7 +12,7 @@ use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
 use ledger::state::{Progress, What};
 
-/// A refused command: its kind, a part of why, and that nothing was written.
+/// Asserts the refusal's kind, that its reason contains `why`, and that the state is unchanged.
 #[track_caller]
 fn refused(desk: &mut Desk, actor: &str, command: Command, kind: RefusalKind, why: &str) {
     let before = desk.state.clone();
@@ -23,7 +23,7 @@ fn refused(desk: &mut Desk, actor: &str, command: Command, kind: RefusalKind, wh
     assert_eq!(desk.state, before);
 }
 
-/// The events that a command came to.
+/// Executes a command and returns its events.
 #[track_caller]
 fn events_of(desk: &mut Desk, actor: &str, command: Command) -> Vec<Event> {
     let before = desk.entries.len();

@@ -1,4 +1,5 @@
-//! A desk to investigate at: commands go through the same three steps as on a server, with a clock that the test sets.
+//! An in-memory incident with a manual clock. Commands go through `may`, `decide` and `apply`, as
+//! on the server.
 
 use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Reason, Summary};
@@ -24,12 +25,12 @@ pub struct Desk {
 }
 
 impl Desk {
-    /// Nothing has happened yet.
     pub fn empty() -> Self {
         Self { state: State::default(), now: THIRTEEN, entries: Vec::new() }
     }
 
-    /// Carla coordinates; Max owns `metrics` on `prometheus`; `war-room` has no source and no owner.
+    /// Carla coordinates; Max owns `metrics` on `prometheus`; `war-room` has no source and no
+    /// owner.
     pub fn open() -> Self {
         let mut desk = Self::empty();
         let streams = vec![
@@ -71,7 +72,7 @@ impl Desk {
         }
     }
 
-    /// Max asks Prometheus and gets an answer a second later.
+    /// Submits a query as Max and records its result one second later.
     pub fn answered(&mut self, outcome: Outcome, text: &str) -> EvidenceId {
         let id = self.asked();
         self.wait_secs(1);
@@ -79,13 +80,13 @@ impl Desk {
         id
     }
 
-    /// Max asks Prometheus.
+    /// Submits a query as Max and leaves it pending.
     pub fn asked(&mut self) -> EvidenceId {
         self.must(&person("max"), ask_query(None));
         *self.state.evidence.last_key_value().expect("a query was asked").0
     }
 
-    /// Max asks a query over the hour that begins so many hours before 13:00, as a control if `control_of`, and gets an answer.
+    /// Runs a query as Max over the hour starting `hours_before` hours before [`START`].
     pub fn asks(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>, outcome: Outcome) -> EvidenceId {
         let id = self.try_asking(text, hours_before, control_of).unwrap_or_else(|refusal| panic!("{refusal}; {}", refusal.todo));
         self.wait_secs(1);
@@ -111,7 +112,7 @@ impl Desk {
         Ok(*self.state.evidence.last_key_value().expect("a query was asked").0)
     }
 
-    /// The query that waits gets its answer; answers which it was.
+    /// Records a result for the latest query, which `who` must have submitted.
     pub fn answered_by(&mut self, who: &str) -> EvidenceId {
         let id = *self.state.evidence.last_key_value().expect("a query was asked").0;
         assert_eq!(self.state.evidence[&id].recorded.by, who.into());
@@ -120,7 +121,7 @@ impl Desk {
         id
     }
 
-    /// Max records a finding that rests on a new answer.
+    /// Records a finding as Max, supported by a new query result.
     pub fn found(&mut self, text: &str) -> ledger::id::FindingId {
         let evidence = vec![self.answered(Outcome::Value, "1")];
         self.must(&person("max"), record(text, evidence));

@@ -1,4 +1,4 @@
-//! One investigation with every kind of event in it, in an order that folds without a problem.
+//! A sample investigation that contains every event kind and folds without problems.
 
 use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
@@ -29,7 +29,7 @@ fn measured(evidence: EvidenceId, [low, median, high]: [&str; 3]) -> Measured {
     Measured { evidence, points: 2, low, median, high, median_range: None, series: BTreeMap::new() }
 }
 
-/// At least one event of each kind. `shift` moves every number and varies the texts; 0 gives the plain investigation.
+/// `shift` offsets the IDs and varies the text; 0 gives the base investigation.
 pub fn events(shift: u32) -> Vec<Event> {
     let [q1, q2] = [QuestionId(1 + shift), QuestionId(2 + shift)];
     let [e1, e2, e3] = [EvidenceId(1 + shift), EvidenceId(2 + shift), EvidenceId(3 + shift)];
@@ -293,7 +293,7 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::IncidentClosed { why: "rewritten producer deployed".into() },
         Event::IncidentReopened { why: "one more episode".into() },
-        // With the time both windows move, so the effect is measured again.
+        // Correcting the time moves both windows, so the effect is measured again.
         Event::ActionCorrected { action: ActionId(1 + shift), at: at.plus_secs(-600) },
         effect,
     ]);

@@ -1,4 +1,4 @@
-//! What a fall does to what rests on it.
+//! How a retraction affects dependent claims.
 
 use crate::desk::{Desk, names, person, record};
 use evidence::reading::Outcome;
@@ -34,7 +34,7 @@ fn affirm(claims: &[AnyId]) -> Command {
     Command::AffirmClaims { claims: claims.to_vec(), why: "The dumps show the same.".into() }
 }
 
-/// F-1 rests on E-1; F-2 on E-2 and F-1; N-1 on F-2. E-3 kills.
+/// F-1 depends on E-1, F-2 on E-2 and F-1, and N-1 on F-2. Also returns E-3 as refuting evidence.
 fn chain() -> (Desk, EvidenceId) {
     let mut desk = Desk::open();
     desk.found("The queue is fine.");
@@ -145,7 +145,7 @@ fn nothing_new_rests_on_a_reading_that_fell() {
 
 const THINGS: u32 = 7;
 
-/// The numbered things that claims are made of: evidence, findings, paragraphs, moments.
+/// Maps a number to an evidence, finding, paragraph or timeline ID.
 fn thing(number: u32) -> AnyId {
     match number % 4 {
         0 => EvidenceId(number / 4 + 1).into(),
@@ -163,7 +163,8 @@ fn cites() -> impl Strategy<Value = Vec<Cite>> {
     prop::collection::vec(cite, 0..4)
 }
 
-/// Investigations in which everything cites anything, in circles too; some things fall, some are stood by, some are written anew.
+/// Generates ledgers with arbitrary citations (including cycles), retractions, reaffirmations and
+/// revisions.
 fn ledgers() -> impl Strategy<Value = Vec<Event>> {
     let written = (0..THINGS, 0..3_u32, cites()).prop_map(|(number, kind, cites)| match kind {
         0 => Event::FindingRecorded {
@@ -222,8 +223,8 @@ fn ledgers() -> impl Strategy<Value = Vec<Event>> {
     later.prop_map(move |later| evidence.iter().cloned().chain(later).collect())
 }
 
-/// The marks by their definition: a thing that stands, and that nobody stood by despite that fall, rests on what fell, or on something
-/// that is marked by that fall itself. Repeated until nothing is added.
+/// Reference implementation, iterated to a fixed point. A retraction flags an active item that was
+/// not reaffirmed despite it and depends on the retracted claim or on an item it already flags.
 fn naive(state: &State) -> BTreeSet<(AnyId, RetractionId)> {
     let mut rests: BTreeMap<AnyId, Vec<AnyId>> = BTreeMap::new();
     let carrying = |cites: &[Cite]| cites.iter().filter(|cite| cite.how == Weight::RestsOn).map(|cite| cite.id).collect::<Vec<_>>();

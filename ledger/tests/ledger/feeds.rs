@@ -1,4 +1,4 @@
-//! Queries that feed the timeline: which they are, and from when on they are asked again.
+//! Which queries feed the timeline, and where they resume.
 
 use crate::desk::{Desk, THIRTEEN, answer, ask_query, person};
 use evidence::query::{Ask, Query};
@@ -14,7 +14,7 @@ fn at(mins: i64) -> Micros {
     THIRTEEN.plus_secs(60 * (mins - 60))
 }
 
-/// A line of an answer as a moment, taken over with all others or chosen among them.
+/// An entry imported from a result line. `whole` is false for a hand-picked line.
 fn taken(evidence: EvidenceId, line: u32, mins: i64, whole: bool) -> NewMoment {
     let told = Told { whole, ..Told::default() };
     let occurred = Occurred::point(at(mins), Precision::Second);
@@ -83,7 +83,7 @@ fn a_series_is_asked_again_from_before_its_newest_answer_ended_and_a_search_from
     let search = desk.answered_by("max");
     add(&mut desk, vec![taken(series, 1, 10, true), taken(search, 1, 20, true), taken(search, 2, 30, true)]);
     let from = |desk: &Desk| feeds(&desk.state).into_iter().map(|feed| (feed.first, feed.from)).collect::<Vec<_>>();
-    // Five minutes before 13:00, at a time that the answer had a sample for.
+    // Five minutes before 13:00, aligned to a sample.
     assert_eq!(from(&desk), [(series, at(55)), (search, at(30))]);
     retract(&mut desk, 3, series);
     assert_eq!(from(&desk), [(series, at(55)), (search, at(30))], "what was retracted was brought all the same");

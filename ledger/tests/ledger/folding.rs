@@ -1,4 +1,4 @@
-//! The fold takes anything.
+//! The fold accepts any events in any order.
 
 use crate::every_kind::events;
 use evidence::time::Micros;
@@ -27,7 +27,7 @@ fn in_order(events: impl IntoIterator<Item = Event>) -> Vec<Entry> {
     events.into_iter().zip(1..).map(|(event, seq)| entry(seq, Content::Event(event))).collect()
 }
 
-/// Any event of any of a few investigations that share their numbers in part, redacted, or unknown.
+/// Generates events from investigations with overlapping IDs, plus redacted and unknown ones.
 pub fn content() -> impl Strategy<Value = Content> {
     prop_oneof![
         20 => (0u32..3, 0..events(0).len()).prop_map(|(shift, index)| Content::Event(events(shift).swap_remove(index))),
@@ -36,7 +36,7 @@ pub fn content() -> impl Strategy<Value = Content> {
     ]
 }
 
-/// Mostly in order, with gaps and doubles.
+/// Mostly in order, with gaps and duplicates.
 fn entries() -> impl Strategy<Value = Vec<Entry>> {
     prop::collection::vec((content(), prop_oneof![8 => Just(1u64), 1 => Just(0), 1 => 0u64..u64::MAX]), 0..80).prop_map(|parts| {
         let mut seq = 0u64;

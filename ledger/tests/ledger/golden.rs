@@ -1,4 +1,4 @@
-//! Ledgers of released versions fold for ever.
+//! Ledgers written by released versions must always fold to the same state.
 
 use ledger::apply::{Content, Entry, fold};
 use ledger::event::Event;
@@ -36,7 +36,8 @@ fn every_field_and_enum_value_of_version_1() {
     check("v1/every-field", None);
 }
 
-/// Serde ignores unknown keys, so renaming an optional field would otherwise drop stored data without an error.
+/// Serde ignores unknown keys, so renaming an optional field would otherwise drop stored data
+/// without an error.
 #[test]
 fn no_stored_field_is_lost_in_decoding() {
     for record in read("v1/every-field") {

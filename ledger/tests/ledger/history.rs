@@ -1,4 +1,4 @@
-//! Any state that was ever believed, and what changed between two of them.
+//! Past states and the changes between them.
 
 use crate::desk::{Desk, THIRTEEN, names, person, record};
 use crate::every_kind::events;
@@ -22,7 +22,7 @@ fn history(entries: &[Entry]) -> History {
     history
 }
 
-/// Any events, as a ledger holds them: numbered from 1, many within one microsecond, and never back in time.
+/// Generates consecutive entries with non-decreasing, often equal timestamps.
 fn ledgers(longest: usize) -> impl Strategy<Value = Vec<Entry>> {
     let parts = prop::collection::vec((content(), prop_oneof![3 => Just(0_i64), 2 => 1..4_i64]), 0..longest);
     parts.prop_map(|parts| {
@@ -107,7 +107,7 @@ fn retract(claim: FindingId, killed_by: ledger::id::EvidenceId) -> Command {
     Command::RetractClaim { claim: claim.into(), killed_by: vec![killed_by], why: "It always reads zero.".into(), believed: String::new() }
 }
 
-/// What changed at a desk after an event.
+/// Returns the state at `seq` and the changes after it.
 fn since(desk: &Desk, seq: u64) -> (State, Changes) {
     let history = history(&desk.entries);
     let before = history.at_seq(seq);

@@ -1,4 +1,4 @@
-//! Hypotheses: written down to be killed.
+//! Proposing, testing and refuting hypotheses.
 
 use crate::desk::{Desk, answer, names, person};
 use evidence::reading::Outcome;

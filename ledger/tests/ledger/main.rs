@@ -1,4 +1,4 @@
-//! Tests of the investigation, through its public interface only.
+//! Integration tests for the public API of `ledger`.
 
 #![expect(
     clippy::expect_used,

@@ -1,4 +1,4 @@
-//! Who may do what: the whole table, every cell.
+//! Checks every operation against every kind of actor.
 
 use crate::desk::{Desk, ask_query, by_link, open_incident, person, query, record};
 use evidence::reading::Reason;
@@ -20,7 +20,8 @@ use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The columns. Lena asked E-1 while `metrics` was hers and then gave it to Max; she asked Q-1 there, Carla Q-2 in the free `war-room`.
+/// The table's columns. Lena ran E-1 and asked Q-1 in `metrics`, then gave the stream to Max. Carla
+/// asked Q-2 in the unowned `war-room`.
 fn actors() -> [Actor; 10] {
     [
         Actor { nature: Nature::System, ..person("server") },
@@ -65,7 +66,7 @@ fn add(stream: &str, material: Material) -> Command {
     Command::AddEvidence { stream: stream.into(), title: "Dumps".into(), material, raw: None, question: None }
 }
 
-/// The rows that write: what is done (given who does it), and `y` or `n` for each column.
+/// The table's rows for commands issued by `me`, with `y` or `n` for each column.
 fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let file = || Material::File { name: "dumps.txt".into() };
     let someone = ActorId::from("someone");
@@ -75,9 +76,9 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let (q1, q2) = (QuestionId(1), QuestionId(2));
     let reason = Reason { code: text(), what: text(), detail: text(), todo: text() };
     vec![
-        // Only an account that is a person's; a link is to another incident.
+        // Only people with an account; a link is limited to its own incident.
         (open_incident(Vec::new(), false), "nnnnnyyyyn"),
-        // Whoever coordinates, or an admin.
+        // The coordinator or an administrator.
         (Command::DescribeIncident { title: None, onset: None, description: None }, "nnnnynnyyn"),
         (Command::ChangeState { state: IncidentState::Resolved, why: text() }, "nnnnynnyyn"),
         (Command::ChangeSeverity { severity: 2, why: text() }, "nnnnynnyyn"),
@@ -92,37 +93,37 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::ReassignQuestion { question: q1, stream: "war-room".into() }, "nnnnynnyyn"),
         (Command::HandOver { to: someone.clone() }, "nnnnynnyyn"),
         (Command::EndSolo { streams_to: None }, "nnnnynnyyn"),
-        // With the role that account or link gives; who coordinates stays that.
+        // The account or link limits the role. The coordinator cannot switch roles.
         (Command::Join { role: Role::Reader }, "nnynnyyyny"),
         (Command::Join { role: Role::Investigator }, "nnnynyyyny"),
         (Command::Join { role: Role::Coordinator }, "nnnnynnyyn"),
-        // For oneself or nobody: accounts. For others: whoever coordinates.
+        // Only the coordinator assigns streams to others; owners may hand over their own.
         (stream(None), "nnnnyyyyyy"),
         (stream(Some(me)), "nnnnyyyyyy"),
         (stream(Some(&someone)), "nnnnynnyyn"),
         (own("war-room", me), "nnnyyyyyyy"),
         (own("war-room", &someone), "nnnnynnyyn"),
         (own("metrics", &someone), "nnnnynyyyn"),
-        // The owner of the stream; never who coordinates.
+        // The stream's owner, never the coordinator.
         (ask_query(None), "nnnnnnynnn"),
         (
             Command::KeepTry { stream: "metrics".into(), source: "prometheus".into(), query: query("up("), reason, question: None },
             "nnnnnnynnn",
         ),
-        // Nor does who coordinates have a source asked again and again; ending that is theirs too.
+        // The coordinator cannot start a watch but can end one.
         (Command::Watch(WatchCommand::Pin { evidence: EvidenceId(1), every_secs: 60 }), "nnnnnnynnn"),
         (Command::Watch(WatchCommand::End { why: text() }), "nnnnynnyyn"),
-        // The owner, and who asked.
+        // The owner or the actor who started the query.
         (Command::CancelQuery { evidence: EvidenceId(1) }, "nnnnnyynnn"),
-        // The owner; everybody who contributes while nobody owns the stream.
+        // The owner, or any contributor if the stream is unowned.
         (Command::SeeQuestion { question: q1 }, "nnnnnnynnn"),
         (Command::TakeQuestion { question: q1 }, "nnnnnnynnn"),
         (Command::SeeQuestion { question: q2 }, "nnnyyyyyyy"),
         (Command::TakeQuestion { question: q2 }, "nnnyyyyyyy"),
-        // The owner, who asked, who coordinates.
+        // The owner, the author or the coordinator.
         (Command::CloseQuestion { question: q1, how: QuestionEnd::Unproven, why: text() }, "nnnnyyyyyn"),
         (Command::CloseQuestion { question: q2, how: QuestionEnd::Unproven, why: text() }, "nnnnynnyyn"),
-        // Everybody but readers; a token for a file to its own stream.
+        // Everyone except readers. An upload token may add files to its own stream.
         (add("metrics", file()), "nynyyyyyyy"),
         (add("war-room", file()), "nnnyyyyyyy"),
         (add("metrics", Material::Paste), "nnnyyyyyyy"),
@@ -142,11 +143,11 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         ),
         (Command::FollowUp(FollowUpCommand::Assign { follow_up: FollowUpId(1), owner: text(), due: None, ticket: text() }), "nnnyyyyyyy"),
         (Command::FollowUp(FollowUpCommand::Close { follow_up: FollowUpId(1), done: true, why: text() }), "nnnyyyyyyy"),
-        // What goes out and whether a mend holds, a person says.
+        // Only people publish, sign and verify fixes.
         (Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }), "nnnyyyyyyn"),
         (Command::Document(DocumentCommand::Sign { version: 1 }), "nnnyyyyyyn"),
         (Command::Mend(MendCommand::Check { finding: FindingId(1), holds: true, why: text() }), "nnnyyyyyyn"),
-        // A person takes off the mark that a fall left.
+        // Only people reaffirm claims.
         (Command::AffirmClaims { claims: vec![ParagraphId(1).into()], why: text() }, "nnnyyyyyyn"),
         (Command::NoteHunch { text: text() }, "nnnyyyyyyy"),
         (Command::ProposeHypothesis { hunch: None, text: text(), refuters: Vec::new() }, "nnnyyyyyyy"),
@@ -161,10 +162,11 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::RelateHypothesis { hypothesis: h1, relation: Relation::RivalOf, other: h2 }, "nnnyyyyyyy"),
         (Command::RateEvidence { hypothesis: h1, evidence: EvidenceId(1), rating: Rating::Neutral }, "nnnyyyyyyy"),
         (Command::ExpectAnswer { question: q1, hypothesis: h1, answer: text() }, "nnnyyyyyyy"),
-        // What the cause is and what is a trigger only, a person says.
+        // Only people decide between cause and trigger.
         (Command::DemoteHypothesis { hypothesis: h1, why: text() }, "nnnyyyyyyn"),
         (Command::ProposeCause { hypothesis: h1, rival: h2, text: text() }, "nnnyyyyyyn"),
-        // So are scores, excuses and explanations. What is expected and what does not go together anybody says.
+        // Only people score, waive controls and explain. Agents may predict and note
+        // contradictions.
         (Command::ScorePrediction { prediction: PredictionId(1), score: Score::Hit, evidence: Vec::new(), why: text() }, "nnnyyyyyyn"),
         (Command::ExcuseAbsence { evidence: EvidenceId(1), why: text() }, "nnnyyyyyyn"),
         (Command::ExplainContradiction { contradiction: ContradictionId(1), text: text() }, "nnnyyyyyyn"),
@@ -178,7 +180,8 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             "nnnyyyyyyy",
         ),
         (Command::NoteContradiction { text: text(), sides: Vec::new() }, "nnnyyyyyyy"),
-        // Levers: anybody proposes and measures, whoever coordinates decides, a person says that it was done.
+        // Any contributor proposes and measures actions, the coordinator approves, and a person
+        // records them as done.
         (Command::Action(ActionCommand::Propose { text: text(), how: text(), effect: None }), "nnnyyyyyyy"),
         (Command::Action(ActionCommand::Expect { action: ActionId(1), effect: effect() }), "nnnyyyyyyy"),
         (Command::Action(ActionCommand::Decide { action: ActionId(1), approve: true, why: text() }), "nnnnynnyyn"),
@@ -189,10 +192,10 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::WriteParagraph { text: text() }, "nnnyyyyyyy"),
         (Command::ReviseParagraph { paragraph: ParagraphId(1), bases: Vec::new(), text: text() }, "nnnyyyyyyy"),
         (Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew()) }), "nnnyyyyyyy"),
-        // It goes on, as the stream of the upload token said.
+        // M-2 is ongoing and belongs to the upload token's stream.
         (Command::Moment(MomentCommand::Correct { moment: MomentId(2), anew: Box::new(anew()) }), "nynyyyyyyy"),
         (Command::Moment(MomentCommand::Name { milestone: Milestone::Onset, moment: None }), "nnnyyyyyyy"),
-        // A token adds what its own stream knows.
+        // An upload token may add entries to its own stream.
         (Command::AddMoments { moments: vec![anew()] }, "nnnyyyyyyy"),
         (Command::AddMoments { moments: vec![NewMoment { stream: Some("metrics".into()), ..anew() }] }, "nynyyyyyyy"),
     ]
@@ -213,7 +216,7 @@ fn measured() -> Measured {
     Measured { evidence: EvidenceId(1), points: 0, low, median, high, median_range: None, series: BTreeMap::new() }
 }
 
-/// The rows that do not write to the incident.
+/// The table's rows for operations other than commands.
 fn other_acts(metrics: &StreamKey) -> Vec<(Act<'_>, &'static str)> {
     vec![
         (Act::ListIncidents, "nnnnnyyyyy"),
@@ -267,7 +270,7 @@ fn the_table_has_every_command() {
         let wire = serde_json::to_value(&command).expect("a command is JSON");
         format!("{} {}", wire["command"], wire["act"])
     });
-    // The number of variants in `command.rs`, with those of each enum within it in the place of one.
+    // The number of `Command` variants, with nested command enums expanded.
     assert_eq!(names.collect::<BTreeSet<_>>().len(), 70);
 }
 

@@ -1,4 +1,4 @@
-//! What is expected is sealed before the looking, and nothing older can satisfy it.
+//! Predictions are sealed first and scored only with later evidence.
 
 use crate::desk::{Desk, THIRTEEN, answer, ask_query, names, person, query};
 use evidence::reading::Outcome;
@@ -167,7 +167,7 @@ fn a_miss_contradicts_the_hypothesis_until_what_shows_it_falls() {
     assert_eq!(state(&desk, hypothesis), HypothesisState::Surviving(1));
 }
 
-/// What is sealed can be held against a seal that somebody wrote down elsewhere.
+/// A seal can be compared with an external copy to verify the prediction.
 #[test]
 fn another_text_or_another_time_has_another_seal() {
     let seal_after = |text: &str, secs: i64| {

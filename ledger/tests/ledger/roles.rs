@@ -1,4 +1,4 @@
-//! Who is what, and how that changes on record.
+//! Roles, handover and solo mode.
 
 use crate::desk::{Desk, by_link, open_incident, person, record};
 use evidence::reading::Outcome;
@@ -11,7 +11,7 @@ fn hand_over(to: &str) -> Command {
     Command::HandOver { to: to.into() }
 }
 
-/// One person opens an incident alone and asks a source.
+/// Opens a solo incident with one metrics stream.
 fn alone() -> Desk {
     let mut desk = Desk::empty();
     let streams = vec![NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None }];
@@ -32,7 +32,7 @@ fn command_is_handed_over_in_one_act_and_whoever_did_may_query_from_then() {
     assert_eq!(desk.state.members[&"carla".into()].role, Role::Investigator);
     let refusal = desk.act(&person("max"), &crate::desk::ask_query(None)).expect_err("who coordinates does not pick the readings");
     assert_eq!(refusal.kind, RefusalKind::Forbidden);
-    // The stream that Max owned went to whom he relieved, in the same act.
+    // The handover also gave Max's stream to Carla.
     desk.must(&person("carla"), crate::desk::ask_query(None));
 }
 

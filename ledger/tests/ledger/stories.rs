@@ -1,7 +1,7 @@
-//! Whole investigations as readable scripts with their recorded output beside them.
+//! Snapshot tests of the scripted investigations in `tests/stories`.
 //!
-//! A line is `HH:MM who does what`, in plain words; see the scripts. What was accepted shows its ids, what was refused its words.
-//! After the last line stand the views that people read.
+//! Each line has the form `HH:MM actor command`. The snapshot shows the new IDs or the refusal for
+//! each line, followed by the final views.
 
 use crate::desk::{Desk, by_link, names, person, summary};
 use evidence::query::{Ask, Query};
@@ -22,7 +22,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::str::FromStr;
 
-/// 10 Sep 2026 00:00 UTC: the day of both stories.
+/// 10 Sep 2026 00:00 UTC, the date of all stories.
 const DAY: Micros = Micros(1_788_998_400_000_000);
 
 fn check(name: &str) {
@@ -76,7 +76,7 @@ fn play(script: &str) -> String {
     out
 }
 
-/// Words, where quotes hold several together.
+/// Splits on whitespace, keeping quoted text together.
 fn words(line: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (part, quoted) in line.split('"').zip([false, true].into_iter().cycle()) {
@@ -260,7 +260,7 @@ fn write_refusal(out: &mut String, refusal: &Refusal) {
     writeln!(out, "      refused: {refusal}. {}", refusal.todo).expect("a string takes it");
 }
 
-/// The note, the tries, what needs whom, and the copy for a chat.
+/// Renders the note, query history, pending work per member and chat summary.
 fn pages(state: &State) -> String {
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Guest".into(), by_link: true, agent: false });

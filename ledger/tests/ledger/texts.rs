@@ -1,4 +1,4 @@
-//! The grammar of texts.
+//! The markup parser.
 
 use ledger::id::AnyId;
 use ledger::text::{Block, Inline, citations, one_line, parse, parse_inline, taken_over};
@@ -109,7 +109,7 @@ proptest! {
         parse(&source);
     }
 
-    /// Without links only the markers themselves go, and nothing comes in.
+    /// Without links, parsing removes only markers and adds nothing.
     #[test]
     fn leaves_are_the_text_without_markers(source in "[ab EFQ0-9:*`\n-]{0,60}") {
         let is_marker = |letter: &char| matches!(letter, '*' | '`' | '-' | ' ' | '\n');
@@ -117,7 +117,6 @@ proptest! {
         prop_assert_eq!(strip(&leaves(&parse(&source))), strip(&source));
     }
 
-    /// One line says what the whole text says.
     #[test]
     fn one_line_holds_all_leaves(source in "[ab EFQ0-9:*`\n\t-]{0,60}") {
         let strip = |text: &str| text.split_whitespace().collect::<String>();

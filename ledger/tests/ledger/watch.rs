@@ -1,4 +1,4 @@
-//! The watch: one query of an owned stream that is asked again and again.
+//! The watch, a periodically repeated query.
 
 use crate::desk::{Desk, answer, names, person};
 use evidence::reading::Outcome;
