@@ -8,7 +8,7 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Summary};
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, apply};
-use ledger::event::{Cite, Event, Weight};
+use ledger::event::{CitationKind, Cite, Event};
 use ledger::id::{ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
 use ledger::state::State;
 use std::collections::BTreeMap;
@@ -59,7 +59,7 @@ fn entries() -> Vec<Entry> {
 /// `seq` is the seq of the last event before the round.
 fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
     let (question, evidence, finding, paragraph) = (QuestionId(number), EvidenceId(number), FindingId(number), ParagraphId(number));
-    let rests = |id| vec![Cite { id, line: None, how: Weight::RestsOn }];
+    let support = |id| vec![Cite { id, line: None, how: CitationKind::RestsOn }];
     events.extend([
         Event::QuestionAsked {
             question,
@@ -113,7 +113,7 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             finding,
             stream: "metrics".into(),
             text: "Exactly one listener is starved.".to_owned(),
-            cites: rests(evidence.into()),
+            cites: support(evidence.into()),
             severity: None,
             pass: 1,
         },
@@ -122,7 +122,7 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             paragraph,
             pass: 1,
             text: format!("The broker stops reading its clients' sockets {finding}."),
-            cites: rests(finding.into()),
+            cites: support(finding.into()),
         },
     ]);
     if number.is_multiple_of(5) {
@@ -131,7 +131,7 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             paragraph,
             bases,
             text: format!("It stops reading {finding}."),
-            cites: rests(finding.into()),
+            cites: support(finding.into()),
         });
     }
     if number.is_multiple_of(10) {

@@ -8,7 +8,7 @@ mod every_kind;
 
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::record::{Envelope, GENESIS, Kinded, Record, seal};
+use ledger::record::{Envelope, GENESIS, LedgerEvent, Record, seal};
 use serde::{Deserialize, Serialize};
 use std::error::Error;
 use std::fs::OpenOptions;
@@ -17,12 +17,12 @@ use std::io::Write;
 /// A kind that this version does not know.
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "kind", content = "body")]
-enum Later {
+enum FutureEvent {
     #[serde(rename = "later.happened")]
     Happened { what: String },
 }
 
-impl Kinded for Later {
+impl LedgerEvent for FutureEvent {
     const KINDS: &'static [(&'static str, u16)] = &[("later.happened", 1)];
 
     fn kind(&self) -> &'static str {
@@ -33,24 +33,24 @@ impl Kinded for Later {
 fn main() -> Result<(), Box<dyn Error>> {
     let folder = std::env::args().nth(1).ok_or("name the folder to write to, such as tests/ledgers/v1")?;
     let events = every_kind::events(0);
-    let mut whole = Vec::new();
+    let mut complete = Vec::new();
     for event in &events {
-        add(&mut whole, event)?;
+        add(&mut complete, event)?;
     }
-    write(&format!("{folder}/every-kind.jsonl"), &whole)?;
+    write(&format!("{folder}/every-kind.jsonl"), &complete)?;
 
     let mut damaged = Vec::new();
     for event in events.iter().take(12) {
         add(&mut damaged, event)?;
     }
-    add(&mut damaged, &Later::Happened { what: "something this version does not know".to_owned() })?;
+    add(&mut damaged, &FutureEvent::Happened { what: "something this version does not know".to_owned() })?;
     if let Some(record) = damaged.get_mut(2) {
         (record.body, record.nonce) = (None, None);
     }
     write(&format!("{folder}/redacted-and-unknown.jsonl"), &damaged)
 }
 
-fn add<E: Kinded>(records: &mut Vec<Record>, event: &E) -> Result<(), Box<dyn Error>> {
+fn add<E: LedgerEvent>(records: &mut Vec<Record>, event: &E) -> Result<(), Box<dyn Error>> {
     let seq = u64::try_from(records.len())? + 1;
     let at = Micros::from_secs(1_789_045_200).plus_secs(i64::try_from(seq)? * 60);
     let envelope = Envelope {

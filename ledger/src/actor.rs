@@ -5,17 +5,20 @@ use crate::id::{ActorId, StreamKey};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+#[doc(hidden)]
+pub use crate::compat::actor::*;
+
 /// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Actor {
     pub id: ActorId,
-    pub nature: Nature,
-    pub via: Via,
+    pub nature: ActorKind,
+    pub via: AuthMethod,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Nature {
+pub enum ActorKind {
     Person,
     Agent,
     /// Inquest itself, such as startup recovery or the query runner.
@@ -25,7 +28,7 @@ pub enum Nature {
 /// How a caller authenticated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "snake_case")]
-pub enum Via {
+pub enum AuthMethod {
     Account {
         /// May manage users and sources.
         admin: bool,

@@ -5,9 +5,9 @@
 //! the serialized state, so their wording is fixed.
 
 use crate::event::{Cite, Event, Role};
-use crate::record::Kinded;
+use crate::record::LedgerEvent;
 use crate::state::{
-    Answer, Finding, Incident, Member, Mended, Paragraph, Pass, PassEnded, Problem, Question, Stamp, State, Stream, Version, Written,
+    Answer, AuthoredText, Finding, Fix, Incident, Member, Paragraph, Pass, PassEnded, Problem, Question, Stamp, State, Stream, Version,
 };
 use links::{link, link_all, unlink_all};
 use std::collections::BTreeMap;
@@ -18,11 +18,11 @@ mod action;
 mod contradiction;
 mod document;
 mod entry;
-mod fall;
 mod hypothesis;
 mod links;
 mod moment;
 mod prediction;
+mod retraction;
 mod source;
 mod touched;
 
@@ -43,23 +43,23 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
     let mut touched = Touched::SEQ;
     if entry.seq != state.seq.saturating_add(1) {
         let what = format!("came after event {}: what stands between is missing or out of order", state.seq);
-        touched = touched | problem(state, entry.seq, "order", what);
+        touched = touched | report_problem(state, entry.seq, "order", what);
     }
     state.seq = entry.seq;
     state.at = state.at.max(entry.at);
     let folded = match &entry.event {
         Content::Event(event) => apply_event(state, &Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() }, event)
-            .unwrap_or_else(|what| problem(state, entry.seq, event.kind(), what)),
-        Content::Redacted => problem(state, entry.seq, Content::<Event>::REDACTED, "its content was taken out".to_owned()),
+            .unwrap_or_else(|what| report_problem(state, entry.seq, event.kind(), what)),
+        Content::Redacted => report_problem(state, entry.seq, Content::<Event>::REDACTED, "its content was taken out".to_owned()),
         Content::Unreadable { kind, version, why } => {
             state.unreadable = state.unreadable.saturating_add(1);
-            problem(state, entry.seq, kind, format!("cannot be read here (version {version}): {why}"))
+            report_problem(state, entry.seq, kind, format!("cannot be read here (version {version}): {why}"))
         }
     };
     touched | folded
 }
 
-fn problem(state: &mut State, seq: u64, kind: &str, what: String) -> Touched {
+fn report_problem(state: &mut State, seq: u64, kind: &str, what: String) -> Touched {
     state.problems.push(Problem { seq, kind: kind.to_owned(), what });
     Touched::HEADER
 }
@@ -88,7 +88,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::HEADER)
         }
         Event::IncidentDescribed { title, onset, description } => {
-            let incident = incident(state)?;
+            let incident = incident_mut(state)?;
             if let Some(title) = title {
                 incident.title.clone_from(title);
             }
@@ -100,28 +100,28 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             }
             Ok(Touched::HEADER)
         }
-        Event::StateChanged { state: course, .. } => {
-            let incident = incident(state)?;
-            incident.state = *course;
+        Event::StateChanged { state: new_state, .. } => {
+            let incident = incident_mut(state)?;
+            incident.state = *new_state;
             incident.state_since = stamp.at;
             Ok(Touched::HEADER)
         }
         Event::SeverityChanged { severity, .. } => {
-            incident(state)?.severity = *severity;
+            incident_mut(state)?.severity = *severity;
             Ok(Touched::HEADER)
         }
         Event::IncidentClosed { why } => {
-            incident(state)?.closed = Some((stamp.clone(), why.clone()));
+            incident_mut(state)?.closed = Some((stamp.clone(), why.clone()));
             Ok(Touched::HEADER)
         }
         Event::IncidentReopened { .. } => {
-            let incident = incident(state)?;
+            let incident = incident_mut(state)?;
             incident.closed = None;
             incident.state_since = stamp.at;
             Ok(Touched::HEADER)
         }
         Event::MemberJoined { member, role, by_link } => {
-            let since = state.members.get(member).map_or(stamp.at, |known| known.since);
+            let since = state.members.get(member).map_or(stamp.at, |existing| existing.since);
             state.members.insert(member.clone(), Member { role: *role, by_link: *by_link, since });
             if *role == Role::Coordinator
                 && let Some(incident) = &mut state.incident
@@ -131,7 +131,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::HEADER)
         }
         Event::CommandHandedOver { from, to } => {
-            incident(state)?.coordinator = to.clone();
+            incident_mut(state)?.coordinator = to.clone();
             for (member, role) in [(from, Role::Investigator), (to, Role::Coordinator)] {
                 let entry = state.members.entry(member.clone());
                 entry.or_insert(Member { role, by_link: false, since: stamp.at }).role = role;
@@ -139,7 +139,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::HEADER)
         }
         Event::SoloEnded {} => {
-            let incident = incident(state)?;
+            let incident = incident_mut(state)?;
             incident.solo = false;
             incident.solo_ended = Some(stamp.clone());
             Ok(Touched::HEADER)
@@ -158,7 +158,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::STREAMS)
         }
         Event::StreamOwned { stream, owner } => {
-            let found = state.streams.iter_mut().find(|known| known.key == *stream).ok_or_else(|| not_there(stream))?;
+            let found = state.streams.iter_mut().find(|existing| existing.key == *stream).ok_or_else(|| not_found(stream))?;
             Arc::make_mut(found).owner.clone_from(owner);
             Ok(Touched::STREAMS)
         }
@@ -170,14 +170,14 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             let found = state
                 .passes
                 .iter_mut()
-                .find(|known| known.number == *pass)
+                .find(|existing| existing.number == *pass)
                 .ok_or_else(|| format!("names pass {pass}, which is not there"))?;
             let ended = PassEnded { stamp: stamp.clone(), believed: believed.clone(), fell: fell.clone(), next: next.clone() };
             Arc::make_mut(found).ended = Some(ended);
             Ok(Touched::NOTE)
         }
         Event::QuestionAsked { question, stream, text, window, component, metric, pass } => {
-            new(&state.questions, question)?;
+            ensure_new(&state.questions, question)?;
             let asked = Question {
                 id: *question,
                 stream: stream.clone(),
@@ -198,17 +198,17 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::QUESTIONS)
         }
         Event::QuestionSeen { question } => {
-            known(&mut state.questions, question)?.seen.get_or_insert_with(|| stamp.clone());
+            get_mut(&mut state.questions, question)?.seen.get_or_insert_with(|| stamp.clone());
             Ok(Touched::QUESTIONS)
         }
         Event::QuestionTaken { question } => {
-            let question = known(&mut state.questions, question)?;
+            let question = get_mut(&mut state.questions, question)?;
             question.seen.get_or_insert_with(|| stamp.clone());
             question.taken = Some(stamp.clone());
             Ok(Touched::QUESTIONS)
         }
         Event::QuestionReassigned { question, stream } => {
-            let question = known(&mut state.questions, question)?;
+            let question = get_mut(&mut state.questions, question)?;
             question.stream = stream.clone();
             question.seen = None;
             question.taken = None;
@@ -216,18 +216,18 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         }
         Event::QuestionAnswered { question, finding, evidence, text } => {
             let answer = Answer { stamp: stamp.clone(), finding: *finding, evidence: evidence.clone(), text: text.clone() };
-            known(&mut state.questions, question)?.answers.push(answer);
+            get_mut(&mut state.questions, question)?.answers.push(answer);
             for cited in evidence {
                 link(state, (*cited).into(), (*question).into());
             }
             if let Some(finding) = finding {
                 link(state, (*finding).into(), (*question).into());
-                known(&mut state.findings, finding)?.answers.push(*question);
+                get_mut(&mut state.findings, finding)?.answers.push(*question);
             }
             Ok(Touched::QUESTIONS | Touched::FINDINGS)
         }
         Event::QuestionClosed { question, how, why } => {
-            known(&mut state.questions, question)?.closed = Some((stamp.clone(), *how, why.clone()));
+            get_mut(&mut state.questions, question)?.closed = Some((stamp.clone(), *how, why.clone()));
             Ok(Touched::QUESTIONS)
         }
         Event::QueryAsked { .. }
@@ -237,7 +237,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         | Event::EvidenceAdded { .. }
         | Event::AbsenceExcused { .. } => source::apply(state, stamp, event),
         Event::FindingRecorded { finding, stream, text, cites, severity, pass } => {
-            new(&state.findings, finding)?;
+            ensure_new(&state.findings, finding)?;
             let recorded = Finding {
                 id: *finding,
                 stream: stream.clone(),
@@ -258,7 +258,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::FINDINGS)
         }
         Event::FindingCompleted { finding, reasoning, ruled_out, could_not_check, cites } => {
-            let completed = known(&mut state.findings, finding)?;
+            let completed = get_mut(&mut state.findings, finding)?;
             for (part, text) in [
                 (&mut completed.reasoning, reasoning),
                 (&mut completed.ruled_out, ruled_out),
@@ -274,7 +274,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::FINDINGS)
         }
         Event::FindingAmended { finding, new, cites, why, .. } => {
-            let amended = known(&mut state.findings, finding)?;
+            let amended = get_mut(&mut state.findings, finding)?;
             let old = std::mem::replace(&mut amended.text, new.clone());
             amended.amended.push((stamp.clone(), *why, old));
             let before = std::mem::replace(&mut amended.cites, cites.clone());
@@ -283,17 +283,17 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::FINDINGS)
         }
         Event::FindingMended { finding, by, cites } => {
-            known(&mut state.findings, finding)?.mended = Some(Mended { stamp: stamp.clone(), by: by.clone(), checked: None });
+            get_mut(&mut state.findings, finding)?.mended = Some(Fix { stamp: stamp.clone(), by: by.clone(), checked: None });
             link_all(state, (*finding).into(), cites);
             Ok(Touched::FINDINGS)
         }
         Event::MendChecked { finding, holds, why, cites } => {
-            let mended = known(&mut state.findings, finding)?.mended.as_mut().ok_or_else(|| format!("{finding} was never mended"))?;
+            let mended = get_mut(&mut state.findings, finding)?.mended.as_mut().ok_or_else(|| format!("{finding} was never mended"))?;
             mended.checked = Some((stamp.clone(), *holds, why.clone()));
             link_all(state, (*finding).into(), cites);
             Ok(Touched::FINDINGS)
         }
-        Event::ClaimRetracted { .. } | Event::ClaimsAffirmed { .. } => fall::apply(state, stamp, event),
+        Event::ClaimRetracted { .. } | Event::ClaimsAffirmed { .. } => retraction::apply(state, stamp, event),
         Event::HunchNoted { .. }
         | Event::HypothesisProposed { .. }
         | Event::RefuterAdded { .. }
@@ -326,11 +326,11 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         | Event::PostMortemSigned { .. }
         | Event::TextRedacted { .. } => document::apply(state, stamp, event),
         Event::ImpactWritten { text, cites } => {
-            state.impact.push(Arc::new(Written { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
+            state.impact.push(Arc::new(AuthoredText { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
             Ok(Touched::STAND)
         }
         Event::StandWritten { text, cites } => {
-            state.stand.push(Arc::new(Written { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
+            state.stand.push(Arc::new(AuthoredText { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
             Ok(Touched::STAND)
         }
         Event::UpdateDue { at } => {
@@ -338,7 +338,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::HEADER)
         }
         Event::ParagraphWritten { paragraph, pass, text, cites } => {
-            new(&state.paragraphs, paragraph)?;
+            ensure_new(&state.paragraphs, paragraph)?;
             let first = Version { stamp: stamp.clone(), bases: Vec::new(), text: text.clone(), cites: cites.clone() };
             let written = Paragraph { id: *paragraph, pass: *pass, written: stamp.clone(), versions: vec![first], heads: vec![stamp.seq] };
             state.paragraphs.insert(*paragraph, Arc::new(written));
@@ -346,7 +346,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::NOTE)
         }
         Event::ParagraphRevised { paragraph, bases, text, cites } => {
-            let revised = known(&mut state.paragraphs, paragraph)?;
+            let revised = get_mut(&mut state.paragraphs, paragraph)?;
             let version = Version { stamp: stamp.clone(), bases: bases.clone(), text: text.clone(), cites: cites.clone() };
             revised.versions.push(version);
             revised.heads.retain(|head| !bases.contains(head));
@@ -364,18 +364,18 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
     }
 }
 
-fn incident(state: &mut State) -> Result<&mut Incident, String> {
+fn incident_mut(state: &mut State) -> Result<&mut Incident, String> {
     state.incident.as_mut().map(Arc::make_mut).ok_or_else(|| "the incident was never opened".to_owned())
 }
 
-fn known<'a, K: Ord + Display, V: Clone>(map: &'a mut BTreeMap<K, Arc<V>>, id: &K) -> Result<&'a mut V, String> {
-    map.get_mut(id).map(Arc::make_mut).ok_or_else(|| not_there(id))
+fn get_mut<'a, K: Ord + Display, V: Clone>(map: &'a mut BTreeMap<K, Arc<V>>, id: &K) -> Result<&'a mut V, String> {
+    map.get_mut(id).map(Arc::make_mut).ok_or_else(|| not_found(id))
 }
 
-fn new<K: Ord + Display, V>(map: &BTreeMap<K, V>, id: &K) -> Result<(), String> {
+fn ensure_new<K: Ord + Display, V>(map: &BTreeMap<K, V>, id: &K) -> Result<(), String> {
     if map.contains_key(id) { Err(format!("{id} exists already; the first stands")) } else { Ok(()) }
 }
 
-fn not_there(id: &impl Display) -> String {
+fn not_found(id: &impl Display) -> String {
     format!("names {id}, which is not there")
 }

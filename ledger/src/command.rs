@@ -15,10 +15,13 @@ mod system;
 pub use action::ActionCommand;
 pub use document::{DocumentCommand, FollowUpCommand};
 pub use parts::{
-    Expecting, MOST_MOMENTS, Made, MendCommand, MomentCommand, NewIncident, NewMoment, NewPrediction, NewRefuter, NewStream, PassEnd,
-    WatchCommand,
+    CommandResult, Expectation, FixCommand, MAX_MOMENTS, MomentCommand, NewIncident, NewMoment, NewPrediction, NewRefuter, NewStream,
+    PassEnd, WatchCommand,
 };
 pub use system::SystemCommand;
+
+#[doc(hidden)]
+pub use crate::compat::command::*;
 
 /// A request to change one incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,7 +119,7 @@ pub enum Command {
         /// The zero or no-data result that this control query verifies.
         control_of: Option<EvidenceId>,
         /// A prediction to seal before the query runs.
-        expects: Option<Expecting>,
+        expects: Option<Expectation>,
     },
     /// Records a query that was rejected before it was sent.
     KeepTry {
@@ -164,7 +167,7 @@ pub enum Command {
         why: Amendment,
     },
     /// Records or verifies a fix for a finding.
-    Mend(MendCommand),
+    Mend(FixCommand),
     /// Retracts a finding, hypothesis, timeline entry or piece of evidence.
     RetractClaim {
         claim: AnyId,

@@ -1,4 +1,135 @@
-//! Released names of renamed items. Our own code does not use them.
+//! Aliases that keep previously released paths compiling. Do not use them in new code.
+
+pub(crate) mod root {
+    pub mod docs {
+        pub use crate::search::{SearchDocument as Doc, extract_document as doc};
+    }
+
+    pub mod house {
+        pub use crate::system::SystemEvent as HouseEvent;
+    }
+}
+
+pub(crate) mod actor {
+    pub use crate::actor::{ActorKind as Nature, AuthMethod as Via};
+}
+
+pub(crate) mod command {
+    pub use crate::command::{CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand, MAX_MOMENTS as MOST_MOMENTS};
+}
+
+pub(crate) mod decide {
+    pub use crate::decide::summarize_events as made;
+}
+
+pub(crate) mod event {
+    pub use crate::event::{
+        AffirmedClaim as Affirmed, CitationKind as Weight, Measurement as Measured, PredictedQuery as Concerned, Provenance as Told,
+        RewrittenEvent as Rewritten, format_time_range as between,
+    };
+}
+
+pub(crate) mod history {
+    pub use crate::history::{redaction_count as redactions, retracted_since as fell_since};
+}
+
+pub(crate) mod record {
+    pub use crate::record::{ChainError as Broken, LedgerEvent as Kinded, RedactionError as Unfit};
+}
+
+pub(crate) mod rules {
+    pub use crate::rules::{
+        MilestoneTime as Turn, SeriesChange as Move, TestOutcome as Look, compare_series as moves, could_detect as could_show,
+        describe_change as moved, describe_effect as effect_words, evaluate_test as look_of, milestone_times as turns,
+        missing_milestones as missing_turns, needs_second_review as one_pair_of_eyes, was_tested as was_attacked,
+    };
+}
+
+pub(crate) mod state {
+    pub use crate::state::{
+        AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended, MAX_WATCH_READINGS as READINGS,
+        PredictionScore as Scored, RefuterTest as LookedFor, UnsentQuery as Try,
+    };
+}
+
+pub(crate) mod text {
+    pub use crate::text::{escape_html as escaped, quote_unknown_ids as taken_over};
+}
+
+impl crate::apply::Touched {
+    #[doc(hidden)]
+    pub const fn meets(self, other: Self) -> bool {
+        self.intersects(other)
+    }
+}
+
+impl crate::command::NewMoment {
+    #[doc(hidden)]
+    pub fn added(moments: &[Self]) -> String {
+        Self::format_confirmation(moments)
+    }
+}
+
+impl crate::event::Cite {
+    #[doc(hidden)]
+    pub fn shows(&self) -> bool {
+        self.is_evidential()
+    }
+}
+
+impl crate::event::Milestone {
+    #[doc(hidden)]
+    pub fn word(self) -> &'static str {
+        self.as_str()
+    }
+}
+
+impl crate::event::MomentKind {
+    #[doc(hidden)]
+    pub fn word(self) -> &'static str {
+        self.as_str()
+    }
+}
+
+impl crate::event::Precision {
+    #[doc(hidden)]
+    pub fn word(self) -> &'static str {
+        self.as_str()
+    }
+}
+
+impl crate::rules::Verdict {
+    #[doc(hidden)]
+    pub fn words(self) -> &'static str {
+        self.label()
+    }
+}
+
+impl crate::state::Done {
+    #[doc(hidden)]
+    pub fn said(&self) -> &crate::state::Stamp {
+        self.latest_stamp()
+    }
+}
+
+impl crate::state::RefuterTest {
+    #[doc(hidden)]
+    pub fn stands(&self, state: &crate::state::State) -> bool {
+        self.is_active(state)
+    }
+}
+
+impl crate::state::State {
+    #[doc(hidden)]
+    pub fn fall_of(&self, claim: impl Into<crate::id::AnyId>) -> Option<&std::sync::Arc<crate::state::Retraction>> {
+        self.retraction_of(claim)
+    }
+
+    #[doc(hidden)]
+    pub fn said_at(&self, claim: crate::id::AnyId) -> Option<evidence::time::Micros> {
+        self.claimed_at(claim)
+    }
+}
 
 pub(crate) mod post_mortem {
     pub use crate::post_mortem::{ExportOptions as Imprint, diff as since};

@@ -7,32 +7,35 @@
 //! lost, such as evidence and late query results, and corrections, such as retractions and
 //! amendments.
 
-use crate::actor::Via;
-use crate::command::{ActionCommand, Command, Made, SystemCommand};
+use crate::actor::AuthMethod;
+use crate::command::{ActionCommand, Command, CommandResult, SystemCommand};
 use crate::event::{Cite, Event};
 use crate::id::AnyId;
-use crate::may::{Act, Permit, attempt};
+use crate::may::{Act, Permit, describe_act};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{Progress, State, What};
+use crate::state::{EvidenceKind, Progress, State};
 use evidence::time::Micros;
 
 mod action;
+mod broad_question;
 mod check;
 mod claim;
 mod contradiction;
 mod document;
-mod fall;
 mod hypothesis;
 mod incident;
 mod moment;
 mod note;
 mod prediction;
 mod question;
+mod retraction;
 mod source;
 mod watch;
-mod wide;
 
 pub(crate) use action::windows as effect_windows;
+
+#[doc(hidden)]
+pub use crate::compat::decide::*;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Decision {
@@ -49,22 +52,23 @@ impl From<Event> for Decision {
 }
 
 /// The inputs shared by all checks of one command.
-struct Case<'a> {
+struct Context<'a> {
     state: &'a State,
     permit: &'a Permit<'a>,
     now: Micros,
-    what: String,
+    /// The attempted operation, with which every refusal starts.
+    operation: String,
 }
 
-impl Case<'_> {
-    fn refuse(&self, kind: RefusalKind, why: impl Into<String>, todo: impl Into<String>) -> Refusal {
-        Refusal::new(kind, self.what.clone(), why, todo)
+impl Context<'_> {
+    fn refuse(&self, kind: RefusalKind, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+        Refusal::new(kind, self.operation.clone(), why, next_step)
     }
 }
 
 /// Decides `command` at time `now`. `permit` must have been issued for the same command.
 pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros) -> Result<Decision, Refusal> {
-    let case = Case { state, permit, now, what: attempt(Act::Write(command)) };
+    let context = Context { state, permit, now, operation: describe_act(Act::Write(command)) };
     let opens = matches!(command, Command::OpenIncident(_));
     let permitted = match permit.act() {
         Act::Write(allowed) => allowed == command,
@@ -72,33 +76,34 @@ pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros
         _ => false,
     };
     if !permitted {
-        return Err(case.refuse(RefusalKind::Forbidden, "the permit is for another act", "Ask for a permit for this command."));
+        return Err(context.refuse(RefusalKind::Forbidden, "the permit is for another act", "Ask for a permit for this command."));
     }
     if state.unreadable > 0 {
         let why = format!("this server cannot read {} of the events of this incident, so it must not add to them", state.unreadable);
-        return Err(case.refuse(RefusalKind::ReadOnly, why, "Use a server of the version that wrote them, or a newer one."));
+        return Err(context.refuse(RefusalKind::ReadOnly, why, "Use a server of the version that wrote them, or a newer one."));
     }
     match (&state.incident, opens) {
         (None, false) => {
-            return Err(case.refuse(RefusalKind::Missing, "the incident is not open yet", "Open it first."));
+            return Err(context.refuse(RefusalKind::Missing, "the incident is not open yet", "Open it first."));
         }
-        (Some(incident), false) if incident.closed.is_some() && !goes_while_closed(command) => {
-            let todo = "Reopen the incident first; what you wrote is not lost.";
-            return Err(case.refuse(RefusalKind::Conflict, "the incident is closed", todo));
+        (Some(incident), false) if incident.closed.is_some() && !is_allowed_while_closed(command) => {
+            let next_step = "Reopen the incident first; what you wrote is not lost.";
+            return Err(context.refuse(RefusalKind::Conflict, "the incident is closed", next_step));
         }
         _ => {}
     }
-    let mut decision = decide_command(&case, command)?;
+    let mut decision = decide_command(&context, command)?;
     let actor = permit.actor();
-    let needs_joining = !opens && !matches!(command, Command::Join { .. }) && !matches!(actor.via, Via::Upload { .. });
+    let needs_joining = !opens && !matches!(command, Command::Join { .. }) && !matches!(actor.via, AuthMethod::Upload { .. });
     if needs_joining && !decision.events.is_empty() && !state.members.contains_key(&actor.id) {
-        let joined = Event::MemberJoined { member: actor.id.clone(), role: permit.role(), by_link: matches!(actor.via, Via::Link { .. }) };
+        let joined =
+            Event::MemberJoined { member: actor.id.clone(), role: permit.role(), by_link: matches!(actor.via, AuthMethod::Link { .. }) };
         decision.events.insert(0, joined);
     }
     Ok(decision)
 }
 
-fn goes_while_closed(command: &Command) -> bool {
+fn is_allowed_while_closed(command: &Command) -> bool {
     matches!(
         command,
         Command::ReopenIncident { .. }
@@ -132,82 +137,85 @@ fn goes_while_closed(command: &Command) -> bool {
     )
 }
 
-fn decide_command(case: &Case<'_>, command: &Command) -> Result<Decision, Refusal> {
+fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, Refusal> {
     match command {
-        Command::OpenIncident(new) => incident::open(case, new),
+        Command::OpenIncident(new) => incident::open(context, new),
         Command::DescribeIncident { title, onset, description } => {
-            incident::describe(case, title.as_deref(), *onset, description.as_deref())
+            incident::describe(context, title.as_deref(), *onset, description.as_deref())
         }
-        Command::ChangeState { state, why } => incident::change_state(case, *state, why),
-        Command::ChangeSeverity { severity, why } => incident::change_severity(case, *severity, why),
-        Command::CloseIncident { why } => incident::close(case, why),
-        Command::ReopenIncident { why } => incident::reopen(case, why),
-        Command::Join { role } => incident::join(case, *role),
-        Command::HandOver { to } => incident::hand_over(case, to),
-        Command::EndSolo { streams_to } => incident::end_solo(case, streams_to.as_ref()),
-        Command::OpenStream(stream) => incident::open_stream(case, stream),
-        Command::OwnStream { stream, owner } => incident::own_stream(case, stream, owner.as_ref()),
-        Command::SetUpdateDue { at } => incident::set_update_due(case, *at),
+        Command::ChangeState { state, why } => incident::change_state(context, *state, why),
+        Command::ChangeSeverity { severity, why } => incident::change_severity(context, *severity, why),
+        Command::CloseIncident { why } => incident::close(context, why),
+        Command::ReopenIncident { why } => incident::reopen(context, why),
+        Command::Join { role } => incident::join(context, *role),
+        Command::HandOver { to } => incident::hand_over(context, to),
+        Command::EndSolo { streams_to } => incident::end_solo(context, streams_to.as_ref()),
+        Command::OpenStream(stream) => incident::open_stream(context, stream),
+        Command::OwnStream { stream, owner } => incident::own_stream(context, stream, owner.as_ref()),
+        Command::SetUpdateDue { at } => incident::set_update_due(context, *at),
         Command::AskQuestion { stream, text, window, component, metric } => {
-            question::ask(case, stream, text, *window, (component.as_deref(), metric.as_deref()))
+            question::ask(context, stream, text, *window, (component.as_deref(), metric.as_deref()))
         }
-        Command::SeeQuestion { question } => question::see(case, *question),
-        Command::TakeQuestion { question } => question::take(case, *question),
-        Command::ReassignQuestion { question, stream } => question::reassign(case, *question, stream),
-        Command::AnswerQuestion { question, evidence, text } => question::answer(case, *question, evidence, text),
-        Command::CloseQuestion { question, how, why } => question::close(case, *question, *how, why),
+        Command::SeeQuestion { question } => question::mark_seen(context, *question),
+        Command::TakeQuestion { question } => question::take(context, *question),
+        Command::ReassignQuestion { question, stream } => question::reassign(context, *question, stream),
+        Command::AnswerQuestion { question, evidence, text } => question::answer(context, *question, evidence, text),
+        Command::CloseQuestion { question, how, why } => question::close(context, *question, *how, why),
         Command::AskQuery { stream, source, query, policy, question, rerun_of, control_of, expects } => {
-            let of = source::Of { question: *question, rerun: *rerun_of, control: *control_of };
-            source::ask(case, &source::Asking { stream, source, query, policy, of, expects: expects.as_ref() })
+            let purpose = source::QueryPurpose { question: *question, rerun: *rerun_of, control: *control_of };
+            source::ask(context, &source::QueryRequest { stream, source, query, policy, purpose, expects: expects.as_ref() })
         }
-        Command::KeepTry { stream, source, query, reason, question } => source::keep_try(case, stream, source, query, reason, *question),
-        Command::CancelQuery { evidence } => source::cancel(case, *evidence),
+        Command::KeepTry { stream, source, query, reason, question } => {
+            source::record_unsent_query(context, stream, source, query, reason, *question)
+        }
+        Command::CancelQuery { evidence } => source::cancel(context, *evidence),
         Command::AddEvidence { stream, title, material, raw, question } => {
-            source::add(case, stream, title, material, raw.as_ref(), *question)
+            source::add(context, stream, title, material, raw.as_ref(), *question)
         }
-        Command::RecordFinding { stream, text, evidence, question, severity, observed } => {
-            claim::record(case, &claim::Saying { stream, text, evidence, question: *question, severity: *severity, observed: *observed })
-        }
+        Command::RecordFinding { stream, text, evidence, question, severity, observed } => claim::record(
+            context,
+            &claim::NewFinding { stream, text, evidence, question: *question, severity: *severity, observed: *observed },
+        ),
         Command::CompleteFinding { finding, reasoning, ruled_out, could_not_check } => {
-            claim::complete(case, *finding, [reasoning.as_deref(), ruled_out.as_deref(), could_not_check.as_deref()])
+            claim::complete(context, *finding, [reasoning.as_deref(), ruled_out.as_deref(), could_not_check.as_deref()])
         }
-        Command::AmendFinding { finding, text, why } => claim::amend(case, *finding, text, *why),
-        Command::Mend(command) => claim::mend(case, command),
-        Command::RetractClaim { claim, killed_by, why, believed } => fall::retract(case, *claim, killed_by, why, believed),
-        Command::AffirmClaims { claims, why } => fall::affirm(case, claims, why),
-        Command::NoteHunch { text } => hypothesis::note(case, text),
-        Command::ProposeHypothesis { hunch, text, refuters } => hypothesis::propose(case, *hunch, text, refuters),
-        Command::AddRefuters { hypothesis, refuters } => hypothesis::more_refuters(case, *hypothesis, refuters),
-        Command::LookFor { question, observed, evidence, text } => hypothesis::look_for(case, *question, *observed, evidence, text),
-        Command::RelateHypothesis { hypothesis, relation, other } => hypothesis::relate(case, *hypothesis, *relation, *other),
-        Command::DemoteHypothesis { hypothesis, why } => hypothesis::demote(case, *hypothesis, why),
-        Command::ProposeCause { hypothesis, rival, text } => hypothesis::propose_cause(case, *hypothesis, *rival, text),
-        Command::RateEvidence { hypothesis, evidence, rating } => hypothesis::rate(case, *hypothesis, *evidence, *rating),
-        Command::ExpectAnswer { question, hypothesis, answer } => hypothesis::expect(case, *question, *hypothesis, answer),
-        Command::ExcuseAbsence { evidence, why } => source::excuse(case, *evidence, why),
-        Command::SealPrediction(new) => prediction::seal(case, new),
-        Command::ScorePrediction { prediction, score, evidence, why } => prediction::score(case, *prediction, *score, evidence, why),
-        Command::NoteContradiction { text, sides } => contradiction::note(case, text, sides),
-        Command::ExplainContradiction { contradiction, text } => contradiction::explain(case, *contradiction, text),
-        Command::Action(command) => action::on(case, command),
-        Command::Watch(command) => watch::on(case, command),
-        Command::Document(command) => document::on(case, command),
-        Command::FollowUp(command) => document::follow_up(case, command),
-        Command::WriteImpact { text } => note::write_impact(case, text),
-        Command::WriteStand { text } => note::write_stand(case, text),
-        Command::StartPass { title } => note::start_pass(case, title),
-        Command::EndPass(end) => note::end_pass(case, end),
-        Command::WriteParagraph { text } => note::write_paragraph(case, text),
-        Command::ReviseParagraph { paragraph, bases, text } => note::revise_paragraph(case, *paragraph, bases, text),
-        Command::AddMoments { moments } => moment::add_moments(case, moments),
-        Command::Moment(command) => moment::on(case, command),
+        Command::AmendFinding { finding, text, why } => claim::amend(context, *finding, text, *why),
+        Command::Mend(command) => claim::decide_fix(context, command),
+        Command::RetractClaim { claim, killed_by, why, believed } => retraction::retract(context, *claim, killed_by, why, believed),
+        Command::AffirmClaims { claims, why } => retraction::affirm(context, claims, why),
+        Command::NoteHunch { text } => hypothesis::note(context, text),
+        Command::ProposeHypothesis { hunch, text, refuters } => hypothesis::propose(context, *hunch, text, refuters),
+        Command::AddRefuters { hypothesis, refuters } => hypothesis::add_refuters(context, *hypothesis, refuters),
+        Command::LookFor { question, observed, evidence, text } => hypothesis::record_test(context, *question, *observed, evidence, text),
+        Command::RelateHypothesis { hypothesis, relation, other } => hypothesis::relate(context, *hypothesis, *relation, *other),
+        Command::DemoteHypothesis { hypothesis, why } => hypothesis::demote(context, *hypothesis, why),
+        Command::ProposeCause { hypothesis, rival, text } => hypothesis::propose_cause(context, *hypothesis, *rival, text),
+        Command::RateEvidence { hypothesis, evidence, rating } => hypothesis::rate(context, *hypothesis, *evidence, *rating),
+        Command::ExpectAnswer { question, hypothesis, answer } => hypothesis::expect(context, *question, *hypothesis, answer),
+        Command::ExcuseAbsence { evidence, why } => source::waive_control(context, *evidence, why),
+        Command::SealPrediction(new) => prediction::seal(context, new),
+        Command::ScorePrediction { prediction, score, evidence, why } => prediction::score(context, *prediction, *score, evidence, why),
+        Command::NoteContradiction { text, sides } => contradiction::note(context, text, sides),
+        Command::ExplainContradiction { contradiction, text } => contradiction::explain(context, *contradiction, text),
+        Command::Action(command) => action::decide(context, command),
+        Command::Watch(command) => watch::decide(context, command),
+        Command::Document(command) => document::decide(context, command),
+        Command::FollowUp(command) => document::decide_follow_up(context, command),
+        Command::WriteImpact { text } => note::write_impact(context, text),
+        Command::WriteStand { text } => note::write_status_summary(context, text),
+        Command::StartPass { title } => note::start_pass(context, title),
+        Command::EndPass(end) => note::end_pass(context, end),
+        Command::WriteParagraph { text } => note::write_paragraph(context, text),
+        Command::ReviseParagraph { paragraph, bases, text } => note::revise_paragraph(context, *paragraph, bases, text),
+        Command::AddMoments { moments } => moment::add_moments(context, moments),
+        Command::Moment(command) => moment::decide(context, command),
     }
 }
 
 /// Decides a system command. An obsolete command yields no events instead of a refusal.
 pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
     let progress = |evidence| match state.evidence.get(evidence).map(|found| &found.what) {
-        Some(What::Run(run)) => Some(&run.progress),
+        Some(EvidenceKind::Run(run)) => Some(&run.progress),
         _ => None,
     };
     match command {
@@ -245,20 +253,20 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
 }
 
 /// Summarizes accepted events for the client. `state` must already include them.
-pub fn made(state: &State, events: &[Event]) -> Made {
-    let mut made = Made { seq: state.seq, ..Made::default() };
+pub fn summarize_events(state: &State, events: &[Event]) -> CommandResult {
+    let mut result = CommandResult { seq: state.seq, ..CommandResult::default() };
     for event in events {
-        made.ids.extend(minted(event));
+        result.ids.extend(allocated_id(event));
         for cite in cites(event) {
-            if !made.cites.contains(cite) {
-                made.cites.push(*cite);
+            if !result.cites.contains(cite) {
+                result.cites.push(*cite);
             }
         }
     }
-    made
+    result
 }
 
-fn minted(event: &Event) -> Option<AnyId> {
+fn allocated_id(event: &Event) -> Option<AnyId> {
     match event {
         Event::QuestionAsked { question, .. } => Some((*question).into()),
         Event::QueryAsked { evidence, .. } | Event::EvidenceAdded { evidence, .. } => Some((*evidence).into()),

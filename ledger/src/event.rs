@@ -18,12 +18,15 @@ mod kinds;
 mod occurred;
 mod parts;
 
-pub use document::{Part, Profile, Rewritten};
-pub use occurred::{Milestone, MomentKind, Occurred, Precision, Told, between};
+pub use document::{Part, Profile, RewrittenEvent};
+pub use occurred::{Milestone, MomentKind, Occurred, Precision, Provenance, format_time_range};
 pub use parts::{
-    Affirmed, Amendment, BodyRef, Cite, Concerned, Direction, Effect, IncidentState, Material, Measured, Observed, QueryEnd, QuestionEnd,
-    Rating, Relation, Replayed, Role, Score, Weight,
+    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, IncidentState, Material, Measurement, Observed,
+    PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation, Replayed, Role, Score,
 };
+
+#[doc(hidden)]
+pub use crate::compat::event::*;
 
 /// The serde name of each variant is its kind in storage and on the wire. The enum is externally
 /// tagged because an internal tag would double the deserialization code in the browser.
@@ -230,7 +233,7 @@ pub enum Event {
     },
     /// Claims were reaffirmed despite retracted dependencies.
     #[serde(rename = "claims.affirmed")]
-    ClaimsAffirmed { claims: Vec<Affirmed>, why: String },
+    ClaimsAffirmed { claims: Vec<AffirmedClaim>, why: String },
     /// A hunch is an idea without a refuter. It cannot be rated or proposed as the cause.
     #[serde(rename = "hunch.noted")]
     HunchNoted {
@@ -299,7 +302,7 @@ pub enum Event {
         /// The hypothesis that implies this result.
         hypothesis: Option<HypothesisId>,
         /// The query whose result is predicted, unless `run` is set.
-        concerns: Option<Box<Concerned>>,
+        concerns: Option<Box<PredictedQuery>>,
         /// The subject as free text, such as "the next thread dump". May be empty.
         about: String,
         /// The run started by the same command.
@@ -362,7 +365,7 @@ pub enum Event {
     #[serde(rename = "action.confirmed")]
     ActionConfirmed { action: ActionId },
     #[serde(rename = "effect.measured")]
-    EffectMeasured { action: ActionId, before: Measured, after: Measured },
+    EffectMeasured { action: ActionId, before: Measurement, after: Measurement },
     /// The impact statement was updated.
     #[serde(rename = "impact.written")]
     ImpactWritten { text: String, cites: Vec<Cite> },
@@ -399,11 +402,16 @@ pub enum Event {
         text: String,
         cites: Vec<Cite>,
         stream: Option<StreamKey>,
-        #[serde(default, alias = "change", deserialize_with = "MomentKind::or_flag", skip_serializing_if = "MomentKind::is_usual")]
+        #[serde(
+            default,
+            alias = "change",
+            deserialize_with = "MomentKind::deserialize_kind_or_flag",
+            skip_serializing_if = "MomentKind::is_default"
+        )]
         kind: MomentKind,
         /// Origin of an imported entry.
         #[serde(default, skip_serializing_if = "Told::is_empty")]
-        told: Told,
+        told: Provenance,
     },
     /// A timeline entry was corrected. The previous version is kept.
     #[serde(rename = "moment.corrected")]
@@ -538,7 +546,7 @@ pub enum Event {
     /// digests, so it still verifies.
     #[serde(rename = "text.redacted")]
     TextRedacted {
-        rewritten: Vec<Rewritten>,
+        rewritten: Vec<RewrittenEvent>,
         /// The deleted blobs.
         bodies: Vec<BodyId>,
         /// Does not repeat the redacted text.

@@ -8,6 +8,9 @@ use crate::id::AnyId;
 use crate::state::State;
 use evidence::time::Micros;
 
+#[doc(hidden)]
+pub use crate::compat::history::*;
+
 /// Number of entries between snapshots.
 pub const SNAPSHOT_EVERY: usize = 125;
 
@@ -52,8 +55,8 @@ impl History {
     /// Returns the state after entry `seq`.
     pub fn at_seq(&self, seq: u64) -> State {
         let length = as_length(seq).min(self.entries.len());
-        let whole = length / SNAPSHOT_EVERY;
-        let mut state = whole.checked_sub(1).and_then(|place| self.snapshots.get(place)).cloned().unwrap_or_default();
+        let snapshot_count = length / SNAPSHOT_EVERY;
+        let mut state = snapshot_count.checked_sub(1).and_then(|index| self.snapshots.get(index)).cloned().unwrap_or_default();
         for entry in self.between(state.seq, as_seq(length)) {
             apply(&mut state, entry);
         }
@@ -73,8 +76,8 @@ impl History {
 
     /// Steps back to the recording time that precedes the latest one at or before `at`.
     pub fn before(&self, at: Micros) -> Option<Micros> {
-        let here = self.entry(self.seq_at(at))?.at;
-        let earlier = self.entries.partition_point(|entry| entry.at < here);
+        let current = self.entry(self.seq_at(at))?.at;
+        let earlier = self.entries.partition_point(|entry| entry.at < current);
         self.entry(as_seq(earlier)).map(|entry| entry.at)
     }
 
@@ -97,12 +100,12 @@ fn as_length(seq: u64) -> usize {
 }
 
 /// A cached log must be discarded when this count changes.
-pub fn redactions(state: &State) -> usize {
+pub fn redaction_count(state: &State) -> usize {
     state.redactions.len()
 }
 
 /// Lists the claims that were active in `then` and are retracted in `now`.
-pub fn fell_since(then: &State, now: &State) -> Vec<AnyId> {
-    let fell = now.fallen.keys().filter(|claim| !then.fallen.contains_key(claim));
-    fell.filter(|claim| then.said_at(**claim).is_some()).copied().collect()
+pub fn retracted_since(then: &State, now: &State) -> Vec<AnyId> {
+    let retracted = now.fallen.keys().filter(|claim| !then.fallen.contains_key(claim));
+    retracted.filter(|claim| then.claimed_at(**claim).is_some()).copied().collect()
 }

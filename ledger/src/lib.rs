@@ -9,19 +9,22 @@ pub mod apply;
 pub mod command;
 mod compat;
 pub mod decide;
-pub mod docs;
 pub mod event;
-mod falls;
 pub mod history;
-pub mod house;
 pub mod id;
 pub mod may;
 pub mod post_mortem;
 pub mod ratings;
 pub mod record;
 pub mod refusal;
+mod retraction_impact;
 pub mod rules;
+pub mod search;
 pub mod state;
+pub mod system;
 pub mod text;
 pub mod timeline;
 pub mod view;
+
+#[doc(hidden)]
+pub use crate::compat::root::*;

@@ -3,16 +3,16 @@
 //! Each check compares the actor's `AccessLevel` with the `Rule` for the operation. Whether the
 //! operation is valid in the current state is checked later, in [`decide`](crate::decide).
 
-use crate::actor::{Actor, Nature, Via};
-use crate::command::{ActionCommand, Command, DocumentCommand, MendCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
+use crate::actor::{Actor, ActorKind, AuthMethod};
+use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, WatchCommand};
 use crate::event::{Material, Role};
 use crate::id::{ActorId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{State, What};
+use crate::state::{EvidenceKind, State};
 
-mod words;
+mod describe;
 
-pub(crate) use words::attempt;
+pub(crate) use describe::describe_act;
 
 /// An operation that requires authorization.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -56,7 +56,7 @@ impl<'a> Permit<'a> {
 
 /// An actor's effective access to one incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Standing {
+enum AccessLevel {
     System,
     /// An upload token.
     Upload,
@@ -115,7 +115,7 @@ enum Rule<'a> {
     Join(Role),
 }
 
-fn rule(act: Act<'_>) -> Rule<'_> {
+fn rule_for(act: Act<'_>) -> Rule<'_> {
     match act {
         Act::ListIncidents => Rule::Account,
         Act::ReadIncident => Rule::Anybody,
@@ -149,7 +149,7 @@ fn rule(act: Act<'_>) -> Rule<'_> {
             | Command::ExcuseAbsence { .. }
             | Command::ExplainContradiction { .. }
             | Command::Document(DocumentCommand::Publish { .. } | DocumentCommand::Sign { .. })
-            | Command::Mend(MendCommand::Check { .. })
+            | Command::Mend(FixCommand::Check { .. })
             | Command::Action(ActionCommand::Done { .. } | ActionCommand::Correct { .. } | ActionCommand::Confirm { .. }) => Rule::Judge,
             Command::OpenStream(stream) => Rule::OpenStream(stream),
             Command::OwnStream { stream, owner } => Rule::OwnStream(stream, owner.as_ref()),
@@ -165,7 +165,7 @@ fn rule(act: Act<'_>) -> Rule<'_> {
             | Command::RecordFinding { .. }
             | Command::CompleteFinding { .. }
             | Command::AmendFinding { .. }
-            | Command::Mend(MendCommand::Mend { .. })
+            | Command::Mend(FixCommand::Mend { .. })
             | Command::RetractClaim { .. }
             | Command::NoteHunch { .. }
             | Command::ProposeHypothesis { .. }
@@ -189,74 +189,80 @@ fn rule(act: Act<'_>) -> Rule<'_> {
 }
 
 /// Agents never get coordinator or administrator access.
-fn standing(state: &State, actor: &Actor) -> Standing {
-    let person = actor.nature == Nature::Person;
+fn access_level(state: &State, actor: &Actor) -> AccessLevel {
+    let person = actor.nature == ActorKind::Person;
     let recorded = state.members.get(&actor.id).map(|member| member.role);
     let coordinates =
         recorded == Some(Role::Coordinator) || state.incident.as_ref().is_some_and(|incident| incident.coordinator == actor.id);
     match (&actor.via, actor.nature) {
-        (_, Nature::System) => Standing::System,
-        (Via::Upload { .. }, _) => Standing::Upload,
-        (Via::Link { role }, _) => match role {
-            Role::Reader => Standing::Reader,
-            Role::Coordinator if person => Standing::Coordinator,
-            Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => Standing::Coordinator,
-            Role::Responder => Standing::Responder { account: false },
-            Role::Investigator | Role::Coordinator => Standing::Investigator { account: false },
+        (_, ActorKind::System) => AccessLevel::System,
+        (AuthMethod::Upload { .. }, _) => AccessLevel::Upload,
+        (AuthMethod::Link { role }, _) => match role {
+            Role::Reader => AccessLevel::Reader,
+            Role::Coordinator if person => AccessLevel::Coordinator,
+            Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => AccessLevel::Coordinator,
+            Role::Responder => AccessLevel::Responder { account: false },
+            Role::Investigator | Role::Coordinator => AccessLevel::Investigator { account: false },
         },
-        (Via::Account { .. } | Via::CommandLine, _) if person && coordinates => Standing::Coordinator,
-        (Via::Account { admin: true } | Via::CommandLine, _) if person => Standing::Admin,
-        (Via::Account { .. } | Via::CommandLine, _) if recorded == Some(Role::Reader) => Standing::Reader,
-        (Via::Account { .. } | Via::CommandLine, _) if recorded == Some(Role::Responder) => Standing::Responder { account: true },
-        (Via::Account { .. } | Via::CommandLine, _) => Standing::Investigator { account: true },
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if person && coordinates => AccessLevel::Coordinator,
+        (AuthMethod::Account { admin: true } | AuthMethod::CommandLine, _) if person => AccessLevel::Admin,
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if recorded == Some(Role::Reader) => AccessLevel::Reader,
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if recorded == Some(Role::Responder) => {
+            AccessLevel::Responder { account: true }
+        }
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) => AccessLevel::Investigator { account: true },
     }
 }
 
 /// Authorizes `act`, or returns a refusal with the reason and a next step.
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
-    let standing = standing(state, actor);
-    let coordinates = matches!(standing, Standing::Coordinator | Standing::Admin);
-    let contributes = coordinates || matches!(standing, Standing::Investigator { .. } | Standing::Responder { .. });
-    let account = coordinates && !matches!(actor.via, Via::Link { .. })
-        || matches!(standing, Standing::Investigator { account: true } | Standing::Responder { account: true });
+    let access = access_level(state, actor);
+    let coordinates = matches!(access, AccessLevel::Coordinator | AccessLevel::Admin);
+    let contributes = coordinates || matches!(access, AccessLevel::Investigator { .. } | AccessLevel::Responder { .. });
+    let account = coordinates && !matches!(actor.via, AuthMethod::Link { .. })
+        || matches!(access, AccessLevel::Investigator { account: true } | AccessLevel::Responder { account: true });
     let owner = |stream: &StreamKey| state.stream(stream).map(|stream| stream.owner.as_ref());
     let is_me = |owner: Option<&ActorId>| owner == Some(&actor.id);
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
 
-    let allowed = match rule(act) {
-        Rule::Anybody => standing != Standing::Upload,
-        Rule::Account => account || standing == Standing::Reader && !matches!(actor.via, Via::Link { .. }),
-        Rule::PersonWithAccount => account && actor.nature == Nature::Person,
-        Rule::Admin => actor.nature == Nature::Person && matches!(actor.via, Via::Account { admin: true } | Via::CommandLine),
+    let allowed = match rule_for(act) {
+        Rule::Anybody => access != AccessLevel::Upload,
+        Rule::Account => account || access == AccessLevel::Reader && !matches!(actor.via, AuthMethod::Link { .. }),
+        Rule::PersonWithAccount => account && actor.nature == ActorKind::Person,
+        Rule::Admin => {
+            actor.nature == ActorKind::Person && matches!(actor.via, AuthMethod::Account { admin: true } | AuthMethod::CommandLine)
+        }
         Rule::Coordinate => coordinates,
         Rule::Contribute => contributes,
-        Rule::Judge => contributes && actor.nature == Nature::Person,
+        Rule::Judge => contributes && actor.nature == ActorKind::Person,
         Rule::AddEvidence(stream, material) => match &actor.via {
-            Via::Upload { stream: own } if standing == Standing::Upload => own == stream && matches!(material, Material::File { .. }),
+            AuthMethod::Upload { stream: own } if access == AccessLevel::Upload => {
+                own == stream && matches!(material, Material::File { .. })
+            }
             _ => contributes,
         },
         Rule::AddMoments(moments) => match &actor.via {
-            Via::Upload { stream } if standing == Standing::Upload => {
+            AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
                 moments.iter().all(|moment| moment.stream.as_ref() == Some(stream) && moment.milestone.is_none())
             }
             _ => contributes,
         },
         Rule::CorrectMoment(moment) => match &actor.via {
-            Via::Upload { stream } if standing == Standing::Upload => {
+            AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
                 state.moments.get(&moment).is_some_and(|moment| moment.occurred.open && moment.stream.as_ref() == Some(stream))
             }
             _ => contributes,
         },
-        Rule::Ask(stream) => may_ask(standing, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?),
+        Rule::Ask(stream) => may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?),
         Rule::Cancel(evidence) => {
-            let run = state.evidence.get(&evidence).filter(|found| matches!(found.what, What::Run(_)));
+            let run = state.evidence.get(&evidence).filter(|found| matches!(found.what, EvidenceKind::Run(_)));
             let run = run.ok_or_else(|| missing(&evidence.to_string(), "no query run has this id", "Check the id."))?;
-            contributes && run.recorded.by == actor.id || may_ask(standing, solo) && is_me(owner(&run.stream).flatten())
+            contributes && run.recorded.by == actor.id || may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::Watch(evidence) => {
             let run = state.evidence.get(&evidence);
             let run = run.ok_or_else(|| missing(&evidence.to_string(), "no evidence has this id", "Check the id."))?;
-            may_ask(standing, solo) && is_me(owner(&run.stream).flatten())
+            may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::EndWatch => coordinates || contributes && state.watch.as_ref().is_some_and(|watch| watch.pinned.by == actor.id),
         Rule::TakeQuestion(question) => {
@@ -268,44 +274,43 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
             coordinates || contributes && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
         }
-        Rule::OpenStream(new) if account => coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref())),
-        Rule::OpenStream(new) => coordinates && (new.source.is_none() || state.streams.iter().any(|stream| stream.source == new.source)),
-        Rule::OwnStream(stream, for_whom) => match owner(stream).ok_or_else(|| no_stream(stream))? {
+        Rule::OpenStream(new_owner) => coordinates || account && contributes && (new_owner.is_none() || is_me(new_owner)),
+        Rule::OwnStream(stream, new_owner) => match owner(stream).ok_or_else(|| no_stream(stream))? {
             Some(owner) => coordinates || contributes && *owner == actor.id,
-            None => coordinates || contributes && (for_whom.is_none() || is_me(for_whom)),
+            None => coordinates || contributes && (new_owner.is_none() || is_me(new_owner)),
         },
-        Rule::Join(role) => match (&actor.via, standing) {
-            (_, Standing::System | Standing::Upload) => false,
-            (_, Standing::Coordinator) => role == Role::Coordinator,
-            (Via::Link { role: given }, _) => role == *given && (role != Role::Coordinator || actor.nature == Nature::Person),
-            (_, Standing::Admin) => true,
-            (_, Standing::Reader | Standing::Responder { .. } | Standing::Investigator { .. }) => role != Role::Coordinator,
+        Rule::Join(role) => match (&actor.via, access) {
+            (_, AccessLevel::System | AccessLevel::Upload) => false,
+            (_, AccessLevel::Coordinator) => role == Role::Coordinator,
+            (AuthMethod::Link { role: given }, _) => role == *given && (role != Role::Coordinator || actor.nature == ActorKind::Person),
+            (_, AccessLevel::Admin) => true,
+            (_, AccessLevel::Reader | AccessLevel::Responder { .. } | AccessLevel::Investigator { .. }) => role != Role::Coordinator,
         },
     };
     if !allowed {
-        return Err(refusal(act, standing, actor));
+        return Err(explain_denial(act, access, actor));
     }
-    let role = match standing {
-        Standing::Coordinator => Role::Coordinator,
-        Standing::Reader => Role::Reader,
-        Standing::Responder { .. } => Role::Responder,
-        Standing::System | Standing::Upload | Standing::Investigator { .. } | Standing::Admin => Role::Investigator,
+    let role = match access {
+        AccessLevel::Coordinator => Role::Coordinator,
+        AccessLevel::Reader => Role::Reader,
+        AccessLevel::Responder { .. } => Role::Responder,
+        AccessLevel::System | AccessLevel::Upload | AccessLevel::Investigator { .. } | AccessLevel::Admin => Role::Investigator,
     };
     Ok(Permit { actor, act, role })
 }
 
 /// To limit confirmation bias, the coordinator evaluates evidence but does not select it, except in
 /// solo mode.
-fn may_ask(standing: Standing, solo: bool) -> bool {
-    match standing {
-        Standing::Investigator { .. } | Standing::Admin => true,
-        Standing::Coordinator => solo,
-        Standing::System | Standing::Upload | Standing::Reader | Standing::Responder { .. } => false,
+fn may_query(access: AccessLevel, solo: bool) -> bool {
+    match access {
+        AccessLevel::Investigator { .. } | AccessLevel::Admin => true,
+        AccessLevel::Coordinator => solo,
+        AccessLevel::System | AccessLevel::Upload | AccessLevel::Reader | AccessLevel::Responder { .. } => false,
     }
 }
 
-fn missing(what: &str, why: &str, todo: &str) -> Refusal {
-    Refusal::new(RefusalKind::Missing, what, why, todo)
+fn missing(what: &str, why: &str, next_step: &str) -> Refusal {
+    Refusal::new(RefusalKind::Missing, what, why, next_step)
 }
 
 fn no_stream(stream: &StreamKey) -> Refusal {
@@ -316,15 +321,15 @@ fn no_question(question: QuestionId) -> Refusal {
     missing(&question.to_string(), "this incident has no such question", "Check the id.")
 }
 
-fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
-    let what = attempt(act);
-    let (why, todo) = match (rule(act), standing) {
-        (_, Standing::System) => ("the server writes answers and nothing else", "Act as a person or an agent."),
-        (_, Standing::Upload) => (
+fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
+    let what = describe_act(act);
+    let (why, next_step) = match (rule_for(act), access) {
+        (_, AccessLevel::System) => ("the server writes answers and nothing else", "Act as a person or an agent."),
+        (_, AccessLevel::Upload) => (
             "this token adds files and moments to its own stream and does nothing else",
             "Sign in, or make a token for the other stream on its page.",
         ),
-        (Rule::Join(_), Standing::Coordinator) => (
+        (Rule::Join(_), AccessLevel::Coordinator) => (
             "you coordinate this incident, and whoever weighs the answers does not become the one who picks the readings",
             "Let somebody else take over coordinating first.",
         ),
@@ -332,14 +337,14 @@ fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
             "your account or link gives another role",
             "Join with the role you were given, or ask whoever coordinates for a link with that role.",
         ),
-        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), Standing::Coordinator) => (
+        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => (
             "you coordinate: whoever weighs the answers does not pick the readings",
             "Ask the stream a question; its owner runs the query.",
         ),
-        (_, Standing::Reader) => {
+        (_, AccessLevel::Reader) => {
             ("you read this incident and do not write to it", "Ask whoever coordinates for a link that lets you write.")
         }
-        (Rule::Ask(_) | Rule::Watch(_), Standing::Responder { .. }) => {
+        (Rule::Ask(_) | Rule::Watch(_), AccessLevel::Responder { .. }) => {
             ("you respond here: you record what is done, and ask no source", "Join as an investigator, or ask the stream a question.")
         }
         (Rule::Ask(_) | Rule::Watch(_), _) => {
@@ -363,7 +368,7 @@ fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
             "streams are opened by people with an account, for themselves, and by whoever coordinates, for anybody",
             "Open it without an owner or with yourself as owner, or ask whoever coordinates.",
         ),
-        (Rule::PersonWithAccount, _) if actor.nature == Nature::Agent => {
+        (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => {
             ("whoever opens an incident coordinates it, and an agent does not coordinate", "Let a person open it.")
         }
         (Rule::Account | Rule::PersonWithAccount, _) => ("that needs an account here", "Sign in with an account."),
@@ -373,5 +378,5 @@ fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
             ("only whoever coordinates may", "Ask whoever coordinates this incident.")
         }
     };
-    Refusal::new(RefusalKind::Forbidden, what, why, todo)
+    Refusal::new(RefusalKind::Forbidden, what, why, next_step)
 }

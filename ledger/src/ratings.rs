@@ -49,7 +49,7 @@ impl Ratings {
             for (evidence, cell) in row {
                 let Some(raters) = rated.get(evidence) else { continue };
                 let known: BTreeMap<_, _> =
-                    cell.iter().filter(|(who, _)| raters.contains(*who)).map(|(who, one)| (who.clone(), *one)).collect();
+                    cell.iter().filter(|(who, _)| raters.contains(*who)).map(|(who, rating)| (who.clone(), *rating)).collect();
                 given.0.entry(*hypothesis).or_default().insert(*evidence, known);
             }
         }

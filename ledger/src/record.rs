@@ -13,11 +13,14 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 mod chain;
+mod encoding;
 mod redact;
-mod text;
 
-pub use chain::{Broken, Chain, Head, verify};
-pub use redact::{REDACTED, Unfit, body_sha256, redact};
+pub use chain::{Chain, ChainError, Head, verify};
+pub use redact::{REDACTED, RedactionError, body_sha256, redact};
+
+#[doc(hidden)]
+pub use crate::compat::record::*;
 
 pub const MAX_BODY_BYTES: usize = 64 * 1024;
 
@@ -28,7 +31,7 @@ pub const GENESIS: [u8; 32] = [0; 32];
 const DOMAIN: &[u8] = b"inquest ledger record 1";
 
 /// The event type of a ledger, serialized as `{kind: body}`.
-pub trait Kinded: Serialize + DeserializeOwned {
+pub trait LedgerEvent: Serialize + DeserializeOwned {
     /// Every kind this build reads, with the version it writes.
     const KINDS: &'static [(&'static str, u16)];
 
@@ -52,18 +55,18 @@ pub struct Record {
     /// Schema version of `kind`.
     pub version: u16,
     /// Prevents guessing a short body from its digest. Removed on redaction.
-    #[serde(with = "text::hex_option")]
+    #[serde(with = "encoding::hex_option")]
     pub nonce: Option<[u8; 32]>,
     /// SHA-256 of the nonce and the original body.
-    #[serde(with = "text::hex")]
+    #[serde(with = "encoding::hex")]
     pub body_digest: [u8; 32],
     /// The event's JSON without its kind, or `None` if erased. A body without a nonce was redacted,
     /// and a later event holds its new digest.
-    #[serde(with = "text::utf8_option")]
+    #[serde(with = "encoding::utf8_option")]
     pub body: Option<Vec<u8>>,
-    #[serde(with = "text::hex")]
+    #[serde(with = "encoding::hex")]
     pub prev_hash: [u8; 32],
-    #[serde(with = "text::hex")]
+    #[serde(with = "encoding::hex")]
     pub hash: [u8; 32],
 }
 
@@ -92,13 +95,13 @@ pub struct TooLarge {
 }
 
 /// Serializes and hashes an event. `nonce` must be random and never reused.
-pub fn seal<E: Kinded>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> Result<Record, TooLarge> {
+pub fn seal<E: LedgerEvent>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> Result<Record, TooLarge> {
     let kind = event.kind();
     let version = E::KINDS.iter().find(|known| known.0 == kind).map_or(1, |known| known.1);
     // Serialization fails only for non-string map keys, which no event has. `decode` would report
     // the resulting null.
-    let mut whole = serde_json::to_value(event).unwrap_or_default();
-    let body = whole.get_mut(kind).map(Value::take).unwrap_or_default().to_string().into_bytes();
+    let mut tagged = serde_json::to_value(event).unwrap_or_default();
+    let body = tagged.get_mut(kind).map(Value::take).unwrap_or_default().to_string().into_bytes();
     if body.len() > MAX_BODY_BYTES {
         return Err(TooLarge { kind, size_bytes: body.len() });
     }
@@ -124,7 +127,7 @@ pub fn seal<E: Kinded>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> Result
 /// Decodes a record. Failures become [`Content::Unreadable`].
 ///
 /// Upcasts from older versions belong here, between JSON parsing and typed deserialization.
-pub fn decode<E: Kinded>(record: &Record) -> Entry<E> {
+pub fn decode<E: LedgerEvent>(record: &Record) -> Entry<E> {
     let event = match &record.body {
         None => Content::Redacted,
         Some(body) => read_body(record, body)
@@ -133,7 +136,7 @@ pub fn decode<E: Kinded>(record: &Record) -> Entry<E> {
     Entry { seq: record.seq, at: record.at, wall: record.wall, actor: record.actor.clone(), event }
 }
 
-fn read_body<E: Kinded>(record: &Record, body: &[u8]) -> Result<E, String> {
+fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> {
     match E::KINDS.iter().find(|known| known.0 == record.kind) {
         None => Err("this version of Inquest does not know the kind; a newer one wrote it".to_owned()),
         Some((_, version)) if *version < record.version => Err(format!("this version of Inquest reads it up to version {version}")),

@@ -1,6 +1,6 @@
 //! Finds the claims that depend on retracted claims, directly or transitively.
 
-use crate::event::{Cite, Weight};
+use crate::event::{CitationKind, Cite};
 use crate::id::AnyId;
 use crate::state::{Retraction, State};
 use crate::view::parts::{Fall, Marked, count};
@@ -8,24 +8,24 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maps each active claim to its unacknowledged retracted dependencies.
-pub(crate) struct Falls(BTreeMap<AnyId, Marked>);
+pub(crate) struct RetractionImpact(BTreeMap<AnyId, Marked>);
 
-impl Falls {
+impl RetractionImpact {
     /// Follows citations backwards from every retracted claim. The traversal stops at claims that
     /// are themselves retracted or were reaffirmed despite that retraction.
     pub(crate) fn of(state: &State) -> Self {
         let mut falls: BTreeMap<AnyId, Vec<Fall>> = BTreeMap::new();
         for (root, retraction) in &state.fallen {
             let Some(retraction) = state.retractions.get(retraction) else { continue };
-            let mut met = BTreeSet::from([*root]);
-            let mut open = vec![*root];
-            while let Some(cited) = open.pop() {
+            let mut visited = BTreeSet::from([*root]);
+            let mut pending = vec![*root];
+            while let Some(cited) = pending.pop() {
                 for citing in state.cited_by.get(&cited).into_iter().flatten() {
-                    if !stands_on(state, *citing, cited) || is_affirmed(state, *citing, retraction) || !met.insert(*citing) {
+                    if !depends_on(state, *citing, cited) || is_affirmed(state, *citing, retraction) || !visited.insert(*citing) {
                         continue;
                     }
-                    falls.entry(*citing).or_default().push(fall(retraction, (cited != *root).then_some(cited)));
-                    open.push(*citing);
+                    falls.entry(*citing).or_default().push(to_dependency(retraction, (cited != *root).then_some(cited)));
+                    pending.push(*citing);
                 }
             }
         }
@@ -39,12 +39,12 @@ impl Falls {
     }
 
     /// Iterates over the affected claims in ID order.
-    pub(crate) fn marked(&self) -> impl Iterator<Item = AnyId> {
+    pub(crate) fn affected(&self) -> impl Iterator<Item = AnyId> {
         self.0.keys().copied()
     }
 
     /// Returns the retracted dependencies of an item.
-    pub(crate) fn below(&self, id: AnyId) -> Option<Marked> {
+    pub(crate) fn for_item(&self, id: AnyId) -> Option<Marked> {
         self.0.get(&id).cloned()
     }
 
@@ -54,29 +54,30 @@ impl Falls {
     }
 
     /// Returns the retracted dependencies of a text that has no ID.
-    pub(crate) fn below_text(&self, state: &State, cites: &[Cite]) -> Option<Marked> {
-        let supports = carrying(cites);
+    pub(crate) fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<Marked> {
+        let supports = supporting_ids(cites);
         let mut falls: Vec<Fall> = Vec::new();
         let mut lost = 0;
         for id in &supports {
-            let direct = state.fall_of(*id).map(|retraction| fall(retraction, None));
-            let further = self.0.get(id).into_iter().flat_map(|marked| &marked.falls);
-            let below: Vec<Fall> = direct.into_iter().chain(further.map(|fall| Fall { through: Some(*id), ..fall.clone() })).collect();
-            lost += usize::from(!below.is_empty());
-            falls.extend(below);
+            let direct = state.retraction_of(*id).map(|retraction| to_dependency(retraction, None));
+            let transitive = self.0.get(id).into_iter().flat_map(|marked| &marked.falls);
+            let retracted: Vec<Fall> =
+                direct.into_iter().chain(transitive.map(|dependency| Fall { through: Some(*id), ..dependency.clone() })).collect();
+            lost += usize::from(!retracted.is_empty());
+            falls.extend(retracted);
         }
-        let mut met = BTreeSet::new();
-        falls.retain(|fall| met.insert(fall.retraction));
+        let mut visited = BTreeSet::new();
+        falls.retain(|dependency| visited.insert(dependency.retraction));
         (!falls.is_empty()).then_some(Marked { falls, supports: count(supports.len()), lost: count(lost) })
     }
 
     /// Lists the claims affected by the retraction of `claim`.
-    pub(crate) fn above(&self, claim: AnyId) -> Vec<AnyId> {
-        self.0.iter().filter(|(_, marked)| marked.falls.iter().any(|fall| fall.claim == claim)).map(|(id, _)| *id).collect()
+    pub(crate) fn affected_by(&self, claim: AnyId) -> Vec<AnyId> {
+        self.0.iter().filter(|(_, marked)| marked.falls.iter().any(|dependency| dependency.claim == claim)).map(|(id, _)| *id).collect()
     }
 }
 
-fn fall(retraction: &Retraction, through: Option<AnyId>) -> Fall {
+fn to_dependency(retraction: &Retraction, through: Option<AnyId>) -> Fall {
     Fall { claim: retraction.claim, retraction: retraction.id, at: retraction.stamp.at, through }
 }
 
@@ -85,12 +86,12 @@ fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {
 }
 
 /// Whether `citing` is unretracted and cites `cited` as support.
-fn stands_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
-    !state.fallen.contains_key(&citing) && cites(state, citing).iter().any(|cite| cite.id == cited && cite.how == Weight::RestsOn)
+fn depends_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
+    !state.fallen.contains_key(&citing) && cites(state, citing).iter().any(|cite| cite.id == cited && cite.how == CitationKind::RestsOn)
 }
 
 fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
-    carrying(&cites(state, id))
+    supporting_ids(&cites(state, id))
 }
 
 /// Returns an item's citations. For a paragraph, only head versions count.
@@ -109,8 +110,8 @@ pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
             let Some(action) = state.actions.get(&id) else { return Cow::Borrowed(&[]) };
             // The measured effect depends on the runs for both windows.
             let windows = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
-            let read = windows.map(|id| Cite { id: id.into(), line: None, how: Weight::RestsOn });
-            return action.cites.iter().copied().chain(read).collect();
+            let measurements = windows.map(|id| Cite { id: id.into(), line: None, how: CitationKind::RestsOn });
+            return action.cites.iter().copied().chain(measurements).collect();
         }
         AnyId::FollowUpId(id) => state.follow_ups.get(&id).map(|follow_up| follow_up.cites.as_slice()),
         AnyId::ContradictionId(id) => {
@@ -122,6 +123,6 @@ pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
     Cow::Borrowed(cites.unwrap_or_default())
 }
 
-fn carrying(cites: &[Cite]) -> BTreeSet<AnyId> {
-    cites.iter().filter(|cite| cite.how == Weight::RestsOn).map(|cite| cite.id).collect()
+fn supporting_ids(cites: &[Cite]) -> BTreeSet<AnyId> {
+    cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).map(|cite| cite.id).collect()
 }

@@ -5,7 +5,7 @@
 
 use crate::event::Observed;
 use crate::id::{AnyId, EvidenceId, HypothesisId};
-use crate::state::{Contradiction, Finding, Hypothesis, LookedFor, Progress, State, What};
+use crate::state::{Contradiction, EvidenceKind, Finding, Hypothesis, Progress, RefuterTest, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 
@@ -18,11 +18,14 @@ mod prediction;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
-pub use effect::{Move, Unmeasured, Verdict, effect_title, effect_words, moved, moves, verdict_of};
-pub(crate) use effect::{latest, stated_afterwards};
+pub use effect::{SeriesChange, Unmeasured, Verdict, compare_series, describe_change, describe_effect, effect_title, verdict_of};
+pub(crate) use effect::{latest_possible_time, stated_afterwards};
 pub use feed::{Feed, feeds};
-pub use milestone::{Turn, missing_turns, state_since, turns};
+pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
+
+#[doc(hidden)]
+pub use crate::compat::rules::*;
 
 /// Identifies the rules that a derived state was computed with.
 pub const RULES_VERSION: u16 = 1;
@@ -49,7 +52,7 @@ pub enum HypothesisState {
 /// The outcome of testing a refuter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Look {
+pub enum TestOutcome {
     /// The refuting observation was made.
     Seen,
     /// Not observed, by evidence able to detect it. Counts as a survived attempt.
@@ -75,21 +78,22 @@ pub enum Look {
 /// | any other test | `Inconclusive` |
 /// | no test | `Untested` |
 pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
-    let looks: Vec<Look> = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).map(|look| look_of(state, look)).collect();
-    let survived = looks.iter().filter(|look| **look == Look::NotSeen).count();
+    let outcomes: Vec<TestOutcome> =
+        hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).map(|test| evaluate_test(state, test)).collect();
+    let survived = outcomes.iter().filter(|test| **test == TestOutcome::NotSeen).count();
     if state.fallen.contains_key(&AnyId::from(hypothesis.id)) {
         HypothesisState::Retracted
     } else if hypothesis.proposed.is_none() {
         HypothesisState::Hunch
     } else if hypothesis.demoted.is_some() {
         HypothesisState::Demoted
-    } else if looks.contains(&Look::Seen) {
+    } else if outcomes.contains(&TestOutcome::Seen) {
         HypothesisState::Refuted
     } else if is_contradicted(state, hypothesis.id) {
         HypothesisState::Contradicted
     } else if survived > 0 {
         HypothesisState::Surviving(u32::try_from(survived).unwrap_or(u32::MAX))
-    } else if looks.iter().any(|look| *look != Look::Fallen) {
+    } else if outcomes.iter().any(|test| *test != TestOutcome::Fallen) {
         HypothesisState::Inconclusive
     } else {
         HypothesisState::Untested
@@ -101,15 +105,15 @@ fn is_contradicted(state: &State, id: HypothesisId) -> bool {
     state.contradictions.values().any(|contradiction| unexplained(contradiction)) || prediction::has_missed(state, id)
 }
 
-pub fn look_of(state: &State, look: &LookedFor) -> Look {
-    if !look.stands(state) {
-        return Look::Fallen;
+pub fn evaluate_test(state: &State, test: &RefuterTest) -> TestOutcome {
+    if !test.is_active(state) {
+        return TestOutcome::Fallen;
     }
-    match look.observed {
-        Observed::Yes => Look::Seen,
-        Observed::No if look.evidence.iter().any(|id| could_show(state, *id)) => Look::NotSeen,
-        Observed::No => Look::Unproven,
-        Observed::CantTell => Look::Undecided,
+    match test.observed {
+        Observed::Yes => TestOutcome::Seen,
+        Observed::No if test.evidence.iter().any(|id| could_detect(state, *id)) => TestOutcome::NotSeen,
+        Observed::No => TestOutcome::Unproven,
+        Observed::CantTell => TestOutcome::Undecided,
     }
 }
 
@@ -118,10 +122,10 @@ pub fn look_of(state: &State, look: &LookedFor) -> Look {
 /// A complete result with values is its own control. A zero or no-data result needs a control that
 /// found a known event. A partial result never qualifies. Other evidence qualifies because a person
 /// inspected it.
-pub fn could_show(state: &State, id: EvidenceId) -> bool {
+pub fn could_detect(state: &State, id: EvidenceId) -> bool {
     let Some(found) = state.evidence.get(&id) else { return false };
     match &found.what {
-        What::Run(run) => match &run.progress {
+        EvidenceKind::Run(run) => match &run.progress {
             Progress::Answered(answered) => {
                 let summary = &answered.summary;
                 let complete = summary.missing.is_empty() && summary.truncated.is_none();
@@ -129,27 +133,27 @@ pub fn could_show(state: &State, id: EvidenceId) -> bool {
             }
             Progress::Pending | Progress::Ended { .. } => false,
         },
-        What::Material { .. } => true,
+        EvidenceKind::Material { .. } => true,
     }
 }
 
 /// Whether one person in solo mode asked the question, gathered the evidence and recorded the
 /// finding, and no one else has reaffirmed it.
-pub fn one_pair_of_eyes(state: &State, finding: &Finding) -> bool {
+pub fn needs_second_review(state: &State, finding: &Finding) -> bool {
     let Some(incident) = &state.incident else { return false };
     let by = &finding.recorded.by;
     let alone = incident.solo || incident.solo_ended.as_ref().is_some_and(|ended| finding.recorded.seq < ended.seq);
     let asked = finding.answers.iter().all(|id| state.questions.get(id).is_none_or(|question| question.asked.by == *by));
-    let read = finding.cites.iter().all(|cite| match cite.id {
+    let gathered = finding.cites.iter().all(|cite| match cite.id {
         AnyId::EvidenceId(id) => state.evidence.get(&id).is_none_or(|found| found.recorded.by == *by),
         _ => true,
     });
-    let stood_by = state.affirmed.get(&finding.id.into()).into_iter().flatten().any(|affirmation| affirmation.stamp.by != *by);
-    alone && asked && read && !stood_by
+    let reviewed = state.affirmed.get(&finding.id.into()).into_iter().flatten().any(|affirmation| affirmation.stamp.by != *by);
+    alone && asked && gathered && !reviewed
 }
 
 /// Whether any refuter was tested conclusively.
-pub fn was_attacked(state: &State, hypothesis: &Hypothesis) -> bool {
-    let mut looks = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
-    looks.any(|look| matches!(look_of(state, look), Look::Seen | Look::NotSeen))
+pub fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
+    let mut outcomes = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
+    outcomes.any(|test| matches!(evaluate_test(state, test), TestOutcome::Seen | TestOutcome::NotSeen))
 }

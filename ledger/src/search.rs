@@ -4,7 +4,7 @@ use crate::event::{Event, Material};
 use crate::id::AnyId;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Doc {
+pub struct SearchDocument {
     /// The item that the text belongs to, or `None` for the incident itself.
     pub thing: Option<AnyId>,
     /// Never empty.
@@ -12,7 +12,7 @@ pub struct Doc {
 }
 
 /// Returns `None` if the event has no searchable text.
-pub fn doc(event: &Event) -> Option<Doc> {
+pub fn extract_document(event: &Event) -> Option<SearchDocument> {
     let (thing, parts): (Option<AnyId>, Vec<&str>) = match event {
         Event::IncidentOpened { title, description, labels, .. } => {
             let labels = labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
@@ -36,14 +36,14 @@ pub fn doc(event: &Event) -> Option<Doc> {
             (Some((*evidence).into()), vec![&summary.headline.text, &summary.headline.unit, &summary.sentence])
         }
         Event::EvidenceAdded { evidence, title, material, .. } => {
-            let place = match material {
+            let location = match material {
                 Material::File { name } => name.as_str(),
                 Material::Link { url, .. } => url,
                 Material::Code { path, .. } => path,
                 Material::Statement { who, .. } => who,
                 Material::Paste | Material::Picture { .. } => "",
             };
-            (Some((*evidence).into()), vec![title, place])
+            (Some((*evidence).into()), vec![title, location])
         }
         Event::FindingRecorded { finding, text, .. } => (Some((*finding).into()), vec![text]),
         Event::FindingAmended { finding, new, .. } => (Some((*finding).into()), vec![new]),
@@ -77,5 +77,5 @@ pub fn doc(event: &Event) -> Option<Doc> {
         _ => return None,
     };
     let text = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n");
-    (!text.is_empty()).then_some(Doc { thing, text })
+    (!text.is_empty()).then_some(SearchDocument { thing, text })
 }

@@ -2,7 +2,7 @@
 //!
 //! Items are shared through `Arc`, so a snapshot costs only a few maps of pointers.
 
-use crate::event::{Cite, IncidentState, Milestone, MomentKind, Occurred, Part, QuestionEnd, Role, Told};
+use crate::event::{Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Provenance, QuestionEnd, Role};
 use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId,
     QuestionId, RetractionId, StreamKey,
@@ -23,12 +23,15 @@ mod run;
 mod watch;
 
 pub use action::{Action, Done};
-pub use claim::{Affirmation, Finding, Mended, Retraction};
+pub use claim::{Affirmation, Finding, Fix, Retraction};
 pub use document::{Comment, FollowUp, Published, Redaction};
-pub use hypothesis::{Hypothesis, LookedFor, Refuter};
-pub use prediction::{Contradiction, Explained, Prediction, Scored};
-pub use run::{Answered, Evidence, Progress, Run, What};
-pub use watch::{READINGS, Watch, WatchReading};
+pub use hypothesis::{Hypothesis, Refuter, RefuterTest};
+pub use prediction::{Contradiction, Explanation, Prediction, PredictionScore};
+pub use run::{Answered, Evidence, EvidenceKind, Progress, Run};
+pub use watch::{MAX_WATCH_READINGS, Watch, WatchReading};
+
+#[doc(hidden)]
+pub use crate::compat::state::*;
 
 /// An incident as of one sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -64,7 +67,7 @@ pub struct State {
     /// Items selected for the post-mortem.
     pub pinned: BTreeSet<AnyId>,
     /// Authored post-mortem text. Sections without any are absent.
-    pub parts: BTreeMap<Part, Arc<Written>>,
+    pub parts: BTreeMap<Part, Arc<AuthoredText>>,
     pub follow_ups: BTreeMap<FollowUpId, Arc<FollowUp>>,
     /// Replacements for names in external documents.
     pub aliases: BTreeMap<String, String>,
@@ -78,11 +81,11 @@ pub struct State {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub milestones: BTreeMap<Milestone, MomentId>,
     /// Queries rejected before sending, oldest first.
-    pub tries: Vec<Arc<Try>>,
+    pub tries: Vec<Arc<UnsentQuery>>,
     /// Versions of the impact statement, oldest first.
-    pub impact: Vec<Arc<Written>>,
+    pub impact: Vec<Arc<AuthoredText>>,
     /// Versions of the status summary, oldest first.
-    pub stand: Vec<Arc<Written>>,
+    pub stand: Vec<Arc<AuthoredText>>,
     /// When the next status update is due.
     pub update_due: Option<Micros>,
     pub members: BTreeMap<ActorId, Member>,
@@ -220,11 +223,16 @@ pub struct Moment {
     pub text: String,
     pub cites: Vec<Cite>,
     pub stream: Option<StreamKey>,
-    #[serde(default, alias = "change", deserialize_with = "MomentKind::or_flag", skip_serializing_if = "MomentKind::is_usual")]
+    #[serde(
+        default,
+        alias = "change",
+        deserialize_with = "MomentKind::deserialize_kind_or_flag",
+        skip_serializing_if = "MomentKind::is_default"
+    )]
     pub kind: MomentKind,
     /// Origin of an imported entry.
     #[serde(default, skip_serializing_if = "Told::is_empty")]
-    pub told: Told,
+    pub told: Provenance,
     pub recorded: Stamp,
     /// Previous times and texts, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -236,7 +244,7 @@ pub struct Moment {
 
 /// A query that was rejected before it was sent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Try {
+pub struct UnsentQuery {
     pub stamp: Stamp,
     pub stream: StreamKey,
     /// Name of a configured source.
@@ -247,7 +255,7 @@ pub struct Try {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Written {
+pub struct AuthoredText {
     pub stamp: Stamp,
     pub text: String,
     pub cites: Vec<Cite>,
@@ -292,13 +300,13 @@ impl State {
         }
     }
 
-    pub fn fall_of(&self, claim: impl Into<AnyId>) -> Option<&Arc<Retraction>> {
+    pub fn retraction_of(&self, claim: impl Into<AnyId>) -> Option<&Arc<Retraction>> {
         self.retractions.get(self.fallen.get(&claim.into())?)
     }
 
     /// When a claim was recorded or, for evidence, executed. `None` for unknown IDs, runs without a
     /// result and items that are not claims.
-    pub fn said_at(&self, claim: AnyId) -> Option<Micros> {
+    pub fn claimed_at(&self, claim: AnyId) -> Option<Micros> {
         match claim {
             AnyId::FindingId(id) => self.findings.get(&id).map(|finding| finding.recorded.at),
             AnyId::HypothesisId(id) => self.hypotheses.get(&id).map(|hypothesis| hypothesis.noted.at),

@@ -2,12 +2,12 @@
 //! chain.
 
 use crate::id::ActorId;
-use crate::record::Kinded;
+use crate::record::LedgerEvent;
 use serde::{Deserialize, Serialize};
 
 /// The serde name of each variant is its kind in storage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum HouseEvent {
+pub enum SystemEvent {
     #[serde(rename = "server.started")]
     ServerStarted {
         /// The version of Inquest.
@@ -28,7 +28,7 @@ pub enum HouseEvent {
     SourceSwitched { source: String, on: bool, why: String },
 }
 
-impl Kinded for HouseEvent {
+impl LedgerEvent for SystemEvent {
     const KINDS: &'static [(&'static str, u16)] = &[("server.started", 1), ("person.added", 1), ("source.switched", 1)];
 
     fn kind(&self) -> &'static str {

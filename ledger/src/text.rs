@@ -6,6 +6,9 @@
 use crate::id::AnyId;
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::text::*;
+
 /// Markup source. It is sent unparsed and parsed when rendered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -89,7 +92,7 @@ pub fn parse(source: &str) -> Vec<Block> {
 
 /// Parses the content of one line or paragraph.
 pub fn parse_inline(source: &str) -> Vec<Inline> {
-    pieces(source, true)
+    parse_spans(source, true)
 }
 
 /// Lists the citations in order, without duplicates. IDs inside code spans are ignored.
@@ -106,10 +109,10 @@ pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
 
 /// Prepares imported text: removes its backticks, then wraps unknown IDs in backticks so they are
 /// not parsed as citations.
-pub fn taken_over(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
+pub fn quote_unknown_ids(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
     let word = |word: &str| {
-        let is_no_id = citations(word).into_iter().any(|(id, _)| !is_known(id));
-        if is_no_id { format!("`{word}`") } else { word.to_owned() }
+        let is_unknown_id = citations(word).into_iter().any(|(id, _)| !is_known(id));
+        if is_unknown_id { format!("`{word}`") } else { word.to_owned() }
     };
     source.replace('`', "").split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
@@ -126,7 +129,7 @@ pub fn printable(text: &str) -> impl Iterator<Item = char> {
 }
 
 /// Escapes text for HTML or SVG content and double-quoted attributes.
-pub fn escaped(text: &str) -> String {
+pub fn escape_html(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in printable(text) {
         match letter {
@@ -144,7 +147,7 @@ pub fn escaped(text: &str) -> String {
 pub fn one_line(source: &str, limit: usize) -> String {
     // Fast path: most texts have no markup, and the timeline processes thousands per update.
     if !source.contains(['*', '`', '[', '\n']) && !source.starts_with("- ") {
-        return cut(source, limit);
+        return truncate_words(source, limit);
     }
     let mut plain = String::new();
     for block in parse(source) {
@@ -157,11 +160,11 @@ pub fn one_line(source: &str, limit: usize) -> String {
         }
         plain.push(' ');
     }
-    cut(&plain, limit)
+    truncate_words(&plain, limit)
 }
 
 /// Collapses whitespace and truncates at a word boundary, since a partial number would mislead.
-fn cut(text: &str, limit: usize) -> String {
+fn truncate_words(text: &str, limit: usize) -> String {
     let mut words = String::with_capacity(text.len());
     for word in text.split_whitespace() {
         if !words.is_empty() {
@@ -170,10 +173,10 @@ fn cut(text: &str, limit: usize) -> String {
         words.push_str(word);
     }
     if let Some((end, _)) = words.char_indices().nth(limit) {
-        let is_whole = words.get(end..).is_some_and(|rest| rest.starts_with(' '));
+        let at_boundary = words.get(end..).is_some_and(|rest| rest.starts_with(' '));
         words.truncate(end);
         // A word longer than half the limit, such as a URL, is split.
-        let last = words.rfind(' ').filter(|last| !is_whole && *last > end / 2);
+        let last = words.rfind(' ').filter(|last| !at_boundary && *last > end / 2);
         words.truncate(last.unwrap_or(end));
         words.truncate(words.trim_end().len());
         words.push('…');
@@ -207,16 +210,16 @@ fn write_plain(inlines: &[Inline], plain: &mut String) {
 }
 
 /// Walks the source once; `strong_allowed` is false inside bold, so the depth is two.
-fn pieces(source: &str, strong_allowed: bool) -> Vec<Inline> {
+fn parse_spans(source: &str, bold_allowed: bool) -> Vec<Inline> {
     let mut found = Vec::new();
     let mut text = String::new();
     let mut rest = source;
     while let Some(letter) = rest.chars().next() {
         let markup = match letter {
-            '`' => code(rest),
-            '*' if strong_allowed => strong(rest),
-            '[' => link(rest),
-            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M' if !text.chars().next_back().is_some_and(joins_a_word) => id(rest),
+            '`' => parse_code(rest),
+            '*' if bold_allowed => parse_bold(rest),
+            '[' => parse_link(rest),
+            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M' if !text.chars().next_back().is_some_and(joins_a_word) => parse_id(rest),
             _ => None,
         };
         let (piece, after) = match markup {
@@ -245,29 +248,29 @@ fn joins_a_word(letter: char) -> bool {
     letter.is_alphanumeric() || matches!(letter, '-' | '_' | '/')
 }
 
-fn code(rest: &str) -> Option<(Inline, &str)> {
+fn parse_code(rest: &str) -> Option<(Inline, &str)> {
     let (inside, after) = rest.strip_prefix('`')?.split_once('`')?;
     (!inside.is_empty()).then(|| (Inline::Code(inside.to_owned()), after))
 }
 
-fn strong(rest: &str) -> Option<(Inline, &str)> {
+fn parse_bold(rest: &str) -> Option<(Inline, &str)> {
     let (inside, after) = rest.strip_prefix("**")?.split_once("**")?;
-    (!inside.trim().is_empty()).then(|| (Inline::Bold(pieces(inside, false)), after))
+    (!inside.trim().is_empty()).then(|| (Inline::Bold(parse_spans(inside, false)), after))
 }
 
-fn link(rest: &str) -> Option<(Inline, &str)> {
+fn parse_link(rest: &str) -> Option<(Inline, &str)> {
     let inside = rest.strip_prefix('[')?;
     // Stop at either bracket to avoid quadratic time on a run of `[`.
     let (text, after) = inside.split_at(inside.find(['[', ']'])?);
-    let address = after.strip_prefix("](")?;
-    let end = address.bytes().take(MAX_URL_BYTES).position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
-    let (url, after) = address.split_at_checked(end)?;
+    let target = after.strip_prefix("](")?;
+    let end = target.bytes().take(MAX_URL_BYTES).position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
+    let (url, after) = target.split_at_checked(end)?;
     let after = after.strip_prefix(')')?;
     let known = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://")).is_some_and(|host| !host.is_empty());
     (known && !text.trim().is_empty()).then(|| (Inline::Link { text: text.to_owned(), url: url.to_owned() }, after))
 }
 
-fn id(rest: &str) -> Option<(Inline, &str)> {
+fn parse_id(rest: &str) -> Option<(Inline, &str)> {
     let digits = digits_at(rest, 2)?;
     let (id, mut after) = rest.split_at_checked(2 + digits)?;
     let id: AnyId = id.parse().ok()?;

@@ -1,7 +1,7 @@
 //! Applies action events.
 
 use super::links::{link, link_all, unlink};
-use super::{Touched, known, new};
+use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
 use crate::state::{Action, Done, Stamp, State};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::ActionProposed { action, text, command, cites } => {
-            new(&state.actions, action)?;
+            ensure_new(&state.actions, action)?;
             let proposed = Action {
                 id: *action,
                 text: text.clone(),
@@ -26,17 +26,17 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             link_all(state, (*action).into(), cites);
         }
         Event::ActionExpects { action, effect } => {
-            let action = known(&mut state.actions, action)?;
+            let action = get_mut(&mut state.actions, action)?;
             if action.done.is_some() {
                 return Err(format!("{} was done before it was said what it would change", action.id));
             }
             action.expects = Some((stamp.clone(), (**effect).clone()));
         }
         Event::ActionDecided { action, approved, why } => {
-            known(&mut state.actions, action)?.decided = Some((stamp.clone(), *approved, why.clone()));
+            get_mut(&mut state.actions, action)?.decided = Some((stamp.clone(), *approved, why.clone()));
         }
         Event::ActionDone { action, at, by, command } => {
-            let action = known(&mut state.actions, action)?;
+            let action = get_mut(&mut state.actions, action)?;
             if action.done.is_some() {
                 return Err(format!("{} had been done before; the first record stands", action.id));
             }
@@ -48,10 +48,10 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             action.confirmed = by.is_empty().then(|| stamp.clone());
         }
         Event::ActionCorrected { action, at } => {
-            let corrected = known(&mut state.actions, action)?;
+            let corrected = get_mut(&mut state.actions, action)?;
             let Some(done) = &mut corrected.done else { return Err(format!("{action} is not on record as done")) };
-            let said = done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
-            done.earlier.push((said, std::mem::replace(&mut done.at, *at)));
+            let previous_stamp = done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
+            done.earlier.push((previous_stamp, std::mem::replace(&mut done.at, *at)));
             // An existing confirmation applied to the previous time.
             corrected.confirmed = (done.by.is_empty() && done.recorded.by == stamp.by).then(|| stamp.clone());
             // Both windows moved, which invalidates the measurement.
@@ -62,10 +62,10 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             link_all(state, (*action).into(), &cites);
         }
         Event::ActionConfirmed { action } => {
-            known(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
+            get_mut(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
         }
         Event::EffectMeasured { action, before, after } => {
-            known(&mut state.actions, action)?.measured = Some((stamp.clone(), before.clone(), after.clone()));
+            get_mut(&mut state.actions, action)?.measured = Some((stamp.clone(), before.clone(), after.clone()));
             link(state, before.evidence.into(), (*action).into());
             link(state, after.evidence.into(), (*action).into());
         }

@@ -1,9 +1,9 @@
 //! Applies post-mortem, follow-up, watch and redaction events.
 
 use super::links::{link, link_all};
-use super::{Touched, known, new};
+use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
-use crate::state::{Comment, FollowUp, Published, READINGS, Redaction, Stamp, State, Watch, WatchReading, Written};
+use crate::state::{AuthoredText, Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch, WatchReading};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
@@ -19,7 +19,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let reading = WatchReading { executed_at: *executed_at, outcome: *outcome, headline: headline.clone(), reason: reason.clone() };
             let readings = &mut Arc::make_mut(watch).readings;
             readings.push(reading);
-            let old = readings.len().saturating_sub(READINGS);
+            let old = readings.len().saturating_sub(MAX_WATCH_READINGS);
             readings.drain(..old);
             Ok(Touched::HEADER)
         }
@@ -39,7 +39,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             if text.is_empty() {
                 state.parts.remove(part);
             } else {
-                state.parts.insert(*part, Arc::new(Written { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
+                state.parts.insert(*part, Arc::new(AuthoredText { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
             }
             Ok(Touched::DOCUMENT)
         }
@@ -48,7 +48,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::DOCUMENT | Touched::NOTE)
         }
         Event::FollowUpRecorded { follow_up, text, cites, answers } => {
-            new(&state.follow_ups, follow_up)?;
+            ensure_new(&state.follow_ups, follow_up)?;
             let recorded = FollowUp {
                 id: *follow_up,
                 text: text.clone(),
@@ -68,14 +68,14 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::DOCUMENT)
         }
         Event::FollowUpAssigned { follow_up, owner, due, ticket } => {
-            let assigned = known(&mut state.follow_ups, follow_up)?;
+            let assigned = get_mut(&mut state.follow_ups, follow_up)?;
             assigned.owner.clone_from(owner);
             assigned.due = *due;
             assigned.ticket.clone_from(ticket);
             Ok(Touched::DOCUMENT)
         }
         Event::FollowUpClosed { follow_up, done, why } => {
-            known(&mut state.follow_ups, follow_up)?.closed = Some((stamp.clone(), *done, why.clone()));
+            get_mut(&mut state.follow_ups, follow_up)?.closed = Some((stamp.clone(), *done, why.clone()));
             Ok(Touched::DOCUMENT)
         }
         Event::AliasSet { name, alias } => {
@@ -93,13 +93,13 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::DOCUMENT)
         }
         Event::PostMortemSigned { version } => {
-            let found = state.published.iter_mut().find(|known| known.version == *version);
+            let found = state.published.iter_mut().find(|existing| existing.version == *version);
             let signed = found.ok_or_else(|| format!("names version {version}, which is not there"))?;
             Arc::make_mut(signed).signed.push(stamp.clone());
             Ok(Touched::DOCUMENT)
         }
         Event::TextRedacted { rewritten, bodies, why } => {
-            let events = rewritten.iter().map(|one| one.seq).collect();
+            let events = rewritten.iter().map(|event| event.seq).collect();
             state.redactions.push(Arc::new(Redaction { stamp: stamp.clone(), events, bodies: bodies.clone(), why: why.clone() }));
             Ok(Touched::ALL)
         }

@@ -1,7 +1,7 @@
 //! Applies timeline events.
 
 use super::links::{link_all, unlink_all};
-use super::{Touched, known, new};
+use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
 use crate::state::{Moment, Stamp, State};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::MomentAdded { moment, occurred, text, cites, stream, kind, told } => {
-            new(&state.moments, moment)?;
+            ensure_new(&state.moments, moment)?;
             let added = Moment {
                 id: *moment,
                 occurred: *occurred,
@@ -26,21 +26,21 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             link_all(state, (*moment).into(), cites);
         }
         Event::MomentCorrected { moment, occurred, text, cites, kind, stream } => {
-            let corrected = known(&mut state.moments, moment)?;
+            let corrected = get_mut(&mut state.moments, moment)?;
             corrected.kind = kind.unwrap_or(corrected.kind);
             if stream.is_some() {
                 corrected.stream.clone_from(stream);
             }
-            let said = corrected.corrected.replace(stamp.clone()).unwrap_or_else(|| corrected.recorded.clone());
+            let previous_stamp = corrected.corrected.replace(stamp.clone()).unwrap_or_else(|| corrected.recorded.clone());
             let text = std::mem::replace(&mut corrected.text, text.clone());
-            corrected.earlier.push((said, std::mem::replace(&mut corrected.occurred, *occurred), text));
+            corrected.earlier.push((previous_stamp, std::mem::replace(&mut corrected.occurred, *occurred), text));
             let before = std::mem::replace(&mut corrected.cites, cites.clone());
             unlink_all(state, (*moment).into(), &before);
             link_all(state, (*moment).into(), cites);
         }
         Event::MilestoneNamed { milestone, moment, also } => match moment {
             Some(moment) => {
-                known(&mut state.moments, moment)?;
+                get_mut(&mut state.moments, moment)?;
                 if !also {
                     state.milestones.retain(|_, named| named != moment);
                 }

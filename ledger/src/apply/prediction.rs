@@ -1,17 +1,17 @@
 //! Applies prediction events.
 
 use super::links::link;
-use super::{Touched, known, new, not_there};
+use super::{Touched, ensure_new, get_mut, not_found};
 use crate::event::Event;
-use crate::state::{Prediction, Scored, Stamp, State};
+use crate::state::{Prediction, PredictionScore, Stamp, State};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::PredictionSealed { prediction, stream, text, hypothesis, concerns, about, run, seal } => {
-            new(&state.predictions, prediction)?;
+            ensure_new(&state.predictions, prediction)?;
             if let Some(hypothesis) = hypothesis.filter(|id| !state.hypotheses.contains_key(id)) {
-                return Err(not_there(&hypothesis));
+                return Err(not_found(&hypothesis));
             }
             let sealed = Prediction {
                 id: *prediction,
@@ -32,8 +32,8 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::PREDICTIONS | Touched::HYPOTHESES)
         }
         Event::PredictionScored { prediction, score, evidence, why } => {
-            let scored = Scored { stamp: stamp.clone(), score: *score, evidence: evidence.clone(), why: why.clone() };
-            known(&mut state.predictions, prediction)?.scores.push(scored);
+            let scored = PredictionScore { stamp: stamp.clone(), score: *score, evidence: evidence.clone(), why: why.clone() };
+            get_mut(&mut state.predictions, prediction)?.scores.push(scored);
             for cited in evidence {
                 link(state, (*cited).into(), (*prediction).into());
             }

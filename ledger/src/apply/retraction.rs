@@ -1,16 +1,16 @@
 //! Applies retractions and reaffirmations.
 
 use super::links::link;
-use super::{Touched, new, not_there};
-use crate::event::{Affirmed, Event};
+use super::{Touched, ensure_new, not_found};
+use crate::event::{AffirmedClaim, Event};
 use crate::state::{Affirmation, Retraction, Stamp, State};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::ClaimRetracted { retraction, claim, killed_by, why, believed } => {
-            new(&state.retractions, retraction)?;
-            let since = state.said_at(*claim).ok_or_else(|| not_there(claim))?;
+            ensure_new(&state.retractions, retraction)?;
+            let since = state.claimed_at(*claim).ok_or_else(|| not_found(claim))?;
             if let Some(earlier) = state.fallen.get(claim) {
                 return Err(format!("{claim} had fallen before, by {earlier}"));
             }
@@ -26,14 +26,14 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             };
             state.retractions.insert(*retraction, Arc::new(recorded));
             link(state, *claim, (*retraction).into());
-            for killer in killed_by {
-                link(state, (*killer).into(), (*retraction).into());
+            for refuting in killed_by {
+                link(state, (*refuting).into(), (*retraction).into());
             }
             Ok(Touched::FINDINGS | Touched::RETRACTIONS | Touched::EVIDENCE | Touched::MOMENTS)
         }
         Event::ClaimsAffirmed { claims, why } => {
-            for Affirmed { claim, despite } in claims {
-                state.said_at(*claim).ok_or_else(|| not_there(claim))?;
+            for AffirmedClaim { claim, despite } in claims {
+                state.claimed_at(*claim).ok_or_else(|| not_found(claim))?;
                 let affirmation = Affirmation { stamp: stamp.clone(), despite: despite.clone(), why: why.clone() };
                 state.affirmed.entry(*claim).or_default().push(Arc::new(affirmation));
             }

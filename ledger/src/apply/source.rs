@@ -1,15 +1,15 @@
 //! Applies events for query runs and other evidence.
 
-use super::{Touched, known, new};
+use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
 use crate::id::{EvidenceId, QuestionId, StreamKey};
-use crate::state::{Answered, Evidence, Progress, Run, Stamp, State, Try, What};
+use crate::state::{Answered, Evidence, EvidenceKind, Progress, Run, Stamp, State, UnsentQuery};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::QueryAsked { evidence, stream, source, query, policy, question, rerun_of, control_of } => {
-            new(&state.evidence, evidence)?;
+            ensure_new(&state.evidence, evidence)?;
             let run = Run {
                 source: source.clone(),
                 query: query.clone(),
@@ -19,12 +19,12 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 progress: Progress::Pending,
             };
             state.shapes.entry(run.shape_key()).or_default().push(*evidence);
-            insert(state, stamp, (*evidence, stream, *question), What::Run(Box::new(run)));
+            insert(state, stamp, (*evidence, stream, *question), EvidenceKind::Run(Box::new(run)));
             Ok(Touched::EVIDENCE)
         }
         Event::QueryAnswered { evidence, summary, raw, executed_at, took_us, status, source_build, replayed } => {
             let closed = state.incident.as_ref().is_some_and(|incident| incident.closed.is_some());
-            let What::Run(run) = &mut known(&mut state.evidence, evidence)?.what else {
+            let EvidenceKind::Run(run) = &mut get_mut(&mut state.evidence, evidence)?.what else {
                 return Err(format!("{evidence} is no query run"));
             };
             let late = match run.progress {
@@ -45,7 +45,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::EVIDENCE)
         }
         Event::QueryEnded { evidence, how, why } => {
-            let What::Run(run) = &mut known(&mut state.evidence, evidence)?.what else {
+            let EvidenceKind::Run(run) = &mut get_mut(&mut state.evidence, evidence)?.what else {
                 return Err(format!("{evidence} is no query run"));
             };
             if run.progress != Progress::Pending {
@@ -55,7 +55,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::EVIDENCE)
         }
         Event::QueryNotSent { stream, source, query, reason, question } => {
-            state.tries.push(Arc::new(Try {
+            state.tries.push(Arc::new(UnsentQuery {
                 stamp: stamp.clone(),
                 stream: stream.clone(),
                 source: source.clone(),
@@ -66,20 +66,20 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::EVIDENCE)
         }
         Event::EvidenceAdded { evidence, stream, title, material, raw, question } => {
-            new(&state.evidence, evidence)?;
-            let what = What::Material { title: title.clone(), material: material.clone(), raw: raw.clone() };
+            ensure_new(&state.evidence, evidence)?;
+            let what = EvidenceKind::Material { title: title.clone(), material: material.clone(), raw: raw.clone() };
             insert(state, stamp, (*evidence, stream, *question), what);
             Ok(Touched::EVIDENCE)
         }
         Event::AbsenceExcused { evidence, why } => {
-            known(&mut state.evidence, evidence)?.no_known_event = Some((stamp.clone(), why.clone()));
+            get_mut(&mut state.evidence, evidence)?.no_known_event = Some((stamp.clone(), why.clone()));
             Ok(Touched::EVIDENCE)
         }
         _ => Ok(Touched::NOTHING),
     }
 }
 
-fn insert(state: &mut State, stamp: &Stamp, (id, stream, question): (EvidenceId, &StreamKey, Option<QuestionId>), what: What) {
+fn insert(state: &mut State, stamp: &Stamp, (id, stream, question): (EvidenceId, &StreamKey, Option<QuestionId>), what: EvidenceKind) {
     let added = Evidence { id, stream: stream.clone(), question, recorded: stamp.clone(), no_known_event: None, what };
     state.evidence.insert(id, Arc::new(added));
 }

@@ -35,7 +35,7 @@ impl Touched {
     /// Used when the whole state was replaced.
     pub const ALL: Self = Self((1 << 15) - 1);
 
-    pub const fn meets(self, other: Self) -> bool {
+    pub const fn intersects(self, other: Self) -> bool {
         self.0 & other.0 != 0
     }
 }

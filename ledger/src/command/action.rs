@@ -1,6 +1,6 @@
 //! Commands for actions, such as mitigations.
 
-use crate::event::{Effect, Measured};
+use crate::event::{Effect, Measurement};
 use crate::id::ActionId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -42,5 +42,5 @@ pub enum ActionCommand {
     Confirm { action: ActionId },
     /// Records the metric before and after an action. The server computes the values; no endpoint
     /// accepts them from a client.
-    Measure { action: ActionId, before: Measured, after: Measured },
+    Measure { action: ActionId, before: Measurement, after: Measurement },
 }

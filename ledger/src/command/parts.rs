@@ -1,6 +1,6 @@
 //! Command arguments and results.
 
-use crate::event::{Cite, Concerned, Milestone, MomentKind, Occurred, Told, between};
+use crate::event::{Cite, Milestone, MomentKind, Occurred, PredictedQuery, Provenance, format_time_range};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId, MomentId, QuestionId, StreamKey};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 /// The expected result of a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Expecting {
+pub struct Expectation {
     /// A short description, such as a value, ranking, stack frame or direction.
     pub text: String,
     /// The hypothesis that implies this result.
@@ -33,9 +33,9 @@ pub struct NewIncident {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewPrediction {
     pub stream: StreamKey,
-    pub expects: Expecting,
+    pub expects: Expectation,
     /// The query whose result is predicted.
-    pub concerns: Option<Concerned>,
+    pub concerns: Option<PredictedQuery>,
     /// The subject as free text. May be empty if `concerns` is set.
     pub about: String,
 }
@@ -71,7 +71,7 @@ pub struct PassEnd {
 /// Tracks the fix for the problem that a finding describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
-pub enum MendCommand {
+pub enum FixCommand {
     /// Records a fix.
     Mend {
         finding: FindingId,
@@ -114,7 +114,7 @@ pub struct NewStream {
 
 /// The result of an accepted command.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Made {
+pub struct CommandResult {
     /// Sequence number of the command's last event.
     pub seq: u64,
     /// Newly allocated IDs, in order.
@@ -143,7 +143,7 @@ pub enum MomentCommand {
     },
 }
 
-pub const MOST_MOMENTS: usize = 500;
+pub const MAX_MOMENTS: usize = 500;
 
 /// A timeline entry to add.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -155,7 +155,7 @@ pub struct NewMoment {
     pub evidence: Vec<(EvidenceId, Option<u32>)>,
     pub kind: MomentKind,
     /// Origin of an imported entry.
-    pub told: Told,
+    pub told: Provenance,
     pub milestone: Option<Milestone>,
 }
 
@@ -168,22 +168,22 @@ impl NewMoment {
             stream: None,
             evidence: Vec::new(),
             kind: MomentKind::Moment,
-            told: Told::default(),
+            told: Provenance::default(),
             milestone: None,
         }
     }
 
     /// Formats a confirmation such as `Added 40 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC`. The
     /// dates help the user notice a wrong day.
-    pub fn added(moments: &[Self]) -> String {
+    pub fn format_confirmation(moments: &[Self]) -> String {
         let times = || moments.iter().map(|moment| moment.occurred.at);
         let span = times().min().zip(times().max()).map(|(first, last)| {
             let year = |at: Micros| at.day().rsplit(' ').next().map(str::to_owned);
-            let words = if year(first) == year(last) { Micros::short } else { Micros::day_time };
-            format!(", {} UTC", between(&words(first), &words(last)))
+            let format_time = if year(first) == year(last) { Micros::short } else { Micros::day_time };
+            format!(", {} UTC", format_time_range(&format_time(first), &format_time(last)))
         });
-        let one = if moments.len() == 1 { "" } else { "s" };
-        format!("Added {} moment{one}{}", moments.len(), span.unwrap_or_default())
+        let plural = if moments.len() == 1 { "" } else { "s" };
+        format!("Added {} moment{plural}{}", moments.len(), span.unwrap_or_default())
     }
 }
 
@@ -197,9 +197,9 @@ mod tests {
         // 9 Sep 2026 22:10:00 UTC.
         let first = Micros(1_788_991_800_000_000);
         let moment = |mins: i64| NewMoment::at(Occurred::point(first.plus_secs(60 * mins), Precision::Minute), "Broker A blocks.");
-        assert_eq!(NewMoment::added(&[moment(295), moment(0)]), "Added 2 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC");
-        assert_eq!(NewMoment::added(&[moment(0)]), "Added 1 moment, 9 Sep 22:10 UTC");
-        let years = NewMoment::added(&[moment(0), moment(-365 * 24 * 60)]);
+        assert_eq!(NewMoment::format_confirmation(&[moment(295), moment(0)]), "Added 2 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC");
+        assert_eq!(NewMoment::format_confirmation(&[moment(0)]), "Added 1 moment, 9 Sep 22:10 UTC");
+        let years = NewMoment::format_confirmation(&[moment(0), moment(-365 * 24 * 60)]);
         assert_eq!(years, "Added 2 moments, 9 Sep 2025 22:10:00 to 9 Sep 2026 22:10:00 UTC");
     }
 }

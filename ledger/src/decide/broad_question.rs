@@ -1,7 +1,7 @@
 //! Detects questions that are too broad to answer. They get a hint, never a refusal.
 
 /// Lowercase phrases that indicate a broad question, each with a suggestion.
-const WIDE: &[(&str, &str)] = &[
+const BROAD_PHRASES: &[(&str, &str)] = &[
     ("root cause", "narrow the cause to one component, and say what you would need next"),
     ("what is the cause", "narrow the cause to one component, and say what you would need next"),
     ("what caused", "name one suspect and ask whether its metric moved before the onset"),
@@ -23,6 +23,6 @@ const WIDE: &[(&str, &str)] = &[
 /// Suggests how to narrow a broad question.
 pub(super) fn hint(question: &str) -> Option<String> {
     let question = question.to_lowercase();
-    let (_, narrower) = WIDE.iter().find(|(words, _)| question.contains(words))?;
-    Some(format!("This may be too wide to be closed. A narrower form: {narrower}."))
+    let (_, suggestion) = BROAD_PHRASES.iter().find(|(phrase, _)| question.contains(phrase))?;
+    Some(format!("This may be too wide to be closed. A narrower form: {suggestion}."))
 }

@@ -1,19 +1,19 @@
 //! Shared validation of text, references and citations.
 
-use super::Case;
-use crate::event::{Cite, Weight};
+use super::Context;
+use crate::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId, FindingId, ParagraphId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{Evidence, Finding, Paragraph, Progress, Question, State, Stream, What};
+use crate::state::{Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream};
 use crate::text::citations;
 use evidence::reading::Outcome;
 
-pub(super) const TITLE: usize = 200;
+pub(super) const MAX_TITLE_CHARS: usize = 200;
 /// Applies to claims, questions and reasons.
-pub(super) const SENTENCE: usize = 2_000;
-pub(super) const PARAGRAPH: usize = 20_000;
+pub(super) const MAX_SENTENCE_CHARS: usize = 2_000;
+pub(super) const MAX_PARAGRAPH_CHARS: usize = 20_000;
 
-impl Case<'_> {
+impl Context<'_> {
     /// Trims required text and checks its length in characters.
     pub(super) fn text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
         let text = self.optional_text(name, text, limit)?;
@@ -36,14 +36,14 @@ impl Case<'_> {
 
     pub(super) fn stream(&self, key: &StreamKey) -> Result<&Stream, Refusal> {
         self.state.stream(key).map(AsRef::as_ref).ok_or_else(|| {
-            let known = self.state.streams.iter().map(|stream| stream.key.0.as_str()).collect::<Vec<_>>().join(", ");
-            let todo = if known.is_empty() { "Open a stream first.".to_owned() } else { format!("Pick one of: {known}.") };
-            self.refuse(RefusalKind::Missing, format!("there is no stream {key}"), todo)
+            let existing = self.state.streams.iter().map(|stream| stream.key.0.as_str()).collect::<Vec<_>>().join(", ");
+            let next_step = if existing.is_empty() { "Open a stream first.".to_owned() } else { format!("Pick one of: {existing}.") };
+            self.refuse(RefusalKind::Missing, format!("there is no stream {key}"), next_step)
         })
     }
 
     pub(super) fn question(&self, id: QuestionId) -> Result<&Question, Refusal> {
-        self.state.questions.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
+        self.state.questions.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     /// Looks up a question and requires that it is not closed.
@@ -59,17 +59,17 @@ impl Case<'_> {
     }
 
     pub(super) fn finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
-        self.state.findings.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
+        self.state.findings.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     /// Looks up a finding and requires that it is not retracted.
-    pub(super) fn live_finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
+    pub(super) fn active_finding(&self, id: FindingId) -> Result<&Finding, Refusal> {
         let finding = self.finding(id)?;
-        self.stands(id)?;
+        self.require_active(id)?;
         Ok(finding)
     }
 
-    pub(super) fn stands(&self, claim: impl Into<AnyId>) -> Result<(), Refusal> {
+    pub(super) fn require_active(&self, claim: impl Into<AnyId>) -> Result<(), Refusal> {
         let claim = claim.into();
         match self.state.fallen.get(&claim) {
             None => Ok(()),
@@ -81,15 +81,15 @@ impl Case<'_> {
     }
 
     pub(super) fn paragraph(&self, id: ParagraphId) -> Result<&Paragraph, Refusal> {
-        self.state.paragraphs.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
+        self.state.paragraphs.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     pub(super) fn evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
-        self.state.evidence.get(&id).map(AsRef::as_ref).ok_or_else(|| self.unknown(id.into()))
+        self.state.evidence.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
     /// Looks up evidence that can support a claim: it already has a result and is not retracted.
-    pub(super) fn executed(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
+    pub(super) fn usable_evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
         let found = self.evidence(id)?;
         if let Some(retraction) = self.state.fallen.get(&id.into()) {
             let why = format!("the reading of {id} was retracted, see {retraction}");
@@ -102,11 +102,11 @@ impl Case<'_> {
                 Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence that was there before this is written."))
             }
             None => match &found.what {
-                What::Run(run) if run.progress == Progress::Pending => {
-                    let todo = "Wait for its answer, then do this again. What you typed is kept.";
-                    Err(self.refuse(RefusalKind::Conflict, format!("{id} has not answered yet"), todo))
+                EvidenceKind::Run(run) if run.progress == Progress::Pending => {
+                    let next_step = "Wait for its answer, then do this again. What you typed is kept.";
+                    Err(self.refuse(RefusalKind::Conflict, format!("{id} has not answered yet"), next_step))
                 }
-                What::Run(_) | What::Material { .. } => {
+                EvidenceKind::Run(_) | EvidenceKind::Material { .. } => {
                     let why = format!("{id} ended without an answer, so nothing can rest on it");
                     Err(self.refuse(RefusalKind::Invalid, why, "Run the query again and cite the new record."))
                 }
@@ -115,13 +115,13 @@ impl Case<'_> {
     }
 
     /// Requires at least one ID, checks each with [`Self::usable_evidence`] and removes duplicates.
-    pub(super) fn some_executed(&self, ids: &[EvidenceId], todo: &str) -> Result<Vec<EvidenceId>, Refusal> {
+    pub(super) fn require_evidence(&self, ids: &[EvidenceId], next_step: &str) -> Result<Vec<EvidenceId>, Refusal> {
         if ids.is_empty() {
-            return Err(self.refuse(RefusalKind::Invalid, "no evidence is named", todo));
+            return Err(self.refuse(RefusalKind::Invalid, "no evidence is named", next_step));
         }
         let mut found = Vec::new();
         for id in ids {
-            self.executed(*id)?;
+            self.usable_evidence(*id)?;
             if !found.contains(id) {
                 found.push(*id);
             }
@@ -129,9 +129,9 @@ impl Case<'_> {
         Ok(found)
     }
 
-    pub(super) fn is_silent(&self, id: EvidenceId) -> bool {
+    pub(super) fn is_failed_query(&self, id: EvidenceId) -> bool {
         match self.state.evidence.get(&id).map(|found| &found.what) {
-            Some(What::Run(run)) => {
+            Some(EvidenceKind::Run(run)) => {
                 matches!(&run.progress, Progress::Answered(answered) if answered.summary.outcome == Outcome::CouldNotAsk)
             }
             _ => false,
@@ -139,9 +139,9 @@ impl Case<'_> {
     }
 
     /// Like [`Self::require_evidence`], but also refuses a list of only failed queries.
-    pub(super) fn some_telling(&self, ids: &[EvidenceId], todo: &str) -> Result<Vec<EvidenceId>, Refusal> {
-        let found = self.some_executed(ids, todo)?;
-        if found.iter().all(|id| self.is_silent(*id)) {
+    pub(super) fn require_successful_evidence(&self, ids: &[EvidenceId], next_step: &str) -> Result<Vec<EvidenceId>, Refusal> {
+        let found = self.require_evidence(ids, next_step)?;
+        if found.iter().all(|id| self.is_failed_query(*id)) {
             let why = "nothing of it could be asked, so it shows nothing";
             return Err(self.refuse(RefusalKind::Invalid, why, "Ask again, or say that it can't be told."));
         }
@@ -154,19 +154,21 @@ impl Case<'_> {
     /// Evidence, findings and hypotheses are cited as support. Retracted claims and runs without a
     /// result are only mentioned, so text rewritten after a retraction no longer depends on the
     /// retracted claim.
-    pub(super) fn cites(&self, text: &str) -> Result<Vec<Cite>, Refusal> {
+    pub(super) fn resolve_citations(&self, text: &str) -> Result<Vec<Cite>, Refusal> {
         let mut cites = Vec::new();
         for (id, line) in citations(text) {
             let how = match id {
-                _ if self.state.fallen.contains_key(&id) => Weight::Mentions,
-                AnyId::EvidenceId(evidence) => self.evidence(evidence)?.executed_at().map_or(Weight::Mentions, |_| Weight::RestsOn),
-                AnyId::FindingId(finding) => self.finding(finding).map(|_| Weight::RestsOn)?,
-                AnyId::HypothesisId(_) if self.state.has(id) => Weight::RestsOn,
+                _ if self.state.fallen.contains_key(&id) => CitationKind::Mentions,
+                AnyId::EvidenceId(evidence) => {
+                    self.evidence(evidence)?.executed_at().map_or(CitationKind::Mentions, |_| CitationKind::RestsOn)
+                }
+                AnyId::FindingId(finding) => self.finding(finding).map(|_| CitationKind::RestsOn)?,
+                AnyId::HypothesisId(_) if self.state.has(id) => CitationKind::RestsOn,
                 _ => {
                     if !self.state.has(id) {
-                        return Err(self.unknown(id));
+                        return Err(self.not_found(id));
                     }
-                    Weight::Mentions
+                    CitationKind::Mentions
                 }
             };
             cites.push(Cite { id, line, how });
@@ -174,12 +176,12 @@ impl Case<'_> {
         Ok(cites)
     }
 
-    pub(super) fn unknown(&self, id: AnyId) -> Refusal {
-        let todo = nearest(self.state, id).map_or_else(
+    pub(super) fn not_found(&self, id: AnyId) -> Refusal {
+        let next_step = nearest(self.state, id).map_or_else(
             || "Nothing of that kind is on record yet.".to_owned(),
             |near| format!("Check the id; the nearest on record is {near}. To write it without citing, put it between backticks."),
         );
-        self.refuse(RefusalKind::Missing, format!("{id} is not in this incident"), todo)
+        self.refuse(RefusalKind::Missing, format!("{id} is not in this incident"), next_step)
     }
 }
 

@@ -1,16 +1,16 @@
 //! Decides commands that record, complete, amend and fix findings.
 
-use super::check::{PARAGRAPH, SENTENCE};
+use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS};
 use super::hypothesis::unproven_hint;
-use super::{Case, Decision};
-use crate::command::MendCommand;
-use crate::event::{Amendment, Cite, Event, Observed, Weight};
+use super::{Context, Decision};
+use crate::command::FixCommand;
+use crate::event::{Amendment, CitationKind, Cite, Event, Observed};
 use crate::id::{AnyId, EvidenceId, FindingId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{Progress, What};
+use crate::state::{EvidenceKind, Progress};
 use crate::text::citations;
 
-pub(super) struct Saying<'a> {
+pub(super) struct NewFinding<'a> {
     pub stream: &'a StreamKey,
     pub text: &'a str,
     pub evidence: &'a [EvidenceId],
@@ -19,53 +19,53 @@ pub(super) struct Saying<'a> {
     pub observed: Option<Observed>,
 }
 
-pub(super) fn record(case: &Case<'_>, saying: &Saying<'_>) -> Result<Decision, Refusal> {
-    let Saying { stream, text, evidence, question, severity, observed } = *saying;
-    case.stream(stream)?;
-    let text = case.text("the finding", text, SENTENCE)?;
+pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Result<Decision, Refusal> {
+    let NewFinding { stream, text, evidence, question, severity, observed } = *new_finding;
+    context.stream(stream)?;
+    let text = context.text("the finding", text, MAX_SENTENCE_CHARS)?;
     if let Some(severity) = severity
         && !(1..=5).contains(&severity)
     {
-        return Err(case.refuse(RefusalKind::Invalid, format!("there is no rank {severity}"), "Give 1 (worst) to 5 (least)."));
+        return Err(context.refuse(RefusalKind::Invalid, format!("there is no rank {severity}"), "Give 1 (worst) to 5 (least)."));
     }
     let mut cites = Vec::new();
     for id in evidence {
-        case.executed(*id)?;
-        add_cite(&mut cites, Cite { id: (*id).into(), line: None, how: Weight::RestsOn });
+        context.usable_evidence(*id)?;
+        add_cite(&mut cites, Cite { id: (*id).into(), line: None, how: CitationKind::RestsOn });
     }
-    for cite in case.cites(&text)? {
+    for cite in context.resolve_citations(&text)? {
         add_cite(&mut cites, cite);
     }
-    let carried = cites.iter().any(|cite| cite.how == Weight::RestsOn);
-    for cite in cites.iter().filter(|cite| cite.how == Weight::Mentions) {
+    let is_supported = cites.iter().any(|cite| cite.how == CitationKind::RestsOn);
+    for cite in cites.iter().filter(|cite| cite.how == CitationKind::Mentions) {
         // A pending run could still contradict the claim. A run that ended without a result may be
         // mentioned if other evidence supports the claim.
         if let AnyId::EvidenceId(id) = cite.id
-            && (!carried || is_pending(case, id))
+            && (!is_supported || is_pending(context, id))
         {
-            case.executed(id)?;
+            context.usable_evidence(id)?;
         }
     }
-    if !carried {
-        let todo = "Name the run, file or statement it rests on, in the text (E-17) or beside it. \
+    if !is_supported {
+        let next_step = "Name the run, file or statement it rests on, in the text (E-17) or beside it. \
                     What somebody said or pasted is evidence too.";
-        return Err(case.refuse(RefusalKind::Invalid, "a finding rests on evidence, and none is named that says something", todo));
+        return Err(context.refuse(RefusalKind::Invalid, "a finding rests on evidence, and none is named that says something", next_step));
     }
-    let finding = FindingId::next(&case.state.findings);
-    let rests_on: Vec<EvidenceId> = evidence_among(&cites);
-    let mut hint = could_not_ask_hint(case, &rests_on);
+    let finding = FindingId::next(&context.state.findings);
+    let supporting: Vec<EvidenceId> = supporting_evidence(&cites);
+    let mut hint = failed_query_hint(context, &supporting);
     let mut events =
-        vec![Event::FindingRecorded { finding, stream: stream.clone(), text, cites, severity, pass: case.state.current_pass() }];
+        vec![Event::FindingRecorded { finding, stream: stream.clone(), text, cites, severity, pass: context.state.current_pass() }];
     if let Some(question) = question {
-        let asked = case.open_question(question)?;
-        events.push(Event::QuestionAnswered { question, finding: Some(finding), evidence: rests_on.clone(), text: String::new() });
+        let asked = context.open_question(question)?;
+        events.push(Event::QuestionAnswered { question, finding: Some(finding), evidence: supporting.clone(), text: String::new() });
         match (asked.refutes, observed) {
             (Some(_), Some(observed)) => {
                 if observed == Observed::Yes {
-                    case.some_telling(&rests_on, "Name what shows it.")?;
+                    context.require_successful_evidence(&supporting, "Name what shows it.")?;
                 }
-                hint = hint.or_else(|| unproven_hint(case, observed, &rests_on));
-                events.push(Event::RefuterLookedFor { question, observed, evidence: rests_on });
+                hint = hint.or_else(|| unproven_hint(context, observed, &supporting));
+                events.push(Event::RefuterLookedFor { question, observed, evidence: supporting });
             }
             (Some(hypothesis), None) => {
                 hint = Some(format!("{question} would refute {hypothesis}: say on its page whether that was observed."));
@@ -77,17 +77,17 @@ pub(super) fn record(case: &Case<'_>, saying: &Saying<'_>) -> Result<Decision, R
 }
 
 /// `parts` are the reasoning, what was ruled out, and what could not be checked.
-pub(super) fn complete(case: &Case<'_>, finding: FindingId, parts: [Option<&str>; 3]) -> Result<Decision, Refusal> {
-    case.finding(finding)?;
+pub(super) fn complete(context: &Context<'_>, finding: FindingId, parts: [Option<&str>; 3]) -> Result<Decision, Refusal> {
+    context.finding(finding)?;
     let mut cites = Vec::new();
     let mut texts = [None, None, None];
     for ((part, name), text) in parts.into_iter().zip(["the reasoning", "what was ruled out", "what could not be checked"]).zip(&mut texts)
     {
         let Some(part) = part else { continue };
-        let written = case.text(name, part, PARAGRAPH)?;
-        for cite in case.cites(&written)? {
+        let written = context.text(name, part, MAX_PARAGRAPH_CHARS)?;
+        for cite in context.resolve_citations(&written)? {
             // These fields only explain the finding, so their citations are not dependencies.
-            add_cite(&mut cites, Cite { how: Weight::Mentions, ..cite });
+            add_cite(&mut cites, Cite { how: CitationKind::Mentions, ..cite });
         }
         *text = Some(written);
     }
@@ -98,45 +98,45 @@ pub(super) fn complete(case: &Case<'_>, finding: FindingId, parts: [Option<&str>
     Ok(Event::FindingCompleted { finding, reasoning, ruled_out, could_not_check, cites }.into())
 }
 
-pub(super) fn amend(case: &Case<'_>, finding: FindingId, text: &str, why: Amendment) -> Result<Decision, Refusal> {
-    let known = case.live_finding(finding)?;
-    let new = case.text("the finding", text, SENTENCE)?;
-    if new == known.text {
+pub(super) fn amend(context: &Context<'_>, finding: FindingId, text: &str, why: Amendment) -> Result<Decision, Refusal> {
+    let existing = context.active_finding(finding)?;
+    let new = context.text("the finding", text, MAX_SENTENCE_CHARS)?;
+    if new == existing.text {
         return Ok(Decision::default());
     }
     if citations(&new).iter().any(|(id, _)| *id == AnyId::FindingId(finding)) {
-        return Err(case.refuse(RefusalKind::Invalid, "a finding cannot rest on itself", "Leave its own id out of the text."));
+        return Err(context.refuse(RefusalKind::Invalid, "a finding cannot rest on itself", "Leave its own id out of the text."));
     }
     // Keep explicitly attached evidence; drop citations that came from the old text.
-    let old_text = citations(&known.text);
-    let mut cites: Vec<Cite> = known.cites.iter().filter(|cite| !old_text.contains(&(cite.id, cite.line))).copied().collect();
-    for cite in case.cites(&new)? {
+    let old_text = citations(&existing.text);
+    let mut cites: Vec<Cite> = existing.cites.iter().filter(|cite| !old_text.contains(&(cite.id, cite.line))).copied().collect();
+    for cite in context.resolve_citations(&new)? {
         add_cite(&mut cites, cite);
     }
-    if !cites.iter().any(|cite| cite.how == Weight::RestsOn) {
-        let todo = "Keep at least one piece of evidence in the text, or retract the finding.";
-        return Err(case.refuse(RefusalKind::Invalid, "the new text rests on nothing", todo));
+    if !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
+        let next_step = "Keep at least one piece of evidence in the text, or retract the finding.";
+        return Err(context.refuse(RefusalKind::Invalid, "the new text rests on nothing", next_step));
     }
-    Ok(Event::FindingAmended { finding, old: known.text.clone(), new, cites, why }.into())
+    Ok(Event::FindingAmended { finding, old: existing.text.clone(), new, cites, why }.into())
 }
 
 /// Adds a citation without duplicating it. Support takes precedence over a mention.
 fn add_cite(cites: &mut Vec<Cite>, cite: Cite) {
-    match cites.iter_mut().find(|known| known.id == cite.id && known.line == cite.line) {
-        Some(known) if cite.how == Weight::RestsOn => known.how = Weight::RestsOn,
+    match cites.iter_mut().find(|existing| existing.id == cite.id && existing.line == cite.line) {
+        Some(existing) if cite.how == CitationKind::RestsOn => existing.how = CitationKind::RestsOn,
         Some(_) => {}
         None => cites.push(cite),
     }
 }
 
-fn is_pending(case: &Case<'_>, id: EvidenceId) -> bool {
-    let what = case.state.evidence.get(&id).map(|found| &found.what);
-    matches!(what, Some(What::Run(run)) if run.progress == Progress::Pending)
+fn is_pending(context: &Context<'_>, id: EvidenceId) -> bool {
+    let what = context.state.evidence.get(&id).map(|found| &found.what);
+    matches!(what, Some(EvidenceKind::Run(run)) if run.progress == Progress::Pending)
 }
 
-fn evidence_among(cites: &[Cite]) -> Vec<EvidenceId> {
+fn supporting_evidence(cites: &[Cite]) -> Vec<EvidenceId> {
     let mut found = Vec::new();
-    for cite in cites.iter().filter(|cite| cite.how == Weight::RestsOn) {
+    for cite in cites.iter().filter(|cite| cite.how == CitationKind::RestsOn) {
         if let AnyId::EvidenceId(id) = cite.id
             && !found.contains(&id)
         {
@@ -146,38 +146,38 @@ fn evidence_among(cites: &[Cite]) -> Vec<EvidenceId> {
     found
 }
 
-fn could_not_ask_hint(case: &Case<'_>, rests_on: &[EvidenceId]) -> Option<String> {
-    let silent = rests_on.iter().find(|id| case.is_silent(**id))?;
-    Some(format!("{silent} could not be asked: it says nothing about the system, only that nobody could look."))
+fn failed_query_hint(context: &Context<'_>, supporting: &[EvidenceId]) -> Option<String> {
+    let failed = supporting.iter().find(|id| context.is_failed_query(**id))?;
+    Some(format!("{failed} could not be asked: it says nothing about the system, only that nobody could look."))
 }
 
 /// Records a fix or its verification. A fix is unverified until someone checks it.
-pub(super) fn mend(case: &Case<'_>, command: &MendCommand) -> Result<Decision, Refusal> {
+pub(super) fn decide_fix(context: &Context<'_>, command: &FixCommand) -> Result<Decision, Refusal> {
     match command {
-        MendCommand::Mend { finding, by } => {
-            let known = case.live_finding(*finding)?;
-            let by = case.text("the fix", by, SENTENCE)?;
-            let cites = case.cites(&by)?;
-            if known.mended.as_ref().is_some_and(|mended| mended.by == by) {
+        FixCommand::Mend { finding, by } => {
+            let existing = context.active_finding(*finding)?;
+            let by = context.text("the fix", by, MAX_SENTENCE_CHARS)?;
+            let cites = context.resolve_citations(&by)?;
+            if existing.mended.as_ref().is_some_and(|fix| fix.by == by) {
                 return Ok(Decision::default());
             }
             Ok(Event::FindingMended { finding: *finding, by, cites }.into())
         }
-        MendCommand::Check { finding, holds, why } => {
-            let known = case.live_finding(*finding)?;
-            if known.mended.is_none() {
+        FixCommand::Check { finding, holds, why } => {
+            let existing = context.active_finding(*finding)?;
+            if existing.mended.is_none() {
                 let why = format!("no fix is recorded for {finding}");
-                return Err(case.refuse(RefusalKind::Conflict, why, "Record the fix first."));
+                return Err(context.refuse(RefusalKind::Conflict, why, "Record the fix first."));
             }
-            let why = case.optional_text("what was seen", why, SENTENCE)?;
+            let why = context.optional_text("what was seen", why, MAX_SENTENCE_CHARS)?;
             if !holds && why.is_empty() {
-                return Err(case.refuse(
+                return Err(context.refuse(
                     RefusalKind::Invalid,
                     "it does not say what the fix leaves open",
                     "Say in one sentence what is still wrong.",
                 ));
             }
-            let cites = case.cites(&why)?;
+            let cites = context.resolve_citations(&why)?;
             Ok(Event::MendChecked { finding: *finding, holds: *holds, why, cites }.into())
         }
     }

@@ -1,22 +1,22 @@
 //! Decides commands for timeline entries and milestones.
 
-use super::check::SENTENCE;
-use super::{Case, Decision};
-use crate::command::{MOST_MOMENTS, MomentCommand, NewMoment};
-use crate::event::{Cite, Event, Milestone, Precision, Weight};
+use super::check::MAX_SENTENCE_CHARS;
+use super::{Context, Decision};
+use crate::command::{MAX_MOMENTS, MomentCommand, NewMoment};
+use crate::event::{CitationKind, Cite, Event, Milestone, Precision};
 use crate::id::MomentId;
 use crate::refusal::{Refusal, RefusalKind};
 
 /// Adds all entries, or none if any is invalid.
-pub(super) fn add_moments(case: &Case<'_>, moments: &[NewMoment]) -> Result<Decision, Refusal> {
-    if moments.is_empty() || moments.len() > MOST_MOMENTS {
+pub(super) fn add_moments(context: &Context<'_>, moments: &[NewMoment]) -> Result<Decision, Refusal> {
+    if moments.is_empty() || moments.len() > MAX_MOMENTS {
         let why = format!("there are {} moments in it", moments.len());
-        return Err(case.refuse(RefusalKind::Invalid, why, format!("Add 1 to {MOST_MOMENTS} at once.")));
+        return Err(context.refuse(RefusalKind::Invalid, why, format!("Add 1 to {MAX_MOMENTS} at once.")));
     }
     let mut events = Vec::with_capacity(moments.len());
-    let mut id = MomentId::next(&case.state.moments);
+    let mut id = MomentId::next(&context.state.moments);
     for moment in moments {
-        let (text, cites) = said(case, moment)?;
+        let (text, cites) = validate(context, moment)?;
         let (stream, told) = (moment.stream.clone(), moment.told.clone());
         events.push(Event::MomentAdded { moment: id, occurred: moment.occurred, text, cites, stream, kind: moment.kind, told });
         events.extend(moment.milestone.map(|milestone| Event::MilestoneNamed { milestone, moment: Some(id), also: true }));
@@ -26,70 +26,70 @@ pub(super) fn add_moments(case: &Case<'_>, moments: &[NewMoment]) -> Result<Deci
 }
 
 /// Validates an entry and returns its trimmed text and citations.
-fn said(case: &Case<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>), Refusal> {
+fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>), Refusal> {
     let occurred = new.occurred;
-    let text = case.text("what happened", &new.text, SENTENCE)?;
-    case.optional_text("the name of the series", &new.told.series, SENTENCE)?;
+    let text = context.text("what happened", &new.text, MAX_SENTENCE_CHARS)?;
+    context.optional_text("the name of the series", &new.told.series, MAX_SENTENCE_CHARS)?;
     if let Some(stream) = &new.stream {
-        case.stream(stream)?;
+        context.stream(stream)?;
     }
-    if let Some(at) = [Some(occurred.at), occurred.until].into_iter().flatten().find(|at| *at > case.now) {
+    if let Some(at) = [Some(occurred.at), occurred.until].into_iter().flatten().find(|at| *at > context.now) {
         let why = format!("{} UTC is still to come", at.day_time());
-        return Err(case.refuse(RefusalKind::Invalid, why, "Give the time it happened, in UTC; perhaps another zone was meant."));
+        return Err(context.refuse(RefusalKind::Invalid, why, "Give the time it happened, in UTC; perhaps another zone was meant."));
     }
     if occurred.until.is_some_and(|until| until < occurred.at) {
-        return Err(case.refuse(RefusalKind::Invalid, "it ends before it begins", "Give the earlier time first."));
+        return Err(context.refuse(RefusalKind::Invalid, "it ends before it begins", "Give the earlier time first."));
     }
     if occurred.precision == Precision::Between && occurred.until.is_none() {
-        return Err(case.refuse(
+        return Err(context.refuse(
             RefusalKind::Invalid,
             "only one of its two times is given",
             "Give the earliest and the latest time it can have been.",
         ));
     }
     if occurred.open && occurred.until.is_some() {
-        return Err(case.refuse(RefusalKind::Invalid, "it has ended and is still open", "Give its end, or say that it is open."));
+        return Err(context.refuse(RefusalKind::Invalid, "it has ended and is still open", "Give its end, or say that it is open."));
     }
     let mut cites = Vec::new();
     for (id, line) in &new.evidence {
-        case.executed(*id)?;
-        cites.push(Cite { id: (*id).into(), line: *line, how: Weight::RestsOn });
+        context.usable_evidence(*id)?;
+        cites.push(Cite { id: (*id).into(), line: *line, how: CitationKind::RestsOn });
     }
-    for cite in case.cites(&text)? {
-        if !cites.iter().any(|known: &Cite| known.id == cite.id && known.line == cite.line) {
+    for cite in context.resolve_citations(&text)? {
+        if !cites.iter().any(|existing: &Cite| existing.id == cite.id && existing.line == cite.line) {
             cites.push(cite);
         }
     }
     Ok((text, cites))
 }
 
-pub(super) fn on(case: &Case<'_>, command: &MomentCommand) -> Result<Decision, Refusal> {
+pub(super) fn decide(context: &Context<'_>, command: &MomentCommand) -> Result<Decision, Refusal> {
     match command {
-        MomentCommand::Correct { moment, anew } => correct(case, *moment, anew),
-        MomentCommand::Name { milestone, moment } => name(case, *milestone, *moment),
+        MomentCommand::Correct { moment, anew: replacement } => correct(context, *moment, replacement),
+        MomentCommand::Name { milestone, moment } => assign_milestone(context, *milestone, *moment),
     }
 }
 
-fn correct(case: &Case<'_>, id: MomentId, anew: &NewMoment) -> Result<Decision, Refusal> {
-    let known = case.state.moments.get(&id).ok_or_else(|| case.unknown(id.into()))?;
-    case.stands(id)?;
-    let (text, cites) = said(case, anew)?;
-    let kind = Some(anew.kind).filter(|kind| *kind != known.kind);
-    let stream = anew.stream.clone().filter(|stream| known.stream.as_ref() != Some(stream));
-    let is_said = known.text == text && known.occurred == anew.occurred && known.cites == cites;
-    if is_said && kind.is_none() && stream.is_none() {
+fn correct(context: &Context<'_>, id: MomentId, replacement: &NewMoment) -> Result<Decision, Refusal> {
+    let existing = context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
+    context.require_active(id)?;
+    let (text, cites) = validate(context, replacement)?;
+    let kind = Some(replacement.kind).filter(|kind| *kind != existing.kind);
+    let stream = replacement.stream.clone().filter(|stream| existing.stream.as_ref() != Some(stream));
+    let is_unchanged = existing.text == text && existing.occurred == replacement.occurred && existing.cites == cites;
+    if is_unchanged && kind.is_none() && stream.is_none() {
         return Ok(Decision::default());
     }
-    Ok(Event::MomentCorrected { moment: id, occurred: anew.occurred, text, cites, kind, stream }.into())
+    Ok(Event::MomentCorrected { moment: id, occurred: replacement.occurred, text, cites, kind, stream }.into())
 }
 
-fn name(case: &Case<'_>, milestone: Milestone, moment: Option<MomentId>) -> Result<Decision, Refusal> {
-    if case.state.milestones.get(&milestone).copied() == moment {
+fn assign_milestone(context: &Context<'_>, milestone: Milestone, moment: Option<MomentId>) -> Result<Decision, Refusal> {
+    if context.state.milestones.get(&milestone).copied() == moment {
         return Ok(Decision::default());
     }
     if let Some(id) = moment {
-        case.state.moments.get(&id).ok_or_else(|| case.unknown(id.into()))?;
-        case.stands(id)?;
+        context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
+        context.require_active(id)?;
     }
     Ok(Event::MilestoneNamed { milestone, moment, also: moment.is_some() }.into())
 }

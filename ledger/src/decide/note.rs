@@ -1,51 +1,51 @@
 //! Decides commands for the impact statement, status summary, passes and paragraphs.
 
-use super::check::{PARAGRAPH, TITLE};
-use super::{Case, Decision};
+use super::check::{MAX_PARAGRAPH_CHARS, MAX_TITLE_CHARS};
+use super::{Context, Decision};
 use crate::command::PassEnd;
 use crate::event::{Cite, Event};
 use crate::id::ParagraphId;
 use crate::refusal::{Refusal, RefusalKind};
 
-pub(super) fn write_impact(case: &Case<'_>, text: &str) -> Result<Decision, Refusal> {
-    let text = case.text("the impact", text, PARAGRAPH)?;
-    let cites = case.cites(&text)?;
+pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
+    let text = context.text("the impact", text, MAX_PARAGRAPH_CHARS)?;
+    let cites = context.resolve_citations(&text)?;
     // Compare citations too: saving the same text after a retraction drops that dependency.
-    if case.state.impact.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
+    if context.state.impact.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
         return Ok(Decision::default());
     }
     Ok(Event::ImpactWritten { text, cites }.into())
 }
 
-pub(super) fn write_stand(case: &Case<'_>, text: &str) -> Result<Decision, Refusal> {
-    let text = case.text("where we stand", text, PARAGRAPH)?;
-    let cites = case.cites(&text)?;
-    if case.state.stand.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
+pub(super) fn write_status_summary(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
+    let text = context.text("where we stand", text, MAX_PARAGRAPH_CHARS)?;
+    let cites = context.resolve_citations(&text)?;
+    if context.state.stand.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
         return Ok(Decision::default());
     }
     Ok(Event::StandWritten { text, cites }.into())
 }
 
-pub(super) fn start_pass(case: &Case<'_>, title: &str) -> Result<Decision, Refusal> {
-    let title = case.text("the title of the pass", title, TITLE)?;
-    Ok(Event::PassStarted { pass: case.state.current_pass().saturating_add(1), title }.into())
+pub(super) fn start_pass(context: &Context<'_>, title: &str) -> Result<Decision, Refusal> {
+    let title = context.text("the title of the pass", title, MAX_TITLE_CHARS)?;
+    Ok(Event::PassStarted { pass: context.state.current_pass().saturating_add(1), title }.into())
 }
 
 /// A pass can be ended only once.
-pub(super) fn end_pass(case: &Case<'_>, end: &PassEnd) -> Result<Decision, Refusal> {
-    let Some(current) = case.state.passes.last() else {
-        return Err(case.refuse(RefusalKind::Missing, "no pass was started", "Start one, or write where we stand."));
+pub(super) fn end_pass(context: &Context<'_>, end: &PassEnd) -> Result<Decision, Refusal> {
+    let Some(current) = context.state.passes.last() else {
+        return Err(context.refuse(RefusalKind::Missing, "no pass was started", "Start one, or write where we stand."));
     };
     if let Some(ended) = &current.ended {
         let why = format!("pass {} ended on {} UTC", current.number, ended.stamp.at.day_time());
-        return Err(case.refuse(RefusalKind::Conflict, why, "Start the next pass."));
+        return Err(context.refuse(RefusalKind::Conflict, why, "Start the next pass."));
     }
-    let believed = case.text("what is believed now", &end.believed, PARAGRAPH)?;
-    let fell = case.optional_text("what fell", &end.fell, PARAGRAPH)?;
-    let next = case.optional_text("what is next", &end.next, PARAGRAPH)?;
+    let believed = context.text("what is believed now", &end.believed, MAX_PARAGRAPH_CHARS)?;
+    let fell = context.optional_text("what fell", &end.fell, MAX_PARAGRAPH_CHARS)?;
+    let next = context.optional_text("what is next", &end.next, MAX_PARAGRAPH_CHARS)?;
     let mut cites: Vec<Cite> = Vec::new();
     for text in [&believed, &fell, &next] {
-        for cite in case.cites(text)? {
+        for cite in context.resolve_citations(text)? {
             if !cites.contains(&cite) {
                 cites.push(cite);
             }
@@ -54,24 +54,27 @@ pub(super) fn end_pass(case: &Case<'_>, end: &PassEnd) -> Result<Decision, Refus
     Ok(Event::PassEnded { pass: current.number, believed, fell, next, cites }.into())
 }
 
-pub(super) fn write_paragraph(case: &Case<'_>, text: &str) -> Result<Decision, Refusal> {
-    let text = case.text("the paragraph", text, PARAGRAPH)?;
-    let cites = case.cites(&text)?;
-    let paragraph = ParagraphId::next(&case.state.paragraphs);
-    Ok(Event::ParagraphWritten { paragraph, pass: case.state.current_pass(), text, cites }.into())
+pub(super) fn write_paragraph(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
+    let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
+    let cites = context.resolve_citations(&text)?;
+    let paragraph = ParagraphId::next(&context.state.paragraphs);
+    Ok(Event::ParagraphWritten { paragraph, pass: context.state.current_pass(), text, cites }.into())
 }
 
 /// Accepts outdated bases. The paragraph is then in conflict and both texts are kept.
-pub(super) fn revise_paragraph(case: &Case<'_>, paragraph: ParagraphId, bases: &[u64], text: &str) -> Result<Decision, Refusal> {
-    let known = case.paragraph(paragraph)?;
-    let text = case.text("the paragraph", text, PARAGRAPH)?;
-    if bases.is_empty() || !bases.iter().all(|base| known.versions.iter().any(|version| version.stamp.seq == *base)) {
+pub(super) fn revise_paragraph(context: &Context<'_>, paragraph: ParagraphId, bases: &[u64], text: &str) -> Result<Decision, Refusal> {
+    let existing = context.paragraph(paragraph)?;
+    let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
+    if bases.is_empty() || !bases.iter().all(|base| existing.versions.iter().any(|version| version.stamp.seq == *base)) {
         let why = "it does not name versions of this paragraph as what it was written on";
-        return Err(case.refuse(RefusalKind::Invalid, why, "Load the paragraph again and save on what it shows; your text is kept."));
+        return Err(context.refuse(RefusalKind::Invalid, why, "Load the paragraph again and save on what it shows; your text is kept."));
     }
-    let cites = case.cites(&text)?;
-    let unchanged = known.heads == bases
-        && known.versions.last().is_some_and(|latest| known.heads == [latest.stamp.seq] && latest.text == text && latest.cites == cites);
+    let cites = context.resolve_citations(&text)?;
+    let unchanged = existing.heads == bases
+        && existing
+            .versions
+            .last()
+            .is_some_and(|latest| existing.heads == [latest.stamp.seq] && latest.text == text && latest.cites == cites);
     if unchanged {
         return Ok(Decision::default());
     }

@@ -1,10 +1,10 @@
 //! Decides commands that seal and score predictions.
 
-use super::check::{PARAGRAPH, SENTENCE};
-use super::source::Asking;
-use super::{Case, Decision};
-use crate::command::{Expecting, NewPrediction};
-use crate::event::{Concerned, Event, Score};
+use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS};
+use super::source::QueryRequest;
+use super::{Context, Decision};
+use crate::command::{Expectation, NewPrediction};
+use crate::event::{Event, PredictedQuery, Score};
 use crate::id::{EvidenceId, PredictionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::already_seen;
@@ -13,44 +13,44 @@ use sha2::{Digest, Sha256};
 use std::fmt::Write;
 
 /// Seals a prediction about a query or another future observation.
-pub(super) fn seal(case: &Case<'_>, new: &NewPrediction) -> Result<Decision, Refusal> {
-    let about = case.optional_text("what it concerns", &new.about, SENTENCE)?;
+pub(super) fn seal(context: &Context<'_>, new: &NewPrediction) -> Result<Decision, Refusal> {
+    let about = context.optional_text("what it concerns", &new.about, MAX_SENTENCE_CHARS)?;
     if new.concerns.is_none() && about.is_empty() {
-        let todo = "Say which query, dump or reading will show it, so that everybody can tell when it came.";
-        return Err(case.refuse(RefusalKind::Invalid, "nothing is named that it concerns", todo));
+        let next_step = "Say which query, dump or reading will show it, so that everybody can tell when it came.";
+        return Err(context.refuse(RefusalKind::Invalid, "nothing is named that it concerns", next_step));
     }
-    sealed(case, &new.stream, &new.expects, new.concerns.clone(), about, None)
+    build_sealed(context, &new.stream, &new.expects, new.concerns.clone(), about, None)
 }
 
 /// Seals a prediction about the run that the same command starts.
 pub(super) fn seal_run(
-    case: &Case<'_>,
+    context: &Context<'_>,
     stream: &StreamKey,
-    expects: &Expecting,
+    expects: &Expectation,
     run: EvidenceId,
-    asking: &Asking<'_>,
+    request: &QueryRequest<'_>,
 ) -> Result<Decision, Refusal> {
-    let concerns = Concerned { source: asking.source.to_owned(), query: asking.query.clone() };
-    sealed(case, stream, expects, Some(concerns), String::new(), Some(run))
+    let concerns = PredictedQuery { source: request.source.to_owned(), query: request.query.clone() };
+    build_sealed(context, stream, expects, Some(concerns), String::new(), Some(run))
 }
 
-fn sealed(
-    case: &Case<'_>,
+fn build_sealed(
+    context: &Context<'_>,
     stream: &StreamKey,
-    expects: &Expecting,
-    concerns: Option<Concerned>,
+    expects: &Expectation,
+    concerns: Option<PredictedQuery>,
     about: String,
     run: Option<EvidenceId>,
 ) -> Result<Decision, Refusal> {
-    case.stream(stream)?;
-    let text = case.text("what is expected", &expects.text, SENTENCE)?;
-    case.cites(&text)?;
+    context.stream(stream)?;
+    let text = context.text("what is expected", &expects.text, MAX_SENTENCE_CHARS)?;
+    context.resolve_citations(&text)?;
     if let Some(hypothesis) = expects.hypothesis {
-        case.live_hypothesis(hypothesis)?;
+        context.active_hypothesis(hypothesis)?;
     }
-    let prediction = PredictionId::next(&case.state.predictions);
-    let seal = seal_of(case, prediction, &text, concerns.as_ref(), &about);
-    let seen = Prediction {
+    let prediction = PredictionId::next(&context.state.predictions);
+    let seal = compute_seal(context, prediction, &text, concerns.as_ref(), &about);
+    let candidate = Prediction {
         id: prediction,
         stream: stream.clone(),
         text: text.clone(),
@@ -59,10 +59,10 @@ fn sealed(
         about: about.clone(),
         run,
         seal: seal.clone(),
-        sealed: Stamp { seq: case.state.seq.saturating_add(1), at: case.now, by: case.permit.actor().id.clone() },
+        sealed: Stamp { seq: context.state.seq.saturating_add(1), at: context.now, by: context.permit.actor().id.clone() },
         scores: Vec::new(),
     };
-    let hint = already_seen(case.state, &seen).map(|id| {
+    let hint = already_seen(context.state, &candidate).map(|id| {
         format!("{id} had asked the same before: {prediction} is kept, and counts in no score because the answer was on record.")
     });
     // The run already stores the query.
@@ -74,13 +74,13 @@ fn sealed(
 
 /// SHA-256 of the length-prefixed content and time. The text alone could be guessed, and including
 /// the time makes it verifiable.
-fn seal_of(case: &Case<'_>, id: PredictionId, text: &str, concerns: Option<&Concerned>, about: &str) -> String {
-    let asked = concerns.map_or_else(String::new, |concerned| {
-        let window = concerned.query.window;
-        format!("{}\n{}\n{} {}", concerned.source, concerned.query.ask.text(), window.start.0, window.end.0)
+fn compute_seal(context: &Context<'_>, id: PredictionId, text: &str, concerns: Option<&PredictedQuery>, about: &str) -> String {
+    let query_text = concerns.map_or_else(String::new, |predicted| {
+        let window = predicted.query.window;
+        format!("{}\n{}\n{} {}", predicted.source, predicted.query.ask.text(), window.start.0, window.end.0)
     });
     let mut hash = Sha256::new_with_prefix("inquest.prediction.1");
-    for part in [&id.to_string(), text, &asked, about, &case.now.0.to_string()] {
+    for part in [&id.to_string(), text, &query_text, about, &context.now.0.to_string()] {
         hash.update(part.len().to_be_bytes());
         hash.update(part);
     }
@@ -93,31 +93,31 @@ fn seal_of(case: &Case<'_>, id: PredictionId, text: &str, concerns: Option<&Conc
 
 /// Refuses evidence executed before sealing, since the author could have known its result.
 pub(super) fn score(
-    case: &Case<'_>,
+    context: &Context<'_>,
     prediction: PredictionId,
     score: Score,
     evidence: &[EvidenceId],
     why: &str,
 ) -> Result<Decision, Refusal> {
-    let known = case.state.predictions.get(&prediction).ok_or_else(|| case.unknown(prediction.into()))?;
-    let why = case.optional_text("the reason", why, PARAGRAPH)?;
-    case.cites(&why)?;
+    let existing = context.state.predictions.get(&prediction).ok_or_else(|| context.not_found(prediction.into()))?;
+    let why = context.optional_text("the reason", why, MAX_PARAGRAPH_CHARS)?;
+    context.resolve_citations(&why)?;
     if score == Score::NotDecidable && why.is_empty() {
-        let todo = "Say in one sentence what would have decided it.";
-        return Err(case.refuse(RefusalKind::Invalid, "no reason is given why it can't be decided", todo));
+        let next_step = "Say in one sentence what would have decided it.";
+        return Err(context.refuse(RefusalKind::Invalid, "no reason is given why it can't be decided", next_step));
     }
     let evidence = match evidence {
         [] if score == Score::NotDecidable => Vec::new(),
-        _ => case.some_executed(evidence, "Name what shows it, executed after the seal.")?,
+        _ => context.require_evidence(evidence, "Name what shows it, executed after the seal.")?,
     };
     for id in &evidence {
-        if let Some(executed) = case.evidence(*id)?.executed_at().filter(|executed| *executed < known.sealed.at) {
+        if let Some(executed) = context.evidence(*id)?.executed_at().filter(|executed| *executed < existing.sealed.at) {
             let why = format!(
                 "{id} was executed on {} UTC, before {prediction} was sealed on {} UTC",
                 executed.day_time(),
-                known.sealed.at.day_time()
+                existing.sealed.at.day_time()
             );
-            return Err(case.refuse(RefusalKind::Invalid, why, "Ask again, and score it with that answer."));
+            return Err(context.refuse(RefusalKind::Invalid, why, "Ask again, and score it with that answer."));
         }
     }
     Ok(Event::PredictionScored { prediction, score, evidence, why }.into())

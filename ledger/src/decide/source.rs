@@ -1,155 +1,155 @@
 //! Decides commands for query runs and other evidence.
 
-use super::check::{SENTENCE, TITLE};
-use super::{Case, Decision, action, prediction};
-use crate::command::Expecting;
+use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use super::{Context, Decision, action, prediction};
+use crate::command::Expectation;
 use crate::event::{BodyRef, Event, Material, QueryEnd};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::{Absence, absence_of};
-use crate::state::{Progress, What};
+use crate::state::{EvidenceKind, Progress};
 use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
 
 /// The query, its window and its policy must fit in one event.
-const QUERY: usize = 16_000;
+const MAX_QUERY_CHARS: usize = 16_000;
 
-pub(super) struct Asking<'a> {
+pub(super) struct QueryRequest<'a> {
     pub stream: &'a StreamKey,
     pub source: &'a str,
     pub query: &'a Query,
     pub policy: &'a str,
-    pub of: Of,
-    pub expects: Option<&'a Expecting>,
+    pub purpose: QueryPurpose,
+    pub expects: Option<&'a Expectation>,
 }
 
 /// The items that a query is run for.
 #[derive(Clone, Copy)]
-pub(super) struct Of {
+pub(super) struct QueryPurpose {
     pub question: Option<QuestionId>,
     pub rerun: Option<EvidenceId>,
     pub control: Option<EvidenceId>,
 }
 
-pub(super) fn ask(case: &Case<'_>, asking: &Asking<'_>) -> Result<Decision, Refusal> {
-    check_source(case, asking.stream, asking.source)?;
-    check_query(case, asking.query)?;
-    action::check_has_ended(case, asking.source, asking.query)?;
-    if let Some(question) = asking.of.question {
-        case.question(question)?;
+pub(super) fn ask(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<Decision, Refusal> {
+    check_source(context, request.stream, request.source)?;
+    check_query(context, request.query)?;
+    action::check_has_ended(context, request.source, request.query)?;
+    if let Some(question) = request.purpose.question {
+        context.question(question)?;
     }
-    if let Some(earlier) = asking.of.rerun
-        && !matches!(case.evidence(earlier)?.what, What::Run(_))
+    if let Some(earlier) = request.purpose.rerun
+        && !matches!(context.evidence(earlier)?.what, EvidenceKind::Run(_))
     {
-        return Err(case.refuse(RefusalKind::Invalid, format!("{earlier} is no query run"), "Run again only what was a query."));
+        return Err(context.refuse(RefusalKind::Invalid, format!("{earlier} is no query run"), "Run again only what was a query."));
     }
-    if let Some(absence) = asking.of.control {
-        check_control(case, asking, absence)?;
+    if let Some(absence) = request.purpose.control {
+        check_control(context, request, absence)?;
     }
-    let evidence = next_evidence(case);
+    let evidence = next_id(context);
     let mut decision = Decision::default();
-    if let Some(expects) = asking.expects {
-        decision = prediction::seal_run(case, asking.stream, expects, evidence, asking)?;
+    if let Some(expects) = request.expects {
+        decision = prediction::seal_run(context, request.stream, expects, evidence, request)?;
     }
     decision.events.push(Event::QueryAsked {
         evidence,
-        stream: asking.stream.clone(),
-        source: asking.source.to_owned(),
-        query: asking.query.clone(),
-        policy: case.optional_text("the policy", asking.policy, SENTENCE)?,
-        question: asking.of.question,
-        rerun_of: asking.of.rerun,
-        control_of: asking.of.control,
+        stream: request.stream.clone(),
+        source: request.source.to_owned(),
+        query: request.query.clone(),
+        policy: context.optional_text("the policy", request.policy, MAX_SENTENCE_CHARS)?,
+        question: request.purpose.question,
+        rerun_of: request.purpose.rerun,
+        control_of: request.purpose.control,
     });
     Ok(decision)
 }
 
 /// A control must run the same query over a different window. A different query would prove nothing
 /// about the original.
-fn check_control(case: &Case<'_>, asking: &Asking<'_>, absence: EvidenceId) -> Result<(), Refusal> {
-    let invalid = |why: String, todo: &str| Err(case.refuse(RefusalKind::Invalid, why, todo));
-    let What::Run(run) = &case.evidence(absence)?.what else {
+fn check_control(context: &Context<'_>, request: &QueryRequest<'_>, absence: EvidenceId) -> Result<(), Refusal> {
+    let invalid = |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
+    let EvidenceKind::Run(run) = &context.evidence(absence)?.what else {
         return invalid(format!("{absence} is no query run"), "A control is for a query that found nothing.");
     };
-    if absence_of(case.state, absence).is_none() {
+    if absence_of(context.state, absence).is_none() {
         return invalid(format!("{absence} is no zero and not without data"), "It shows what it looks for, so it needs no control.");
     }
-    if run.source != asking.source {
-        let why = format!("{absence} asked {}, this asks {}", run.source, asking.source);
+    if run.source != request.source {
+        let why = format!("{absence} asked {}, this asks {}", run.source, request.source);
         return invalid(why, "Ask the same source: another one proves nothing of it.");
     }
-    if run.query.shape() != asking.query.shape() {
+    if run.query.shape() != request.query.shape() {
         let why = format!("it asks something else than {absence}: the index, the selector, the field or the component differ");
         return invalid(why, "Change the window only, to one with a known event. Counting alone is enough.");
     }
-    if run.query.window == asking.query.window {
+    if run.query.window == request.query.window {
         return invalid(format!("it asks the very window of {absence}"), "Widen or move the window to one with a known event.");
     }
     Ok(())
 }
 
 /// Records why no control can be run. This does not prove the absence.
-pub(super) fn excuse(case: &Case<'_>, evidence: EvidenceId, why: &str) -> Result<Decision, Refusal> {
-    case.executed(evidence)?;
-    let why = case.text("the reason", why, SENTENCE)?;
-    case.cites(&why)?;
-    match absence_of(case.state, evidence) {
+pub(super) fn waive_control(context: &Context<'_>, evidence: EvidenceId, why: &str) -> Result<Decision, Refusal> {
+    context.usable_evidence(evidence)?;
+    let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
+    context.resolve_citations(&why)?;
+    match absence_of(context.state, evidence) {
         None => {
             let why = format!("{evidence} is no zero and not without data");
-            Err(case.refuse(RefusalKind::Invalid, why, "It shows what it looks for, so it needs no control."))
+            Err(context.refuse(RefusalKind::Invalid, why, "It shows what it looks for, so it needs no control."))
         }
         Some(Absence::ControlFailed { control }) => {
             let why = format!("a known event exists: {control} looked for it and did not find it");
-            Err(case.refuse(RefusalKind::Conflict, why, "Ask in another way: the query can't find what it looks for."))
+            Err(context.refuse(RefusalKind::Conflict, why, "Ask in another way: the query can't find what it looks for."))
         }
         Some(_) => Ok(Event::AbsenceExcused { evidence, why }.into()),
     }
 }
 
-pub(super) fn keep_try(
-    case: &Case<'_>,
+pub(super) fn record_unsent_query(
+    context: &Context<'_>,
     stream: &StreamKey,
     source: &str,
     query: &Query,
     reason: &Reason,
     question: Option<QuestionId>,
 ) -> Result<Decision, Refusal> {
-    check_source(case, stream, source)?;
-    case.optional_text("the query", query.ask.text(), QUERY)?;
+    check_source(context, stream, source)?;
+    context.optional_text("the query", query.ask.text(), MAX_QUERY_CHARS)?;
     if let Some(question) = question {
-        case.question(question)?;
+        context.question(question)?;
     }
     Ok(Event::QueryNotSent { stream: stream.clone(), source: source.to_owned(), query: query.clone(), reason: reason.clone(), question }
         .into())
 }
 
-pub(super) fn cancel(case: &Case<'_>, evidence: EvidenceId) -> Result<Decision, Refusal> {
-    match &case.evidence(evidence)?.what {
-        What::Run(run) if run.progress == Progress::Pending => {
+pub(super) fn cancel(context: &Context<'_>, evidence: EvidenceId) -> Result<Decision, Refusal> {
+    match &context.evidence(evidence)?.what {
+        EvidenceKind::Run(run) if run.progress == Progress::Pending => {
             Ok(Event::QueryEnded { evidence, how: QueryEnd::Cancelled, why: String::new() }.into())
         }
-        What::Run(_) => Err(case.refuse(RefusalKind::Conflict, "it has ended already", "Nothing needs to be done.")),
-        What::Material { .. } => Err(case.refuse(RefusalKind::Invalid, "it is no query run", "Nothing needs to be done.")),
+        EvidenceKind::Run(_) => Err(context.refuse(RefusalKind::Conflict, "it has ended already", "Nothing needs to be done.")),
+        EvidenceKind::Material { .. } => Err(context.refuse(RefusalKind::Invalid, "it is no query run", "Nothing needs to be done.")),
     }
 }
 
 pub(super) fn add(
-    case: &Case<'_>,
+    context: &Context<'_>,
     stream: &StreamKey,
     title: &str,
     material: &Material,
     raw: Option<&BodyRef>,
     question: Option<QuestionId>,
 ) -> Result<Decision, Refusal> {
-    case.stream(stream)?;
+    context.stream(stream)?;
     if let Some(question) = question {
-        case.question(question)?;
+        context.question(question)?;
     }
-    check_material(case, material, raw)?;
+    check_material(context, material, raw)?;
     Ok(Event::EvidenceAdded {
-        evidence: next_evidence(case),
+        evidence: next_id(context),
         stream: stream.clone(),
-        title: case.text("the title", title, TITLE)?,
+        title: context.text("the title", title, MAX_TITLE_CHARS)?,
         material: material.clone(),
         raw: raw.cloned(),
         question,
@@ -157,84 +157,84 @@ pub(super) fn add(
     .into())
 }
 
-fn next_evidence(case: &Case<'_>) -> EvidenceId {
-    EvidenceId::next(&case.state.evidence)
+fn next_id(context: &Context<'_>) -> EvidenceId {
+    EvidenceId::next(&context.state.evidence)
 }
 
-fn check_source(case: &Case<'_>, stream: &StreamKey, source: &str) -> Result<(), Refusal> {
-    match case.stream(stream)?.source.as_deref() {
-        Some(own) if own == source => Ok(()),
-        Some(own) => {
-            let why = format!("stream {stream} asks {own}, not {source}");
-            Err(case.refuse(RefusalKind::Invalid, why, format!("Ask {own}, or open a stream for {source}.")))
+fn check_source(context: &Context<'_>, stream: &StreamKey, source: &str) -> Result<(), Refusal> {
+    match context.stream(stream)?.source.as_deref() {
+        Some(configured) if configured == source => Ok(()),
+        Some(configured) => {
+            let why = format!("stream {stream} asks {configured}, not {source}");
+            Err(context.refuse(RefusalKind::Invalid, why, format!("Ask {configured}, or open a stream for {source}.")))
         }
         None => {
             let why = format!("stream {stream} has no source that can be asked");
-            Err(case.refuse(RefusalKind::Invalid, why, "Add a file, a paste or a statement instead, or use the stream of the source."))
+            Err(context.refuse(RefusalKind::Invalid, why, "Add a file, a paste or a statement instead, or use the stream of the source."))
         }
     }
 }
 
-fn check_query(case: &Case<'_>, query: &Query) -> Result<(), Refusal> {
-    case.text("the query", query.ask.text(), QUERY)?;
-    case.window(Some(query.window))?;
+fn check_query(context: &Context<'_>, query: &Query) -> Result<(), Refusal> {
+    context.text("the query", query.ask.text(), MAX_QUERY_CHARS)?;
+    context.check_window(Some(query.window))?;
     match &query.ask {
         Ask::PromqlRange { step_secs: 0, .. } => {
-            Err(case.refuse(RefusalKind::Invalid, "the step is 0 seconds", "Give a step of at least 1 second."))
+            Err(context.refuse(RefusalKind::Invalid, "the step is 0 seconds", "Give a step of at least 1 second."))
         }
         Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } if index.trim().is_empty() => {
-            Err(case.refuse(RefusalKind::Invalid, "no index is named", "Name an index, an alias or a pattern."))
+            Err(context.refuse(RefusalKind::Invalid, "no index is named", "Name an index, an alias or a pattern."))
         }
         Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } | Ask::QueryDsl { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => Ok(()),
     }
 }
 
 /// Checks the required fields of each kind of material.
-fn check_material(case: &Case<'_>, material: &Material, raw: Option<&BodyRef>) -> Result<(), Refusal> {
+fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyRef>) -> Result<(), Refusal> {
     match material {
         Material::File { name } => {
-            case.text("the name of the file", name, SENTENCE)?;
-            check_bytes(case, raw)
+            context.text("the name of the file", name, MAX_SENTENCE_CHARS)?;
+            check_bytes(context, raw)
         }
-        Material::Paste => check_bytes(case, raw),
+        Material::Paste => check_bytes(context, raw),
         Material::Picture { shows } => {
-            case.text("what the picture shows", shows, SENTENCE)?;
-            check_bytes(case, raw)
+            context.text("what the picture shows", shows, MAX_SENTENCE_CHARS)?;
+            check_bytes(context, raw)
         }
         Material::Link { url, why } => {
-            case.optional_text("the reason", why, SENTENCE)?;
-            let url = case.text("the address", url, QUERY)?;
+            context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
+            let url = context.text("the address", url, MAX_SENTENCE_CHARS)?;
             if url.starts_with("http://") || url.starts_with("https://") {
                 return Ok(());
             }
-            Err(case.refuse(RefusalKind::Invalid, "the address is no web address", "Give one that begins with http:// or https://."))
+            Err(context.refuse(RefusalKind::Invalid, "the address is no web address", "Give one that begins with http:// or https://."))
         }
         Material::Code { repository, commit, path, lines } => {
-            case.text("the repository", repository, SENTENCE)?;
-            case.text("the commit", commit, TITLE)?;
-            case.text("the path", path, SENTENCE)?;
+            context.text("the repository", repository, MAX_SENTENCE_CHARS)?;
+            context.text("the commit", commit, MAX_TITLE_CHARS)?;
+            context.text("the path", path, MAX_SENTENCE_CHARS)?;
             match lines {
                 Some((first, last)) if *first == 0 || last < first => {
                     let why = format!("lines {first} to {last} are no lines of a file");
-                    Err(case.refuse(RefusalKind::Invalid, why, "Give the first line, from 1, and then the last."))
+                    Err(context.refuse(RefusalKind::Invalid, why, "Give the first line, from 1, and then the last."))
                 }
                 _ => Ok(()),
             }
         }
         Material::Statement { who, said_at, .. } => {
-            case.text("who said it", who, TITLE)?;
-            if *said_at > case.now {
+            context.text("who said it", who, MAX_TITLE_CHARS)?;
+            if *said_at > context.now {
                 let why = format!("it was said on {} UTC, which is still to come", said_at.day_time());
-                return Err(case.refuse(RefusalKind::Invalid, why, "Give the time in UTC."));
+                return Err(context.refuse(RefusalKind::Invalid, why, "Give the time in UTC."));
             }
             Ok(())
         }
     }
 }
 
-fn check_bytes(case: &Case<'_>, raw: Option<&BodyRef>) -> Result<(), Refusal> {
+fn check_bytes(context: &Context<'_>, raw: Option<&BodyRef>) -> Result<(), Refusal> {
     match raw {
         Some(_) => Ok(()),
-        None => Err(case.refuse(RefusalKind::Invalid, "its bytes are missing", "Send the file, the text or the picture with it.")),
+        None => Err(context.refuse(RefusalKind::Invalid, "its bytes are missing", "Send the file, the text or the picture with it.")),
     }
 }

@@ -55,7 +55,7 @@ pub enum Profile {
 
 /// An event whose body was changed by a redaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rewritten {
+pub struct RewrittenEvent {
     pub seq: u64,
     /// Hex SHA-256 of the redacted body.
     pub digest: String,

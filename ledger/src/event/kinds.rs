@@ -1,9 +1,9 @@
 //! The stable names of the kinds.
 
 use super::Event;
-use crate::record::Kinded;
+use crate::record::LedgerEvent;
 
-impl Kinded for Event {
+impl LedgerEvent for Event {
     /// Every kind is at version 1. Upcasts belong in [`decode`](crate::record::decode).
     const KINDS: &'static [(&'static str, u16)] = &[
         ("incident.opened", 1),

@@ -24,16 +24,16 @@ impl Occurred {
     /// Formats in UTC at the known precision, without a zone suffix: `10 Sep 13:18 to 15:49`,
     /// `about 10 Sep 13:18`.
     pub fn short(self) -> String {
-        self.words(Micros::short, Micros::day_time)
+        self.format_with(Micros::short, Micros::day_time)
     }
 
     /// Like [`Self::short`], with the year: `10 Sep 2026 13:18 to 15:49`.
     pub fn full(self) -> String {
-        self.words(|at| at.day_time().rsplit_once(':').map_or_else(String::new, |(minute, _)| minute.to_owned()), Micros::day_time)
+        self.format_with(|at| at.day_time().rsplit_once(':').map_or_else(String::new, |(minute, _)| minute.to_owned()), Micros::day_time)
     }
 
-    fn words(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
-        let words = |at: Micros| match self.precision {
+    fn format_with(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
+        let format_time = |at: Micros| match self.precision {
             Precision::Second => second(at),
             Precision::Minute | Precision::Between => minute(at),
             Precision::Day => at.day(),
@@ -41,17 +41,17 @@ impl Occurred {
         };
         match self.until {
             Some(until) if self.precision == Precision::Between => {
-                format!("between {}", between(&words(self.at), &words(until)).replacen(" to ", " and ", 1))
+                format!("between {}", format_time_range(&format_time(self.at), &format_time(until)).replacen(" to ", " and ", 1))
             }
-            Some(until) => between(&words(self.at), &words(until)),
-            None if self.open => format!("since {}, not ended", words(self.at)),
-            None => words(self.at),
+            Some(until) => format_time_range(&format_time(self.at), &format_time(until)),
+            None if self.open => format!("since {}, not ended", format_time(self.at)),
+            None => format_time(self.at),
         }
     }
 }
 
 /// Joins two formatted times, omitting a repeated date: `10 Sep 2026 12:48:00 to 12:57:00`.
-pub fn between(from: &str, to: &str) -> String {
+pub fn format_time_range(from: &str, to: &str) -> String {
     match (from.rsplit_once(' '), to.rsplit_once(' ')) {
         _ if from == to => from.to_owned(),
         (Some((day, _)), Some((same, time))) if day == same && time.contains(':') => format!("{from} to {time}"),
@@ -62,7 +62,7 @@ pub fn between(from: &str, to: &str) -> String {
 /// The origin of a timeline entry that was imported from another tool or added on a chart. Unknown
 /// values are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Told {
+pub struct Provenance {
     /// The author's name in the original tool.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub who: String,
@@ -87,7 +87,7 @@ pub struct Told {
     pub whole: bool,
 }
 
-impl Told {
+impl Provenance {
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
@@ -113,7 +113,7 @@ impl MomentKind {
     ];
 
     /// The serialized name.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Moment => "moment",
             Self::Change => "change",
@@ -121,22 +121,22 @@ impl MomentKind {
         }
     }
 
-    pub(crate) fn is_usual(&self) -> bool {
+    pub(crate) fn is_default(&self) -> bool {
         *self == Self::default()
     }
 
     /// Also accepts the boolean `change` field of older records.
-    pub(crate) fn or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+    pub(crate) fn deserialize_kind_or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(untagged)]
-        enum Written {
+        enum Stored {
             Flag(bool),
             Kind(MomentKind),
         }
-        Ok(match Written::deserialize(from)? {
-            Written::Flag(false) => Self::Moment,
-            Written::Flag(true) => Self::Change,
-            Written::Kind(kind) => kind,
+        Ok(match Stored::deserialize(from)? {
+            Stored::Flag(false) => Self::Moment,
+            Stored::Flag(true) => Self::Change,
+            Stored::Kind(kind) => kind,
         })
     }
 }
@@ -160,7 +160,7 @@ impl Milestone {
     pub const ALL: [Self; 5] = [Self::Onset, Self::Detected, Self::Responding, Self::Mitigated, Self::Resolved];
 
     /// The serialized name.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Onset => "onset",
             Self::Detected => "detected",
@@ -189,7 +189,7 @@ impl Precision {
     pub const ALL: [Self; 5] = [Self::Minute, Self::Second, Self::Day, Self::About, Self::Between];
 
     /// The serialized name.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Second => "second",
             Self::Minute => "minute",
@@ -233,7 +233,7 @@ mod tests {
 
     #[test]
     fn times_are_joined_without_saying_a_day_twice() {
-        assert_eq!(between("2 Sep 2026", "10 Sep 2026"), "2 Sep 2026 to 10 Sep 2026");
-        assert_eq!(between("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"), "10 Sep 2026 13:30:00");
+        assert_eq!(format_time_range("2 Sep 2026", "10 Sep 2026"), "2 Sep 2026 to 10 Sep 2026");
+        assert_eq!(format_time_range("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"), "10 Sep 2026 13:30:00");
     }
 }

@@ -125,20 +125,20 @@ pub struct Cite {
     /// The cited line, as in `E-28:4`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line: Option<u32>,
-    pub how: Weight,
+    pub how: CitationKind,
 }
 
 impl Cite {
     /// Whether this cites evidence or a finding as support. A hypothesis is unproven and does not
     /// count.
-    pub fn shows(&self) -> bool {
-        self.how == Weight::RestsOn && matches!(self.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
+    pub fn is_evidential(&self) -> bool {
+        self.how == CitationKind::RestsOn && matches!(self.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Weight {
+pub enum CitationKind {
     /// A dependency: retracting the cited item flags the citing text.
     RestsOn,
     /// A reference without a dependency.
@@ -147,7 +147,7 @@ pub enum Weight {
 
 /// A claim reaffirmed despite retracted dependencies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Affirmed {
+pub struct AffirmedClaim {
     pub claim: AnyId,
     /// The acknowledged retractions.
     pub despite: Vec<RetractionId>,
@@ -185,7 +185,7 @@ pub enum Score {
 
 /// The query whose result a prediction is about.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Concerned {
+pub struct PredictedQuery {
     pub source: String,
     pub query: Query,
 }
@@ -216,7 +216,7 @@ pub enum Direction {
 /// Statistics of a metric over one window, across all series. Numbers are decimal strings because
 /// events are compared byte for byte.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Measured {
+pub struct Measurement {
     pub evidence: EvidenceId,
     /// Number of finite samples.
     pub points: u32,
@@ -233,7 +233,7 @@ pub struct Measured {
     /// Statistics per series, keyed by labels. Empty if both windows have a single series, and in
     /// older records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub series: BTreeMap<String, Measured>,
+    pub series: BTreeMap<String, Measurement>,
 }
 
 /// A relation between two hypotheses.

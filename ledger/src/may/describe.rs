@@ -1,10 +1,10 @@
 //! Describes operations for refusal messages.
 
 use super::Act;
-use crate::command::{ActionCommand, Command, DocumentCommand, FollowUpCommand, MendCommand, MomentCommand, WatchCommand};
+use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, MomentCommand, WatchCommand};
 
 /// Returns a phrase such as "closing the incident".
-pub(crate) fn attempt(act: Act<'_>) -> String {
+pub(crate) fn describe_act(act: Act<'_>) -> String {
     let command = match act {
         Act::ListIncidents => return "listing the incidents".to_owned(),
         Act::ReadIncident => return "reading the incident".to_owned(),
@@ -43,8 +43,8 @@ pub(crate) fn attempt(act: Act<'_>) -> String {
         Command::RecordFinding { stream, .. } => format!("recording a finding of stream {stream}"),
         Command::CompleteFinding { finding, .. } => format!("completing {finding}"),
         Command::AmendFinding { finding, .. } => format!("amending {finding}"),
-        Command::Mend(MendCommand::Mend { finding, .. }) => format!("recording a fix for {finding}"),
-        Command::Mend(MendCommand::Check { finding, .. }) => format!("checking the fix for {finding}"),
+        Command::Mend(FixCommand::Mend { finding, .. }) => format!("recording a fix for {finding}"),
+        Command::Mend(FixCommand::Check { finding, .. }) => format!("checking the fix for {finding}"),
         Command::RetractClaim { claim, .. } => format!("retracting {claim}"),
         Command::AffirmClaims { claims, .. } => {
             let names: Vec<String> = claims.iter().map(ToString::to_string).collect();
@@ -64,11 +64,11 @@ pub(crate) fn attempt(act: Act<'_>) -> String {
         Command::ScorePrediction { prediction, .. } => format!("scoring {prediction}"),
         Command::NoteContradiction { .. } => "noting a contradiction".to_owned(),
         Command::ExplainContradiction { contradiction, .. } => format!("explaining {contradiction}"),
-        Command::Action(command) => attempt_action(command),
+        Command::Action(command) => describe_action(command),
         Command::Watch(WatchCommand::Pin { evidence, .. }) => format!("watching {evidence}"),
         Command::Watch(WatchCommand::End { .. }) => "ending the watch".to_owned(),
-        Command::Document(command) => attempt_document(command),
-        Command::FollowUp(command) => attempt_follow_up(command),
+        Command::Document(command) => describe_document(command),
+        Command::FollowUp(command) => describe_follow_up(command),
         Command::WriteImpact { .. } => "writing the impact".to_owned(),
         Command::WriteStand { .. } => "writing where we stand".to_owned(),
         Command::SetUpdateDue { .. } => "setting when the next update is due".to_owned(),
@@ -76,11 +76,11 @@ pub(crate) fn attempt(act: Act<'_>) -> String {
         Command::ReviseParagraph { paragraph, .. } => format!("saving {paragraph}"),
         Command::AddMoments { .. } => "adding moments".to_owned(),
         Command::Moment(MomentCommand::Correct { moment, .. }) => format!("correcting {moment}"),
-        Command::Moment(MomentCommand::Name { milestone, .. }) => format!("naming the moment of \"{}\"", milestone.word()),
+        Command::Moment(MomentCommand::Name { milestone, .. }) => format!("naming the moment of \"{}\"", milestone.as_str()),
     }
 }
 
-fn attempt_action(command: &ActionCommand) -> String {
+fn describe_action(command: &ActionCommand) -> String {
     match command {
         ActionCommand::Propose { .. } => "proposing an action".to_owned(),
         ActionCommand::Expect { action, .. } => format!("saying what {action} is to change"),
@@ -94,7 +94,7 @@ fn attempt_action(command: &ActionCommand) -> String {
     }
 }
 
-fn attempt_document(command: &DocumentCommand) -> String {
+fn describe_document(command: &DocumentCommand) -> String {
     match command {
         DocumentCommand::Write { .. } => "writing a part of the post-mortem".to_owned(),
         DocumentCommand::Pin { id, pinned: true } => format!("taking {id} into the post-mortem"),
@@ -106,7 +106,7 @@ fn attempt_document(command: &DocumentCommand) -> String {
     }
 }
 
-fn attempt_follow_up(command: &FollowUpCommand) -> String {
+fn describe_follow_up(command: &FollowUpCommand) -> String {
     match command {
         FollowUpCommand::Record { .. } => "recording a follow-up".to_owned(),
         FollowUpCommand::Assign { follow_up, .. } => format!("assigning {follow_up}"),

@@ -1,7 +1,7 @@
 //! Hash chain verification.
 
 use super::{GENESIS, Record, body_sha256, digest_of, hash_of};
-use crate::event::Rewritten;
+use crate::event::RewrittenEvent;
 use crate::id::LedgerId;
 use evidence::time::Micros;
 use serde::Deserialize;
@@ -22,7 +22,7 @@ pub struct Head {
 /// The first verification failure in a chain.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the chain breaks at event {seq}: {what}")]
-pub struct Broken {
+pub struct ChainError {
     pub seq: u64,
     pub what: String,
 }
@@ -34,46 +34,46 @@ pub struct Chain {
     /// Actual digests of modified bodies, by sequence number.
     rewritten: BTreeMap<u64, String>,
     /// Digests declared by redaction events. The latest declaration wins.
-    announced: BTreeMap<u64, String>,
+    declared: BTreeMap<u64, String>,
 }
 
 /// The part of a `text.redacted` body needed for verification.
 #[derive(Deserialize)]
-struct Announcement {
-    rewritten: Vec<Rewritten>,
+struct RedactionBody {
+    rewritten: Vec<RewrittenEvent>,
 }
 
 impl Default for Chain {
     fn default() -> Self {
         let head = Head { ledger: None, seq: 0, at: Micros(i64::MIN), hash: GENESIS };
-        Self { head, rewritten: BTreeMap::new(), announced: BTreeMap::new() }
+        Self { head, rewritten: BTreeMap::new(), declared: BTreeMap::new() }
     }
 }
 
 impl Chain {
     /// Verifies the next record and advances the head.
-    pub fn follow(&mut self, record: &Record) -> Result<(), Broken> {
-        if let Some(what) = self.misfit(record) {
-            return Err(Broken { seq: record.seq, what });
+    pub fn follow(&mut self, record: &Record) -> Result<(), ChainError> {
+        if let Some(what) = self.find_mismatch(record) {
+            return Err(ChainError { seq: record.seq, what });
         }
         if record.nonce.is_none() && !is_withheld_rating(record) {
             self.rewritten.insert(record.seq, body_sha256(record));
         }
         if record.kind == "text.redacted"
-            && let Some(announcement) = record.body.as_ref().and_then(|body| serde_json::from_slice::<Announcement>(body).ok())
+            && let Some(redaction) = record.body.as_ref().and_then(|body| serde_json::from_slice::<RedactionBody>(body).ok())
         {
-            let earlier = announcement.rewritten.into_iter().filter(|one| one.seq < record.seq);
-            self.announced.extend(earlier.map(|one| (one.seq, one.digest)));
+            let earlier = redaction.rewritten.into_iter().filter(|event| event.seq < record.seq);
+            self.declared.extend(earlier.map(|event| (event.seq, event.digest)));
         }
         self.head = Head { ledger: Some(record.ledger.clone()), seq: record.seq, at: record.at, hash: record.hash };
         Ok(())
     }
 
     /// Checks that a redaction accounts for every modified body. Call this after the last record.
-    pub fn finish(&self) -> Result<(), Broken> {
-        let unannounced = self.rewritten.iter().find(|(seq, digest)| self.announced.get(seq) != Some(digest));
+    pub fn finish(&self) -> Result<(), ChainError> {
+        let undeclared = self.rewritten.iter().find(|(seq, digest)| self.declared.get(seq) != Some(digest));
         let what = "its content was changed or erased, and no recorded redaction accounts for that";
-        unannounced.map_or(Ok(()), |(seq, _)| Err(Broken { seq: *seq, what: what.to_owned() }))
+        undeclared.map_or(Ok(()), |(seq, _)| Err(ChainError { seq: *seq, what: what.to_owned() }))
     }
 
     /// The number of records with a modified body.
@@ -81,7 +81,7 @@ impl Chain {
         self.rewritten.len()
     }
 
-    fn misfit(&self, record: &Record) -> Option<String> {
+    fn find_mismatch(&self, record: &Record) -> Option<String> {
         if record.seq != self.head.seq.saturating_add(1) {
             return Some(format!("it follows event {}, so records are missing, doubled or out of order", self.head.seq));
         }
@@ -114,7 +114,7 @@ fn is_withheld_rating(record: &Record) -> bool {
 }
 
 /// Verifies a complete ledger.
-pub fn verify(records: impl IntoIterator<Item = impl Borrow<Record>>) -> Result<Head, Broken> {
+pub fn verify(records: impl IntoIterator<Item = impl Borrow<Record>>) -> Result<Head, ChainError> {
     let mut chain = Chain::default();
     for record in records {
         chain.follow(record.borrow())?;

@@ -15,21 +15,21 @@ pub const REDACTED: &str = "[redacted]";
 /// The text is part of a structural value, such as an ID or enum tag, and cannot be redacted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("event {seq} can't be read any more without it")]
-pub struct Unfit {
+pub struct RedactionError {
     pub seq: u64,
 }
 
 /// Replaces every occurrence of `text`. Returns `None` if the record does not contain it.
-pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, Unfit> {
+pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, RedactionError> {
     let Some(body) = &record.body else { return Ok(None) };
     let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
-    if text.is_empty() || !take_out(&mut value, text) {
+    if text.is_empty() || !redact_value(&mut value, text) {
         return Ok(None);
     }
     let rewritten = Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
     match decode::<Event>(&rewritten).event {
         Content::Event(_) => Ok(Some(rewritten)),
-        Content::Redacted | Content::Unreadable { .. } => Err(Unfit { seq: record.seq }),
+        Content::Redacted | Content::Unreadable { .. } => Err(RedactionError { seq: record.seq }),
     }
 }
 
@@ -40,16 +40,16 @@ pub fn body_sha256(record: &Record) -> String {
 }
 
 /// Returns whether anything was replaced.
-fn take_out(value: &mut Value, text: &str) -> bool {
+fn redact_value(value: &mut Value, text: &str) -> bool {
     match value {
-        Value::String(held) if held.contains(text) => {
-            *held = held.replace(text, REDACTED);
+        Value::String(string) if string.contains(text) => {
+            *string = string.replace(text, REDACTED);
             true
         }
         Value::Array(items) => {
             let mut found = false;
             for item in items {
-                found |= take_out(item, text);
+                found |= redact_value(item, text);
             }
             found
         }
@@ -59,7 +59,7 @@ fn take_out(value: &mut Value, text: &str) -> bool {
                 *fields = std::mem::take(fields).into_iter().map(|(name, item)| (name.replace(text, REDACTED), item)).collect();
             }
             for item in fields.values_mut() {
-                found |= take_out(item, text);
+                found |= redact_value(item, text);
             }
             found
         }

@@ -1,9 +1,9 @@
 //! Decides whether a zero or no-data result can be trusted. The same query must first find a known
 //! event.
 
-use crate::event::Weight;
+use crate::event::CitationKind;
 use crate::id::{AnyId, EvidenceId};
-use crate::state::{Answered, Finding, Progress, Run, State, What};
+use crate::state::{Answered, EvidenceKind, Finding, Progress, Run, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 
@@ -63,8 +63,8 @@ pub fn absence_of(state: &State, id: EvidenceId) -> Option<Absence> {
 
 /// The worst [`Absence`] among a finding's supporting evidence, if any.
 pub fn absence_of_finding(state: &State, finding: &Finding) -> Option<Absence> {
-    let rests = finding.cites.iter().filter(|cite| cite.how == Weight::RestsOn);
-    let evidence = rests.filter_map(|cite| match cite.id {
+    let supporting = finding.cites.iter().filter(|cite| cite.how == CitationKind::RestsOn);
+    let evidence = supporting.filter_map(|cite| match cite.id {
         AnyId::EvidenceId(id) => absence_of(state, id),
         _ => None,
     });
@@ -77,16 +77,16 @@ fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceI
     let controls = peers.iter().filter(|peer| **peer != id).filter_map(|peer| {
         let (other, answered) = answered(&state.evidence.get(peer)?.what)?;
         let found = answered.summary.outcome == Outcome::Value;
-        let could_tell = answered.summary.outcome != Outcome::CouldNotAsk;
-        let stands = !state.fallen.contains_key(&AnyId::from(*peer));
-        let is_control = found || other.control_of.is_some() && could_tell;
-        (is_control && stands && other.query.window != run.query.window).then_some((answered.executed_at, *peer, found))
+        let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
+        let is_active = !state.fallen.contains_key(&AnyId::from(*peer));
+        let is_control = found || other.control_of.is_some() && succeeded;
+        (is_control && is_active && other.query.window != run.query.window).then_some((answered.executed_at, *peer, found))
     });
     controls.max().map(|(_, peer, found)| (peer, found))
 }
 
-fn answered(what: &What) -> Option<(&Run, &Answered)> {
-    let What::Run(run) = what else { return None };
+fn answered(what: &EvidenceKind) -> Option<(&Run, &Answered)> {
+    let EvidenceKind::Run(run) = what else { return None };
     match &run.progress {
         Progress::Answered(answered) => Some((run, answered)),
         Progress::Pending | Progress::Ended { .. } => None,

@@ -1,9 +1,9 @@
 //! Counts the independent sources for and against a claim.
 
-use crate::event::Weight;
+use crate::event::CitationKind;
 use crate::id::{AnyId, EvidenceId, StreamKey};
-use crate::rules::{Look, look_of};
-use crate::state::{State, What};
+use crate::rules::{TestOutcome, evaluate_test};
+use crate::state::{EvidenceKind, State};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,29 +23,29 @@ pub struct Corroboration {
 /// A hypothesis is supported by the tests it survived. Its citations only motivated it and do not
 /// count.
 pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
-    let mut carrying = BTreeSet::new();
+    let mut supporting = BTreeSet::new();
     let mut against = BTreeSet::new();
     match claim {
         AnyId::HypothesisId(id) => {
-            let looks =
+            let tests =
                 state.hypotheses.get(&id).into_iter().flat_map(|hypothesis| &hypothesis.refuters).flat_map(|refuter| &refuter.looks);
-            for look in looks {
-                match look_of(state, look) {
-                    Look::NotSeen => carrying.extend(look.evidence.iter().copied()),
-                    Look::Seen => against.extend(look.evidence.iter().copied()),
-                    Look::Unproven | Look::Undecided | Look::Fallen => {}
+            for test in tests {
+                match evaluate_test(state, test) {
+                    TestOutcome::NotSeen => supporting.extend(test.evidence.iter().copied()),
+                    TestOutcome::Seen => against.extend(test.evidence.iter().copied()),
+                    TestOutcome::Unproven | TestOutcome::Undecided | TestOutcome::Fallen => {}
                 }
             }
         }
-        _ => below(state, claim, &mut carrying),
+        _ => collect_support(state, claim, &mut BTreeSet::new(), &mut supporting),
     }
     let open = state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
     for contradiction in open.filter(|contradiction| contradiction.sides.contains(&claim)) {
         for side in contradiction.sides.iter().filter(|side| **side != claim) {
-            below(state, *side, &mut against);
+            collect_support(state, *side, &mut BTreeSet::new(), &mut against);
         }
     }
-    let streams = streams_of(state, &carrying);
+    let streams = streams_of(state, &supporting);
     let sources: BTreeSet<String> = streams.values().cloned().collect();
     Corroboration {
         sources: u32::try_from(sources.len()).unwrap_or(u32::MAX),
@@ -55,7 +55,7 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
 }
 
 /// Collects the evidence that supports a claim, directly or transitively.
-fn below(state: &State, claim: AnyId, met: &mut BTreeSet<AnyId>, found: &mut BTreeSet<EvidenceId>) {
+fn collect_support(state: &State, claim: AnyId, met: &mut BTreeSet<AnyId>, found: &mut BTreeSet<EvidenceId>) {
     if state.fallen.contains_key(&claim) || !met.insert(claim) {
         return;
     }
@@ -63,9 +63,9 @@ fn below(state: &State, claim: AnyId, met: &mut BTreeSet<AnyId>, found: &mut BTr
         found.insert(id);
         return;
     }
-    let cites = crate::falls::cites(state, claim);
-    for cite in cites.iter().filter(|cite| cite.how == Weight::RestsOn) {
-        below(state, cite.id, met, found);
+    let cites = crate::retraction_impact::cites(state, claim);
+    for cite in cites.iter().filter(|cite| cite.how == CitationKind::RestsOn) {
+        collect_support(state, cite.id, met, found);
     }
 }
 
@@ -74,8 +74,8 @@ fn streams_of(state: &State, evidence: &BTreeSet<EvidenceId>) -> BTreeMap<Stream
     let found = evidence.iter().filter_map(|id| state.evidence.get(id));
     let read_from = found.map(|found| {
         let source = match &found.what {
-            What::Run(run) => format!("source {}", run.source),
-            What::Material { .. } => format!("stream {}", found.stream),
+            EvidenceKind::Run(run) => format!("source {}", run.source),
+            EvidenceKind::Material { .. } => format!("stream {}", found.stream),
         };
         (found.stream.clone(), source)
     });

@@ -1,6 +1,6 @@
 //! Evaluates the effect of an action.
 
-use crate::event::{Direction, Measured};
+use crate::event::{Direction, Measurement};
 use crate::state::Action;
 use evidence::reduce::LEAST_POINTS;
 use evidence::time::Micros;
@@ -38,7 +38,7 @@ pub enum Unmeasured {
 }
 
 impl Verdict {
-    pub fn words(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Improved => "improved",
             Self::None => "no effect",
@@ -56,17 +56,17 @@ impl Verdict {
 
 /// Returns the verdict's label. With too few points for a verdict, reports the values instead so
 /// that an obvious jump is still visible.
-pub fn effect_words(action: &Action) -> String {
+pub fn describe_effect(action: &Action) -> String {
     match (verdict_of(action), &action.measured) {
-        (Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)), Some((_, before, after))) => moved(before, after),
-        (verdict, _) => verdict.map_or("not done", Verdict::words).to_owned(),
+        (Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)), Some((_, before, after))) => describe_change(before, after),
+        (verdict, _) => verdict.map_or("not done", Verdict::label).to_owned(),
     }
 }
 
 /// Formats a one-line title as `action: effect`.
-pub fn effect_title(text: &str, did: &str) -> String {
+pub fn effect_title(text: &str, effect: &str) -> String {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    format!("{}: {did}", text.trim_end_matches('.'))
+    format!("{}: {effect}", text.trim_end_matches('.'))
 }
 
 /// Evaluates an action, or returns `None` if it is not done. The first matching row applies.
@@ -87,17 +87,18 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
     action.done.as_ref()?;
     let Some((_, effect)) = &action.expects else { return Some(Verdict::Unmeasured(Unmeasured::NoExpectation)) };
     let Some((_, before, after)) = &action.measured else { return Some(Verdict::Unmeasured(Unmeasured::NotCompared)) };
-    let moves = moves(before, after);
-    let as_expected = moves.iter().any(|one| one.beyond == Some(effect.direction));
-    let otherwise = moves.iter().any(|one| one.beyond.is_some_and(|direction| direction != effect.direction));
-    let is_whole = moves.iter().all(Move::can_tell) && only_in(before, after).is_empty() && only_in(after, before).is_empty();
-    Some(match (as_expected, otherwise) {
-        _ if moves.is_empty() => Verdict::Unmeasured(Unmeasured::NoNumbers),
-        _ if !moves.iter().any(Move::can_tell) => Verdict::Unmeasured(Unmeasured::TooFewPoints),
+    let changes = compare_series(before, after);
+    let as_expected = changes.iter().any(|item| item.beyond == Some(effect.direction));
+    let opposite = changes.iter().any(|item| item.beyond.is_some_and(|direction| direction != effect.direction));
+    let is_complete =
+        changes.iter().all(SeriesChange::has_enough_points) && only_in(before, after).is_empty() && only_in(after, before).is_empty();
+    Some(match (as_expected, opposite) {
+        _ if changes.is_empty() => Verdict::Unmeasured(Unmeasured::NoNumbers),
+        _ if !changes.iter().any(SeriesChange::has_enough_points) => Verdict::Unmeasured(Unmeasured::TooFewPoints),
         _ if stated_afterwards(action) => Verdict::StatedAfterwards,
         (true, true) => Verdict::Mixed,
         (false, true) => Verdict::Worse,
-        _ if !is_whole => Verdict::Incomplete,
+        _ if !is_complete => Verdict::Incomplete,
         (true, false) => Verdict::Improved,
         (false, false) => Verdict::None,
     })
@@ -106,80 +107,83 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
 /// Whether the expected effect was recorded after the action, when it could have been
 /// cherry-picked.
 pub(crate) fn stated_afterwards(action: &Action) -> bool {
-    action.done.as_ref().zip(action.expects.as_ref()).is_some_and(|(done, (stated, _))| stated.at > latest(done.at))
+    action.done.as_ref().zip(action.expects.as_ref()).is_some_and(|(done, (stated, _))| stated.at > latest_possible_time(done.at))
 }
 
 /// A time with zero seconds is assumed to have minute precision, so this returns the end of that
 /// minute.
-pub(crate) fn latest(done: Micros) -> Micros {
+pub(crate) fn latest_possible_time(done: Micros) -> Micros {
     if done.0 % 60_000_000 == 0 { done.plus_secs(60) } else { done }
 }
 
 /// One series before and after an action.
 #[derive(Clone, Copy, Debug)]
-pub struct Move<'a> {
+pub struct SeriesChange<'a> {
     /// The series labels. Empty if the metric has a single series.
     pub name: &'a str,
-    pub before: &'a Measured,
-    pub after: &'a Measured,
+    pub before: &'a Measurement,
+    pub after: &'a Measurement,
     /// The direction in which the median left the range of the "before" window. `None` if it did
     /// not, or if there are too few points.
     pub beyond: Option<Direction>,
 }
 
-impl Move<'_> {
-    fn can_tell(&self) -> bool {
-        [self.before, self.after].iter().all(|one| usize::try_from(one.points).is_ok_and(|points| points >= LEAST_POINTS))
+impl SeriesChange<'_> {
+    fn has_enough_points(&self) -> bool {
+        [self.before, self.after].iter().all(|item| usize::try_from(item.points).is_ok_and(|points| points >= LEAST_POINTS))
     }
 
     /// Formats the difference of the medians with its 95% interval. Adds the ratio unless the
     /// change is within the noise, and a caveat if there are too few points.
     pub fn difference(&self) -> String {
-        let (Some(first), Some(second)) = (number(&self.before.median), number(&self.after.median)) else { return String::new() };
-        let range = |measured: &Measured| measured.median_range.as_ref().and_then(|[low, high]| Some((number(low)?, number(high)?)));
+        let (Some(first), Some(second)) = (parse_finite(&self.before.median), parse_finite(&self.after.median)) else {
+            return String::new();
+        };
+        let range =
+            |measured: &Measurement| measured.median_range.as_ref().and_then(|[low, high]| Some((parse_finite(low)?, parse_finite(high)?)));
         let within = match (range(self.before), range(self.after)) {
             (Some((low, high)), Some((after_low, after_high))) => {
-                format!(" (95 %: {} to {})", signed(after_low - high), signed(after_high - low))
+                format!(" (95 %: {} to {})", format_signed(after_low - high), format_signed(after_high - low))
             }
             _ => String::new(),
         };
-        let has_ratio = (self.beyond.is_some() || !self.can_tell()) && first > 0.0 && second > 0.0;
-        let times = if has_ratio { ratio_text(second / first) } else { String::new() };
-        format!("{}{within}{times}{}", signed(second - first), self.few())
+        let has_ratio = (self.beyond.is_some() || !self.has_enough_points()) && first > 0.0 && second > 0.0;
+        let times = if has_ratio { format_ratio(second / first) } else { String::new() };
+        format!("{}{within}{times}{}", format_signed(second - first), self.sample_size_caveat())
     }
 
-    fn few(&self) -> String {
-        if self.can_tell() {
+    fn sample_size_caveat(&self) -> String {
+        if self.has_enough_points() {
             return String::new();
         }
         format!(" (too few points to tell it from noise: {} before, {} after)", self.before.points, self.after.points)
     }
 
     /// For example, `rose from 11870 to 33100, +21200, 2.79 times`.
-    fn words(&self) -> String {
-        if self.before.median == self.after.median && !self.can_tell() {
-            return format!("stayed at {}{}", self.after.median, self.few());
+    fn describe(&self) -> String {
+        if self.before.median == self.after.median && !self.has_enough_points() {
+            return format!("stayed at {}{}", self.after.median, self.sample_size_caveat());
         }
-        let went = match self.beyond {
+        let verb = match self.beyond {
             Some(Direction::Up) => "rose",
             Some(Direction::Down) => "fell",
-            None if self.can_tell() => "stayed within its noise,",
+            None if self.has_enough_points() => "stayed within its noise,",
             None => "went",
         };
-        format!("{went} from {} to {}, {}", self.before.median, self.after.median, self.difference())
+        format!("{verb} from {} to {}, {}", self.before.median, self.after.median, self.difference())
     }
 }
 
 /// Compares each series separately, because one broker's recovery can hide within the spread of its
 /// peers. Changed series come first. Series without values in both windows are omitted.
-pub fn moves<'a>(before: &'a Measured, after: &'a Measured) -> Vec<Move<'a>> {
-    let pairs: Vec<(&str, &Measured, &Measured)> = if before.series.is_empty() && after.series.is_empty() {
+pub fn compare_series<'a>(before: &'a Measurement, after: &'a Measurement) -> Vec<SeriesChange<'a>> {
+    let pairs: Vec<(&str, &Measurement, &Measurement)> = if before.series.is_empty() && after.series.is_empty() {
         vec![("", before, after)]
     } else {
         before.series.iter().filter_map(|(name, before)| Some((name.as_str(), before, after.series.get(name)?))).collect()
     };
     let compared = pairs.into_iter().filter_map(|(name, before, after)| {
-        let ((low, high), median) = (noise_of(before)?, number(&after.median)?);
+        let ((low, high), median) = (value_range(before)?, parse_finite(&after.median)?);
         let beyond = if median > high {
             Some(Direction::Up)
         } else if median < low {
@@ -187,85 +191,91 @@ pub fn moves<'a>(before: &'a Measured, after: &'a Measured) -> Vec<Move<'a>> {
         } else {
             None
         };
-        let one = Move { name, before, after, beyond };
-        Some(Move { beyond: beyond.filter(|_| one.can_tell()), ..one })
+        let item = SeriesChange { name, before, after, beyond };
+        Some(SeriesChange { beyond: beyond.filter(|_| item.has_enough_points()), ..item })
     });
-    let mut moves: Vec<Move<'_>> = compared.collect();
-    moves.sort_by_key(|one| one.beyond.is_none());
-    moves
+    let mut changes: Vec<SeriesChange<'_>> = compared.collect();
+    changes.sort_by_key(|item| item.beyond.is_none());
+    changes
 }
 
-/// Lists the series that have values in `one` but not in `other`.
-fn only_in<'a>(one: &'a Measured, other: &Measured) -> Vec<&'a str> {
-    let has_number = |measured: &Measured| number(&measured.median).is_some();
-    let is_alone = |name: &str, measured: &Measured| has_number(measured) && !other.series.get(name).is_some_and(has_number);
-    one.series.iter().filter(|(name, measured)| is_alone(name, measured)).map(|(name, _)| name.as_str()).collect()
+/// Lists the series that have values in `item` but not in `other`.
+fn only_in<'a>(item: &'a Measurement, other: &Measurement) -> Vec<&'a str> {
+    let has_number = |measured: &Measurement| parse_finite(&measured.median).is_some();
+    let is_alone = |name: &str, measured: &Measurement| has_number(measured) && !other.series.get(name).is_some_and(has_number);
+    item.series.iter().filter(|(name, measured)| is_alone(name, measured)).map(|(name, _)| name.as_str()).collect()
 }
 
-const NAMED: usize = 5;
+const MAX_LISTED_SERIES: usize = 5;
 
 /// Describes the change in note markup, such as
 /// `the median rose from 11870 to 33100, +21200, 2.79 times`. Also lists series that could not be
 /// compared.
-pub fn moved(before: &Measured, after: &Measured) -> String {
-    let moves = moves(before, after);
-    if let [one] = moves.as_slice()
-        && one.name.is_empty()
+pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
+    let changes = compare_series(before, after);
+    if let [item] = changes.as_slice()
+        && item.name.is_empty()
     {
-        return format!("the median {}", one.words());
+        return format!("the median {}", item.describe());
     }
-    let (told, few): (Vec<&Move<'_>>, Vec<&Move<'_>>) = moves.iter().partition(|one| one.can_tell());
-    let beyond = told.iter().filter(|one| one.beyond.is_some()).count();
-    let went = |some: &[&Move<'_>]| listed(some.iter().map(|one| format!("{} {}", quoted(one.name), one.words())));
-    let mut parts = match (told.len(), beyond) {
-        (0, _) if few.is_empty() => match (number(&before.median), number(&after.median)) {
+    let (comparable, sparse): (Vec<&SeriesChange<'_>>, Vec<&SeriesChange<'_>>) = changes.iter().partition(|item| item.has_enough_points());
+    let beyond = comparable.iter().filter(|item| item.beyond.is_some()).count();
+    let describe_all =
+        |group: &[&SeriesChange<'_>]| join_truncated(group.iter().map(|item| format!("{} {}", quote_name(item.name), item.describe())));
+    let mut parts = match (comparable.len(), beyond) {
+        (0, _) if sparse.is_empty() => match (parse_finite(&before.median), parse_finite(&after.median)) {
             (Some(_), None) => vec!["there are numbers before and none after".to_owned()],
             (None, Some(_)) => vec!["there are numbers after and none before".to_owned()],
             _ => vec!["no series has a number in both windows".to_owned()],
         },
         (0, _) => Vec::new(),
-        (all, 0) => vec![format!("none of {all} series moved beyond its noise: {}", went(&told))],
-        (all, moved) => vec![format!("{moved} of {all} series moved beyond their noise: {}", went(told.get(..moved).unwrap_or(&told)))],
+        (all, 0) => vec![format!("none of {all} series moved beyond its noise: {}", describe_all(&comparable))],
+        (all, changed) => vec![format!(
+            "{changed} of {all} series moved beyond their noise: {}",
+            describe_all(comparable.get(..changed).unwrap_or(&comparable))
+        )],
     };
-    parts.extend((!few.is_empty()).then(|| went(&few)));
-    let named = |words: &str, names: Vec<&str>| (!names.is_empty()).then(|| format!("{words}: {}", listed(names.into_iter().map(quoted))));
+    parts.extend((!sparse.is_empty()).then(|| describe_all(&sparse)));
+    let named = |text: &str, names: Vec<&str>| {
+        (!names.is_empty()).then(|| format!("{text}: {}", join_truncated(names.into_iter().map(quote_name))))
+    };
     parts.extend(named("no number after", only_in(before, after)));
     parts.extend(named("no number before", only_in(after, before)));
     parts.join("; ")
 }
 
 /// Wraps a name in backticks so that labels are not parsed as citations.
-fn quoted(name: &str) -> String {
+fn quote_name(name: &str) -> String {
     format!("`{}`", name.replace('`', "'"))
 }
 
-fn listed(all: impl ExactSizeIterator<Item = String>) -> String {
-    let more = all.len().saturating_sub(NAMED);
+fn join_truncated(all: impl ExactSizeIterator<Item = String>) -> String {
+    let more = all.len().saturating_sub(MAX_LISTED_SERIES);
     let more = (more > 0).then(|| format!("and {more} more"));
-    all.take(NAMED).chain(more).collect::<Vec<_>>().join("; ")
+    all.take(MAX_LISTED_SERIES).chain(more).collect::<Vec<_>>().join("; ")
 }
 
 /// The minimum and maximum of a window.
-fn noise_of(measured: &Measured) -> Option<(f64, f64)> {
-    number(&measured.low).zip(number(&measured.high)).filter(|_| measured.points > 0)
+fn value_range(measured: &Measurement) -> Option<(f64, f64)> {
+    parse_finite(&measured.low).zip(parse_finite(&measured.high)).filter(|_| measured.points > 0)
 }
 
-fn number(text: &str) -> Option<f64> {
+fn parse_finite(text: &str) -> Option<f64> {
     text.parse().ok().filter(|value: &f64| value.is_finite())
 }
 
 /// Formats as `, 2.93 times`, or below a factor of two as a percentage: `, -81.8 %`.
-fn ratio_text(ratio: f64) -> String {
-    if ratio >= 2.0 { format!(", {} times", figures(ratio)) } else { format!(", {} %", signed(100.0 * (ratio - 1.0))) }
+fn format_ratio(ratio: f64) -> String {
+    if ratio >= 2.0 { format!(", {} times", format_significant(ratio)) } else { format!(", {} %", format_signed(100.0 * (ratio - 1.0))) }
 }
 
-fn signed(value: f64) -> String {
+fn format_signed(value: f64) -> String {
     let sign = if value > 0.0 { "+" } else { "" };
-    format!("{sign}{}", figures(value))
+    format!("{sign}{}", format_significant(value))
 }
 
 /// Rounds to three significant digits; metric medians are no more precise than that.
-fn figures(value: f64) -> String {
+fn format_significant(value: f64) -> String {
     if value == 0.0 || !value.is_finite() {
         return "0".to_owned();
     }
@@ -287,16 +297,16 @@ mod tests {
     use crate::id::EvidenceId;
     use std::collections::BTreeMap;
 
-    fn measured([low, median, high]: [&str; 3], range: Option<[&str; 2]>) -> Measured {
+    fn measured([low, median, high]: [&str; 3], range: Option<[&str; 2]>) -> Measurement {
         let median_range = range.map(|range| range.map(str::to_owned));
         let (low, median, high) = (low.into(), median.into(), high.into());
-        Measured { evidence: EvidenceId(1), points: 20, low, median, high, median_range, series: BTreeMap::new() }
+        Measurement { evidence: EvidenceId(1), points: 20, low, median, high, median_range, series: BTreeMap::new() }
     }
 
     /// Builds one series per broker from its minimum, median and maximum.
-    fn brokers<const COUNT: usize>(all: [(&str, [&str; 3]); COUNT]) -> Measured {
+    fn brokers<const COUNT: usize>(all: [(&str, [&str; 3]); COUNT]) -> Measurement {
         let series = all.map(|(name, values)| (name.to_owned(), measured(values, None)));
-        Measured { series: series.into(), ..measured(["1", "16", "47"], None) }
+        Measurement { series: series.into(), ..measured(["1", "16", "47"], None) }
     }
 
     #[test]
@@ -304,14 +314,14 @@ mod tests {
         // The experiment of 10 September: 11,870 requests a second before, 33,100 after.
         let before = measured(["11400", "11870", "12160"], Some(["11400", "12160"]));
         let after = measured(["32600", "33100", "36300"], Some(["32600", "36300"]));
-        assert_eq!(moved(&before, &after), "the median rose from 11870 to 33100, +21200 (95 %: +20400 to +24900), 2.79 times");
+        assert_eq!(describe_change(&before, &after), "the median rose from 11870 to 33100, +21200 (95 %: +20400 to +24900), 2.79 times");
     }
 
     #[test]
     fn without_ranges_or_numbers_nothing_is_made_up() {
-        assert_eq!(moved(&measured(["0"; 3], None), &measured(["-2.5"; 3], None)), "the median fell from 0 to -2.5, -2.5");
-        assert_eq!(moved(&measured([""; 3], None), &measured([""; 3], None)), "no series has a number in both windows");
-        assert_eq!(moved(&measured(["3"; 3], None), &measured([""; 3], None)), "there are numbers before and none after");
+        assert_eq!(describe_change(&measured(["0"; 3], None), &measured(["-2.5"; 3], None)), "the median fell from 0 to -2.5, -2.5");
+        assert_eq!(describe_change(&measured([""; 3], None), &measured([""; 3], None)), "no series has a number in both windows");
+        assert_eq!(describe_change(&measured(["3"; 3], None), &measured([""; 3], None)), "there are numbers before and none after");
     }
 
     #[test]
@@ -325,24 +335,24 @@ mod tests {
     fn no_effect_has_its_range_too() {
         let before = measured(["11491", "11700", "11907"], Some(["11600", "11800"]));
         let after = measured(["11565", "11750", "11920"], Some(["11650", "11850"]));
-        assert_eq!(moved(&before, &after), "the median stayed within its noise, from 11700 to 11750, +50 (95 %: -150 to +250)");
+        assert_eq!(describe_change(&before, &after), "the median stayed within its noise, from 11700 to 11750, +50 (95 %: -150 to +250)");
     }
 
     #[test]
     fn a_few_points_that_did_not_change_stayed() {
-        let before = Measured { points: 2, ..measured(["0"; 3], None) };
+        let before = Measurement { points: 2, ..measured(["0"; 3], None) };
         let expected = "the median stayed at 0 (too few points to tell it from noise: 2 before, 20 after)";
-        assert_eq!(moved(&before, &measured(["0"; 3], None)), expected);
+        assert_eq!(describe_change(&before, &measured(["0"; 3], None)), expected);
     }
 
     #[test]
     fn seven_points_are_too_few_to_tell_a_move() {
-        let before = Measured { points: 7, ..measured(["100"; 3], None) };
+        let before = Measurement { points: 7, ..measured(["100"; 3], None) };
         let after = measured(["101"; 3], None);
-        assert_eq!(moves(&before, &after).iter().map(|one| one.beyond).collect::<Vec<_>>(), [None]);
-        let words = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 7 before, 20 after)";
-        assert_eq!(moved(&before, &after), words);
-        assert_eq!(moves(&Measured { points: 8, ..before }, &after).first().and_then(|one| one.beyond), Some(Direction::Up));
+        assert_eq!(compare_series(&before, &after).iter().map(|item| item.beyond).collect::<Vec<_>>(), [None]);
+        let text = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 7 before, 20 after)";
+        assert_eq!(describe_change(&before, &after), text);
+        assert_eq!(compare_series(&Measurement { points: 8, ..before }, &after).first().and_then(|item| item.beyond), Some(Direction::Up));
     }
 
     /// FetchFollower local time, p75 in ms: D drops from 12-15 to 1, while E stays at 17-47.
@@ -350,15 +360,15 @@ mod tests {
     fn a_broker_that_recovers_is_found_among_peers_that_do_not() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);
         let after = brokers([("D", ["1", "1", "1"]), ("E", ["17", "31", "47"])]);
-        assert_eq!(moved(&before, &after), "1 of 2 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %");
+        assert_eq!(describe_change(&before, &after), "1 of 2 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %");
     }
 
     #[test]
     fn a_broker_with_too_few_points_shows_from_what_to_what_it_went() {
         let (mut before, after) = (brokers([("D", ["12", "13", "15"])]), brokers([("D", ["1", "1", "1"])]));
-        before.series.values_mut().for_each(|one| one.points = 3);
-        let words = "`D` went from 13 to 1, -12, -92.3 % (too few points to tell it from noise: 3 before, 20 after)";
-        assert_eq!(moved(&before, &after), words);
+        before.series.values_mut().for_each(|item| item.points = 3);
+        let text = "`D` went from 13 to 1, -12, -92.3 % (too few points to tell it from noise: 3 before, 20 after)";
+        assert_eq!(describe_change(&before, &after), text);
     }
 
     #[test]
@@ -367,6 +377,6 @@ mod tests {
         let after = brokers([("D", ["1", "1", "1"]), ("F", ["2", "2", "2"])]);
         let expected =
             "1 of 1 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %; no number after: `E`; no number before: `F`";
-        assert_eq!(moved(&before, &after), expected);
+        assert_eq!(describe_change(&before, &after), expected);
     }
 }

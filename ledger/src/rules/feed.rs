@@ -2,7 +2,7 @@
 
 use crate::event::{Cite, MomentKind, Occurred};
 use crate::id::{AnyId, EvidenceId, StreamKey};
-use crate::state::{Answered, Moment, Progress, Run, State, What};
+use crate::state::{Answered, EvidenceKind, Moment, Progress, Run, State};
 use evidence::query::Ask;
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
@@ -30,38 +30,38 @@ pub struct Feed {
 }
 
 /// Overlap between consecutive windows, to catch samples that reach the source late.
-const LATE_SECS: i64 = 300;
+const OVERLAP_SECS: i64 = 300;
 
 /// A timeline entry imported from a query result.
-struct Line<'a> {
+struct ImportedEntry<'a> {
     moment: &'a Moment,
     evidence: EvidenceId,
     run: &'a Run,
 }
 
-impl<'a> Line<'a> {
+impl<'a> ImportedEntry<'a> {
     fn of(state: &'a State, moment: &'a Moment) -> Option<Self> {
         let (evidence, run) = moment.cites.iter().find_map(|cite| run_of(state, cite))?;
         Some(Self { moment, evidence, run })
     }
 
     /// The time reported by the source, before any corrections.
-    fn said(&self) -> Occurred {
-        self.moment.earlier.first().map_or(self.moment.occurred, |(_, said, _)| *said)
+    fn original_time(&self) -> Occurred {
+        self.moment.earlier.first().map_or(self.moment.occurred, |(_, original, _)| *original)
     }
 
     /// The number of result items covered: one document, or all samples of a span.
     fn items(&self) -> u64 {
         let Ask::PromqlRange { step_secs, .. } = self.run.query.ask else { return 1 };
-        let said = self.said();
-        let end = if said.open { self.run.query.window.end } else { said.until.unwrap_or(said.at) };
-        let steps = Window { start: said.at, end }.secs() / i64::from(step_secs.max(1));
+        let original = self.original_time();
+        let end = if original.open { self.run.query.window.end } else { original.until.unwrap_or(original.at) };
+        let steps = Window { start: original.at, end }.secs() / i64::from(step_secs.max(1));
         u64::try_from(steps).unwrap_or(0) + 1
     }
 }
 
 /// Aggregates the entries imported from one query.
-struct Taken<'a> {
+struct ImportSummary<'a> {
     ask: &'a Ask,
     newest: Micros,
     /// The kind of the last unretracted entry.
@@ -70,22 +70,23 @@ struct Taken<'a> {
 
 /// Lists the feeds in the order of their first run.
 pub fn feeds(state: &State) -> Vec<Feed> {
-    let lines: Vec<Line<'_>> = state.moments.values().filter_map(|moment| Line::of(state, moment)).collect();
+    let lines: Vec<ImportedEntry<'_>> = state.moments.values().filter_map(|moment| ImportedEntry::of(state, moment)).collect();
     let mut items: BTreeMap<EvidenceId, u64> = BTreeMap::new();
     for line in &lines {
         *items.entry(line.evidence).or_default() += line.items();
     }
     // Older entries lack the `whole` flag, so infer it from the item count.
-    let is_whole = |line: &&Line<'_>| line.moment.told.whole || items.get(&line.evidence).copied() == items_of(line.run);
-    let mut taken: BTreeMap<EvidenceId, Taken<'_>> = BTreeMap::new();
-    let mut brought: BTreeSet<EvidenceId> = BTreeSet::new();
-    for line in lines.iter().filter(is_whole) {
-        brought.insert(line.evidence);
-        let (moment, at) = (line.moment, line.said().at);
-        let taken = taken.entry(first_of(state, line.evidence)).or_insert(Taken { ask: &line.run.query.ask, newest: at, kind: None });
-        taken.newest = taken.newest.max(at);
+    let is_complete = |line: &&ImportedEntry<'_>| line.moment.told.whole || items.get(&line.evidence).copied() == item_count(line.run);
+    let mut imports: BTreeMap<EvidenceId, ImportSummary<'_>> = BTreeMap::new();
+    let mut imported_runs: BTreeSet<EvidenceId> = BTreeSet::new();
+    for line in lines.iter().filter(is_complete) {
+        imported_runs.insert(line.evidence);
+        let (moment, at) = (line.moment, line.original_time().at);
+        let imports =
+            imports.entry(original_run(state, line.evidence)).or_insert(ImportSummary { ask: &line.run.query.ask, newest: at, kind: None });
+        imports.newest = imports.newest.max(at);
         if !state.fallen.contains_key(&moment.id.into()) {
-            taken.kind = Some(moment.kind);
+            imports.kind = Some(moment.kind);
         }
     }
     let mut feeds: BTreeMap<EvidenceId, Feed> = BTreeMap::new();
@@ -93,32 +94,32 @@ pub fn feeds(state: &State) -> Vec<Feed> {
     // gap; a result that was not imported does not.
     let mut reached: BTreeMap<EvidenceId, Micros> = BTreeMap::new();
     // Skip the lookups if there are no feeds, since incidents can have a lot of evidence.
-    for record in state.evidence.values().filter(|_| !taken.is_empty()) {
-        let What::Run(run) = &record.what else { continue };
-        let first = first_of(state, record.id);
-        let Some((taken, kind)) = taken.get(&first).and_then(|taken| Some((taken, taken.kind?))) else { continue };
+    for record in state.evidence.values().filter(|_| !imports.is_empty()) {
+        let EvidenceKind::Run(run) = &record.what else { continue };
+        let first = original_run(state, record.id);
+        let Some((imports, kind)) = imports.get(&first).and_then(|imports| Some((imports, imports.kind?))) else { continue };
         let Progress::Answered(answered) = &run.progress else { continue };
         // The window of a failed query must be queried again.
-        let is_answer = answered.summary.outcome != Outcome::CouldNotAsk;
-        if !is_answer || !asks_the_same(&run.query.ask, taken.ask) {
+        let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
+        if !succeeded || !is_same_query(&run.query.ask, imports.ask) {
             continue;
         }
         let known = reached.get(&first).copied();
-        let goes_on = || items_of(run) == Some(0) && known.is_some_and(|known| run.query.window.start <= known);
-        if let Some(up_to) = series_end(run, answered).filter(|_| brought.contains(&record.id) || goes_on()) {
+        let is_empty_continuation = || item_count(run) == Some(0) && known.is_some_and(|known| run.query.window.start <= known);
+        if let Some(up_to) = series_end(run, answered).filter(|_| imported_runs.contains(&record.id) || is_empty_continuation()) {
             reached.insert(first, known.map_or(up_to, |known| known.max(up_to)));
         }
         let until = run.query.window.end;
         if feeds.get(&first).is_some_and(|known| known.until > until) {
             continue;
         }
-        let crowded = Some(taken.newest).filter(|newest| is_crowded(run, *newest));
+        let crowded = Some(imports.newest).filter(|newest| is_saturated(run, *newest));
         // Search engines have millisecond resolution.
-        let after = Micros((taken.newest.millis() + 1) * 1_000);
+        let after = Micros((imports.newest.millis() + 1) * 1_000);
         let from = match run.query.ask {
             Ask::PromqlRange { .. } => run.query.window.start,
             _ if crowded.is_some() || run.query.window.start == after => after,
-            _ => taken.newest,
+            _ => imports.newest,
         };
         feeds.insert(first, Feed { first, evidence: record.id, stream: record.stream.clone(), kind, until, from, crowded });
     }
@@ -130,28 +131,28 @@ fn series_end(run: &Run, answered: &Answered) -> Option<Micros> {
     let Ask::PromqlRange { step_secs, .. } = run.query.ask else { return None };
     let (window, step) = (run.query.window, i64::from(step_secs.max(1)));
     // Missing data could be anywhere in the window.
-    let is_whole = answered.summary.missing.is_empty();
-    Some(if is_whole { window.start.plus_secs((window.secs() - LATE_SECS.max(step)).max(0) / step * step) } else { window.start })
+    let is_complete = answered.summary.missing.is_empty();
+    Some(if is_complete { window.start.plus_secs((window.secs() - OVERLAP_SECS.max(step)).max(0) / step * step) } else { window.start })
 }
 
 /// Compares queries, ignoring how they were split into requests.
-fn asks_the_same(one: &Ask, other: &Ask) -> bool {
+fn is_same_query(one: &Ask, other: &Ask) -> bool {
     match (one, other) {
-        (Ask::PromqlRange { text, step_secs, .. }, Ask::PromqlRange { text: same, step_secs: every, .. }) => {
-            text == same && step_secs == every
+        (Ask::PromqlRange { text, step_secs, .. }, Ask::PromqlRange { text: other_text, step_secs: other_step, .. }) => {
+            text == other_text && step_secs == other_step
         }
         _ => one == other,
     }
 }
 
 /// The number of documents or samples in a result.
-fn items_of(run: &Run) -> Option<u64> {
+fn item_count(run: &Run) -> Option<u64> {
     if let Progress::Answered(answered) = &run.progress { Some(answered.summary.items) } else { None }
 }
 
 /// Whether a search starting at the newest entry hit its size limit without finding a newer one.
-fn is_crowded(run: &Run, newest: Micros) -> bool {
-    let is_full = |size: u32| items_of(run).is_some_and(|items| items >= u64::from(size));
+fn is_saturated(run: &Run, newest: Micros) -> bool {
+    let is_full = |size: u32| item_count(run).is_some_and(|items| items >= u64::from(size));
     run.query.window.start == newest && matches!(run.query.ask, Ask::QueryString { size, .. } if is_full(size))
 }
 
@@ -159,17 +160,17 @@ fn is_crowded(run: &Run, newest: Micros) -> bool {
 fn run_of<'a>(state: &'a State, cite: &Cite) -> Option<(EvidenceId, &'a Run)> {
     match (cite.id, cite.line) {
         (AnyId::EvidenceId(id), Some(_)) => match &state.evidence.get(&id)?.what {
-            What::Run(run) => Some((id, run)),
-            What::Material { .. } => None,
+            EvidenceKind::Run(run) => Some((id, run)),
+            EvidenceKind::Material { .. } => None,
         },
         _ => None,
     }
 }
 
 /// Follows `rerun_of` back to the original run.
-fn first_of(state: &State, id: EvidenceId) -> EvidenceId {
+fn original_run(state: &State, id: EvidenceId) -> EvidenceId {
     let mut first = id;
-    while let Some(What::Run(run)) = state.evidence.get(&first).map(|record| &record.what) {
+    while let Some(EvidenceKind::Run(run)) = state.evidence.get(&first).map(|record| &record.what) {
         match run.rerun_of {
             // A rerun always has a higher ID. The guard rules out cycles.
             Some(earlier) if earlier < first => first = earlier,
@@ -182,7 +183,7 @@ fn first_of(state: &State, id: EvidenceId) -> EvidenceId {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::event::{Precision, Told, Weight};
+    use crate::event::{CitationKind, Precision, Provenance};
     use crate::id::MomentId;
     use crate::state::{Evidence, Stamp};
     use evidence::query::Query;
@@ -199,7 +200,7 @@ mod tests {
     }
 
     /// Adds a run from `start` to minute 60 that returned `items` documents or samples.
-    fn answer(state: &mut State, ask: &Ask, start: Micros, items: u64) -> EvidenceId {
+    fn add_run(state: &mut State, ask: &Ask, start: Micros, items: u64) -> EvidenceId {
         let id = EvidenceId::next(&state.evidence);
         let summary = Summary { items, ..Reading::understood(Outcome::Value, Headline::default(), Data::Nothing).summary() };
         let (executed_at, status) = (at(60), Some(200));
@@ -212,23 +213,23 @@ mod tests {
             control_of: None,
             progress: Progress::Answered(Box::new(answered)),
         };
-        let what = What::Run(Box::new(run));
+        let what = EvidenceKind::Run(Box::new(run));
         let record = Evidence { id, stream: "stream".into(), question: None, recorded: stamp(), no_known_event: None, what };
         state.evidence.insert(id, Arc::new(record));
         id
     }
 
     /// Imports a result line in the older format, without the `whole` flag.
-    fn take(state: &mut State, evidence: EvidenceId, line: u32, (from, until): (i64, Option<i64>)) {
+    fn import_line(state: &mut State, evidence: EvidenceId, line: u32, (from, until): (i64, Option<i64>)) {
         let id = MomentId::next(&state.moments);
         let moment = Moment {
             id,
             occurred: Occurred { until: until.map(at), ..Occurred::point(at(from), Precision::Second) },
             text: format!("Line {line}"),
-            cites: vec![Cite { id: evidence.into(), line: Some(line), how: Weight::RestsOn }],
+            cites: vec![Cite { id: evidence.into(), line: Some(line), how: CitationKind::RestsOn }],
             stream: None,
             kind: MomentKind::Alert,
-            told: Told::default(),
+            told: Provenance::default(),
             recorded: stamp(),
             earlier: Vec::new(),
             corrected: None,
@@ -241,11 +242,11 @@ mod tests {
     }
 
     /// Returns the number of feeds after importing each line.
-    fn fed(ask: &Ask, items: u64, lines: &[(i64, Option<i64>)]) -> Vec<usize> {
+    fn feed_counts(ask: &Ask, items: u64, lines: &[(i64, Option<i64>)]) -> Vec<usize> {
         let mut state = State::default();
-        let evidence = answer(&mut state, ask, at(0), items);
+        let evidence = add_run(&mut state, ask, at(0), items);
         let after = (1..).zip(lines).map(|(line, times)| {
-            take(&mut state, evidence, line, *times);
+            import_line(&mut state, evidence, line, *times);
             feeds(&state).len()
         });
         after.collect()
@@ -253,19 +254,19 @@ mod tests {
 
     #[test]
     fn an_older_record_feeds_the_timeline_once_nothing_of_its_answer_is_missing_there() {
-        assert_eq!(fed(&search(20), 3, &[(10, None), (20, None), (30, None)]), [0, 0, 1]);
+        assert_eq!(feed_counts(&search(20), 3, &[(10, None), (20, None), (30, None)]), [0, 0, 1]);
         // One sample per minute: 10 to 14, 20, and 30 to 31.
         let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
-        assert_eq!(fed(&series, 8, &[(10, Some(14)), (20, None), (30, Some(31))]), [0, 0, 1]);
+        assert_eq!(feed_counts(&series, 8, &[(10, Some(14)), (20, None), (30, Some(31))]), [0, 0, 1]);
     }
 
     #[test]
     fn a_series_that_was_asked_in_pieces_after_a_long_time_is_still_the_same() {
         let mut state = State::default();
         let series = |piece_secs| Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs };
-        let first = answer(&mut state, &series(None), at(0), 1);
-        take(&mut state, first, 1, (10, None));
-        let again = answer(&mut state, &series(Some(600)), at(20), 0);
+        let first = add_run(&mut state, &series(None), at(0), 1);
+        import_line(&mut state, first, 1, (10, None));
+        let again = add_run(&mut state, &series(Some(600)), at(20), 0);
         assert_eq!(feeds(&state).first().map(|feed| (feed.evidence, feed.from)), Some((again, at(55))));
     }
 
@@ -273,26 +274,26 @@ mod tests {
     fn a_series_goes_on_from_what_it_brought_and_not_from_an_answer_that_somebody_only_looked_at() {
         let mut state = State::default();
         let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
-        let first = answer(&mut state, &series, at(0), 1);
-        take(&mut state, first, 1, (10, None));
-        let looked_at = answer(&mut state, &series, at(58), 2);
-        assert_eq!(feeds(&state).first().map(|feed| (feed.evidence, feed.from)), Some((looked_at, at(55))));
+        let first = add_run(&mut state, &series, at(0), 1);
+        import_line(&mut state, first, 1, (10, None));
+        let not_imported = add_run(&mut state, &series, at(58), 2);
+        assert_eq!(feeds(&state).first().map(|feed| (feed.evidence, feed.from)), Some((not_imported, at(55))));
     }
 
     #[test]
     fn a_search_whose_newest_lines_fill_an_answer_goes_on_after_them() {
         let mut state = State::default();
-        let first = answer(&mut state, &search(2), at(0), 2);
-        take(&mut state, first, 1, (10, None));
-        take(&mut state, first, 2, (20, None));
+        let first = add_run(&mut state, &search(2), at(0), 2);
+        import_line(&mut state, first, 1, (10, None));
+        import_line(&mut state, first, 2, (20, None));
         let next = |state: &State| feeds(state).first().map(|feed| (feed.from, feed.crowded));
         assert_eq!(next(&state), Some((at(20), None)));
         // The rerun returns line 2 again, plus another hit with the same timestamp.
-        let second = answer(&mut state, &search(2), at(20), 2);
-        take(&mut state, second, 2, (20, None));
+        let second = add_run(&mut state, &search(2), at(20), 2);
+        import_line(&mut state, second, 2, (20, None));
         let after = Micros(at(20).0 + 1_000);
         assert_eq!(next(&state), Some((after, Some(at(20)))));
-        answer(&mut state, &search(2), after, 0);
+        add_run(&mut state, &search(2), after, 0);
         assert_eq!(next(&state), Some((after, None)), "nothing came since");
     }
 }

@@ -7,7 +7,7 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Turn {
+pub struct MilestoneTime {
     pub milestone: Milestone,
     /// The timeline entry assigned to the milestone.
     pub moment: Option<MomentId>,
@@ -26,34 +26,39 @@ pub fn state_since(state: &State) -> Option<Micros> {
         IncidentState::Mitigated => Milestone::Mitigated,
         IncidentState::Resolved => Milestone::Resolved,
     };
-    let named = turns(state).into_iter().find(|turn| turn.milestone == milestone).and_then(|turn| turn.at);
-    Some(named.unwrap_or(incident.state_since))
+    let assigned = milestone_times(state).into_iter().find(|time| time.milestone == milestone).and_then(|time| time.at);
+    Some(assigned.unwrap_or(incident.state_since))
 }
 
 /// Returns all milestones in order, ignoring retracted entries.
-pub fn turns(state: &State) -> [Turn; 5] {
+pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     let incident_onset = state.incident.as_ref().and_then(|incident| incident.onset);
-    let named = |milestone: Milestone| {
+    let assigned = |milestone: Milestone| {
         let id = state.milestones.get(&milestone).filter(|id| !state.fallen.contains_key(&(**id).into()))?;
         state.moments.get(id)
     };
-    let onset = named(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
+    let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
     Milestone::ALL.map(|milestone| {
-        let moment = named(milestone);
+        let moment = assigned(milestone);
         let at = if milestone == Milestone::Onset { onset } else { moment.map(|moment| moment.occurred.at) };
         let since = at.zip(onset).map(|(at, onset)| at.secs() - onset.secs());
-        Turn { milestone, moment: moment.map(|moment| moment.id), at, since_onset_secs: since.filter(|_| milestone != Milestone::Onset) }
+        MilestoneTime {
+            milestone,
+            moment: moment.map(|moment| moment.id),
+            at,
+            since_onset_secs: since.filter(|_| milestone != Milestone::Onset),
+        }
     })
 }
 
 /// Lists the milestones that the incident has passed but that have no time.
-pub fn missing_turns(state: &State) -> Vec<Milestone> {
+pub fn missing_milestones(state: &State) -> Vec<Milestone> {
     let Some(incident) = &state.incident else { return Vec::new() };
-    let taken = match incident.state {
+    let reached = match incident.state {
         _ if incident.closed.is_some() => Milestone::Resolved,
         IncidentState::Resolved => Milestone::Resolved,
         IncidentState::Mitigated => Milestone::Mitigated,
         IncidentState::Investigating => return Vec::new(),
     };
-    turns(state).into_iter().filter(|turn| turn.milestone <= taken && turn.at.is_none()).map(|turn| turn.milestone).collect()
+    milestone_times(state).into_iter().filter(|time| time.milestone <= reached && time.at.is_none()).map(|time| time.milestone).collect()
 }

@@ -2,22 +2,22 @@
 
 use crate::event::Score;
 use crate::id::{AnyId, EvidenceId, HypothesisId};
-use crate::state::{Prediction, Progress, Scored, State, What};
+use crate::state::{EvidenceKind, Prediction, PredictionScore, Progress, State};
 
 /// Finds a run that revealed the result before sealing: same source and shape, overlapping window.
 /// Such a prediction is excluded from the hit rate.
 pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId> {
-    let concerned = match (&prediction.concerns, prediction.run) {
-        (Some(concerned), _) => (concerned.shape_key(), concerned.query.window),
+    let predicted = match (&prediction.concerns, prediction.run) {
+        (Some(predicted), _) => (predicted.shape_key(), predicted.query.window),
         (None, Some(run)) => match &state.evidence.get(&run)?.what {
-            What::Run(run) => (run.shape_key(), run.query.window),
-            What::Material { .. } => return None,
+            EvidenceKind::Run(run) => (run.shape_key(), run.query.window),
+            EvidenceKind::Material { .. } => return None,
         },
         (None, None) => return None,
     };
-    let (key, window) = concerned;
+    let (key, window) = predicted;
     let seen_before = |id: &&EvidenceId| {
-        let Some(What::Run(run)) = state.evidence.get(id).map(|found| &found.what) else { return false };
+        let Some(EvidenceKind::Run(run)) = state.evidence.get(id).map(|found| &found.what) else { return false };
         let Progress::Answered(answered) = &run.progress else { return false };
         let overlaps = run.query.window.start <= window.end && window.start <= run.query.window.end;
         prediction.run != Some(**id) && overlaps && answered.executed_at < prediction.sealed.at
@@ -26,9 +26,9 @@ pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId
 }
 
 /// The latest score whose evidence is not retracted.
-pub fn score_of<'a>(state: &State, prediction: &'a Prediction) -> Option<&'a Scored> {
-    let stands = |scored: &&Scored| !scored.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)));
-    prediction.scores.iter().rev().find(stands)
+pub fn score_of<'a>(state: &State, prediction: &'a Prediction) -> Option<&'a PredictionScore> {
+    let is_active = |scored: &&PredictionScore| !scored.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)));
+    prediction.scores.iter().rev().find(is_active)
 }
 
 pub(super) fn has_missed(state: &State, hypothesis: HypothesisId) -> bool {

@@ -1,7 +1,7 @@
 //! Actions taken on the affected system.
 
 use super::Stamp;
-use crate::event::{Cite, Effect, Measured};
+use crate::event::{Cite, Effect, Measurement};
 use crate::id::ActionId;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ pub struct Action {
     pub done: Option<Done>,
     pub confirmed: Option<Stamp>,
     /// The metric before and after the action.
-    pub measured: Option<(Stamp, Measured, Measured)>,
+    pub measured: Option<(Stamp, Measurement, Measurement)>,
 }
 
 /// The record of an action being performed.
@@ -40,7 +40,7 @@ pub struct Done {
 
 impl Done {
     /// The stamp of the event that set the current `at`.
-    pub fn said(&self) -> &Stamp {
+    pub fn latest_stamp(&self) -> &Stamp {
         self.corrected.as_ref().unwrap_or(&self.recorded)
     }
 }

@@ -23,12 +23,12 @@ pub struct Finding {
     /// Previous texts, oldest first.
     pub amended: Vec<(Stamp, Amendment, String)>,
     /// The recorded fix.
-    pub mended: Option<Mended>,
+    pub mended: Option<Fix>,
 }
 
 /// A fix for the problem that a finding describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mended {
+pub struct Fix {
     pub stamp: Stamp,
     /// The fix, such as a commit, setting or release.
     pub by: String,

@@ -33,19 +33,19 @@ pub struct Refuter {
     pub question: QuestionId,
     pub added: Stamp,
     /// Tests of this refuter, oldest first.
-    pub looks: Vec<LookedFor>,
+    pub looks: Vec<RefuterTest>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LookedFor {
+pub struct RefuterTest {
     pub stamp: Stamp,
     pub observed: Observed,
     pub evidence: Vec<EvidenceId>,
 }
 
-impl LookedFor {
+impl RefuterTest {
     /// Whether none of its evidence is retracted.
-    pub fn stands(&self, state: &State) -> bool {
+    pub fn is_active(&self, state: &State) -> bool {
         !self.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)))
     }
 }

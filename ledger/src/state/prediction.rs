@@ -1,7 +1,7 @@
 //! Predictions and contradictions.
 
 use super::Stamp;
-use crate::event::{Cite, Concerned, Score};
+use crate::event::{Cite, PredictedQuery, Score};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, StreamKey};
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,7 @@ pub struct Prediction {
     /// The hypothesis that implies this result.
     pub hypothesis: Option<HypothesisId>,
     /// The query whose result is predicted.
-    pub concerns: Option<Concerned>,
+    pub concerns: Option<PredictedQuery>,
     /// The subject as free text. May be empty.
     pub about: String,
     /// The run started by the same command.
@@ -23,12 +23,12 @@ pub struct Prediction {
     pub seal: String,
     pub sealed: Stamp,
     /// Oldest first.
-    pub scores: Vec<Scored>,
+    pub scores: Vec<PredictionScore>,
 }
 
 /// A person's comparison of a prediction with the result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Scored {
+pub struct PredictionScore {
     pub stamp: Stamp,
     pub score: Score,
     pub evidence: Vec<EvidenceId>,
@@ -44,11 +44,11 @@ pub struct Contradiction {
     /// The conflicting claims, at least two.
     pub sides: Vec<AnyId>,
     pub noted: Stamp,
-    pub explained: Option<Explained>,
+    pub explained: Option<Explanation>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Explained {
+pub struct Explanation {
     pub stamp: Stamp,
     pub text: String,
     pub cites: Vec<Cite>,

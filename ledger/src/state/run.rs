@@ -1,7 +1,7 @@
 //! Evidence and query runs.
 
 use super::Stamp;
-use crate::event::{BodyRef, Concerned, Material, QueryEnd, Replayed};
+use crate::event::{BodyRef, Material, PredictedQuery, QueryEnd, Replayed};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
 use evidence::query::Query;
 use evidence::reading::Summary;
@@ -17,12 +17,12 @@ pub struct Evidence {
     pub recorded: Stamp,
     /// Set, with the reason, if the control for this result was waived.
     pub no_known_event: Option<(Stamp, String)>,
-    pub what: What,
+    pub what: EvidenceKind,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum What {
+pub enum EvidenceKind {
     Run(Box<Run>),
     /// Evidence other than a query run.
     Material {
@@ -83,7 +83,7 @@ impl Run {
     }
 }
 
-impl Concerned {
+impl PredictedQuery {
     /// Groups runs of the same query on the same source, regardless of window.
     pub fn shape_key(&self) -> String {
         shape_key(&self.source, &self.query)
@@ -99,11 +99,11 @@ impl Evidence {
     /// run without a result.
     pub fn executed_at(&self) -> Option<Micros> {
         match &self.what {
-            What::Run(run) => match &run.progress {
+            EvidenceKind::Run(run) => match &run.progress {
                 Progress::Answered(answered) => Some(answered.executed_at),
                 Progress::Pending | Progress::Ended { .. } => None,
             },
-            What::Material { .. } => Some(self.recorded.at),
+            EvidenceKind::Material { .. } => Some(self.recorded.at),
         }
     }
 }

@@ -1,12 +1,12 @@
 //! Proposing, approving, recording and measuring actions.
 
-use crate::desk::{Desk, THIRTEEN, answer, names, person};
+use crate::fixture::{Fixture, START, answer, names, person};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, Nature};
-use ledger::command::{ActionCommand, Command, Expecting, NewPrediction, SystemCommand};
-use ledger::event::{Direction, Effect, Measured, Score};
+use ledger::actor::{Actor, ActorKind};
+use ledger::command::{ActionCommand, Command, Expectation, NewPrediction, SystemCommand};
+use ledger::event::{Direction, Effect, Measurement, Score};
 use ledger::id::{ActionId, EvidenceId, PredictionId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::rules::{Unmeasured, Verdict, verdict_of};
@@ -46,22 +46,22 @@ fn done(action: Option<ActionId>, by: &str, at: Micros) -> Command {
     Command::Action(ActionCommand::Done { action, text: "Publishers from 11 to 20.".into(), by: by.into(), at, how: String::new() })
 }
 
-fn verdict(desk: &Desk) -> Option<Verdict> {
-    verdict_of(desk.state.actions.get(&A1).expect("A-1"))
+fn verdict(fixture: &Fixture) -> Option<Verdict> {
+    verdict_of(fixture.state.actions.get(&A1).expect("A-1"))
 }
 
 /// Runs the action's metric over `window` and records a result.
-fn run(desk: &mut Desk, window: Window) -> EvidenceId {
-    run_of(desk, ask(), window)
+fn run(fixture: &mut Fixture, window: Window) -> EvidenceId {
+    run_query(fixture, ask(), window)
 }
 
-fn run_of(desk: &mut Desk, ask: Ask, window: Window) -> EvidenceId {
-    let id = asked(desk, ask, window);
-    desk.system(&answer(id, Outcome::Value, "1", desk.now));
+fn run_query(fixture: &mut Fixture, ask: Ask, window: Window) -> EvidenceId {
+    let id = submit(fixture, ask, window);
+    fixture.execute_system(&answer(id, Outcome::Value, "1", fixture.now));
     id
 }
 
-fn asked(desk: &mut Desk, ask: Ask, window: Window) -> EvidenceId {
+fn submit(fixture: &mut Fixture, ask: Ask, window: Window) -> EvidenceId {
     let command = Command::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
@@ -72,186 +72,195 @@ fn asked(desk: &mut Desk, ask: Ask, window: Window) -> EvidenceId {
         control_of: None,
         expects: None,
     };
-    desk.must(&person("max"), command);
-    let id = *desk.state.evidence.last_key_value().expect("a run").0;
-    desk.wait_secs(1);
+    fixture.execute(&person("max"), command);
+    let id = *fixture.state.evidence.last_key_value().expect("a run").0;
+    fixture.advance_secs(1);
     id
 }
 
-fn measured(evidence: EvidenceId, values: &[f64]) -> Measured {
+fn measured(evidence: EvidenceId, values: &[f64]) -> Measurement {
     let mut sorted = values.to_vec();
     sorted.sort_by(f64::total_cmp);
     let median = f64::midpoint(sorted[(sorted.len() - 1) / 2], sorted[sorted.len() / 2]);
     let points = u32::try_from(values.len()).expect("few values");
     let high = sorted[sorted.len() - 1].to_string();
-    Measured { evidence, points, low: sorted[0].to_string(), median: median.to_string(), high, median_range: None, series: BTreeMap::new() }
+    Measurement {
+        evidence,
+        points,
+        low: sorted[0].to_string(),
+        median: median.to_string(),
+        high,
+        median_range: None,
+        series: BTreeMap::new(),
+    }
 }
 
 /// Records the action as done at 13:10 and measures it over the resulting windows.
-fn measure(desk: &mut Desk, before: &[f64], after: &[f64]) -> Result<(), Refusal> {
-    let at = THIRTEEN.plus_secs(600);
-    desk.now = at;
-    desk.must(&person("max"), done(Some(A1), "", at));
-    desk.now = at.plus_secs(900);
-    let window_before = run(desk, Window::new(at.plus_secs(-600), at).expect("ten minutes"));
-    let window_after = run(desk, Window::new(at.plus_secs(120), at.plus_secs(720)).expect("ten minutes"));
+fn measure(fixture: &mut Fixture, before: &[f64], after: &[f64]) -> Result<(), Refusal> {
+    let at = START.plus_secs(600);
+    fixture.now = at;
+    fixture.execute(&person("max"), done(Some(A1), "", at));
+    fixture.now = at.plus_secs(900);
+    let window_before = run(fixture, Window::new(at.plus_secs(-600), at).expect("ten minutes"));
+    let window_after = run(fixture, Window::new(at.plus_secs(120), at.plus_secs(720)).expect("ten minutes"));
     let command = ActionCommand::Measure { action: A1, before: measured(window_before, before), after: measured(window_after, after) };
-    desk.act(&person("max"), &Command::Action(command)).map(drop)
+    fixture.try_execute(&person("max"), &Command::Action(command)).map(drop)
 }
 
 #[test]
 fn the_experiment_improved_the_throughput() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
-    assert_eq!(verdict(&desk), Some(Verdict::Improved));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    assert_eq!(verdict(&fixture), Some(Verdict::Improved));
 }
 
 #[test]
 fn the_same_move_against_what_was_expected_is_worse() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Down))));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
-    assert_eq!(verdict(&desk), Some(Verdict::Worse));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Down))));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    assert_eq!(verdict(&fixture), Some(Verdict::Worse));
 }
 
 #[test]
 fn a_move_within_the_noise_is_no_effect() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &BEFORE, &BEFORE.map(|value| value + 50.0)).expect("both windows are there");
-    assert_eq!(verdict(&desk), Some(Verdict::None));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &BEFORE, &BEFORE.map(|value| value + 50.0)).expect("both windows are there");
+    assert_eq!(verdict(&fixture), Some(Verdict::None));
 }
 
 #[test]
 fn one_point_before_tells_no_noise_and_so_no_effect() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &[100.0], &[101.0; 20]).expect("both windows are there");
-    assert_eq!(verdict(&desk), Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)));
-    let words = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 1 before, 20 after)";
-    assert_eq!(page(&desk).row.did, words);
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &[100.0], &[101.0; 20]).expect("both windows are there");
+    assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)));
+    let expected = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 1 before, 20 after)";
+    assert_eq!(page(&fixture).row.did, expected);
 }
 
 #[test]
 fn a_window_without_numbers_is_unmeasured() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    let at = THIRTEEN.plus_secs(600);
-    desk.now = at;
-    desk.must(&person("max"), done(Some(A1), "", at));
-    desk.now = at.plus_secs(900);
-    let [before, after] =
-        [(-600, 0), (120, 720)].map(|(from, to)| run(&mut desk, Window::new(at.plus_secs(from), at.plus_secs(to)).expect("ten minutes")));
-    let nothing = Measured { points: 0, low: String::new(), median: String::new(), high: String::new(), ..measured(after, &AFTER) };
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    let at = START.plus_secs(600);
+    fixture.now = at;
+    fixture.execute(&person("max"), done(Some(A1), "", at));
+    fixture.now = at.plus_secs(900);
+    let [before, after] = [(-600, 0), (120, 720)]
+        .map(|(from, to)| run(&mut fixture, Window::new(at.plus_secs(from), at.plus_secs(to)).expect("ten minutes")));
+    let nothing = Measurement { points: 0, low: String::new(), median: String::new(), high: String::new(), ..measured(after, &AFTER) };
     let command = ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: nothing };
-    desk.must(&person("max"), Command::Action(command));
-    assert_eq!(verdict(&desk), Some(Verdict::Unmeasured(Unmeasured::NoNumbers)));
+    fixture.execute(&person("max"), Command::Action(command));
+    assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoNumbers)));
 }
 
 #[test]
 fn what_was_done_without_an_expectation_is_unmeasured_and_none_can_follow() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), done(None, "", desk.now));
-    assert_eq!(verdict(&desk), Some(Verdict::Unmeasured(Unmeasured::NoExpectation)));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), done(None, "", fixture.now));
+    assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoExpectation)));
     let late = Command::Action(ActionCommand::Expect { action: A1, effect: effect(Direction::Up) });
-    let refusal = desk.act(&person("max"), &late).expect_err("one would choose what moved");
+    let refusal = fixture.try_execute(&person("max"), &late).expect_err("one would choose what moved");
     assert_eq!(refusal.kind, RefusalKind::Conflict);
 }
 
 #[test]
 fn nobody_picks_the_windows_afterwards() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    let at = THIRTEEN.plus_secs(600);
-    desk.now = at;
-    desk.must(&person("max"), done(Some(A1), "", at));
-    desk.now = at.plus_secs(900);
-    let before = run(&mut desk, Window::new(at.plus_secs(-600), at).expect("ten minutes"));
-    let other = run(&mut desk, Window::new(at.plus_secs(180), at.plus_secs(780)).expect("ten minutes"));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    let at = START.plus_secs(600);
+    fixture.now = at;
+    fixture.execute(&person("max"), done(Some(A1), "", at));
+    fixture.now = at.plus_secs(900);
+    let before = run(&mut fixture, Window::new(at.plus_secs(-600), at).expect("ten minutes"));
+    let other = run(&mut fixture, Window::new(at.plus_secs(180), at.plus_secs(780)).expect("ten minutes"));
     let command = ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: measured(other, &AFTER) };
-    let refusal = desk.act(&person("max"), &Command::Action(command)).expect_err("it is another window");
+    let refusal = fixture.try_execute(&person("max"), &Command::Action(command)).expect_err("it is another window");
     assert!(refusal.why.contains("after"), "{refusal}");
 }
 
 /// Half of the storage nodes did not respond after the action, so the sum looks like a drop.
 #[test]
 fn a_partial_answer_is_no_effect() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Down))));
-    desk.now = DONE;
-    desk.must(&person("max"), done(Some(A1), "", DONE));
-    desk.now = DONE.plus_secs(900);
-    let (before, after) = (run(&mut desk, window(-600, 0)), asked(&mut desk, ask(), window(120, 720)));
-    let mut partial = answer(after, Outcome::Value, "1", desk.now);
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Down))));
+    fixture.now = DONE;
+    fixture.execute(&person("max"), done(Some(A1), "", DONE));
+    fixture.now = DONE.plus_secs(900);
+    let (before, after) = (run(&mut fixture, window(-600, 0)), submit(&mut fixture, ask(), window(120, 720)));
+    let mut partial = answer(after, Outcome::Value, "1", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut partial {
         summary.missing = vec!["some of its storage nodes did not answer".into()];
     }
-    desk.system(&partial);
+    fixture.execute_system(&partial);
     let command = ActionCommand::Measure { action: A1, before: measured(before, &AFTER), after: measured(after, &BEFORE) };
-    let refusal = desk.act(&person("max"), &Command::Action(command)).expect_err("it is partial");
+    let refusal = fixture.try_execute(&person("max"), &Command::Action(command)).expect_err("it is partial");
     assert_eq!(refusal.why, format!("{after} is partial: some of its storage nodes did not answer"));
 }
 
 #[test]
 fn an_agent_proposes_and_does_not_record_as_done() {
-    let mut desk = Desk::open();
-    let agent = Actor { nature: Nature::Agent, ..person("bot") };
-    desk.must(&agent, propose(None));
-    for command in [done(Some(A1), "", desk.now), Command::Action(ActionCommand::Decide { action: A1, approve: true, why: String::new() })]
+    let mut fixture = Fixture::open();
+    let agent = Actor { nature: ActorKind::Agent, ..person("bot") };
+    fixture.execute(&agent, propose(None));
+    for command in
+        [done(Some(A1), "", fixture.now), Command::Action(ActionCommand::Decide { action: A1, approve: true, why: String::new() })]
     {
-        assert_eq!(desk.act(&agent, &command).expect_err("people hold the levers").kind, RefusalKind::Forbidden);
+        assert_eq!(fixture.try_execute(&agent, &command).expect_err("people hold the levers").kind, RefusalKind::Forbidden);
     }
 }
 
 #[test]
 fn on_behalf_of_somebody_it_is_not_confirmed_until_another_says_so() {
-    let mut desk = Desk::open();
-    desk.must(&person("carla"), done(None, "operations", desk.now));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("carla"), done(None, "operations", fixture.now));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
-    assert!(desk.act(&person("carla"), &confirm).is_err(), "who recorded it does not confirm it");
-    desk.must(&person("max"), confirm);
-    assert!(desk.state.actions[&A1].confirmed.is_some());
+    assert!(fixture.try_execute(&person("carla"), &confirm).is_err(), "who recorded it does not confirm it");
+    fixture.execute(&person("max"), confirm);
+    assert!(fixture.state.actions[&A1].confirmed.is_some());
 }
 
 #[test]
 fn a_decline_has_a_reason_and_what_is_done_all_the_same_is_on_record() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(None));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(None));
     let decline = |why: &str| Command::Action(ActionCommand::Decide { action: A1, approve: false, why: why.into() });
-    assert!(desk.act(&person("carla"), &decline("")).is_err());
-    desk.must(&person("carla"), decline("Not while two brokers are down."));
-    let made = desk.must(&person("max"), done(Some(A1), "", desk.now));
-    assert!(made.hint.is_some_and(|hint| hint.contains("declined")));
+    assert!(fixture.try_execute(&person("carla"), &decline("")).is_err());
+    fixture.execute(&person("carla"), decline("Not while two brokers are down."));
+    let result = fixture.execute(&person("max"), done(Some(A1), "", fixture.now));
+    assert!(result.hint.is_some_and(|hint| hint.contains("declined")));
 }
 
 #[test]
 fn it_cannot_have_been_done_in_the_future() {
-    let mut desk = Desk::open();
-    let refusal = desk.act(&person("max"), &done(None, "", desk.now.plus_secs(60))).expect_err("not yet");
+    let mut fixture = Fixture::open();
+    let refusal = fixture.try_execute(&person("max"), &done(None, "", fixture.now.plus_secs(60))).expect_err("not yet");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
 }
 
 #[test]
 fn what_an_action_did_is_marked_when_a_reading_of_its_windows_falls() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
-    let killer = desk.answered(Outcome::Value, "1");
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    let refuting = fixture.run_query(Outcome::Value, "1");
     let (why, believed) = ("The exporter counted twice.".to_owned(), String::new());
-    desk.must(&person("max"), Command::RetractClaim { claim: EvidenceId(2).into(), killed_by: vec![killer], why, believed });
-    assert_eq!(chip(&desk.state, A1.into()).expect("A-1").standing, Standing::CitesFallen);
+    fixture.execute(&person("max"), Command::RetractClaim { claim: EvidenceId(2).into(), killed_by: vec![refuting], why, believed });
+    assert_eq!(chip(&fixture.state, A1.into()).expect("A-1").standing, Standing::CitesFallen);
 }
 
 /// When [`measure`] records the action as done.
-const DONE: Micros = Micros(THIRTEEN.0 + 600_000_000);
+const DONE: Micros = Micros(START.0 + 600_000_000);
 
 fn window(from: i64, to: i64) -> Window {
     Window::new(DONE.plus_secs(from), DONE.plus_secs(to)).expect("a window")
 }
 
-fn page(desk: &Desk) -> ActionPage {
-    action_page(&desk.state, &names(), &"max".into(), A1).expect("A-1")
+fn page(fixture: &Fixture) -> ActionPage {
+    action_page(&fixture.state, &names(), &"max".into(), A1).expect("A-1")
 }
 
 fn correct(at: Micros) -> Command {
@@ -260,10 +269,10 @@ fn correct(at: Micros) -> Command {
 
 #[test]
 fn the_window_after_is_not_run_before_it_has_ended() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    desk.now = DONE;
-    desk.must(&person("max"), done(Some(A1), "", DONE));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    fixture.now = DONE;
+    fixture.execute(&person("max"), done(Some(A1), "", DONE));
     let ask = Command::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
@@ -274,23 +283,23 @@ fn the_window_after_is_not_run_before_it_has_ended() {
         control_of: None,
         expects: None,
     };
-    desk.now = DONE.plus_secs(719);
-    let refusal = desk.act(&person("max"), &ask).expect_err("a second is missing");
+    fixture.now = DONE.plus_secs(719);
+    let refusal = fixture.try_execute(&person("max"), &ask).expect_err("a second is missing");
     assert!(refusal.why.contains("10 Sep 2026 13:22:00 UTC"), "{refusal}");
-    desk.now = DONE.plus_secs(720);
-    desk.must(&person("max"), ask);
+    fixture.now = DONE.plus_secs(720);
+    fixture.execute(&person("max"), ask);
 }
 
 /// The action was recorded late without an explicit time, so its windows were wrong.
 #[test]
 fn a_corrected_time_moves_the_windows_and_the_earlier_one_stays_beside_it() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
     let at = DONE.plus_secs(-300);
-    desk.must(&person("lena"), correct(at));
-    assert_eq!(verdict(&desk), Some(Verdict::Unmeasured(Unmeasured::NotCompared)));
-    let page = page(&desk);
+    fixture.execute(&person("lena"), correct(at));
+    assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NotCompared)));
+    let page = page(&fixture);
     assert_eq!(page.windows, Some((window(-900, -300), window(-180, 420))));
     let done = page.row.done.expect("it is done");
     let earlier: Vec<(&str, Micros)> = done.earlier.iter().map(|(by, at)| (by.by.name.as_str(), *at)).collect();
@@ -300,46 +309,46 @@ fn a_corrected_time_moves_the_windows_and_the_earlier_one_stays_beside_it() {
 
 #[test]
 fn a_time_that_another_corrected_waits_for_whoever_did_it() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), done(None, "", desk.now));
-    desk.must(&person("lena"), correct(desk.now.plus_secs(-60)));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), done(None, "", fixture.now));
+    fixture.execute(&person("lena"), correct(fixture.now.plus_secs(-60)));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
-    assert!(desk.act(&person("lena"), &confirm).is_err(), "who corrected it does not confirm it");
-    desk.must(&person("max"), confirm);
-    assert!(desk.state.actions[&A1].confirmed.is_some());
+    assert!(fixture.try_execute(&person("lena"), &confirm).is_err(), "who corrected it does not confirm it");
+    fixture.execute(&person("max"), confirm);
+    assert!(fixture.state.actions[&A1].confirmed.is_some());
 }
 
 #[test]
 fn what_is_not_done_has_no_time_to_correct() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(None));
-    assert_eq!(desk.act(&person("max"), &correct(THIRTEEN)).expect_err("not done").kind, RefusalKind::Conflict);
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(None));
+    assert_eq!(fixture.try_execute(&person("max"), &correct(START)).expect_err("not done").kind, RefusalKind::Conflict);
 }
 
 /// The author of a backdated action has already seen its effect.
 #[test]
 fn an_expectation_from_after_the_action_predicts_nothing() {
-    let mut desk = Desk::open();
-    desk.now = DONE.plus_secs(900);
-    let stated = desk.now;
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    desk.must(&person("max"), done(Some(A1), "", DONE));
-    let [before, after] = [(-600, 0), (120, 720)].map(|(from, to)| run(&mut desk, window(from, to)));
+    let mut fixture = Fixture::open();
+    fixture.now = DONE.plus_secs(900);
+    let stated = fixture.now;
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    fixture.execute(&person("max"), done(Some(A1), "", DONE));
+    let [before, after] = [(-600, 0), (120, 720)].map(|(from, to)| run(&mut fixture, window(from, to)));
     let command = ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: measured(after, &AFTER) };
-    desk.must(&person("max"), Command::Action(command));
-    assert_eq!(verdict(&desk), Some(Verdict::StatedAfterwards));
-    assert_eq!(page(&desk).row.effect.and_then(|effect| effect.stated_afterwards), Some(stated));
+    fixture.execute(&person("max"), Command::Action(command));
+    assert_eq!(verdict(&fixture), Some(Verdict::StatedAfterwards));
+    assert_eq!(page(&fixture).row.effect.and_then(|effect| effect.stated_afterwards), Some(stated));
 }
 
 /// Stated at 13:10:30, done at 13:10:45 and recorded as 13:10.
 #[test]
 fn an_expectation_from_the_minute_of_the_action_is_a_prediction() {
-    let mut desk = Desk::open();
-    desk.now = DONE.plus_secs(30);
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    desk.now = DONE.plus_secs(50);
-    desk.must(&person("max"), done(Some(A1), "", DONE));
-    assert_eq!(page(&desk).row.effect.map(|effect| effect.stated_afterwards), Some(None));
+    let mut fixture = Fixture::open();
+    fixture.now = DONE.plus_secs(30);
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    fixture.now = DONE.plus_secs(50);
+    fixture.execute(&person("max"), done(Some(A1), "", DONE));
+    assert_eq!(page(&fixture).row.effect.map(|effect| effect.stated_afterwards), Some(None));
 }
 
 /// FetchFollower local time of E, in ms.
@@ -348,20 +357,20 @@ const E: &[f64] = &[17.0, 30.0, 47.0];
 /// Measures two brokers. D drops from 12-15 ms to 1 ms. E has the given values; an empty slice
 /// omits it.
 fn measure_two_brokers(e_before: &[f64], e_after: &[f64]) -> Option<Verdict> {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Down))));
-    desk.now = DONE;
-    desk.must(&person("max"), done(Some(A1), "", DONE));
-    desk.now = DONE.plus_secs(900);
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Down))));
+    fixture.now = DONE;
+    fixture.execute(&person("max"), done(Some(A1), "", DONE));
+    fixture.now = DONE.plus_secs(900);
     let sides = [(window(-600, 0), [12.0, 13.0, 15.0], e_before), (window(120, 720), [1.0, 1.0, 1.0], e_after)];
     let [before, after] = sides.map(|(window, d, e)| {
-        let id = run(&mut desk, window);
-        let there = [("D", d.as_slice()), ("E", e)].into_iter().filter(|(_, values)| !values.is_empty());
-        let series = there.map(|(name, values)| (name.to_owned(), measured(id, &values.repeat(3))));
-        Measured { series: series.collect(), ..measured(id, &[d.as_slice(), e].concat()) }
+        let id = run(&mut fixture, window);
+        let present = [("D", d.as_slice()), ("E", e)].into_iter().filter(|(_, values)| !values.is_empty());
+        let series = present.map(|(name, values)| (name.to_owned(), measured(id, &values.repeat(3))));
+        Measurement { series: series.collect(), ..measured(id, &[d.as_slice(), e].concat()) }
     });
-    desk.must(&person("max"), Command::Action(ActionCommand::Measure { action: A1, before, after }));
-    verdict(&desk)
+    fixture.execute(&person("max"), Command::Action(ActionCommand::Measure { action: A1, before, after }));
+    verdict(&fixture)
 }
 
 #[test]
@@ -386,40 +395,40 @@ fn range(text: &str, step_secs: u32) -> Ask {
 
 #[test]
 fn each_metric_read_before_and_after_an_action_stands_beside_it_once_its_own_first() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
-    let idle = run_of(&mut desk, range("min(idle)", 60), window(-3_600, 800));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    let idle = run_query(&mut fixture, range("min(idle)", 60), window(-3_600, 800));
     // Starts just before the action.
-    let latency = run_of(&mut desk, range("produce_total_time_ms_p99", 60), window(-74, 466));
-    run_of(&mut desk, range("produce_total_time_ms_p99", 60), window(-74, 466));
-    let own = run(&mut desk, window(-600, 720));
-    run_of(&mut desk, range("only while it settled", 15), window(0, 120));
-    run_of(&mut desk, range("one point after it", 600), window(-3_600, 800));
-    assert_eq!(page(&desk).beside.iter().map(|line| line.id).collect::<Vec<_>>(), [own, latency, idle]);
+    let latency = run_query(&mut fixture, range("produce_total_time_ms_p99", 60), window(-74, 466));
+    run_query(&mut fixture, range("produce_total_time_ms_p99", 60), window(-74, 466));
+    let own = run(&mut fixture, window(-600, 720));
+    run_query(&mut fixture, range("only while it settled", 15), window(0, 120));
+    run_query(&mut fixture, range("one point after it", 600), window(-3_600, 800));
+    assert_eq!(page(&fixture).beside.iter().map(|line| line.id).collect::<Vec<_>>(), [own, latency, idle]);
 }
 
 #[test]
 fn a_prediction_that_a_reading_of_the_action_decided_stands_on_its_page() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    let expects = Expecting { text: "Produce requests at least double.".into(), hypothesis: None };
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    let expects = Expectation { text: "Produce requests at least double.".into(), hypothesis: None };
     let about = "produce requests after the stop".to_owned();
-    desk.must(&person("max"), Command::SealPrediction(NewPrediction { stream: "metrics".into(), expects, concerns: None, about }));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
+    fixture.execute(&person("max"), Command::SealPrediction(NewPrediction { stream: "metrics".into(), expects, concerns: None, about }));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
     let (prediction, evidence, why) = (PredictionId(1), vec![EvidenceId(2)], String::new());
-    desk.must(&person("max"), Command::ScorePrediction { prediction, score: Score::Hit, evidence, why });
-    assert_eq!(page(&desk).predictions, [(prediction, Score::Hit)]);
+    fixture.execute(&person("max"), Command::ScorePrediction { prediction, score: Score::Hit, evidence, why });
+    assert_eq!(page(&fixture).predictions, [(prediction, Score::Hit)]);
 }
 
 #[test]
 fn what_contradicts_a_reading_stands_on_the_page_of_the_action() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut desk, &BEFORE, &AFTER).expect("both windows are there");
-    let other = desk.answered(Outcome::Value, "1");
-    let latency = run_of(&mut desk, range("produce_total_time_ms_p99", 60), window(-74, 466));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    let other = fixture.run_query(Outcome::Value, "1");
+    let latency = run_query(&mut fixture, range("produce_total_time_ms_p99", 60), window(-74, 466));
     let text = "For 17:43 one reads 344 ms, the other at least 354 ms.".to_owned();
-    desk.must(&person("max"), Command::NoteContradiction { text: text.clone(), sides: vec![latency.into(), other.into()] });
-    assert_eq!(page(&desk).contradictions.into_iter().map(|row| row.text.0).collect::<Vec<_>>(), [text]);
+    fixture.execute(&person("max"), Command::NoteContradiction { text: text.clone(), sides: vec![latency.into(), other.into()] });
+    assert_eq!(page(&fixture).contradictions.into_iter().map(|row| row.text.0).collect::<Vec<_>>(), [text]);
 }

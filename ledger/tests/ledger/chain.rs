@@ -3,14 +3,14 @@
 use crate::every_kind::events;
 use evidence::time::Micros;
 use ledger::apply::Content;
-use ledger::event::{Event, Rewritten};
-use ledger::house::HouseEvent;
+use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::record::{Envelope, GENESIS, Kinded, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::record::{Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::system::SystemEvent;
 use proptest::prelude::*;
 
 /// Seals events into a chain with distinct, deterministic nonces.
-pub fn chain<E: Kinded>(events: &[E]) -> Vec<Record> {
+pub fn chain<E: LedgerEvent>(events: &[E]) -> Vec<Record> {
     let mut records: Vec<Record> = Vec::new();
     for (event, seq) in events.iter().zip(1u64..) {
         let at = Micros::from_secs(1_789_045_200 + i64::try_from(seq).expect("small"));
@@ -78,14 +78,14 @@ fn every_kind_comes_back_from_its_record() {
 #[test]
 fn every_house_event_comes_back_from_its_record() {
     let events = [
-        HouseEvent::ServerStarted { version: "0.1.0".into(), config_digest: "00ff".into(), sources: vec!["prometheus".into()] },
-        HouseEvent::PersonAdded { actor: "max".into() },
-        HouseEvent::SourceSwitched { source: "prometheus".into(), on: false, why: "it is down".into() },
+        SystemEvent::ServerStarted { version: "0.1.0".into(), config_digest: "00ff".into(), sources: vec!["prometheus".into()] },
+        SystemEvent::PersonAdded { actor: "max".into() },
+        SystemEvent::SourceSwitched { source: "prometheus".into(), on: false, why: "it is down".into() },
     ];
     let records = chain(&events);
     assert!(verify(&records).is_ok());
     for (record, event) in records.iter().zip(events) {
-        assert_eq!(decode::<HouseEvent>(record).event, Content::Event(event));
+        assert_eq!(decode::<SystemEvent>(record).event, Content::Event(event));
     }
 }
 
@@ -108,11 +108,11 @@ fn half_a_redaction_does_not_verify() {
 }
 
 /// Redacts `text` and appends the redaction event, as the server does.
-fn taken_out(mut records: Vec<Record>, text: &str) -> Vec<Record> {
+fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
     let mut rewritten = Vec::new();
     for record in &mut records {
         if let Some(new) = redact(record, text).expect("it fits") {
-            rewritten.push(Rewritten { seq: new.seq, digest: body_sha256(&new) });
+            rewritten.push(RewrittenEvent { seq: new.seq, digest: body_sha256(&new) });
             *record = new;
         }
     }
@@ -134,7 +134,7 @@ fn taken_out(mut records: Vec<Record>, text: &str) -> Vec<Record> {
 #[test]
 fn what_was_taken_out_is_gone_and_the_chain_holds() {
     let before = chain(&events(0));
-    let records = taken_out(before.clone(), "Broker A");
+    let records = redact_chain(before.clone(), "Broker A");
     assert_eq!(broken_at(&records), None);
     let bytes = serde_json::to_string(&records).expect("records are JSON");
     assert!(!bytes.contains("Broker A") && bytes.contains("[redacted] blocks completely"));
@@ -151,7 +151,7 @@ fn a_record_that_reads_otherwise_and_was_not_announced_is_named() {
 
 #[test]
 fn a_record_changed_once_more_after_its_announcement_is_named() {
-    let mut records = taken_out(chain(&events(0)), "Broker A");
+    let mut records = redact_chain(chain(&events(0)), "Broker A");
     let changed = records.iter().position(|record| record.nonce.is_none()).expect("one was rewritten");
     records[changed] = redact(&records[changed], "completely").expect("it fits").expect("it is there");
     assert_eq!(broken_at(&records), Some(records[changed].seq));

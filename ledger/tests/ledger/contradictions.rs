@@ -1,6 +1,6 @@
 //! A contradiction stays open until it is explained with evidence.
 
-use crate::desk::{Desk, names, person};
+use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
 use ledger::command::{Command, NewRefuter};
 use ledger::id::{AnyId, ContradictionId, HypothesisId, QuestionId};
@@ -17,26 +17,26 @@ fn explain(text: &str) -> Command {
     Command::ExplainContradiction { contradiction: X1, text: text.into() }
 }
 
-fn open_ones(desk: &Desk) -> usize {
-    war_room(&desk.state, &names(), &"carla".into()).contradictions.len()
+fn open_count(fixture: &Fixture) -> usize {
+    war_room(&fixture.state, &names(), &"carla".into()).contradictions.len()
 }
 
 #[test]
 fn it_is_listed_until_it_is_explained() {
-    let mut desk = Desk::open();
-    let [client, broker] = [desk.answered(Outcome::Value, "9 min"), desk.answered(Outcome::Value, "54 s")];
-    desk.must(&person("carla"), note(vec![client.into(), broker.into()]));
-    assert_eq!(open_ones(&desk), 1);
-    let refusal = desk.act(&person("carla"), &explain("They measure different things.")).expect_err("it rests on nothing");
+    let mut fixture = Fixture::open();
+    let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
+    fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
+    assert_eq!(open_count(&fixture), 1);
+    let refusal = fixture.try_execute(&person("carla"), &explain("They measure different things.")).expect_err("it rests on nothing");
     assert!(refusal.todo.contains("E-17"), "{}", refusal.todo);
-    desk.must(&person("carla"), explain(&format!("The client counts all its retries: {client}.")));
-    assert_eq!(open_ones(&desk), 0);
+    fixture.execute(&person("carla"), explain(&format!("The client counts all its retries: {client}.")));
+    assert_eq!(open_count(&fixture), 0);
 }
 
 #[test]
 fn it_has_two_different_sides_that_say_something() {
-    let mut desk = Desk::open();
-    let reading = desk.answered(Outcome::Value, "9 min");
+    let mut fixture = Fixture::open();
+    let reading = fixture.run_query(Outcome::Value, "9 min");
     let asked = Command::AskQuestion {
         stream: "metrics".into(),
         text: "How long do clients wait?".into(),
@@ -44,51 +44,51 @@ fn it_has_two_different_sides_that_say_something() {
         component: None,
         metric: None,
     };
-    desk.must(&person("carla"), asked);
+    fixture.execute(&person("carla"), asked);
     for sides in [vec![], vec![reading.into()], vec![reading.into(), reading.into()], vec![reading.into(), QuestionId(1).into()]] {
-        assert!(desk.act(&person("carla"), &note(sides.clone())).is_err(), "{sides:?}");
+        assert!(fixture.try_execute(&person("carla"), &note(sides.clone())).is_err(), "{sides:?}");
     }
 }
 
 #[test]
 fn a_side_that_fell_explains_it_in_words() {
-    let mut desk = Desk::open();
-    let [client, broker] = [desk.answered(Outcome::Value, "9 min"), desk.answered(Outcome::Value, "54 s")];
-    desk.must(&person("carla"), note(vec![client.into(), broker.into()]));
-    let killer = desk.answered(Outcome::Value, "1");
+    let mut fixture = Fixture::open();
+    let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
+    fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
+    let refuting = fixture.run_query(Outcome::Value, "1");
     let retract =
-        Command::RetractClaim { claim: broker.into(), killed_by: vec![killer], why: "Its clock stood.".into(), believed: String::new() };
-    desk.must(&person("max"), retract);
-    desk.must(&person("carla"), explain("The broker's reading was retracted."));
-    assert_eq!(open_ones(&desk), 0);
+        Command::RetractClaim { claim: broker.into(), killed_by: vec![refuting], why: "Its clock stood.".into(), believed: String::new() };
+    fixture.execute(&person("max"), retract);
+    fixture.execute(&person("carla"), explain("The broker's reading was retracted."));
+    assert_eq!(open_count(&fixture), 0);
 }
 
 #[test]
 fn a_hypothesis_on_one_side_is_contradicted_while_it_is_open() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let refuter =
         NewRefuter::Ask { observation: "A peer without it stalls too.".into(), stream: "metrics".into(), component: None, window: None };
-    desk.must(&person("max"), Command::ProposeHypothesis { hunch: None, text: "The disk is slow.".into(), refuters: vec![refuter] });
+    fixture.execute(&person("max"), Command::ProposeHypothesis { hunch: None, text: "The disk is slow.".into(), refuters: vec![refuter] });
     let hypothesis = HypothesisId(1);
-    let state = |desk: &Desk| state_of(&desk.state, desk.state.hypotheses.get(&hypothesis).expect("H-1"));
-    let reading = desk.answered(Outcome::Value, "2 ms");
-    desk.must(&person("carla"), note(vec![hypothesis.into(), reading.into()]));
-    assert_eq!(state(&desk), HypothesisState::Contradicted);
-    desk.must(&person("carla"), explain(&format!("{reading} is the mean over a day.")));
-    assert_eq!(state(&desk), HypothesisState::Untested);
+    let state = |fixture: &Fixture| state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("H-1"));
+    let reading = fixture.run_query(Outcome::Value, "2 ms");
+    fixture.execute(&person("carla"), note(vec![hypothesis.into(), reading.into()]));
+    assert_eq!(state(&fixture), HypothesisState::Contradicted);
+    fixture.execute(&person("carla"), explain(&format!("{reading} is the mean over a day.")));
+    assert_eq!(state(&fixture), HypothesisState::Untested);
 }
 
 #[test]
 fn an_explanation_is_marked_when_what_it_rests_on_falls() {
-    let mut desk = Desk::open();
-    let [client, broker] = [desk.answered(Outcome::Value, "9 min"), desk.answered(Outcome::Value, "54 s")];
-    desk.must(&person("carla"), note(vec![client.into(), broker.into()]));
-    let shows = desk.answered(Outcome::Value, "10 retries");
-    desk.must(&person("carla"), explain(&format!("The client counts its retries: {shows}.")));
-    let killer = desk.answered(Outcome::Value, "1");
+    let mut fixture = Fixture::open();
+    let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
+    fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
+    let support = fixture.run_query(Outcome::Value, "10 retries");
+    fixture.execute(&person("carla"), explain(&format!("The client counts its retries: {support}.")));
+    let refuting = fixture.run_query(Outcome::Value, "1");
     let retract =
-        Command::RetractClaim { claim: shows.into(), killed_by: vec![killer], why: "Another client.".into(), believed: String::new() };
-    desk.must(&person("max"), retract);
-    let page = ledger::view::contradiction::contradiction_page(&desk.state, &names(), &"carla".into(), X1).expect("X-1");
+        Command::RetractClaim { claim: support.into(), killed_by: vec![refuting], why: "Another client.".into(), believed: String::new() };
+    fixture.execute(&person("max"), retract);
+    let page = ledger::view::contradiction::contradiction_page(&fixture.state, &names(), &"carla".into(), X1).expect("X-1");
     assert!(page.row.marked.is_some());
 }

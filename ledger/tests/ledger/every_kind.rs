@@ -4,8 +4,9 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
 use evidence::time::{Micros, Window};
 use ledger::event::{
-    Affirmed, Amendment, BodyRef, Cite, Concerned, Direction, Effect, Event, IncidentState, Material, Measured, Milestone, MomentKind,
-    Observed, Occurred, Part, Precision, Profile, QueryEnd, QuestionEnd, Rating, Relation, Replayed, Rewritten, Role, Score, Told, Weight,
+    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, Event, IncidentState, Material, Measurement, Milestone,
+    MomentKind, Observed, Occurred, Part, Precision, PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation,
+    Replayed, RewrittenEvent, Role, Score,
 };
 use ledger::id::{
     ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId,
@@ -13,8 +14,8 @@ use ledger::id::{
 };
 use std::collections::BTreeMap;
 
-fn rests(id: impl Into<ledger::id::AnyId>) -> Cite {
-    Cite { id: id.into(), line: None, how: Weight::RestsOn }
+fn support(id: impl Into<ledger::id::AnyId>) -> Cite {
+    Cite { id: id.into(), line: None, how: CitationKind::RestsOn }
 }
 
 fn query(text: &str) -> Query {
@@ -24,9 +25,9 @@ fn query(text: &str) -> Query {
     }
 }
 
-fn measured(evidence: EvidenceId, [low, median, high]: [&str; 3]) -> Measured {
+fn measured(evidence: EvidenceId, [low, median, high]: [&str; 3]) -> Measurement {
     let (low, median, high) = (low.into(), median.into(), high.into());
-    Measured { evidence, points: 2, low, median, high, median_range: None, series: BTreeMap::new() }
+    Measurement { evidence, points: 2, low, median, high, median_range: None, series: BTreeMap::new() }
 }
 
 /// `shift` offsets the IDs and varies the text; 0 gives the base investigation.
@@ -137,7 +138,7 @@ pub fn events(shift: u32) -> Vec<Event> {
             finding: f1,
             stream: "metrics".into(),
             text: "The request queue of the stalled broker is fine: it reads 0 throughout.".into(),
-            cites: vec![rests(e1)],
+            cites: vec![support(e1)],
             severity: Some(3),
             pass: 1 + shift,
         },
@@ -154,11 +155,11 @@ pub fn events(shift: u32) -> Vec<Event> {
             finding: f1,
             old: "The request queue of the stalled broker is fine: it reads 0 throughout.".into(),
             new: "The request queue of broker A is fine: it reads 0 throughout.".into(),
-            cites: vec![rests(e1)],
+            cites: vec![support(e1)],
             why: Amendment::SharperReading,
         },
-        Event::ParagraphWritten { paragraph: n1, pass: 1 + shift, text: format!("Starved from outside {f1}"), cites: vec![rests(f1)] },
-        Event::ParagraphRevised { paragraph: n1, bases: Vec::new(), text: format!("Starved, says {f1}"), cites: vec![rests(f1)] },
+        Event::ParagraphWritten { paragraph: n1, pass: 1 + shift, text: format!("Starved from outside {f1}"), cites: vec![support(f1)] },
+        Event::ParagraphRevised { paragraph: n1, bases: Vec::new(), text: format!("Starved, says {f1}"), cites: vec![support(f1)] },
         Event::ClaimRetracted {
             retraction: RetractionId(1 + shift),
             claim: f1.into(),
@@ -167,14 +168,14 @@ pub fn events(shift: u32) -> Vec<Event> {
             believed: "It is the metric of that name.".into(),
         },
         Event::ClaimsAffirmed {
-            claims: vec![Affirmed { claim: n1.into(), despite: vec![RetractionId(1 + shift)] }],
+            claims: vec![AffirmedClaim { claim: n1.into(), despite: vec![RetractionId(1 + shift)] }],
             why: "The dumps show the same.".into(),
         },
         Event::HunchNoted { hypothesis: h1, text: "A co-located workload's CPU bursts.".into(), cites: Vec::new() },
         Event::HypothesisProposed {
             hypothesis: h1,
             text: "A co-located workload's CPU bursts are the cause.".into(),
-            cites: vec![rests(e3)],
+            cites: vec![support(e3)],
         },
         Event::RefuterAdded { hypothesis: h1, question: q1 },
         Event::RefuterLookedFor { question: q1, observed: Observed::Yes, evidence: vec![e3] },
@@ -188,7 +189,7 @@ pub fn events(shift: u32) -> Vec<Event> {
             stream: "metrics".into(),
             text: "The ranking of led partitions equals the ranking of stalls.".into(),
             hypothesis: Some(h2),
-            concerns: Some(Box::new(Concerned { source: "prometheus".into(), query: query("leaders") })),
+            concerns: Some(Box::new(PredictedQuery { source: "prometheus".into(), query: query("leaders") })),
             about: "the next dump of broker A".into(),
             run: None,
             seal: "00ff".into(),
@@ -202,13 +203,13 @@ pub fn events(shift: u32) -> Vec<Event> {
         Event::ContradictionExplained {
             contradiction: ContradictionId(1 + shift),
             text: format!("The client counts its retries, says {e3}."),
-            cites: vec![rests(e3)],
+            cites: vec![support(e3)],
         },
         Event::ActionProposed {
             action: ActionId(1 + shift),
             text: "Stop the eight replication consumers.".into(),
             command: "kubectl scale deployment replicator --replicas 0".into(),
-            cites: vec![rests(e3)],
+            cites: vec![support(e3)],
         },
         Event::ActionExpects {
             action: ActionId(1 + shift),
@@ -235,16 +236,16 @@ pub fn events(shift: u32) -> Vec<Event> {
             moment: MomentId(1 + shift),
             occurred: Occurred { at, until: Some(at.plus_secs(9_060)), open: false, precision: Precision::Minute },
             text: "Broker A blocks completely".into(),
-            cites: vec![rests(e3)],
+            cites: vec![support(e3)],
             stream: Some("metrics".into()),
             kind: MomentKind::Moment,
-            told: Told::default(),
+            told: Provenance::default(),
         },
         Event::MomentCorrected {
             moment: MomentId(1 + shift),
             occurred: Occurred::point(at, Precision::About),
             text: format!("Broker A blocks ({f1})."),
-            cites: vec![rests(f1)],
+            cites: vec![support(f1)],
             kind: None,
             stream: None,
         },
@@ -254,7 +255,7 @@ pub fn events(shift: u32) -> Vec<Event> {
             believed: format!("It follows leadership ({f1})."),
             fell: String::new(),
             next: format!("{q2} is open."),
-            cites: vec![rests(f1)],
+            cites: vec![support(f1)],
         },
         Event::FindingMended { finding: f1, by: "commit 4f2c".into(), cites: Vec::new() },
         Event::MendChecked { finding: f1, holds: false, why: "The second caller still blocks.".into(), cites: Vec::new() },
@@ -268,12 +269,12 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::WatchEnded { why: "It is over.".into() },
         Event::ThingPinned { id: MomentId(1 + shift).into(), pinned: true },
-        Event::PartWritten { part: Part::Summary, text: format!("A lock convoy ({f1})."), cites: vec![rests(f1)] },
+        Event::PartWritten { part: Part::Summary, text: format!("A lock convoy ({f1})."), cites: vec![support(f1)] },
         Event::CommentMade { on: n1.into(), text: "Say which broker.".into() },
         Event::FollowUpRecorded {
             follow_up: FollowUpId(1 + shift),
             text: format!("Bound the fetch sessions ({f1})."),
-            cites: vec![rests(f1)],
+            cites: vec![support(f1)],
             answers: Some(f1.into()),
         },
         Event::FollowUpAssigned {
@@ -287,7 +288,7 @@ pub fn events(shift: u32) -> Vec<Event> {
         Event::PostMortemPublished { version: 1 + shift, profile: Profile::Customer, upto: 40, why: "First version.".into() },
         Event::PostMortemSigned { version: 1 + shift },
         Event::TextRedacted {
-            rewritten: vec![Rewritten { seq: 2, digest: "00".repeat(32) }],
+            rewritten: vec![RewrittenEvent { seq: 2, digest: "00".repeat(32) }],
             bodies: vec!["0193".into()],
             why: "A password stood in it.".into(),
         },

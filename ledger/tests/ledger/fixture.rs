@@ -4,10 +4,10 @@
 use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Reason, Summary};
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, Name, Names, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::apply::{Content, Entry, apply};
-use ledger::command::{Command, Made, NewIncident, NewStream, SystemCommand};
-use ledger::decide::{decide, decide_system, made};
+use ledger::command::{Command, CommandResult, NewIncident, NewStream, SystemCommand};
+use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::event::{Event, Role};
 use ledger::id::{ActorId, EvidenceId, StreamKey};
 use ledger::may::{Act, may};
@@ -16,50 +16,50 @@ use ledger::state::State;
 use std::collections::BTreeMap;
 
 /// 10 Sep 2026 13:00:00 UTC.
-pub const THIRTEEN: Micros = Micros(1_789_045_200_000_000);
+pub const START: Micros = Micros(1_789_045_200_000_000);
 
-pub struct Desk {
+pub struct Fixture {
     pub state: State,
     pub now: Micros,
     pub entries: Vec<Entry>,
 }
 
-impl Desk {
+impl Fixture {
     pub fn empty() -> Self {
-        Self { state: State::default(), now: THIRTEEN, entries: Vec::new() }
+        Self { state: State::default(), now: START, entries: Vec::new() }
     }
 
     /// Carla coordinates; Max owns `metrics` on `prometheus`; `war-room` has no source and no
     /// owner.
     pub fn open() -> Self {
-        let mut desk = Self::empty();
+        let mut fixture = Self::empty();
         let streams = vec![
             NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None },
             NewStream { name: "War room".into(), source: None, owner: None },
         ];
-        desk.must(&person("carla"), open_incident(streams, false));
-        desk.must(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
-        desk
+        fixture.execute(&person("carla"), open_incident(streams, false));
+        fixture.execute(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
+        fixture
     }
 
-    pub fn act(&mut self, actor: &Actor, command: &Command) -> Result<Made, Refusal> {
+    pub fn try_execute(&mut self, actor: &Actor, command: &Command) -> Result<CommandResult, Refusal> {
         let permit = may(&self.state, actor, Act::Write(command))?;
         let decision = decide(&self.state, &permit, command, self.now)?;
         self.append(&actor.id, &decision.events);
-        Ok(Made { hint: decision.hint, ..made(&self.state, &decision.events) })
+        Ok(CommandResult { hint: decision.hint, ..summarize_events(&self.state, &decision.events) })
     }
 
-    pub fn must(&mut self, actor: &Actor, command: Command) -> Made {
-        self.act(actor, &command).unwrap_or_else(|refusal| panic!("{command:?}: {refusal}; {}", refusal.todo))
+    pub fn execute(&mut self, actor: &Actor, command: Command) -> CommandResult {
+        self.try_execute(actor, &command).unwrap_or_else(|refusal| panic!("{command:?}: {refusal}; {}", refusal.todo))
     }
 
-    pub fn system(&mut self, command: &SystemCommand) -> Vec<Event> {
+    pub fn execute_system(&mut self, command: &SystemCommand) -> Vec<Event> {
         let events = decide_system(&self.state, command);
         self.append(&ActorId::from("server"), &events);
         events
     }
 
-    pub fn wait_secs(&mut self, secs: i64) {
+    pub fn advance_secs(&mut self, secs: i64) {
         self.now = self.now.plus_secs(secs);
     }
 
@@ -73,29 +73,29 @@ impl Desk {
     }
 
     /// Submits a query as Max and records its result one second later.
-    pub fn answered(&mut self, outcome: Outcome, text: &str) -> EvidenceId {
-        let id = self.asked();
-        self.wait_secs(1);
-        self.system(&answer(id, outcome, text, self.now));
+    pub fn run_query(&mut self, outcome: Outcome, text: &str) -> EvidenceId {
+        let id = self.submit_query();
+        self.advance_secs(1);
+        self.execute_system(&answer(id, outcome, text, self.now));
         id
     }
 
     /// Submits a query as Max and leaves it pending.
-    pub fn asked(&mut self) -> EvidenceId {
-        self.must(&person("max"), ask_query(None));
+    pub fn submit_query(&mut self) -> EvidenceId {
+        self.execute(&person("max"), ask_query(None));
         *self.state.evidence.last_key_value().expect("a query was asked").0
     }
 
     /// Runs a query as Max over the hour starting `hours_before` hours before [`START`].
-    pub fn asks(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>, outcome: Outcome) -> EvidenceId {
-        let id = self.try_asking(text, hours_before, control_of).unwrap_or_else(|refusal| panic!("{refusal}; {}", refusal.todo));
-        self.wait_secs(1);
-        self.system(&answer(id, outcome, "1", self.now));
+    pub fn run_past_query(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>, outcome: Outcome) -> EvidenceId {
+        let id = self.try_submit_past_query(text, hours_before, control_of).unwrap_or_else(|refusal| panic!("{refusal}; {}", refusal.todo));
+        self.advance_secs(1);
+        self.execute_system(&answer(id, outcome, "1", self.now));
         id
     }
 
-    pub fn try_asking(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>) -> Result<EvidenceId, Refusal> {
-        let start = THIRTEEN.plus_secs(-3_600 * hours_before);
+    pub fn try_submit_past_query(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>) -> Result<EvidenceId, Refusal> {
+        let start = START.plus_secs(-3_600 * hours_before);
         let window = Window::new(start, start.plus_secs(3_600)).expect("an hour");
         let query = Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window };
         let command = Command::AskQuery {
@@ -108,33 +108,33 @@ impl Desk {
             control_of,
             expects: None,
         };
-        self.act(&person("max"), &command)?;
+        self.try_execute(&person("max"), &command)?;
         Ok(*self.state.evidence.last_key_value().expect("a query was asked").0)
     }
 
     /// Records a result for the latest query, which `who` must have submitted.
-    pub fn answered_by(&mut self, who: &str) -> EvidenceId {
+    pub fn answer_latest_query(&mut self, who: &str) -> EvidenceId {
         let id = *self.state.evidence.last_key_value().expect("a query was asked").0;
         assert_eq!(self.state.evidence[&id].recorded.by, who.into());
-        self.wait_secs(1);
-        self.system(&answer(id, Outcome::Value, "7", self.now));
+        self.advance_secs(1);
+        self.execute_system(&answer(id, Outcome::Value, "7", self.now));
         id
     }
 
     /// Records a finding as Max, supported by a new query result.
-    pub fn found(&mut self, text: &str) -> ledger::id::FindingId {
-        let evidence = vec![self.answered(Outcome::Value, "1")];
-        self.must(&person("max"), record(text, evidence));
+    pub fn record_finding(&mut self, text: &str) -> ledger::id::FindingId {
+        let evidence = vec![self.run_query(Outcome::Value, "1")];
+        self.execute(&person("max"), record(text, evidence));
         *self.state.findings.last_key_value().expect("a finding was recorded").0
     }
 }
 
 pub fn person(id: &str) -> Actor {
-    Actor { id: id.into(), nature: Nature::Person, via: Via::Account { admin: false } }
+    Actor { id: id.into(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } }
 }
 
 pub fn by_link(id: &str, role: Role) -> Actor {
-    Actor { id: id.into(), nature: Nature::Person, via: Via::Link { role } }
+    Actor { id: id.into(), nature: ActorKind::Person, via: AuthMethod::Link { role } }
 }
 
 pub fn names() -> Names {
@@ -155,7 +155,7 @@ pub fn open_incident(streams: Vec<NewStream>, solo: bool) -> Command {
 }
 
 pub fn query(text: &str) -> Query {
-    let window = Window::new(THIRTEEN.plus_secs(-3_600), THIRTEEN).expect("an hour");
+    let window = Window::new(START.plus_secs(-3_600), START).expect("an hour");
     Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window }
 }
 

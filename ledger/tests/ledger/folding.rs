@@ -5,7 +5,7 @@ use evidence::time::Micros;
 use ledger::apply::{Content, Entry, Touched, apply, fold};
 use ledger::event::Event;
 use ledger::ratings::Ratings;
-use ledger::record::Kinded;
+use ledger::record::LedgerEvent;
 use ledger::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
@@ -52,7 +52,7 @@ fn entries() -> impl Strategy<Value = Vec<Entry>> {
 
 #[test]
 fn the_fixture_has_every_kind() {
-    let had: BTreeSet<&str> = events(0).iter().map(Kinded::kind).collect();
+    let had: BTreeSet<&str> = events(0).iter().map(LedgerEvent::kind).collect();
     let known: BTreeSet<&str> = Event::KINDS.iter().map(|(kind, _)| *kind).collect();
     assert_eq!(had, known);
 }
@@ -88,8 +88,8 @@ fn a_question_touches_questions_only() {
     let mut state = fold(in_order(events(0).into_iter().take(9)));
     let question = events(0).into_iter().find(|event| matches!(event, Event::QuestionAsked { .. })).expect("one is asked");
     let touched = apply(&mut state, &entry(10, Content::Event(question)));
-    assert!(touched.meets(Touched::QUESTIONS));
-    assert!(!touched.meets(Touched::NOTE | Touched::HEADER | Touched::EVIDENCE | Touched::STREAMS));
+    assert!(touched.intersects(Touched::QUESTIONS));
+    assert!(!touched.intersects(Touched::NOTE | Touched::HEADER | Touched::EVIDENCE | Touched::STREAMS));
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! Past states and the changes between them.
 
-use crate::desk::{Desk, THIRTEEN, names, person, record};
 use crate::every_kind::events;
+use crate::fixture::{Fixture, START, names, person, record};
 use crate::folding::content;
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, fold};
 use ledger::command::{Command, NewRefuter};
 use ledger::event::{Event, Observed, Rating};
-use ledger::history::{History, SNAPSHOT_EVERY, fell_since, redactions};
+use ledger::history::{History, SNAPSHOT_EVERY, redaction_count, retracted_since};
 use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::ratings::Ratings;
 use ledger::rules::HypothesisState;
@@ -26,7 +26,7 @@ fn history(entries: &[Entry]) -> History {
 fn ledgers(longest: usize) -> impl Strategy<Value = Vec<Entry>> {
     let parts = prop::collection::vec((content(), prop_oneof![3 => Just(0_i64), 2 => 1..4_i64]), 0..longest);
     parts.prop_map(|parts| {
-        let mut at = THIRTEEN;
+        let mut at = START;
         let entry = |((event, gap), seq)| {
             at = Micros(at.0 + gap);
             Entry { seq, at, wall: at, actor: "max".into(), event }
@@ -41,13 +41,13 @@ proptest! {
     #[test]
     fn as_of_is_the_fold_of_the_prefix_at_thirty_times(entries in ledgers(3 * SNAPSHOT_EVERY), times in prop::collection::vec(0.0..1.0_f64, 30)) {
         let history = history(&entries);
-        let length = entries.last().map_or(0, |last| last.at.0 - THIRTEEN.0);
+        let length = entries.last().map_or(0, |last| last.at.0 - START.0);
         for share in times {
             // From a microsecond before the first to one after the last.
             #[expect(clippy::cast_possible_truncation, clippy::cast_precision_loss, reason = "a few thousand microseconds")]
-            let at = Micros(THIRTEEN.0 - 1 + (share * (length + 3) as f64) as i64);
+            let at = Micros(START.0 - 1 + (share * (length + 3) as f64) as i64);
             let prefix = entries.iter().take_while(|entry| entry.at <= at).cloned();
-            prop_assert_eq!(history.as_of(at), fold(prefix), "at {} of {}", at.0 - THIRTEEN.0, length);
+            prop_assert_eq!(history.as_of(at), fold(prefix), "at {} of {}", at.0 - START.0, length);
         }
     }
 
@@ -69,38 +69,38 @@ proptest! {
         let (before, after) = (history.at_seq(from), history.at_seq(to));
         let listed = changes(&before, history.between(from, to), &after, &names(), &"max".into());
         prop_assert_eq!(listed.rows.len() + usize::try_from(listed.quiet).expect("small"), history.between(from, to).len());
-        fell_since(&before, &after);
+        retracted_since(&before, &after);
     }
 }
 
 #[test]
 fn events_of_one_microsecond_are_all_in() {
-    let mut desk = Desk::open();
-    desk.found("The queue is fine.");
-    let last = desk.entries.last().expect("entries").at;
-    let together = desk.entries.iter().filter(|entry| entry.at == last).count();
+    let mut fixture = Fixture::open();
+    fixture.record_finding("The queue is fine.");
+    let last = fixture.entries.last().expect("entries").at;
+    let together = fixture.entries.iter().filter(|entry| entry.at == last).count();
     assert!(together > 1, "the answer and the finding are of one moment");
-    assert_eq!(history(&desk.entries).as_of(last), desk.state);
+    assert_eq!(history(&fixture.entries).as_of(last), fixture.state);
 }
 
 #[test]
 fn an_entry_that_does_not_follow_is_not_taken() {
-    let desk = Desk::open();
-    let mut history = history(&desk.entries);
-    let [first, last] = [desk.entries.first(), desk.entries.last()].map(|entry| entry.expect("entries").clone());
+    let fixture = Fixture::open();
+    let mut history = history(&fixture.entries);
+    let [first, last] = [fixture.entries.first(), fixture.entries.last()].map(|entry| entry.expect("entries").clone());
     let skipped = Entry { seq: last.seq + 2, ..last };
     assert!(!history.push(first) && !history.push(skipped));
-    assert_eq!(history.at_seq(u64::MAX), desk.state);
+    assert_eq!(history.at_seq(u64::MAX), fixture.state);
 }
 
 #[test]
 fn what_was_taken_out_counts() {
-    let mut entries = Desk::open().entries;
-    assert_eq!(redactions(&fold(entries.clone())), 0);
+    let mut entries = Fixture::open().entries;
+    assert_eq!(redaction_count(&fold(entries.clone())), 0);
     let last = entries.last().expect("an entry").clone();
     let event = Event::TextRedacted { rewritten: Vec::new(), bodies: Vec::new(), why: "A name stood in it.".into() };
     entries.push(Entry { seq: last.seq + 1, event: Content::Event(event), ..last });
-    assert_eq!(redactions(&fold(entries)), 1);
+    assert_eq!(redaction_count(&fold(entries)), 1);
 }
 
 fn retract(claim: FindingId, killed_by: ledger::id::EvidenceId) -> Command {
@@ -108,67 +108,72 @@ fn retract(claim: FindingId, killed_by: ledger::id::EvidenceId) -> Command {
 }
 
 /// Returns the state at `seq` and the changes after it.
-fn since(desk: &Desk, seq: u64) -> (State, Changes) {
-    let history = history(&desk.entries);
+fn changes_since(fixture: &Fixture, seq: u64) -> (State, Changes) {
+    let history = history(&fixture.entries);
     let before = history.at_seq(seq);
-    let listed = changes(&before, history.between(seq, u64::MAX), &desk.state, &names(), &"carla".into());
+    let listed = changes(&before, history.between(seq, u64::MAX), &fixture.state, &names(), &"carla".into());
     (before, listed)
 }
 
-fn words(changes: &Changes) -> Vec<(String, &str)> {
+fn summaries(changes: &Changes) -> Vec<(String, &str)> {
     changes.rows.iter().map(|row| (row.id.map(|id| id.to_string()).unwrap_or_default(), row.did.as_str())).collect()
 }
 
 #[test]
 fn a_fall_is_listed_with_what_was_said_meanwhile() {
-    let mut desk = Desk::open();
-    let finding = desk.found("The queue is fine.");
-    let seq = desk.state.seq;
-    let killer = desk.answered(Outcome::Value, "500");
-    desk.must(&person("max"), retract(finding, killer));
-    let (before, listed) = since(&desk, seq);
-    assert_eq!(words(&listed), [("F-1".to_owned(), "retracted"), ("E-2".to_owned(), "reads 500")]);
+    let mut fixture = Fixture::open();
+    let finding = fixture.record_finding("The queue is fine.");
+    let seq = fixture.state.seq;
+    let refuting = fixture.run_query(Outcome::Value, "500");
+    fixture.execute(&person("max"), retract(finding, refuting));
+    let (before, listed) = changes_since(&fixture, seq);
+    assert_eq!(summaries(&listed), [("F-1".to_owned(), "retracted"), ("E-2".to_owned(), "reads 500")]);
     assert_eq!(listed.rows[0].text.0, "R-1 It always reads zero.");
-    assert_eq!(fell_since(&before, &desk.state), [AnyId::from(finding)]);
+    assert_eq!(retracted_since(&before, &fixture.state), [AnyId::from(finding)]);
 }
 
 #[test]
 fn what_was_said_and_fell_meanwhile_had_not_been_believed_before() {
-    let mut desk = Desk::open();
-    let before = desk.state.clone();
-    let finding = desk.found("The queue is fine.");
-    let killer = desk.answered(Outcome::Value, "500");
-    desk.must(&person("max"), retract(finding, killer));
-    assert_eq!(fell_since(&before, &desk.state), []);
+    let mut fixture = Fixture::open();
+    let before = fixture.state.clone();
+    let finding = fixture.record_finding("The queue is fine.");
+    let refuting = fixture.run_query(Outcome::Value, "500");
+    fixture.execute(&person("max"), retract(finding, refuting));
+    assert_eq!(retracted_since(&before, &fixture.state), []);
 }
 
 #[test]
 fn a_hypothesis_moves_although_no_event_says_so() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let refuter =
         NewRefuter::Ask { observation: "A block while the disks idle.".into(), stream: "metrics".into(), component: None, window: None };
-    desk.must(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "The disks are slow.".into(), refuters: vec![refuter] });
-    let seq = desk.state.seq;
-    let seen = desk.answered(Outcome::Value, "7");
-    let question = *desk.state.questions.last_key_value().expect("the refuter is asked").0;
-    desk.must(&person("max"), Command::LookFor { question, observed: Observed::Yes, evidence: vec![seen], text: "It was there.".into() });
-    let (_, listed) = since(&desk, seq);
+    fixture
+        .execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "The disks are slow.".into(), refuters: vec![refuter] });
+    let seq = fixture.state.seq;
+    let seen = fixture.run_query(Outcome::Value, "7");
+    let question = *fixture.state.questions.last_key_value().expect("the refuter is asked").0;
+    fixture.execute(
+        &person("max"),
+        Command::LookFor { question, observed: Observed::Yes, evidence: vec![seen], text: "It was there.".into() },
+    );
+    let (_, listed) = changes_since(&fixture, seq);
     let moved: Vec<_> = listed.moved.iter().map(|one| (one.id, one.before, one.after)).collect();
     assert_eq!(moved, [(HypothesisId(1), Some(HypothesisState::Untested), HypothesisState::Refuted)]);
 }
 
 #[test]
 fn a_rating_counts_from_when_it_was_given() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let refuter =
         NewRefuter::Ask { observation: "A block while the disks idle.".into(), stream: "metrics".into(), component: None, window: None };
-    desk.must(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "The disks are slow.".into(), refuters: vec![refuter] });
-    let evidence = desk.answered(Outcome::Value, "7");
-    let before = desk.state.clone();
-    desk.must(&person("max"), Command::RateEvidence { hypothesis: HypothesisId(1), evidence, rating: Rating::Inconsistent });
+    fixture
+        .execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "The disks are slow.".into(), refuters: vec![refuter] });
+    let evidence = fixture.run_query(Outcome::Value, "7");
+    let before = fixture.state.clone();
+    fixture.execute(&person("max"), Command::RateEvidence { hypothesis: HypothesisId(1), evidence, rating: Rating::Inconsistent });
     let mut ratings = Ratings::default();
-    desk.entries.iter().for_each(|entry| ratings.add(entry));
-    assert_eq!([ratings.given_by(&before), ratings.given_by(&desk.state)], [Ratings::default(), ratings]);
+    fixture.entries.iter().for_each(|entry| ratings.add(entry));
+    assert_eq!([ratings.given_by(&before), ratings.given_by(&fixture.state)], [Ratings::default(), ratings]);
 }
 
 #[test]
@@ -176,7 +181,7 @@ fn every_kind_is_listed_or_known_to_be_quiet() {
     let entries: Vec<Entry> = events(0)
         .into_iter()
         .zip(1..)
-        .map(|(event, seq)| Entry { seq, at: THIRTEEN, wall: THIRTEEN, actor: "max".into(), event: Content::Event(event) })
+        .map(|(event, seq)| Entry { seq, at: START, wall: START, actor: "max".into(), event: Content::Event(event) })
         .collect();
     let listed = changes(&State::default(), &entries, &fold(entries.clone()), &names(), &"max".into());
     let quiet = entries.iter().filter(|entry| {
@@ -190,30 +195,30 @@ fn every_kind_is_listed_or_known_to_be_quiet() {
 
 #[test]
 fn a_long_list_keeps_the_newest_and_counts_the_rest() {
-    let mut desk = Desk::open();
-    let seq = desk.state.seq;
-    let evidence = desk.answered(Outcome::Value, "1");
+    let mut fixture = Fixture::open();
+    let seq = fixture.state.seq;
+    let evidence = fixture.run_query(Outcome::Value, "1");
     for number in 0..210 {
-        desk.must(&person("max"), record(&format!("Number {number}."), vec![evidence]));
+        fixture.execute(&person("max"), record(&format!("Number {number}."), vec![evidence]));
     }
-    let (_, listed) = since(&desk, seq);
+    let (_, listed) = changes_since(&fixture, seq);
     assert_eq!((listed.rows.len(), listed.left_out, listed.rows[0].text.0.as_str()), (200, 11, "Number 209."));
 }
 
 #[test]
 fn what_fell_is_listed_however_much_was_said_since() {
-    let mut desk = Desk::open();
-    let seq = desk.state.seq;
-    let evidence = desk.answered(Outcome::Value, "1");
-    desk.must(&person("max"), record("It was the neighbour.", vec![evidence]));
-    let killer = desk.answered(Outcome::Value, "2");
-    let fall =
-        Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![killer], why: "It was not.".into(), believed: String::new() };
-    desk.must(&person("max"), fall);
+    let mut fixture = Fixture::open();
+    let seq = fixture.state.seq;
+    let evidence = fixture.run_query(Outcome::Value, "1");
+    fixture.execute(&person("max"), record("It was the neighbour.", vec![evidence]));
+    let refuting = fixture.run_query(Outcome::Value, "2");
+    let retraction =
+        Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![refuting], why: "It was not.".into(), believed: String::new() };
+    fixture.execute(&person("max"), retraction);
     for number in 0..210 {
-        desk.must(&person("max"), record(&format!("Number {number}."), vec![evidence]));
+        fixture.execute(&person("max"), record(&format!("Number {number}."), vec![evidence]));
     }
-    let (_, listed) = since(&desk, seq);
+    let (_, listed) = changes_since(&fixture, seq);
     let oldest = listed.rows.last().expect("rows");
     assert_eq!((listed.rows.len(), oldest.id, oldest.did.as_str()), (201, Some(FindingId(1).into()), "retracted"));
 }

@@ -1,16 +1,16 @@
 //! Checks every operation against every kind of actor.
 
-use crate::desk::{Desk, ask_query, by_link, open_incident, person, query, record};
+use crate::fixture::{Fixture, ask_query, by_link, open_incident, person, query, record};
 use evidence::reading::Reason;
 use evidence::time::Micros;
-use ledger::actor::{Actor, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{
-    ActionCommand, Command, DocumentCommand, Expecting, FollowUpCommand, MendCommand, MomentCommand, NewMoment, NewPrediction, NewRefuter,
+    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand, MomentCommand, NewMoment, NewPrediction, NewRefuter,
     NewStream, PassEnd, WatchCommand,
 };
 use ledger::event::{
-    Amendment, Direction, Effect, IncidentState, Material, Measured, Milestone, Observed, Occurred, Part, Precision, Profile, QuestionEnd,
-    Rating, Relation, Role, Score,
+    Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Precision, Profile,
+    QuestionEnd, Rating, Relation, Role, Score,
 };
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId,
@@ -24,34 +24,34 @@ use std::collections::{BTreeMap, BTreeSet};
 /// asked Q-2 in the unowned `war-room`.
 fn actors() -> [Actor; 10] {
     [
-        Actor { nature: Nature::System, ..person("server") },
-        Actor { via: Via::Upload { stream: "metrics".into() }, ..person("max") },
+        Actor { nature: ActorKind::System, ..person("server") },
+        Actor { via: AuthMethod::Upload { stream: "metrics".into() }, ..person("max") },
         by_link("reader", Role::Reader),
         by_link("guest", Role::Investigator),
         by_link("second", Role::Coordinator),
         person("lena"),
         person("max"),
-        Actor { via: Via::Account { admin: true }, ..person("ada") },
+        Actor { via: AuthMethod::Account { admin: true }, ..person("ada") },
         person("carla"),
-        Actor { nature: Nature::Agent, ..person("robot") },
+        Actor { nature: ActorKind::Agent, ..person("robot") },
     ]
 }
 
 const COLUMNS: &str = "system upload reader-link investigator-link coordinator-link account owner admin coordinator agent";
 
-fn desk() -> Desk {
-    let mut desk = Desk::empty();
+fn fixture() -> Fixture {
+    let mut fixture = Fixture::empty();
     let stream = |name: &str, source: Option<&str>| NewStream { name: name.into(), source: source.map(Into::into), owner: None };
-    desk.must(&person("carla"), open_incident(vec![stream("Metrics", Some("prometheus")), stream("War room", None)], false));
-    desk.must(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) });
-    desk.must(&person("lena"), ask_query(None));
-    desk.must(&person("lena"), ask("metrics"));
-    desk.must(&person("carla"), ask("war-room"));
-    desk.must(&person("max"), Command::WriteParagraph { text: "Here.".into() });
-    desk.must(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
-    let (ended, open) = (NewMoment { stream: Some("metrics".into()), ..anew() }, Occurred { open: true, ..anew().occurred });
-    desk.must(&person("max"), Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] });
-    desk
+    fixture.execute(&person("carla"), open_incident(vec![stream("Metrics", Some("prometheus")), stream("War room", None)], false));
+    fixture.execute(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) });
+    fixture.execute(&person("lena"), ask_query(None));
+    fixture.execute(&person("lena"), ask("metrics"));
+    fixture.execute(&person("carla"), ask("war-room"));
+    fixture.execute(&person("max"), Command::WriteParagraph { text: "Here.".into() });
+    fixture.execute(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
+    let (ended, open) = (NewMoment { stream: Some("metrics".into()), ..new_moment() }, Occurred { open: true, ..new_moment().occurred });
+    fixture.execute(&person("max"), Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] });
+    fixture
 }
 
 fn ask(stream: &str) -> Command {
@@ -133,7 +133,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::CompleteFinding { finding: FindingId(1), reasoning: None, ruled_out: None, could_not_check: None }, "nnnyyyyyyy"),
         (Command::AmendFinding { finding: FindingId(1), text: text(), why: Amendment::Slip }, "nnnyyyyyyy"),
         (Command::RetractClaim { claim: FindingId(1).into(), killed_by: Vec::new(), why: text(), believed: text() }, "nnnyyyyyyy"),
-        (Command::Mend(MendCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
+        (Command::Mend(FixCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
         (Command::Document(DocumentCommand::Write { part: Part::Summary, text: text() }), "nnnyyyyyyy"),
         (Command::Document(DocumentCommand::Pin { id: ParagraphId(1).into(), pinned: true }), "nnnyyyyyyy"),
         (Command::Document(DocumentCommand::Comment { on: ParagraphId(1).into(), text: text() }), "nnnyyyyyyy"),
@@ -146,7 +146,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         // Only people publish, sign and verify fixes.
         (Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }), "nnnyyyyyyn"),
         (Command::Document(DocumentCommand::Sign { version: 1 }), "nnnyyyyyyn"),
-        (Command::Mend(MendCommand::Check { finding: FindingId(1), holds: true, why: text() }), "nnnyyyyyyn"),
+        (Command::Mend(FixCommand::Check { finding: FindingId(1), holds: true, why: text() }), "nnnyyyyyyn"),
         // Only people reaffirm claims.
         (Command::AffirmClaims { claims: vec![ParagraphId(1).into()], why: text() }, "nnnyyyyyyn"),
         (Command::NoteHunch { text: text() }, "nnnyyyyyyy"),
@@ -173,7 +173,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (
             Command::SealPrediction(NewPrediction {
                 stream: "metrics".into(),
-                expects: Expecting { text: text(), hypothesis: None },
+                expects: Expectation { text: text(), hypothesis: None },
                 concerns: None,
                 about: text(),
             }),
@@ -191,17 +191,17 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::Action(ActionCommand::Measure { action: ActionId(1), before: measured(), after: measured() }), "nnnyyyyyyy"),
         (Command::WriteParagraph { text: text() }, "nnnyyyyyyy"),
         (Command::ReviseParagraph { paragraph: ParagraphId(1), bases: Vec::new(), text: text() }, "nnnyyyyyyy"),
-        (Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew()) }), "nnnyyyyyyy"),
+        (Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(new_moment()) }), "nnnyyyyyyy"),
         // M-2 is ongoing and belongs to the upload token's stream.
-        (Command::Moment(MomentCommand::Correct { moment: MomentId(2), anew: Box::new(anew()) }), "nynyyyyyyy"),
+        (Command::Moment(MomentCommand::Correct { moment: MomentId(2), anew: Box::new(new_moment()) }), "nynyyyyyyy"),
         (Command::Moment(MomentCommand::Name { milestone: Milestone::Onset, moment: None }), "nnnyyyyyyy"),
         // An upload token may add entries to its own stream.
-        (Command::AddMoments { moments: vec![anew()] }, "nnnyyyyyyy"),
-        (Command::AddMoments { moments: vec![NewMoment { stream: Some("metrics".into()), ..anew() }] }, "nynyyyyyyy"),
+        (Command::AddMoments { moments: vec![new_moment()] }, "nnnyyyyyyy"),
+        (Command::AddMoments { moments: vec![NewMoment { stream: Some("metrics".into()), ..new_moment() }] }, "nynyyyyyyy"),
     ]
 }
 
-fn anew() -> NewMoment {
+fn new_moment() -> NewMoment {
     NewMoment::at(Occurred::point(Micros(0), Precision::Minute), "It began.")
 }
 
@@ -211,9 +211,9 @@ fn effect() -> Effect {
     Effect { stream: "metrics".into(), source: "prometheus".into(), ask, direction, before_secs: 600, settle_secs: 0, after_secs: 600 }
 }
 
-fn measured() -> Measured {
+fn measured() -> Measurement {
     let [low, median, high] = [const { String::new() }; 3];
-    Measured { evidence: EvidenceId(1), points: 0, low, median, high, median_range: None, series: BTreeMap::new() }
+    Measurement { evidence: EvidenceId(1), points: 0, low, median, high, median_range: None, series: BTreeMap::new() }
 }
 
 /// The table's rows for operations other than commands.
@@ -230,8 +230,8 @@ fn other_acts(metrics: &StreamKey) -> Vec<(Act<'_>, &'static str)> {
     ]
 }
 
-fn check(desk: &Desk, actor: &Actor, act: Act<'_>, expected: char, column: &str) {
-    let answer = may(&desk.state, actor, act);
+fn check(fixture: &Fixture, actor: &Actor, act: Act<'_>, expected: char, column: &str) {
+    let answer = may(&fixture.state, actor, act);
     match (expected, &answer) {
         ('y', Ok(_)) => {}
         ('n', Err(refusal)) => {
@@ -244,22 +244,22 @@ fn check(desk: &Desk, actor: &Actor, act: Act<'_>, expected: char, column: &str)
 
 #[test]
 fn every_command_by_every_actor() {
-    let desk = desk();
+    let fixture = fixture();
     for (column, (actor, name)) in actors().iter().zip(COLUMNS.split(' ')).enumerate() {
         for (command, row) in commands(&actor.id) {
             let expected = row.chars().nth(column).expect("ten columns");
-            check(&desk, actor, Act::Write(&command), expected, name);
+            check(&fixture, actor, Act::Write(&command), expected, name);
         }
     }
 }
 
 #[test]
 fn every_other_act_by_every_actor() {
-    let desk = desk();
+    let fixture = fixture();
     let metrics = StreamKey::from("metrics");
     for (column, (actor, name)) in actors().iter().zip(COLUMNS.split(' ')).enumerate() {
         for (act, row) in other_acts(&metrics) {
-            check(&desk, actor, act, row.chars().nth(column).expect("ten columns"), name);
+            check(&fixture, actor, act, row.chars().nth(column).expect("ten columns"), name);
         }
     }
 }
@@ -276,40 +276,40 @@ fn the_table_has_every_command() {
 
 #[test]
 fn the_coordinator_hears_why_no_query_can_be_run() {
-    let mut desk = desk();
-    desk.must(&person("max"), own("metrics", &"carla".into()));
-    let refusal = may(&desk.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
+    let mut fixture = fixture();
+    fixture.execute(&person("max"), own("metrics", &"carla".into()));
+    let refusal = may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
     assert_eq!(refusal.why, "you coordinate: whoever weighs the answers does not pick the readings");
 }
 
 #[test]
 fn one_person_who_does_all_on_record_may_ask() {
-    let mut desk = Desk::empty();
+    let mut fixture = Fixture::empty();
     let metrics = NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None };
-    desk.must(&person("carla"), open_incident(vec![metrics], true));
-    assert!(may(&desk.state, &person("carla"), Act::Write(&ask_query(None))).is_ok());
+    fixture.execute(&person("carla"), open_incident(vec![metrics], true));
+    assert!(may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).is_ok());
 }
 
 #[test]
 fn an_admin_who_coordinates_may_not_ask_either() {
-    let mut desk = desk();
-    let admin = Actor { via: Via::Account { admin: true }, ..person("carla") };
-    desk.must(&person("max"), own("metrics", &"carla".into()));
-    assert!(may(&desk.state, &admin, Act::Write(&ask_query(None))).is_err());
+    let mut fixture = fixture();
+    let admin = Actor { via: AuthMethod::Account { admin: true }, ..person("carla") };
+    fixture.execute(&person("max"), own("metrics", &"carla".into()));
+    assert!(may(&fixture.state, &admin, Act::Write(&ask_query(None))).is_err());
 }
 
 #[test]
 fn an_account_that_joined_to_read_only_reads() {
-    let mut desk = desk();
-    desk.must(&person("lena"), Command::Join { role: Role::Reader });
+    let mut fixture = fixture();
+    fixture.execute(&person("lena"), Command::Join { role: Role::Reader });
     let write = Command::WriteParagraph { text: "text".into() };
-    assert!(may(&desk.state, &person("lena"), Act::Write(&write)).is_err());
-    assert!(may(&desk.state, &person("lena"), Act::Write(&Command::Join { role: Role::Investigator })).is_ok());
+    assert!(may(&fixture.state, &person("lena"), Act::Write(&write)).is_err());
+    assert!(may(&fixture.state, &person("lena"), Act::Write(&Command::Join { role: Role::Investigator })).is_ok());
 }
 
 #[test]
 fn a_stream_that_is_not_there_is_missing_rather_than_forbidden() {
     let command = Command::OwnStream { stream: "nowhere".into(), owner: None };
-    let refusal = may(&desk().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
+    let refusal = may(&fixture().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
     assert_eq!(refusal.kind, RefusalKind::Missing);
 }

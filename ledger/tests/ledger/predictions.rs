@@ -1,10 +1,10 @@
 //! Predictions are sealed first and scored only with later evidence.
 
-use crate::desk::{Desk, THIRTEEN, answer, ask_query, names, person, query};
+use crate::fixture::{Fixture, START, answer, ask_query, names, person, query};
 use evidence::reading::Outcome;
-use ledger::actor::{Actor, Nature};
-use ledger::command::{Command, Expecting, NewPrediction, NewRefuter};
-use ledger::event::{Concerned, Event, Observed, Score};
+use ledger::actor::{Actor, ActorKind};
+use ledger::command::{Command, Expectation, NewPrediction, NewRefuter};
+use ledger::event::{Event, Observed, PredictedQuery, Score};
 use ledger::id::{EvidenceId, HypothesisId, PredictionId};
 use ledger::refusal::RefusalKind;
 use ledger::rules::{HypothesisState, state_of};
@@ -12,12 +12,12 @@ use ledger::view::hypothesis::hypotheses_page;
 
 const P1: PredictionId = PredictionId(1);
 
-fn expecting(text: &str, hypothesis: Option<HypothesisId>) -> Expecting {
-    Expecting { text: text.into(), hypothesis }
+fn expecting(text: &str, hypothesis: Option<HypothesisId>) -> Expectation {
+    Expectation { text: text.into(), hypothesis }
 }
 
 fn seal(text: &str, hypothesis: Option<HypothesisId>) -> Command {
-    let concerns = Some(Concerned { source: "prometheus".into(), query: query("leaders") });
+    let concerns = Some(PredictedQuery { source: "prometheus".into(), query: query("leaders") });
     Command::SealPrediction(NewPrediction {
         stream: "metrics".into(),
         expects: expecting(text, hypothesis),
@@ -31,60 +31,60 @@ fn score(score: Score, evidence: Vec<EvidenceId>) -> Command {
 }
 
 /// A hypothesis that survived one attempt.
-fn surviving(desk: &mut Desk) -> HypothesisId {
+fn surviving(fixture: &mut Fixture) -> HypothesisId {
     let refuter = NewRefuter::Ask {
         observation: "Leadership moves away and the stall stays.".into(),
         stream: "metrics".into(),
         component: None,
         window: None,
     };
-    desk.must(
+    fixture.execute(
         &person("max"),
         Command::ProposeHypothesis { hunch: None, text: "The stall follows leadership.".into(), refuters: vec![refuter] },
     );
-    let hypothesis = *desk.state.hypotheses.last_key_value().expect("a hypothesis").0;
-    let question = *desk.state.questions.last_key_value().expect("its question").0;
-    let seen = desk.answered(Outcome::Value, "8");
-    desk.must(&person("max"), Command::LookFor { question, observed: Observed::No, evidence: vec![seen], text: String::new() });
+    let hypothesis = *fixture.state.hypotheses.last_key_value().expect("a hypothesis").0;
+    let question = *fixture.state.questions.last_key_value().expect("its question").0;
+    let seen = fixture.run_query(Outcome::Value, "8");
+    fixture.execute(&person("max"), Command::LookFor { question, observed: Observed::No, evidence: vec![seen], text: String::new() });
     hypothesis
 }
 
-fn state(desk: &Desk, hypothesis: HypothesisId) -> HypothesisState {
-    state_of(&desk.state, desk.state.hypotheses.get(&hypothesis).expect("there is such a hypothesis"))
+fn state(fixture: &Fixture, hypothesis: HypothesisId) -> HypothesisState {
+    state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("there is such a hypothesis"))
 }
 
 #[test]
 fn one_act_seals_and_runs() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else { panic!("it asks a query") };
     let expects = Some(expecting("864 ± 5", None));
     let both = Command::AskQuery { stream, source, query, policy, question: None, rerun_of: None, control_of: None, expects };
-    let made = desk.must(&person("max"), both);
-    assert_eq!(made.ids, [P1.into(), EvidenceId(1).into()], "the seal comes before the run");
-    desk.wait_secs(1);
-    desk.system(&answer(EvidenceId(1), Outcome::Value, "864", desk.now));
-    desk.must(&person("max"), score(Score::Hit, vec![EvidenceId(1)]));
-    let page = hypotheses_page(&desk.state, &names(), &"carla".into()).predictions;
+    let result = fixture.execute(&person("max"), both);
+    assert_eq!(result.ids, [P1.into(), EvidenceId(1).into()], "the seal comes before the run");
+    fixture.advance_secs(1);
+    fixture.execute_system(&answer(EvidenceId(1), Outcome::Value, "864", fixture.now));
+    fixture.execute(&person("max"), score(Score::Hit, vec![EvidenceId(1)]));
+    let page = hypotheses_page(&fixture.state, &names(), &"carla".into()).predictions;
     assert_eq!((page.all.hits, page.all.misses), (1, 0));
     assert_eq!(page.by_stream.len(), 1);
 }
 
 #[test]
 fn evidence_that_is_older_than_the_seal_is_refused_with_both_times() {
-    let mut desk = Desk::open();
-    let old = desk.answered(Outcome::Value, "864");
-    desk.wait_secs(60);
-    desk.must(&person("max"), seal("864", None));
-    desk.wait_secs(60);
-    let refusal = desk.act(&person("max"), &score(Score::Hit, vec![old])).expect_err("it was there before");
+    let mut fixture = Fixture::open();
+    let old = fixture.run_query(Outcome::Value, "864");
+    fixture.advance_secs(60);
+    fixture.execute(&person("max"), seal("864", None));
+    fixture.advance_secs(60);
+    let refusal = fixture.try_execute(&person("max"), &score(Score::Hit, vec![old])).expect_err("it was there before");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
-    let (executed, sealed) = (THIRTEEN.plus_secs(1), THIRTEEN.plus_secs(61));
+    let (executed, sealed) = (START.plus_secs(1), START.plus_secs(61));
     assert!(refusal.why.contains(&executed.day_time()) && refusal.why.contains(&sealed.day_time()), "{refusal}");
 }
 
 #[test]
 fn what_was_asked_before_the_seal_makes_it_already_seen_and_it_counts_in_no_score() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else { panic!("it asks a query") };
     let asked = |expects| Command::AskQuery {
         stream: stream.clone(),
@@ -96,85 +96,85 @@ fn what_was_asked_before_the_seal_makes_it_already_seen_and_it_counts_in_no_scor
         control_of: None,
         expects,
     };
-    desk.must(&person("max"), asked(None));
-    desk.wait_secs(1);
-    desk.system(&answer(EvidenceId(1), Outcome::Value, "864", desk.now));
-    desk.wait_secs(1);
-    let made = desk.must(&person("max"), seal("864", None));
-    assert!(made.hint.is_some_and(|hint| hint.contains("E-1")), "the sealer is told which run");
-    desk.must(&person("max"), asked(None));
-    desk.wait_secs(1);
-    desk.system(&answer(EvidenceId(2), Outcome::Value, "864", desk.now));
-    desk.must(&person("max"), score(Score::Hit, vec![EvidenceId(2)]));
-    let page = hypotheses_page(&desk.state, &names(), &"carla".into()).predictions;
+    fixture.execute(&person("max"), asked(None));
+    fixture.advance_secs(1);
+    fixture.execute_system(&answer(EvidenceId(1), Outcome::Value, "864", fixture.now));
+    fixture.advance_secs(1);
+    let result = fixture.execute(&person("max"), seal("864", None));
+    assert!(result.hint.is_some_and(|hint| hint.contains("E-1")), "the sealer is told which run");
+    fixture.execute(&person("max"), asked(None));
+    fixture.advance_secs(1);
+    fixture.execute_system(&answer(EvidenceId(2), Outcome::Value, "864", fixture.now));
+    fixture.execute(&person("max"), score(Score::Hit, vec![EvidenceId(2)]));
+    let page = hypotheses_page(&fixture.state, &names(), &"carla".into()).predictions;
     assert_eq!((page.all.hits, page.all.misses), (0, 0));
-    assert_eq!(page.rows[0].already_seen, Some((EvidenceId(1), Some(THIRTEEN.plus_secs(1)))));
+    assert_eq!(page.rows[0].already_seen, Some((EvidenceId(1), Some(START.plus_secs(1)))));
 }
 
 #[test]
 fn another_window_that_does_not_overlap_was_not_seen() {
-    let mut desk = Desk::open();
-    desk.asks("leaders", 9, None, Outcome::Value);
-    let made = desk.must(&person("max"), seal("864", None));
-    assert_eq!(made.hint, None);
+    let mut fixture = Fixture::open();
+    fixture.run_past_query("leaders", 9, None, Outcome::Value);
+    let result = fixture.execute(&person("max"), seal("864", None));
+    assert_eq!(result.hint, None);
 }
 
 #[test]
 fn only_a_person_scores() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), seal("864", None));
-    let shown = desk.answered(Outcome::Value, "864");
-    let agent = Actor { nature: Nature::Agent, ..person("bot") };
-    assert_eq!(desk.act(&agent, &score(Score::Hit, vec![shown])).expect_err("agents do not judge").kind, RefusalKind::Forbidden);
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), seal("864", None));
+    let shown = fixture.run_query(Outcome::Value, "864");
+    let agent = Actor { nature: ActorKind::Agent, ..person("bot") };
+    assert_eq!(fixture.try_execute(&agent, &score(Score::Hit, vec![shown])).expect_err("agents do not judge").kind, RefusalKind::Forbidden);
 }
 
 #[test]
 fn what_cannot_be_decided_says_why() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), seal("864", None));
-    assert!(desk.act(&person("max"), &score(Score::NotDecidable, Vec::new())).is_err());
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), seal("864", None));
+    assert!(fixture.try_execute(&person("max"), &score(Score::NotDecidable, Vec::new())).is_err());
     let why = "The exporter was down.".to_owned();
-    desk.must(&person("max"), Command::ScorePrediction { prediction: P1, score: Score::NotDecidable, evidence: Vec::new(), why });
-    assert!(desk.act(&person("max"), &score(Score::Hit, Vec::new())).is_err(), "a hit names what shows it");
+    fixture.execute(&person("max"), Command::ScorePrediction { prediction: P1, score: Score::NotDecidable, evidence: Vec::new(), why });
+    assert!(fixture.try_execute(&person("max"), &score(Score::Hit, Vec::new())).is_err(), "a hit names what shows it");
 }
 
 #[test]
 fn a_prediction_says_what_it_concerns() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let nothing = Command::SealPrediction(NewPrediction {
         stream: "metrics".into(),
         expects: expecting("doWork on top", None),
         concerns: None,
         about: " ".into(),
     });
-    let refusal = desk.act(&person("max"), &nothing).expect_err("nobody could tell when it came");
+    let refusal = fixture.try_execute(&person("max"), &nothing).expect_err("nobody could tell when it came");
     assert!(refusal.todo.contains("dump"), "{}", refusal.todo);
 }
 
 #[test]
 fn a_miss_contradicts_the_hypothesis_until_what_shows_it_falls() {
-    let mut desk = Desk::open();
-    let hypothesis = surviving(&mut desk);
-    assert_eq!(state(&desk, hypothesis), HypothesisState::Surviving(1));
-    desk.must(&person("max"), seal("864", Some(hypothesis)));
-    let shown = desk.answered(Outcome::Value, "258");
-    desk.must(&person("max"), score(Score::Miss, vec![shown]));
-    assert_eq!(state(&desk, hypothesis), HypothesisState::Contradicted);
-    let killer = desk.answered(Outcome::Value, "1");
+    let mut fixture = Fixture::open();
+    let hypothesis = surviving(&mut fixture);
+    assert_eq!(state(&fixture, hypothesis), HypothesisState::Surviving(1));
+    fixture.execute(&person("max"), seal("864", Some(hypothesis)));
+    let shown = fixture.run_query(Outcome::Value, "258");
+    fixture.execute(&person("max"), score(Score::Miss, vec![shown]));
+    assert_eq!(state(&fixture, hypothesis), HypothesisState::Contradicted);
+    let refuting = fixture.run_query(Outcome::Value, "1");
     let retract =
-        Command::RetractClaim { claim: shown.into(), killed_by: vec![killer], why: "Another cluster.".into(), believed: String::new() };
-    desk.must(&person("max"), retract);
-    assert_eq!(state(&desk, hypothesis), HypothesisState::Surviving(1));
+        Command::RetractClaim { claim: shown.into(), killed_by: vec![refuting], why: "Another cluster.".into(), believed: String::new() };
+    fixture.execute(&person("max"), retract);
+    assert_eq!(state(&fixture, hypothesis), HypothesisState::Surviving(1));
 }
 
 /// A seal can be compared with an external copy to verify the prediction.
 #[test]
 fn another_text_or_another_time_has_another_seal() {
     let seal_after = |text: &str, secs: i64| {
-        let mut desk = Desk::open();
-        desk.wait_secs(secs);
-        desk.must(&person("max"), seal(text, None));
-        match &desk.entries.last().expect("an event").event {
+        let mut fixture = Fixture::open();
+        fixture.advance_secs(secs);
+        fixture.execute(&person("max"), seal(text, None));
+        match &fixture.entries.last().expect("an event").event {
             ledger::apply::Content::Event(Event::PredictionSealed { seal, .. }) => seal.clone(),
             other => panic!("{other:?}"),
         }

@@ -3,12 +3,14 @@
 //! Each line has the form `HH:MM actor command`. The snapshot shows the new IDs or the refusal for
 //! each line, followed by the final views.
 
-use crate::desk::{Desk, by_link, names, person, summary};
+use crate::fixture::{Fixture, by_link, names, person, summary};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, Name, Nature};
-use ledger::command::{ActionCommand, Command, Expecting, Made, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand};
+use ledger::actor::{Actor, ActorKind, Name};
+use ledger::command::{
+    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand,
+};
 use ledger::event::{Material, Observed, QuestionEnd, Role, Score};
 use ledger::refusal::Refusal;
 use ledger::rules::state_of;
@@ -55,29 +57,29 @@ fn every_shortcut_is_refused_with_its_reason() {
 }
 
 fn play(script: &str) -> String {
-    let mut desk = Desk::empty();
+    let mut fixture = Fixture::empty();
     let mut out = String::new();
     for line in script.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-        let words = words(line);
+        let words = tokenize(line);
         let [time, who, rest @ ..] = &words[..] else { panic!("no time and name in: {line}") };
-        desk.now = at(time);
+        fixture.now = at(time);
         writeln!(out, "{line}").expect("a string takes it");
         if who == "source" {
-            let events = desk.system(&answer(rest, desk.now));
+            let events = fixture.execute_system(&answer(rest, fixture.now));
             writeln!(out, "      {} event", events.len()).expect("a string takes it");
             continue;
         }
-        match desk.act(&actor(who), &command(&desk.state, who, rest)) {
-            Ok(made) => write_made(&mut out, &made),
+        match fixture.try_execute(&actor(who), &command(&fixture.state, who, rest)) {
+            Ok(result) => write_result(&mut out, &result),
             Err(refusal) => write_refusal(&mut out, &refusal),
         }
     }
-    out.push_str(&pages(&desk.state));
+    out.push_str(&render_views(&fixture.state));
     out
 }
 
 /// Splits on whitespace, keeping quoted text together.
-fn words(line: &str) -> Vec<String> {
+fn tokenize(line: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (part, quoted) in line.split('"').zip([false, true].into_iter().cycle()) {
         match quoted {
@@ -97,7 +99,7 @@ fn at(time: &str) -> Micros {
 fn actor(who: &str) -> Actor {
     match who {
         "guest" => by_link(who, Role::Investigator),
-        "agent" => Actor { nature: Nature::Agent, ..person(who) },
+        "agent" => Actor { nature: ActorKind::Agent, ..person(who) },
         _ => person(who),
     }
 }
@@ -190,7 +192,7 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
         },
         ["seals", text, "about", about, "in", stream] => Command::SealPrediction(NewPrediction {
             stream: stream.into(),
-            expects: Expecting { text: text.into(), hypothesis: None },
+            expects: Expectation { text: text.into(), hypothesis: None },
             concerns: None,
             about: about.into(),
         }),
@@ -248,10 +250,10 @@ fn answer(words: &[String], now: Micros) -> SystemCommand {
     }
 }
 
-fn write_made(out: &mut String, made: &Made) {
-    let ids: String = made.ids.iter().map(|id| format!(" {id}")).collect();
+fn write_result(out: &mut String, result: &CommandResult) {
+    let ids: String = result.ids.iter().map(|id| format!(" {id}")).collect();
     writeln!(out, "      done{ids}").expect("a string takes it");
-    if let Some(hint) = &made.hint {
+    if let Some(hint) = &result.hint {
         writeln!(out, "      hint: {hint}").expect("a string takes it");
     }
 }
@@ -261,7 +263,7 @@ fn write_refusal(out: &mut String, refusal: &Refusal) {
 }
 
 /// Renders the note, query history, pending work per member and chat summary.
-fn pages(state: &State) -> String {
+fn render_views(state: &State) -> String {
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Guest".into(), by_link: true, agent: false });
     let who = "carla".into();
@@ -270,12 +272,12 @@ fn pages(state: &State) -> String {
         writeln!(out, "Pass {}. {}", pass.number, pass.title).expect("a string takes it");
         for entry in pass.entries {
             writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0).expect("a string takes it");
-            if let Some(fallen) = entry.fallen {
-                let minutes = fallen.stood_us / 60_000_000;
-                writeln!(out, "      fell {} after {minutes} min, {}: {}", fallen.at.clock(), fallen.retraction, fallen.why.0)
+            if let Some(retracted) = entry.fallen {
+                let minutes = retracted.stood_us / 60_000_000;
+                writeln!(out, "      fell {} after {minutes} min, {}: {}", retracted.at.clock(), retracted.retraction, retracted.why.0)
                     .expect("a string takes it");
             }
-            out.push_str(&marked(entry.marked.as_ref()));
+            out.push_str(&render_flags(entry.marked.as_ref()));
         }
     }
     if !state.hypotheses.is_empty() {
@@ -291,7 +293,7 @@ fn pages(state: &State) -> String {
             for row in std::iter::once(chain.latest).chain(chain.earlier) {
                 let id = row.id.map(|id| id.to_string()).unwrap_or_default();
                 let place = format!("{} of {}", row.place.number, row.place.of);
-                writeln!(out, "{id}, {place}: {} -> {}", row.title, sign(&row.shown)).expect("a string takes it");
+                writeln!(out, "{id}, {place}: {} -> {}", row.title, render_outcome(&row.shown)).expect("a string takes it");
             }
         }
     }
@@ -304,16 +306,16 @@ fn pages(state: &State) -> String {
     out
 }
 
-fn marked(marked: Option<&Marked>) -> String {
+fn render_flags(marked: Option<&Marked>) -> String {
     let mut out = String::new();
-    for fall in marked.into_iter().flat_map(|marked| &marked.falls) {
-        let through = fall.through.map(|through| format!(" through {through}")).unwrap_or_default();
-        writeln!(out, "      rests on {}, which fell{through}", fall.claim).expect("a string takes it");
+    for dependency in marked.into_iter().flat_map(|marked| &marked.falls) {
+        let through = dependency.through.map(|through| format!(" through {through}")).unwrap_or_default();
+        writeln!(out, "      rests on {}, which fell{through}", dependency.claim).expect("a string takes it");
     }
     out
 }
 
-fn sign(shown: &Shown) -> String {
+fn render_outcome(shown: &Shown) -> String {
     let headline = format!("{} {}", shown.headline.text, shown.headline.unit);
     match &shown.sign {
         Sign::Value => headline.trim().to_owned(),

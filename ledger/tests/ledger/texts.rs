@@ -1,7 +1,7 @@
 //! The markup parser.
 
 use ledger::id::AnyId;
-use ledger::text::{Block, Inline, citations, one_line, parse, parse_inline, taken_over};
+use ledger::text::{Block, Inline, citations, one_line, parse, parse_inline, quote_unknown_ids};
 use proptest::prelude::*;
 
 fn id(text: &str) -> AnyId {
@@ -139,7 +139,7 @@ proptest! {
 #[test]
 fn a_text_from_elsewhere_cites_only_what_is_there() {
     let known = |cited: AnyId| cited == id("E-17");
-    let text = taken_over("As E-17 says, M-5 motors and `H-1` stopped.", known);
+    let text = quote_unknown_ids("As E-17 says, M-5 motors and `H-1` stopped.", known);
     assert_eq!(text, "As E-17 says, `M-5` motors and `H-1` stopped.");
     assert_eq!(citations(&text), [(id("E-17"), None)]);
 }
