@@ -76,7 +76,11 @@ pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros
         _ => false,
     };
     if !permitted {
-        return Err(context.refuse(RefusalKind::Forbidden, "the permit is for another act", "Ask for a permit for this command."));
+        return Err(context.refuse(
+            RefusalKind::Forbidden,
+            "the permit is for a different operation",
+            "Ask for a permit for this command.",
+        ));
     }
     if state.unreadable > 0 {
         let why = format!("this server cannot read {} of the events of this incident, so it must not add to them", state.unreadable);

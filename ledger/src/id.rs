@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{0}\" is no id of this kind")]
+#[error("\"{0}\" is not a valid ID of this kind")]
 pub struct NotAnId(pub String);
 
 macro_rules! short_ids {

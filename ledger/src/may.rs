@@ -256,12 +256,12 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         Rule::Ask(stream) => may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?),
         Rule::Cancel(evidence) => {
             let run = state.evidence.get(&evidence).filter(|found| matches!(found.what, EvidenceKind::Run(_)));
-            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no query run has this id", "Check the id."))?;
+            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no query run has this id", "Check the ID."))?;
             contributes && run.recorded.by == actor.id || may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::Watch(evidence) => {
             let run = state.evidence.get(&evidence);
-            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no evidence has this id", "Check the id."))?;
+            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no evidence has this id", "Check the ID."))?;
             may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::EndWatch => coordinates || contributes && state.watch.as_ref().is_some_and(|watch| watch.pinned.by == actor.id),
@@ -318,64 +318,65 @@ fn no_stream(stream: &StreamKey) -> Refusal {
 }
 
 fn no_question(question: QuestionId) -> Refusal {
-    missing(&question.to_string(), "this incident has no such question", "Check the id.")
+    missing(&question.to_string(), "this incident has no such question", "Check the ID.")
 }
 
 fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
     let what = describe_act(act);
     let (why, next_step) = match (rule_for(act), access) {
-        (_, AccessLevel::System) => ("the server writes answers and nothing else", "Act as a person or an agent."),
+        (_, AccessLevel::System) => ("the server itself only records query results", "Act as a person or an agent."),
         (_, AccessLevel::Upload) => (
-            "this token adds files and moments to its own stream and does nothing else",
+            "this token can only add files and timeline entries to its own stream",
             "Sign in, or make a token for the other stream on its page.",
         ),
-        (Rule::Join(_), AccessLevel::Coordinator) => (
-            "you coordinate this incident, and whoever weighs the answers does not become the one who picks the readings",
-            "Let somebody else take over coordinating first.",
-        ),
-        (Rule::Join(_), _) => (
-            "your account or link gives another role",
-            "Join with the role you were given, or ask whoever coordinates for a link with that role.",
-        ),
-        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => (
-            "you coordinate: whoever weighs the answers does not pick the readings",
-            "Ask the stream a question; its owner runs the query.",
-        ),
-        (_, AccessLevel::Reader) => {
-            ("you read this incident and do not write to it", "Ask whoever coordinates for a link that lets you write.")
+        (Rule::Join(_), AccessLevel::Coordinator) => {
+            ("the coordinator cannot switch to another role", "Hand over the coordinator role first.")
         }
+        (Rule::Join(_), _) => (
+            "your account or link does not allow this role",
+            "Join with the role you were given, or ask the coordinator for a link with that role.",
+        ),
+        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => {
+            ("the coordinator evaluates evidence and cannot run queries", "Ask the stream a question; its owner runs the query.")
+        }
+        (_, AccessLevel::Reader) => ("you have read-only access to this incident", "Ask the coordinator for a link that lets you write."),
         (Rule::Ask(_) | Rule::Watch(_), AccessLevel::Responder { .. }) => {
-            ("you respond here: you record what is done, and ask no source", "Join as an investigator, or ask the stream a question.")
+            ("responders record actions and cannot run queries", "Join as an investigator, or ask the stream a question.")
         }
         (Rule::Ask(_) | Rule::Watch(_), _) => {
-            ("only the owner of the stream asks its source", "Take the stream if nobody owns it, or ask it a question.")
+            ("only the owner of the stream can query its source", "Take the stream if nobody owns it, or ask it a question.")
         }
-        (Rule::Cancel(_), _) => ("only the owner of the stream or whoever asked may stop it", "Ask the owner of the stream to stop it."),
-        (Rule::EndWatch, _) => ("only whoever pinned it and whoever coordinates may", "Ask one of them to end it."),
+        (Rule::Cancel(_), _) => {
+            ("only the owner of the stream or the query's author can stop it", "Ask the owner of the stream to stop it.")
+        }
+        (Rule::EndWatch, _) => ("only the person who started the watch or the coordinator can end it", "Ask one of them to end it."),
         (Rule::TakeQuestion(_), _) => ("another person owns that stream", "Leave it to the owner, or answer it with evidence."),
         (Rule::CloseQuestion(_), _) => (
-            "only the owner of the stream, whoever asked, and whoever coordinates close it",
-            "Answer it instead, or tell one of them that it is done with.",
+            "only the owner of the stream, the question's author or the coordinator can close it",
+            "Answer it instead, or ask one of them to close it.",
         ),
         (Rule::OwnStream(..), _) => (
-            "a stream is given away by its owner or by whoever coordinates",
-            "Ask the owner or whoever coordinates. A stream that nobody owns you may take for yourself.",
+            "only the owner or the coordinator can reassign a stream",
+            "Ask the owner or the coordinator. You can take an unowned stream yourself.",
         ),
         (Rule::OpenStream(_), Standing::Coordinator) => {
             ("a guest cannot add a source to the incident", "Ask someone with an account to open this stream.")
         }
         (Rule::OpenStream(_), _) => (
-            "streams are opened by people with an account, for themselves, and by whoever coordinates, for anybody",
-            "Open it without an owner or with yourself as owner, or ask whoever coordinates.",
+            "opening a stream requires an account, and only the coordinator can open one for someone else",
+            "Open it without an owner or with yourself as owner, or ask the coordinator.",
         ),
         (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => {
-            ("whoever opens an incident coordinates it, and an agent does not coordinate", "Let a person open it.")
+            ("the creator of an incident becomes its coordinator, which an agent cannot be", "Let a person open it.")
         }
-        (Rule::Account | Rule::PersonWithAccount, _) => ("that needs an account here", "Sign in with an account."),
-        (Rule::Judge, _) => ("that is a person's judgement, not an agent's", "Let a person do it; record what speaks for it as a finding."),
-        (Rule::Admin, _) => ("only an administrator may", "Ask an administrator of this server."),
+        (Rule::Account | Rule::PersonWithAccount, _) => ("this needs an account", "Sign in with an account."),
+        (Rule::Judge, _) => (
+            "this requires human judgement, so an agent cannot do it",
+            "Record the supporting evidence as a finding and ask a person to decide.",
+        ),
+        (Rule::Admin, _) => ("only an administrator may do this", "Ask an administrator of this server."),
         (Rule::Anybody | Rule::Coordinate | Rule::Contribute | Rule::AddEvidence(..) | Rule::AddMoments(_) | Rule::CorrectMoment(_), _) => {
-            ("only whoever coordinates may", "Ask whoever coordinates this incident.")
+            ("only the coordinator may do this", "Ask the incident's coordinator.")
         }
     };
     Refusal::new(RefusalKind::Forbidden, what, why, next_step)

@@ -88,7 +88,7 @@ pub struct Envelope {
 
 /// An event body exceeds [`MAX_BODY_BYTES`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("an event of kind {kind} has {size_bytes} bytes; at most {MAX_BODY_BYTES} fit: shorten the text, or attach it as a file")]
+#[error("an event of kind {kind} has {size_bytes} bytes; at most {MAX_BODY_BYTES} are allowed: shorten the text, or attach it as a file")]
 pub struct TooLarge {
     pub kind: &'static str,
     pub size_bytes: usize,

@@ -34,7 +34,7 @@ test("a hypothesis without a refuter is refused and what was typed stays", async
   await page.keyboard.press("h");
   await page.keyboard.type("It is the network.");
   await page.keyboard.press("Control+Enter");
-  await page.locator("details[data-key=h] [role=alert]", { hasText: "nothing is named that would refute it" }).waitFor();
+  await page.locator("details[data-key=h] [role=alert]", { hasText: "a hypothesis needs an observation that would refute it" }).waitFor();
   assert.equal(await page.locator("details[data-key=h] textarea[name=text]").inputValue(), "It is the network.");
   await context.close();
 });

@@ -47,7 +47,7 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
     let existing = context.action(action)?;
     if let Some(done) = &existing.done {
         let why = format!("{action} was done on {} UTC", done.at.day_time());
-        return Err(context.refuse(RefusalKind::Conflict, why, "What it changed can be said in a finding, with its evidence."));
+        return Err(context.refuse(RefusalKind::Conflict, why, "Describe its effect in a finding, with evidence."));
     }
     Ok(expectation_event(context, action, effect)?.into())
 }
@@ -60,7 +60,7 @@ fn approve_or_decline(context: &Context<'_>, action: ActionId, approve: bool, wh
         return Err(context.refuse(RefusalKind::Conflict, format!("{action} was done already"), "Nothing is left to decide."));
     }
     if !approve && why.is_empty() {
-        return Err(context.refuse(RefusalKind::Invalid, "no reason is given", "Say in one sentence why it is declined."));
+        return Err(context.refuse(RefusalKind::Invalid, "no reason is given", "Give a reason for declining it."));
     }
     if existing.decided.as_ref().is_some_and(|(_, approved, before)| *approved == approve && *before == why) {
         return Ok(Decision::default());
@@ -77,12 +77,12 @@ fn record_done(context: &Context<'_>, completion: &Completion<'_>) -> Result<Dec
         Some(id) => {
             let existing = context.action(id)?;
             if let Some(done) = &existing.done {
-                let why = format!("{id} is on record as done at {} UTC", done.at.day_time());
-                let next_step = "Correct the time on its page if it is wrong. If it was done again, record that as an action of its own.";
+                let why = format!("{id} is already recorded as done at {} UTC", done.at.day_time());
+                let next_step = "Correct the time on its page if it is wrong. If it was done again, record a separate action.";
                 return Err(context.refuse(RefusalKind::Conflict, why, next_step));
             }
             if existing.decided.as_ref().is_some_and(|(_, approved, _)| !approved) {
-                decision.hint = Some(format!("{id} had been declined: it is on record as done all the same."));
+                decision.hint = Some(format!("{id} was declined earlier, but is now recorded as done."));
             }
             id
         }
@@ -110,7 +110,7 @@ fn check_past(context: &Context<'_>, at: Micros) -> Result<(), Refusal> {
     if at <= context.now {
         return Ok(());
     }
-    let why = format!("{} UTC is still to come", at.day_time());
+    let why = format!("{} UTC is in the future", at.day_time());
     Err(context.refuse(RefusalKind::Invalid, why, "Give the time it was done, in UTC."))
 }
 
@@ -121,7 +121,7 @@ fn confirm(context: &Context<'_>, action: ActionId) -> Result<Decision, Refusal>
     }
     if done.latest_stamp().by == context.permit.actor().id {
         let why = format!("you recorded {action} yourself");
-        return Err(context.refuse(RefusalKind::Conflict, why, "Let whoever did it, or somebody else who knows, confirm it."));
+        return Err(context.refuse(RefusalKind::Conflict, why, "Ask the person who performed it, or a witness, to confirm it."));
     }
     Ok(Event::ActionConfirmed { action }.into())
 }
@@ -130,8 +130,8 @@ fn confirm(context: &Context<'_>, action: ActionId) -> Result<Decision, Refusal>
 fn measure(context: &Context<'_>, action: ActionId, before: &Measurement, after: &Measurement) -> Result<Decision, Refusal> {
     let existing = context.action(action)?;
     let Some((window_before, window_after)) = windows(existing) else {
-        let why = format!("{action} was not done, or nobody said before it what it would change");
-        return Err(context.refuse(RefusalKind::Invalid, why, "What it changed can be said in a finding, with its evidence."));
+        let why = format!("{action} is not done, or has no expected effect");
+        return Err(context.refuse(RefusalKind::Invalid, why, "Describe its effect in a finding, with evidence."));
     };
     for (measured, window, name) in [(before, window_before, "before"), (after, window_after, "after")] {
         check_window(context, existing, measured.evidence, window, name)?;
@@ -145,7 +145,7 @@ fn check_window(context: &Context<'_>, action: &Action, id: EvidenceId, window: 
         matches!(&found.what, EvidenceKind::Run(run) if run.query.window == window && queries_metric(action, &run.source, &run.query));
     let next_step = format!("Run the metric of {} over {} to {} UTC.", action.id, window.start.day_time(), window.end.day_time());
     if !matches_metric {
-        let why = format!("{id} does not ask the metric of {} over the window {name} it", action.id);
+        let why = format!("{id} does not query the metric of {} over the window {name} it", action.id);
         return Err(context.refuse(RefusalKind::Invalid, why, next_step));
     }
     if let Some(executed) = found.executed_at().filter(|executed| *executed < window.end) {
@@ -158,7 +158,7 @@ fn check_window(context: &Context<'_>, action: &Action, id: EvidenceId, window: 
         && !answered.summary.missing.is_empty()
     {
         let why = format!("{id} is partial: {}", answered.summary.missing.join("; "));
-        return Err(context.refuse(RefusalKind::Invalid, why, format!("{next_step} Wait until the whole source answers.")));
+        return Err(context.refuse(RefusalKind::Invalid, why, format!("{next_step} Wait until the source returns a complete result.")));
     }
     Ok(())
 }
@@ -215,7 +215,7 @@ impl Context<'_> {
     }
 
     fn done(&self, id: ActionId) -> Result<&Done, Refusal> {
-        let not_done = || self.refuse(RefusalKind::Conflict, format!("{id} is not on record as done"), "Record it as done first.");
+        let not_done = || self.refuse(RefusalKind::Conflict, format!("{id} is not recorded as done"), "Record it as done first.");
         self.action(id)?.done.as_ref().ok_or_else(not_done)
     }
 }

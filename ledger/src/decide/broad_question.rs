@@ -24,5 +24,5 @@ const BROAD_PHRASES: &[(&str, &str)] = &[
 pub(super) fn hint(question: &str) -> Option<String> {
     let question = question.to_lowercase();
     let (_, suggestion) = BROAD_PHRASES.iter().find(|(phrase, _)| question.contains(phrase))?;
-    Some(format!("This may be too wide to be closed. A narrower form: {suggestion}."))
+    Some(format!("This question may be too broad to answer. To make it narrower: {suggestion}."))
 }

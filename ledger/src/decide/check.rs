@@ -28,7 +28,7 @@ impl Context<'_> {
         let text = text.trim();
         let length = text.chars().count();
         if length > limit {
-            let why = format!("{name} has {length} characters, at most {limit} fit");
+            let why = format!("{name} has {length} characters, at most {limit} are allowed");
             return Err(self.refuse(RefusalKind::Invalid, why, "Shorten it, or attach the long text as evidence."));
         }
         Ok(text.to_owned())
@@ -74,7 +74,7 @@ impl Context<'_> {
         match self.state.fallen.get(&claim) {
             None => Ok(()),
             Some(retraction) => {
-                let why = format!("{claim} was retracted before, see {retraction}");
+                let why = format!("{claim} was already retracted, see {retraction}");
                 Err(self.refuse(RefusalKind::Conflict, why, "Record a new finding if there is something new to say."))
             }
         }
@@ -92,22 +92,22 @@ impl Context<'_> {
     pub(super) fn usable_evidence(&self, id: EvidenceId) -> Result<&Evidence, Refusal> {
         let found = self.evidence(id)?;
         if let Some(retraction) = self.state.fallen.get(&id.into()) {
-            let why = format!("the reading of {id} was retracted, see {retraction}");
-            return Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence whose reading stands, or ask the source again."));
+            let why = format!("{id} was retracted, see {retraction}");
+            return Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence that is not retracted, or run the query again."));
         }
         match found.executed_at() {
             Some(executed_at) if executed_at <= self.now => Ok(found),
             Some(executed_at) => {
-                let why = format!("{id} was executed on {} UTC, which is after now", executed_at.day_time());
-                Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence that was there before this is written."))
+                let why = format!("{id} was executed on {} UTC, which is in the future", executed_at.day_time());
+                Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence that has already been executed."))
             }
             None => match &found.what {
                 EvidenceKind::Run(run) if run.progress == Progress::Pending => {
-                    let next_step = "Wait for its answer, then do this again. What you typed is kept.";
-                    Err(self.refuse(RefusalKind::Conflict, format!("{id} has not answered yet"), next_step))
+                    let next_step = "Wait for the result, then try again. Your input is kept.";
+                    Err(self.refuse(RefusalKind::Conflict, format!("{id} has no result yet"), next_step))
                 }
                 EvidenceKind::Run(_) | EvidenceKind::Material { .. } => {
-                    let why = format!("{id} ended without an answer, so nothing can rest on it");
+                    let why = format!("{id} ended without a result, so it cannot support a claim");
                     Err(self.refuse(RefusalKind::Invalid, why, "Run the query again and cite the new record."))
                 }
             },
@@ -117,7 +117,7 @@ impl Context<'_> {
     /// Requires at least one ID, checks each with [`Self::usable_evidence`] and removes duplicates.
     pub(super) fn require_evidence(&self, ids: &[EvidenceId], next_step: &str) -> Result<Vec<EvidenceId>, Refusal> {
         if ids.is_empty() {
-            return Err(self.refuse(RefusalKind::Invalid, "no evidence is named", next_step));
+            return Err(self.refuse(RefusalKind::Invalid, "no evidence is cited", next_step));
         }
         let mut found = Vec::new();
         for id in ids {
@@ -142,8 +142,8 @@ impl Context<'_> {
     pub(super) fn require_successful_evidence(&self, ids: &[EvidenceId], next_step: &str) -> Result<Vec<EvidenceId>, Refusal> {
         let found = self.require_evidence(ids, next_step)?;
         if found.iter().all(|id| self.is_failed_query(*id)) {
-            let why = "nothing of it could be asked, so it shows nothing";
-            return Err(self.refuse(RefusalKind::Invalid, why, "Ask again, or say that it can't be told."));
+            let why = "all of the cited queries failed";
+            return Err(self.refuse(RefusalKind::Invalid, why, "Run the query again, or record the result as inconclusive."));
         }
         Ok(found)
     }
@@ -178,8 +178,8 @@ impl Context<'_> {
 
     pub(super) fn not_found(&self, id: AnyId) -> Refusal {
         let next_step = nearest(self.state, id).map_or_else(
-            || "Nothing of that kind is on record yet.".to_owned(),
-            |near| format!("Check the id; the nearest on record is {near}. To write it without citing, put it between backticks."),
+            || "This incident has no items of that kind yet.".to_owned(),
+            |near| format!("Check the ID; the closest match is {near}. To write it without citing, put it between backticks."),
         );
         self.refuse(RefusalKind::Missing, format!("{id} is not in this incident"), next_step)
     }

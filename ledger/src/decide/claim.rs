@@ -26,7 +26,11 @@ pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Res
     if let Some(severity) = severity
         && !(1..=5).contains(&severity)
     {
-        return Err(context.refuse(RefusalKind::Invalid, format!("there is no rank {severity}"), "Give 1 (worst) to 5 (least)."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("{severity} is not a valid severity"),
+            "Enter a number from 1 (most severe) to 5.",
+        ));
     }
     let mut cites = Vec::new();
     for id in evidence {
@@ -47,9 +51,9 @@ pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Res
         }
     }
     if !is_supported {
-        let next_step = "Name the run, file or statement it rests on, in the text (E-17) or beside it. \
-                    What somebody said or pasted is evidence too.";
-        return Err(context.refuse(RefusalKind::Invalid, "a finding rests on evidence, and none is named that says something", next_step));
+        let next_step = "Cite a query run, file or statement in the text (E-17), or attach one. \
+                    Pasted text also counts as evidence.";
+        return Err(context.refuse(RefusalKind::Invalid, "a finding needs supporting evidence", next_step));
     }
     let finding = FindingId::next(&context.state.findings);
     let supporting: Vec<EvidenceId> = supporting_evidence(&cites);
@@ -62,7 +66,7 @@ pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Res
         match (asked.refutes, observed) {
             (Some(_), Some(observed)) => {
                 if observed == Observed::Yes {
-                    context.require_successful_evidence(&supporting, "Name what shows it.")?;
+                    context.require_successful_evidence(&supporting, "Cite the supporting evidence.")?;
                 }
                 hint = hint.or_else(|| unproven_hint(context, observed, &supporting));
                 events.push(Event::RefuterLookedFor { question, observed, evidence: supporting });
@@ -105,7 +109,7 @@ pub(super) fn amend(context: &Context<'_>, finding: FindingId, text: &str, why: 
         return Ok(Decision::default());
     }
     if citations(&new).iter().any(|(id, _)| *id == AnyId::FindingId(finding)) {
-        return Err(context.refuse(RefusalKind::Invalid, "a finding cannot rest on itself", "Leave its own id out of the text."));
+        return Err(context.refuse(RefusalKind::Invalid, "a finding cannot cite itself", "Remove its own ID from the text."));
     }
     // Keep explicitly attached evidence; drop citations that came from the old text.
     let old_text = citations(&existing.text);
@@ -115,7 +119,7 @@ pub(super) fn amend(context: &Context<'_>, finding: FindingId, text: &str, why: 
     }
     if !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
         let next_step = "Keep at least one piece of evidence in the text, or retract the finding.";
-        return Err(context.refuse(RefusalKind::Invalid, "the new text rests on nothing", next_step));
+        return Err(context.refuse(RefusalKind::Invalid, "the new text cites no supporting evidence", next_step));
     }
     Ok(Event::FindingAmended { finding, old: existing.text.clone(), new, cites, why }.into())
 }
@@ -148,7 +152,7 @@ fn supporting_evidence(cites: &[Cite]) -> Vec<EvidenceId> {
 
 fn failed_query_hint(context: &Context<'_>, supporting: &[EvidenceId]) -> Option<String> {
     let failed = supporting.iter().find(|id| context.is_failed_query(**id))?;
-    Some(format!("{failed} could not be asked: it says nothing about the system, only that nobody could look."))
+    Some(format!("{failed} is a failed query, so it is not evidence about the system."))
 }
 
 /// Records a fix or its verification. A fix is unverified until someone checks it.
@@ -169,11 +173,11 @@ pub(super) fn decide_fix(context: &Context<'_>, command: &FixCommand) -> Result<
                 let why = format!("no fix is recorded for {finding}");
                 return Err(context.refuse(RefusalKind::Conflict, why, "Record the fix first."));
             }
-            let why = context.optional_text("what was seen", why, MAX_SENTENCE_CHARS)?;
+            let why = context.optional_text("the result of the check", why, MAX_SENTENCE_CHARS)?;
             if !holds && why.is_empty() {
                 return Err(context.refuse(
                     RefusalKind::Invalid,
-                    "it does not say what the fix leaves open",
+                    "a failed check needs a reason",
                     "Say in one sentence what is still wrong.",
                 ));
             }

@@ -9,7 +9,7 @@ use crate::refusal::{Refusal, RefusalKind};
 const MAX_SIDES: usize = 12;
 
 pub(super) fn note(context: &Context<'_>, text: &str, sides: &[AnyId]) -> Result<Decision, Refusal> {
-    let text = context.text("what does not go together", text, MAX_SENTENCE_CHARS)?;
+    let text = context.text("the contradiction", text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
     let mut existing: Vec<AnyId> = Vec::new();
     for side in sides {
@@ -20,7 +20,7 @@ pub(super) fn note(context: &Context<'_>, text: &str, sides: &[AnyId]) -> Result
             }
             AnyId::FindingId(_) | AnyId::HypothesisId(_) | AnyId::MomentId(_) => context.require_active(*side)?,
             _ => {
-                let next_step = "Name evidence, findings, hypotheses or moments: what says something about the system.";
+                let next_step = "Choose evidence, findings, hypotheses or timeline entries.";
                 return Err(context.refuse(RefusalKind::Invalid, format!("{side} can't be a side of a contradiction"), next_step));
             }
         }
@@ -29,8 +29,8 @@ pub(super) fn note(context: &Context<'_>, text: &str, sides: &[AnyId]) -> Result
         }
     }
     if existing.len() < 2 || existing.len() > MAX_SIDES {
-        let why = format!("{} different sides are named", existing.len());
-        let next_step = format!("Name the readings that can't all hold: at least 2, at most {MAX_SIDES}.");
+        let why = format!("{} distinct sides were given", existing.len());
+        let next_step = format!("List the conflicting claims: at least 2, at most {MAX_SIDES}.");
         return Err(context.refuse(RefusalKind::Invalid, why, next_step));
     }
     let contradiction = ContradictionId::next(&context.state.contradictions);
@@ -47,8 +47,8 @@ pub(super) fn explain(context: &Context<'_>, contradiction: ContradictionId, tex
     }
     let has_retracted_side = existing.sides.iter().any(|side| context.state.fallen.contains_key(side));
     if !has_retracted_side && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
-        let next_step = "Name in the text what shows it: evidence (E-17), a finding (F-12). Or retract the side that is wrong, and say so.";
-        return Err(context.refuse(RefusalKind::Invalid, "the explanation rests on nothing", next_step));
+        let next_step = "Cite evidence (E-17) or a finding (F-12) in the text, or retract the incorrect side first.";
+        return Err(context.refuse(RefusalKind::Invalid, "the explanation cites no supporting evidence", next_step));
     }
     Ok(Event::ContradictionExplained { contradiction, text, cites }.into())
 }

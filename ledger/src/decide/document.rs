@@ -24,7 +24,7 @@ pub(super) fn decide(context: &Context<'_>, command: &DocumentCommand) -> Result
 }
 
 fn write(context: &Context<'_>, part: Part, text: &str) -> Result<Decision, Refusal> {
-    let text = context.optional_text("the prose", text, MAX_PARAGRAPH_CHARS)?;
+    let text = context.optional_text("the section text", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     let before = context.state.parts.get(&part);
     let same = before.map_or(text.is_empty(), |before| before.text == text && before.cites == cites);
@@ -47,11 +47,7 @@ fn set_alias(context: &Context<'_>, name: &str, alias: &str) -> Result<Decision,
     let name = context.text("the name", name, MAX_TITLE_CHARS)?;
     let alias = context.optional_text("the alias", alias, MAX_TITLE_CHARS)?;
     if name.chars().count() < MIN_ALIASED_NAME_CHARS {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("\"{name}\" is too short"),
-            "Name the whole word that is to be replaced.",
-        ));
+        return Err(context.refuse(RefusalKind::Invalid, format!("\"{name}\" is too short"), "Enter the whole word to replace."));
     }
     if context.state.aliases.get(&name).map_or("", String::as_str) == alias {
         return Ok(Decision::default());
@@ -61,13 +57,13 @@ fn set_alias(context: &Context<'_>, name: &str, alias: &str) -> Result<Decision,
 
 /// Open issues do not block publishing; the document lists them on its first page.
 fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decision, Refusal> {
-    let why = context.optional_text("what is new", why, MAX_SENTENCE_CHARS)?;
+    let why = context.optional_text("the change summary", why, MAX_SENTENCE_CHARS)?;
     let last = context.state.published.last();
     let version = last.map_or(1, |last| last.version.saturating_add(1));
     if version > 1 && why.is_empty() {
         return Err(context.refuse(
             RefusalKind::Invalid,
-            "it does not say what is new",
+            "the change summary is missing",
             "Say in one sentence what changed since the last version.",
         ));
     }
@@ -76,7 +72,7 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
 
 fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {
     let Some(published) = context.state.published.iter().find(|existing| existing.version == version) else {
-        return Err(context.refuse(RefusalKind::Missing, format!("no version {version} went out"), "Publish it first."));
+        return Err(context.refuse(RefusalKind::Missing, format!("version {version} has not been published"), "Publish it first."));
     };
     if published.signed.iter().any(|stamp| stamp.by == context.permit.actor().id) {
         return Ok(Decision::default());
@@ -87,7 +83,7 @@ fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {
 pub(super) fn decide_follow_up(context: &Context<'_>, command: &FollowUpCommand) -> Result<Decision, Refusal> {
     match command {
         FollowUpCommand::Record { text, answers, owner, due, ticket } => {
-            let text = context.text("what is to be done", text, MAX_SENTENCE_CHARS)?;
+            let text = context.text("the follow-up", text, MAX_SENTENCE_CHARS)?;
             let cites = context.resolve_citations(&text)?;
             if let Some(claim) = answers {
                 require_exists(context, *claim)?;
@@ -126,10 +122,14 @@ fn assignment_event(
     due: Option<Micros>,
     ticket: &str,
 ) -> Result<Event, Refusal> {
-    let owner = context.optional_text("who does it", owner, MAX_TITLE_CHARS)?;
+    let owner = context.optional_text("the owner", owner, MAX_TITLE_CHARS)?;
     let ticket = context.optional_text("the ticket", ticket, MAX_SENTENCE_CHARS)?;
     if !(ticket.is_empty() || ticket.starts_with("https://") || ticket.starts_with("http://")) {
-        return Err(context.refuse(RefusalKind::Invalid, format!("\"{ticket}\" is no address"), "Give it with https:// at its front."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("\"{ticket}\" is not a valid URL"),
+            "Enter a URL that starts with https://.",
+        ));
     }
     Ok(Event::FollowUpAssigned { follow_up, owner, due, ticket })
 }

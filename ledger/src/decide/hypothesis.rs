@@ -52,13 +52,13 @@ pub(super) fn add_refuters(context: &Context<'_>, hypothesis: HypothesisId, refu
 /// Links each refuter to the hypothesis, creating its question if necessary.
 fn push_refuters(context: &Context<'_>, hypothesis: HypothesisId, refuters: &[NewRefuter], decision: &mut Decision) -> Result<(), Refusal> {
     if refuters.is_empty() {
-        let next_step = "Say what observation would kill it, and which stream goes and looks; or note it as a hunch. Starters: it was there \
+        let next_step = "Add an observation that would refute it and a stream to check it, or save it as a hunch. Examples: it was there \
                     before onset; a peer without it stalls too; removing it changes nothing; more of it is not worse.";
-        return Err(context.refuse(RefusalKind::Invalid, "nothing is named that would refute it", next_step));
+        return Err(context.refuse(RefusalKind::Invalid, "a hypothesis needs an observation that would refute it", next_step));
     }
     if refuters.len() > MAX_REFUTERS {
-        let why = format!("{} refuters are named, at most {MAX_REFUTERS} fit", refuters.len());
-        return Err(context.refuse(RefusalKind::Invalid, why, "Begin with the ones that would kill it fastest."));
+        let why = format!("{} refuters were given, at most {MAX_REFUTERS} are allowed", refuters.len());
+        return Err(context.refuse(RefusalKind::Invalid, why, "Start with the ones that are quickest to test."));
     }
     // Every new question is decided against the same state, so the IDs need an offset.
     let mut allocated = 0;
@@ -67,8 +67,8 @@ fn push_refuters(context: &Context<'_>, hypothesis: HypothesisId, refuters: &[Ne
             NewRefuter::Ask { observation, stream, component, window } => (observation, stream, component, *window),
             NewRefuter::Asked(question) => {
                 if let Some(other) = context.open_question(*question)?.refutes {
-                    let why = format!("{question} would refute {other} already");
-                    return Err(context.refuse(RefusalKind::Conflict, why, "Say what else would refute it, or ask that anew."));
+                    let why = format!("{question} is already a refuter of {other}");
+                    return Err(context.refuse(RefusalKind::Conflict, why, "Choose another refuter, or create a new question."));
                 }
                 decision.events.push(Event::RefuterAdded { hypothesis, question: *question });
                 continue;
@@ -95,19 +95,19 @@ pub(super) fn record_test(
     let asked = context.open_question(question)?;
     let Some(hypothesis) = asked.refutes else {
         let next_step = "Answer it with evidence instead.";
-        return Err(context.refuse(RefusalKind::Invalid, format!("{question} is no refuter of a hypothesis"), next_step));
+        return Err(context.refuse(RefusalKind::Invalid, format!("{question} is not a refuter of any hypothesis"), next_step));
     };
     context.require_active(hypothesis)?;
     let text = context.optional_text("the answer", text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
     if observed == Observed::CantTell && evidence.is_empty() {
         if text.is_empty() {
-            let next_step = "Say in one sentence why it can't be told, or name the evidence that does not decide it.";
-            return Err(context.refuse(RefusalKind::Invalid, "neither evidence nor a reason is named", next_step));
+            let next_step = "Explain why the result is inconclusive, or cite the inconclusive evidence.";
+            return Err(context.refuse(RefusalKind::Invalid, "neither evidence nor a reason was given", next_step));
         }
         return Ok(Event::RefuterLookedFor { question, observed, evidence: Vec::new() }.into());
     }
-    let next_step = "Name what shows it, executed before now. If nobody could look, close the question as that.";
+    let next_step = "Cite evidence that has a result. If it could not be checked, close the question with that reason.";
     let evidence = if observed == Observed::Yes {
         context.require_successful_evidence(evidence, next_step)
     } else {
@@ -122,7 +122,7 @@ pub(super) fn record_test(
 /// Warns when "not observed" is based on evidence that might be unable to detect the observation.
 pub(super) fn unproven_hint(context: &Context<'_>, observed: Observed, evidence: &[EvidenceId]) -> Option<String> {
     let unproven = observed == Observed::No && !evidence.iter().any(|id| could_detect(context.state, *id));
-    unproven.then(|| "It counts as no attempt yet: nothing shows that this query would have found it.".to_owned())
+    unproven.then(|| "This does not count as an attempt yet: no control shows that this query would have found it.".to_owned())
 }
 
 pub(super) fn relate(
@@ -134,7 +134,7 @@ pub(super) fn relate(
     let existing = context.hypothesis(hypothesis)?;
     context.hypothesis(other)?;
     if hypothesis == other {
-        return Err(context.refuse(RefusalKind::Invalid, "it is named twice", "Name the other hypothesis."));
+        return Err(context.refuse(RefusalKind::Invalid, "a hypothesis cannot be related to itself", "Choose a different hypothesis."));
     }
     if existing.relations.contains(&(relation, other)) {
         return Ok(Decision::default());
@@ -154,29 +154,29 @@ pub(super) fn propose_cause(context: &Context<'_>, hypothesis: HypothesisId, riv
     let existing = context.active_hypothesis(hypothesis)?;
     let other = context.hypothesis(rival)?;
     if hypothesis == rival {
-        return Err(context.refuse(RefusalKind::Invalid, "it is named as its own rival", "Name the strongest other explanation."));
+        return Err(context.refuse(RefusalKind::Invalid, "a hypothesis cannot be its own rival", "Name the strongest other explanation."));
     }
     if other.proposed.is_none() {
-        let next_step = "Give the rival a refuter first, and let its stream look.";
-        return Err(context.refuse(RefusalKind::Invalid, format!("{rival} is a hunch, so nobody can have tried to refute it"), next_step));
+        let next_step = "Add a refuter to the rival and test it first.";
+        return Err(context.refuse(RefusalKind::Invalid, format!("{rival} is a hunch and has not been tested"), next_step));
     }
     if state_of(context.state, existing) == HypothesisState::Contradicted {
-        let why = format!("{hypothesis} is contradicted: a prediction of it was missed, or a contradiction with it is not explained");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Explain that first, with what shows it."));
+        let why = format!("{hypothesis} is contradicted: it has a missed prediction or an unexplained contradiction");
+        return Err(context.refuse(RefusalKind::Invalid, why, "Resolve that first, citing evidence."));
     }
     if !matches!(state_of(context.state, existing), HypothesisState::Surviving(_)) {
-        let next_step = "Let the stream of one of its refuters look, and answer the refuter's question.";
+        let next_step = "Test one of its refuters and record the result.";
         return Err(context.refuse(RefusalKind::Invalid, format!("no failed attempt to refute {hypothesis} is on record"), next_step));
     }
     if !was_tested(context.state, other) {
-        let next_step = "Let the stream of one of the rival's refuters look first.";
+        let next_step = "Test one of the rival's refuters first.";
         return Err(context.refuse(RefusalKind::Invalid, format!("no attempt to refute the rival {rival} is on record"), next_step));
     }
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     if !cites.iter().any(|cite| cite.id == hypothesis.into()) {
         let why = format!("the paragraph does not cite {hypothesis}");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Name it in the text, so that the paragraph is marked if it falls."));
+        return Err(context.refuse(RefusalKind::Invalid, why, "Cite it in the text, so that the paragraph is flagged if it is retracted."));
     }
     let paragraph = ParagraphId::next(&context.state.paragraphs);
     let written = Event::ParagraphWritten { paragraph, pass: context.state.current_pass(), text, cites };
@@ -213,7 +213,7 @@ impl Context<'_> {
         let existing = self.hypothesis(id)?;
         self.require_active(id)?;
         if existing.proposed.is_none() {
-            let next_step = "Name what would refute it first: that makes it a hypothesis.";
+            let next_step = "Add a refuter to make it a hypothesis.";
             return Err(self.refuse(RefusalKind::Invalid, format!("{id} is a hunch"), next_step));
         }
         Ok(existing)

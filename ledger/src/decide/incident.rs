@@ -14,7 +14,7 @@ const MAX_INITIAL_ITEMS: usize = 64;
 
 pub(super) fn open(context: &Context<'_>, new: &NewIncident) -> Result<Decision, Refusal> {
     if context.state.incident.is_some() {
-        return Err(context.refuse(RefusalKind::Conflict, "it is open already", "Open a new incident."));
+        return Err(context.refuse(RefusalKind::Conflict, "the incident is already open", "Open a new incident."));
     }
     check_severity(context, new.severity)?;
     check_past(context, "the onset", new.onset)?;
@@ -86,14 +86,14 @@ pub(super) fn change_severity(context: &Context<'_>, severity: u8, why: &str) ->
 
 pub(super) fn close(context: &Context<'_>, why: &str) -> Result<Decision, Refusal> {
     if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
-        return Err(context.refuse(RefusalKind::Conflict, "it is closed already", "Nothing needs to be done."));
+        return Err(context.refuse(RefusalKind::Conflict, "the incident is already closed", "Nothing needs to be done."));
     }
     Ok(Event::IncidentClosed { why: context.text("the reason", why, MAX_SENTENCE_CHARS)? }.into())
 }
 
 pub(super) fn reopen(context: &Context<'_>, why: &str) -> Result<Decision, Refusal> {
     if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_none()) {
-        return Err(context.refuse(RefusalKind::Conflict, "it is not closed", "Nothing needs to be done."));
+        return Err(context.refuse(RefusalKind::Conflict, "the incident is not closed", "Nothing needs to be done."));
     }
     Ok(Event::IncidentReopened { why: context.text("the reason", why, MAX_SENTENCE_CHARS)? }.into())
 }
@@ -114,10 +114,14 @@ pub(super) fn hand_over(context: &Context<'_>, to: &ActorId) -> Result<Decision,
         return Ok(Decision::default());
     }
     match context.state.members.get(to).map(|member| member.role) {
-        None => Err(context.refuse(RefusalKind::Missing, "they do not take part here", "Let them join the incident first.")),
-        Some(Role::Reader) => {
-            Err(context.refuse(RefusalKind::Invalid, "they came to read only", "Let them join with a role that writes first."))
+        None => {
+            Err(context.refuse(RefusalKind::Missing, "that person is not a member of this incident", "Let them join the incident first."))
         }
+        Some(Role::Reader) => Err(context.refuse(
+            RefusalKind::Invalid,
+            "that person has read-only access",
+            "Ask them to join with a role that has write access.",
+        )),
         Some(Role::Coordinator | Role::Investigator | Role::Responder) => {
             let from = &incident.coordinator;
             let mut decision = Decision::from(Event::CommandHandedOver { from: from.clone(), to: to.clone() });
@@ -137,8 +141,8 @@ pub(super) fn end_solo(context: &Context<'_>, streams_to: Option<&ActorId>) -> R
     if let Some(to) = streams_to
         && (incident.coordinator == *to || !context.state.members.contains_key(to))
     {
-        let next_step = "Name somebody else who takes part, or nobody: the streams then wait for whoever takes them.";
-        return Err(context.refuse(RefusalKind::Invalid, "they can't take the streams over", next_step));
+        let next_step = "Choose another member, or leave the streams unowned.";
+        return Err(context.refuse(RefusalKind::Invalid, "the streams cannot be assigned to that person", next_step));
     }
     let mut decision = Decision::from(Event::SoloEnded {});
     let own = context.state.streams.iter().filter(|stream| stream.source.is_some() && stream.owner.as_ref() == Some(&incident.coordinator));
@@ -172,14 +176,14 @@ pub(super) fn own_stream(context: &Context<'_>, stream: &StreamKey, owner: Optio
         && *new != context.permit.actor().id
         && !context.state.members.contains_key(new)
     {
-        return Err(context.refuse(RefusalKind::Missing, "the new owner takes no part in this incident", "Let them join first."));
+        return Err(context.refuse(RefusalKind::Missing, "the new owner is not a member of this incident", "Let them join first."));
     }
     Ok(Event::StreamOwned { stream: stream.clone(), owner: owner.cloned() }.into())
 }
 
 pub(super) fn set_update_due(context: &Context<'_>, at: Option<Micros>) -> Result<Decision, Refusal> {
     if at.is_some_and(|at| at < context.now) {
-        return Err(context.refuse(RefusalKind::Invalid, "that time has passed", "Give a time that is still to come, in UTC."));
+        return Err(context.refuse(RefusalKind::Invalid, "that time has passed", "Enter a future time in UTC."));
     }
     if context.state.update_due == at {
         return Ok(Decision::default());
@@ -191,13 +195,13 @@ fn check_severity(context: &Context<'_>, severity: u8) -> Result<(), Refusal> {
     if (1..=5).contains(&severity) {
         return Ok(());
     }
-    Err(context.refuse(RefusalKind::Invalid, format!("there is no severity {severity}"), "Give 1 (worst) to 5 (least)."))
+    Err(context.refuse(RefusalKind::Invalid, format!("{severity} is not a valid severity"), "Enter a number from 1 (most severe) to 5."))
 }
 
 fn check_past(context: &Context<'_>, name: &str, at: Option<Micros>) -> Result<(), Refusal> {
     match at {
         Some(at) if at > context.now => {
-            let why = format!("{name}, {} UTC, is still to come", at.day_time());
+            let why = format!("{name}, {} UTC, is in the future", at.day_time());
             Err(context.refuse(RefusalKind::Invalid, why, "Give the time in UTC; it may be corrected later."))
         }
         _ => Ok(()),

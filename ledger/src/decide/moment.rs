@@ -10,7 +10,7 @@ use crate::refusal::{Refusal, RefusalKind};
 /// Adds all entries, or none if any is invalid.
 pub(super) fn add_moments(context: &Context<'_>, moments: &[NewMoment]) -> Result<Decision, Refusal> {
     if moments.is_empty() || moments.len() > MAX_MOMENTS {
-        let why = format!("there are {} moments in it", moments.len());
+        let why = format!("the request has {} timeline entries", moments.len());
         return Err(context.refuse(RefusalKind::Invalid, why, format!("Add 1 to {MAX_MOMENTS} at once.")));
     }
     let mut events = Vec::with_capacity(moments.len());
@@ -28,13 +28,13 @@ pub(super) fn add_moments(context: &Context<'_>, moments: &[NewMoment]) -> Resul
 /// Validates an entry and returns its trimmed text and citations.
 fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>), Refusal> {
     let occurred = new.occurred;
-    let text = context.text("what happened", &new.text, MAX_SENTENCE_CHARS)?;
+    let text = context.text("the description", &new.text, MAX_SENTENCE_CHARS)?;
     context.optional_text("the name of the series", &new.told.series, MAX_SENTENCE_CHARS)?;
     if let Some(stream) = &new.stream {
         context.stream(stream)?;
     }
     if let Some(at) = [Some(occurred.at), occurred.until].into_iter().flatten().find(|at| *at > context.now) {
-        let why = format!("{} UTC is still to come", at.day_time());
+        let why = format!("{} UTC is in the future", at.day_time());
         return Err(context.refuse(RefusalKind::Invalid, why, "Give the time it happened, in UTC; perhaps another zone was meant."));
     }
     if occurred.until.is_some_and(|until| until < occurred.at) {
@@ -44,11 +44,15 @@ fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>
         return Err(context.refuse(
             RefusalKind::Invalid,
             "only one of its two times is given",
-            "Give the earliest and the latest time it can have been.",
+            "Enter the earliest and latest possible times.",
         ));
     }
     if occurred.open && occurred.until.is_some() {
-        return Err(context.refuse(RefusalKind::Invalid, "it has ended and is still open", "Give its end, or say that it is open."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "an ongoing entry cannot have an end time",
+            "Either enter an end time or mark it as ongoing.",
+        ));
     }
     let mut cites = Vec::new();
     for (id, line) in &new.evidence {

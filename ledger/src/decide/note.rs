@@ -18,7 +18,7 @@ pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision
 }
 
 pub(super) fn write_status_summary(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
-    let text = context.text("where we stand", text, MAX_PARAGRAPH_CHARS)?;
+    let text = context.text("the status summary", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     if context.state.stand.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
         return Ok(Decision::default());
@@ -34,15 +34,15 @@ pub(super) fn start_pass(context: &Context<'_>, title: &str) -> Result<Decision,
 /// A pass can be ended only once.
 pub(super) fn end_pass(context: &Context<'_>, end: &PassEnd) -> Result<Decision, Refusal> {
     let Some(current) = context.state.passes.last() else {
-        return Err(context.refuse(RefusalKind::Missing, "no pass was started", "Start one, or write where we stand."));
+        return Err(context.refuse(RefusalKind::Missing, "no pass was started", "Start one, or write a status summary."));
     };
     if let Some(ended) = &current.ended {
         let why = format!("pass {} ended on {} UTC", current.number, ended.stamp.at.day_time());
         return Err(context.refuse(RefusalKind::Conflict, why, "Start the next pass."));
     }
-    let believed = context.text("what is believed now", &end.believed, MAX_PARAGRAPH_CHARS)?;
-    let fell = context.optional_text("what fell", &end.fell, MAX_PARAGRAPH_CHARS)?;
-    let next = context.optional_text("what is next", &end.next, MAX_PARAGRAPH_CHARS)?;
+    let believed = context.text("the current understanding", &end.believed, MAX_PARAGRAPH_CHARS)?;
+    let fell = context.optional_text("the list of retracted claims", &end.fell, MAX_PARAGRAPH_CHARS)?;
+    let next = context.optional_text("the list of next steps", &end.next, MAX_PARAGRAPH_CHARS)?;
     let mut cites: Vec<Cite> = Vec::new();
     for text in [&believed, &fell, &next] {
         for cite in context.resolve_citations(text)? {
@@ -66,8 +66,8 @@ pub(super) fn revise_paragraph(context: &Context<'_>, paragraph: ParagraphId, ba
     let existing = context.paragraph(paragraph)?;
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
     if bases.is_empty() || !bases.iter().all(|base| existing.versions.iter().any(|version| version.stamp.seq == *base)) {
-        let why = "it does not name versions of this paragraph as what it was written on";
-        return Err(context.refuse(RefusalKind::Invalid, why, "Load the paragraph again and save on what it shows; your text is kept."));
+        let why = "the edit is not based on a version of this paragraph";
+        return Err(context.refuse(RefusalKind::Invalid, why, "Reload the paragraph and save again; your text is kept."));
     }
     let cites = context.resolve_citations(&text)?;
     let unchanged = existing.heads == bases

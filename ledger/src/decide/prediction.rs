@@ -14,10 +14,10 @@ use std::fmt::Write;
 
 /// Seals a prediction about a query or another future observation.
 pub(super) fn seal(context: &Context<'_>, new: &NewPrediction) -> Result<Decision, Refusal> {
-    let about = context.optional_text("what it concerns", &new.about, MAX_SENTENCE_CHARS)?;
+    let about = context.optional_text("the subject", &new.about, MAX_SENTENCE_CHARS)?;
     if new.concerns.is_none() && about.is_empty() {
-        let next_step = "Say which query, dump or reading will show it, so that everybody can tell when it came.";
-        return Err(context.refuse(RefusalKind::Invalid, "nothing is named that it concerns", next_step));
+        let next_step = "Specify the query, dump or measurement that will decide it.";
+        return Err(context.refuse(RefusalKind::Invalid, "the prediction has no subject", next_step));
     }
     build_sealed(context, &new.stream, &new.expects, new.concerns.clone(), about, None)
 }
@@ -43,7 +43,7 @@ fn build_sealed(
     run: Option<EvidenceId>,
 ) -> Result<Decision, Refusal> {
     context.stream(stream)?;
-    let text = context.text("what is expected", &expects.text, MAX_SENTENCE_CHARS)?;
+    let text = context.text("the expected result", &expects.text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
     if let Some(hypothesis) = expects.hypothesis {
         context.active_hypothesis(hypothesis)?;
@@ -63,7 +63,7 @@ fn build_sealed(
         scores: Vec::new(),
     };
     let hint = already_seen(context.state, &candidate).map(|id| {
-        format!("{id} had asked the same before: {prediction} is kept, and counts in no score because the answer was on record.")
+        format!("{id} already ran this query. {prediction} is saved but excluded from the hit rate, because the result was known.")
     });
     // The run already stores the query.
     let concerns = concerns.filter(|_| run.is_none()).map(Box::new);
@@ -108,7 +108,7 @@ pub(super) fn score(
     }
     let evidence = match evidence {
         [] if score == Score::NotDecidable => Vec::new(),
-        _ => context.require_evidence(evidence, "Name what shows it, executed after the seal.")?,
+        _ => context.require_evidence(evidence, "Cite evidence executed after the prediction was sealed.")?,
     };
     for id in &evidence {
         if let Some(executed) = context.evidence(*id)?.executed_at().filter(|executed| *executed < existing.sealed.at) {
@@ -117,7 +117,7 @@ pub(super) fn score(
                 executed.day_time(),
                 existing.sealed.at.day_time()
             );
-            return Err(context.refuse(RefusalKind::Invalid, why, "Ask again, and score it with that answer."));
+            return Err(context.refuse(RefusalKind::Invalid, why, "Run the query again and score the prediction with the new result."));
         }
     }
     Ok(Event::PredictionScored { prediction, score, evidence, why }.into())

@@ -61,10 +61,10 @@ pub(super) fn reassign(context: &Context<'_>, question: QuestionId, stream: &Str
 
 pub(super) fn answer(context: &Context<'_>, question: QuestionId, evidence: &[EvidenceId], text: &str) -> Result<Decision, Refusal> {
     if let Some(hypothesis) = context.open_question(question)?.refutes {
-        let why = format!("{question} would refute {hypothesis}, and it is not said whether that was observed");
+        let why = format!("{question} would refute {hypothesis}, so the answer must state whether that was observed");
         return Err(context.refuse(RefusalKind::Invalid, why, "Say on its page whether it was observed: yes, no, or can't tell."));
     }
-    let next_step = "Name the run, file or statement that answers it. If nobody could look, close it as that.";
+    let next_step = "Cite the run, file or statement that answers it. If it could not be checked, close it with that reason.";
     let evidence = context.require_evidence(evidence, next_step)?;
     let text = context.optional_text("the answer", text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
@@ -76,12 +76,12 @@ pub(super) fn close(context: &Context<'_>, question: QuestionId, how: QuestionEn
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     match how {
         QuestionEnd::Answered if asked.answers.is_empty() => {
-            let next_step = "Answer it with evidence first, or close it as unproven or as could not look.";
+            let next_step = "Answer it with evidence first, or close it with another resolution.";
             return Err(context.refuse(RefusalKind::Invalid, "it has no answer on record", next_step));
         }
         QuestionEnd::Unproven | QuestionEnd::CouldNotLook if why.is_empty() => {
-            let next_step = "Say in one sentence what was looked at, or why nobody could look.";
-            return Err(context.refuse(RefusalKind::Invalid, "a question without an answer is closed with a reason", next_step));
+            let next_step = "Describe what was checked, or why it could not be checked.";
+            return Err(context.refuse(RefusalKind::Invalid, "an unanswered question can only be closed with a reason", next_step));
         }
         QuestionEnd::Answered | QuestionEnd::Unproven | QuestionEnd::CouldNotLook => {}
     }

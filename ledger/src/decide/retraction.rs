@@ -21,22 +21,22 @@ pub(super) fn retract(
         AnyId::HypothesisId(_) | AnyId::MomentId(_) if context.state.claimed_at(claim).is_none() => return Err(context.not_found(claim)),
         AnyId::HypothesisId(_) | AnyId::MomentId(_) => context.require_active(claim)?,
         AnyId::EvidenceId(id) => drop(context.usable_evidence(id)?),
-        AnyId::ParagraphId(_) => return refuse(format!("{claim} is a paragraph"), "Write it anew: its versions stay on record."),
+        AnyId::ParagraphId(_) => return refuse(format!("{claim} is a paragraph"), "Edit it instead. Earlier versions are kept."),
         AnyId::QuestionId(_) => return refuse(format!("{claim} is a question"), "Close it."),
-        AnyId::ActionId(_) => return refuse(format!("{claim} is an action"), "What was done was done; measure what it did."),
+        AnyId::ActionId(_) => return refuse(format!("{claim} is an action"), "Measure its effect instead."),
         AnyId::FollowUpId(_) => return refuse(format!("{claim} is a follow-up"), "Close it, and say why."),
         AnyId::PredictionId(_) => {
-            return refuse(format!("{claim} is a prediction"), "Score it: a miss is a result, and it stays on record.");
+            return refuse(format!("{claim} is a prediction"), "Score it instead. A miss is a valid result.");
         }
         AnyId::ContradictionId(_) => return refuse(format!("{claim} is a contradiction"), "Explain it."),
         AnyId::RetractionId(_) => {
-            return refuse(format!("{claim} is a retraction"), "Record the claim anew, with the evidence that it holds after all.");
+            return refuse(format!("{claim} is a retraction"), "Record the claim again, with new supporting evidence.");
         }
     }
-    let next_step = "Name what killed it. If somebody said so, add that as a statement first and name it.";
+    let next_step = "Cite the evidence that refutes it. To cite a person, add their statement as evidence first.";
     let killed_by = context.require_successful_evidence(killed_by, next_step)?;
     if killed_by.iter().any(|refuting| AnyId::from(*refuting) == claim) {
-        return refuse(format!("{claim} cannot kill itself"), "Name the evidence that shows that its reading is wrong.");
+        return refuse(format!("{claim} cannot be the evidence for its own retraction"), "Cite other evidence that refutes it.");
     }
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     let believed = context.optional_text("why it was believed", believed, MAX_SENTENCE_CHARS)?;

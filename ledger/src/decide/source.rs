@@ -41,7 +41,7 @@ pub(super) fn ask(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<D
     if let Some(earlier) = request.purpose.rerun
         && !matches!(context.evidence(earlier)?.what, EvidenceKind::Run(_))
     {
-        return Err(context.refuse(RefusalKind::Invalid, format!("{earlier} is no query run"), "Run again only what was a query."));
+        return Err(context.refuse(RefusalKind::Invalid, format!("{earlier} is not a query run"), "Only queries can be rerun."));
     }
     if let Some(absence) = request.purpose.control {
         check_control(context, request, absence)?;
@@ -69,21 +69,21 @@ pub(super) fn ask(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<D
 fn check_control(context: &Context<'_>, request: &QueryRequest<'_>, absence: EvidenceId) -> Result<(), Refusal> {
     let invalid = |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
     let EvidenceKind::Run(run) = &context.evidence(absence)?.what else {
-        return invalid(format!("{absence} is no query run"), "A control is for a query that found nothing.");
+        return invalid(format!("{absence} is not a query run"), "A control is for a query that found nothing.");
     };
     if absence_of(context.state, absence).is_none() {
-        return invalid(format!("{absence} is no zero and not without data"), "It shows what it looks for, so it needs no control.");
+        return invalid(format!("{absence} is not a zero or no-data result"), "Only zero and no-data results need a control.");
     }
     if run.source != request.source {
-        let why = format!("{absence} asked {}, this asks {}", run.source, request.source);
-        return invalid(why, "Ask the same source: another one proves nothing of it.");
+        let why = format!("{absence} queried {}, but the control queries {}", run.source, request.source);
+        return invalid(why, "Run the control on the same source.");
     }
     if run.query.shape() != request.query.shape() {
-        let why = format!("it asks something else than {absence}: the index, the selector, the field or the component differ");
+        let why = format!("the query differs from {absence} in its index, selector, field or component");
         return invalid(why, "Change the window only, to one with a known event. Counting alone is enough.");
     }
     if run.query.window == request.query.window {
-        return invalid(format!("it asks the very window of {absence}"), "Widen or move the window to one with a known event.");
+        return invalid(format!("the control uses the same window as {absence}"), "Widen or move the window to one with a known event.");
     }
     Ok(())
 }
@@ -95,12 +95,12 @@ pub(super) fn waive_control(context: &Context<'_>, evidence: EvidenceId, why: &s
     context.resolve_citations(&why)?;
     match absence_of(context.state, evidence) {
         None => {
-            let why = format!("{evidence} is no zero and not without data");
-            Err(context.refuse(RefusalKind::Invalid, why, "It shows what it looks for, so it needs no control."))
+            let why = format!("{evidence} is not a zero or no-data result");
+            Err(context.refuse(RefusalKind::Invalid, why, "Only zero and no-data results need a control."))
         }
         Some(Absence::ControlFailed { control }) => {
             let why = format!("a known event exists: {control} looked for it and did not find it");
-            Err(context.refuse(RefusalKind::Conflict, why, "Ask in another way: the query can't find what it looks for."))
+            Err(context.refuse(RefusalKind::Conflict, why, "Use a different query: this one misses a known event."))
         }
         Some(_) => Ok(Event::AbsenceExcused { evidence, why }.into()),
     }
@@ -128,8 +128,8 @@ pub(super) fn cancel(context: &Context<'_>, evidence: EvidenceId) -> Result<Deci
         EvidenceKind::Run(run) if run.progress == Progress::Pending => {
             Ok(Event::QueryEnded { evidence, how: QueryEnd::Cancelled, why: String::new() }.into())
         }
-        EvidenceKind::Run(_) => Err(context.refuse(RefusalKind::Conflict, "it has ended already", "Nothing needs to be done.")),
-        EvidenceKind::Material { .. } => Err(context.refuse(RefusalKind::Invalid, "it is no query run", "Nothing needs to be done.")),
+        EvidenceKind::Run(_) => Err(context.refuse(RefusalKind::Conflict, "the query has already ended", "Nothing needs to be done.")),
+        EvidenceKind::Material { .. } => Err(context.refuse(RefusalKind::Invalid, "it is not a query run", "Nothing needs to be done.")),
     }
 }
 
@@ -165,11 +165,11 @@ fn check_source(context: &Context<'_>, stream: &StreamKey, source: &str) -> Resu
     match context.stream(stream)?.source.as_deref() {
         Some(configured) if configured == source => Ok(()),
         Some(configured) => {
-            let why = format!("stream {stream} asks {configured}, not {source}");
-            Err(context.refuse(RefusalKind::Invalid, why, format!("Ask {configured}, or open a stream for {source}.")))
+            let why = format!("stream {stream} queries {configured}, not {source}");
+            Err(context.refuse(RefusalKind::Invalid, why, format!("Query {configured}, or open a stream for {source}.")))
         }
         None => {
-            let why = format!("stream {stream} has no source that can be asked");
+            let why = format!("stream {stream} has no source to query");
             Err(context.refuse(RefusalKind::Invalid, why, "Add a file, a paste or a statement instead, or use the stream of the source."))
         }
     }
@@ -198,16 +198,20 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
         }
         Material::Paste => check_bytes(context, raw),
         Material::Picture { shows } => {
-            context.text("what the picture shows", shows, MAX_SENTENCE_CHARS)?;
+            context.text("the image description", shows, MAX_SENTENCE_CHARS)?;
             check_bytes(context, raw)
         }
         Material::Link { url, why } => {
             context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
-            let url = context.text("the address", url, MAX_SENTENCE_CHARS)?;
+            let url = context.text("the URL", url, MAX_SENTENCE_CHARS)?;
             if url.starts_with("http://") || url.starts_with("https://") {
                 return Ok(());
             }
-            Err(context.refuse(RefusalKind::Invalid, "the address is no web address", "Give one that begins with http:// or https://."))
+            Err(context.refuse(
+                RefusalKind::Invalid,
+                "the link is not an HTTP or HTTPS URL",
+                "Enter a URL that starts with http:// or https://.",
+            ))
         }
         Material::Code { repository, commit, path, lines } => {
             context.text("the repository", repository, MAX_SENTENCE_CHARS)?;
@@ -215,16 +219,16 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
             context.text("the path", path, MAX_SENTENCE_CHARS)?;
             match lines {
                 Some((first, last)) if *first == 0 || last < first => {
-                    let why = format!("lines {first} to {last} are no lines of a file");
+                    let why = format!("lines {first} to {last} are not a valid range");
                     Err(context.refuse(RefusalKind::Invalid, why, "Give the first line, from 1, and then the last."))
                 }
                 _ => Ok(()),
             }
         }
         Material::Statement { who, said_at, .. } => {
-            context.text("who said it", who, MAX_TITLE_CHARS)?;
+            context.text("the speaker", who, MAX_TITLE_CHARS)?;
             if *said_at > context.now {
-                let why = format!("it was said on {} UTC, which is still to come", said_at.day_time());
+                let why = format!("the statement is dated {} UTC, which is in the future", said_at.day_time());
                 return Err(context.refuse(RefusalKind::Invalid, why, "Give the time in UTC."));
             }
             Ok(())
@@ -235,6 +239,6 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
 fn check_bytes(context: &Context<'_>, raw: Option<&BodyRef>) -> Result<(), Refusal> {
     match raw {
         Some(_) => Ok(()),
-        None => Err(context.refuse(RefusalKind::Invalid, "its bytes are missing", "Send the file, the text or the picture with it.")),
+        None => Err(context.refuse(RefusalKind::Invalid, "the content is missing", "Attach the file, text or image.")),
     }
 }

@@ -24,11 +24,7 @@ fn pin(context: &Context<'_>, evidence: EvidenceId, every_secs: u32) -> Result<D
         return Err(context.refuse(RefusalKind::Invalid, why, "60 s is usual."));
     }
     if !matches!(&context.usable_evidence(evidence)?.what, EvidenceKind::Run(_)) {
-        return Err(context.refuse(
-            RefusalKind::Invalid,
-            format!("{evidence} is no query run"),
-            "Name a run whose query is to be repeated.",
-        ));
+        return Err(context.refuse(RefusalKind::Invalid, format!("{evidence} is not a query run"), "Choose a query run to repeat."));
     }
     if context.state.watch.as_ref().is_some_and(|watch| watch.evidence == evidence && watch.every_secs == every_secs) {
         return Ok(Decision::default());

@@ -10,9 +10,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Act::ReadIncident => return "reading the incident".to_owned(),
         Act::OpenIncident => return "opening an incident".to_owned(),
         Act::GetHelp(stream) => return format!("completing a query on stream {stream}"),
-        Act::MakeLink => return "managing join links".to_owned(),
-        Act::MakeUploadToken(stream) => return format!("making an upload token for stream {stream}"),
-        Act::Redact => return "taking something out of the record".to_owned(),
+        Act::MakeLink => return "making a join link".to_owned(),
+        Act::MakeUploadToken(stream) => return format!("creating an upload token for stream {stream}"),
+        Act::Redact => return "redacting the record".to_owned(),
         Act::RunHouse => return "managing people and sources".to_owned(),
         Act::Write(command) => command,
     };
@@ -25,7 +25,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::ReopenIncident { .. } => "reopening the incident".to_owned(),
         Command::Join { .. } => "joining the incident".to_owned(),
         Command::HandOver { .. } => "handing over command".to_owned(),
-        Command::EndSolo { .. } => "splitting the work of one person".to_owned(),
+        Command::EndSolo { .. } => "ending solo mode".to_owned(),
         Command::OpenStream(stream) => format!("opening the stream \"{}\"", stream.name),
         Command::OwnStream { stream, .. } => format!("giving stream {stream} an owner"),
         Command::StartPass { .. } => "starting a pass".to_owned(),
@@ -36,8 +36,8 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::ReassignQuestion { question, .. } => format!("sending {question} to another stream"),
         Command::AnswerQuestion { question, .. } => format!("answering {question}"),
         Command::CloseQuestion { question, .. } => format!("closing {question}"),
-        Command::AskQuery { source, .. } => format!("asking source {source}"),
-        Command::KeepTry { source, .. } => format!("keeping a try on source {source}"),
+        Command::AskQuery { source, .. } => format!("querying source {source}"),
+        Command::KeepTry { source, .. } => format!("recording an unsent query for source {source}"),
         Command::CancelQuery { evidence } => format!("stopping {evidence}"),
         Command::AddEvidence { stream, .. } => format!("adding evidence to stream {stream}"),
         Command::RecordFinding { stream, .. } => format!("recording a finding of stream {stream}"),
@@ -48,18 +48,18 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::RetractClaim { claim, .. } => format!("retracting {claim}"),
         Command::AffirmClaims { claims, .. } => {
             let names: Vec<String> = claims.iter().map(ToString::to_string).collect();
-            format!("standing by {}", names.join(", "))
+            format!("reaffirming {}", names.join(", "))
         }
         Command::NoteHunch { .. } => "noting a hunch".to_owned(),
         Command::ProposeHypothesis { .. } => "proposing a hypothesis".to_owned(),
         Command::AddRefuters { hypothesis, .. } => format!("adding a refuter to {hypothesis}"),
-        Command::LookFor { question, .. } => format!("saying whether {question} was observed"),
+        Command::LookFor { question, .. } => format!("recording whether {question} was observed"),
         Command::RelateHypothesis { hypothesis, other, .. } => format!("relating {hypothesis} to {other}"),
         Command::DemoteHypothesis { hypothesis, .. } => format!("demoting {hypothesis}"),
         Command::ProposeCause { hypothesis, .. } => format!("proposing {hypothesis} as the cause"),
         Command::RateEvidence { hypothesis, evidence, .. } => format!("rating {evidence} for {hypothesis}"),
         Command::ExpectAnswer { question, hypothesis, .. } => format!("expecting an answer to {question} under {hypothesis}"),
-        Command::ExcuseAbsence { evidence, .. } => format!("saying that there is no known event to run {evidence} over"),
+        Command::ExcuseAbsence { evidence, .. } => format!("waiving the control for {evidence}"),
         Command::SealPrediction(_) => "sealing a prediction".to_owned(),
         Command::ScorePrediction { prediction, .. } => format!("scoring {prediction}"),
         Command::NoteContradiction { .. } => "noting a contradiction".to_owned(),
@@ -70,20 +70,20 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::Document(command) => describe_document(command),
         Command::FollowUp(command) => describe_follow_up(command),
         Command::WriteImpact { .. } => "writing the impact".to_owned(),
-        Command::WriteStand { .. } => "writing where we stand".to_owned(),
+        Command::WriteStand { .. } => "writing the status summary".to_owned(),
         Command::SetUpdateDue { .. } => "setting when the next update is due".to_owned(),
         Command::WriteParagraph { .. } => "adding a paragraph".to_owned(),
         Command::ReviseParagraph { paragraph, .. } => format!("saving {paragraph}"),
-        Command::AddMoments { .. } => "adding moments".to_owned(),
+        Command::AddMoments { .. } => "adding timeline entries".to_owned(),
         Command::Moment(MomentCommand::Correct { moment, .. }) => format!("correcting {moment}"),
-        Command::Moment(MomentCommand::Name { milestone, .. }) => format!("naming the moment of \"{}\"", milestone.as_str()),
+        Command::Moment(MomentCommand::Name { milestone, .. }) => format!("setting the milestone \"{}\"", milestone.as_str()),
     }
 }
 
 fn describe_action(command: &ActionCommand) -> String {
     match command {
         ActionCommand::Propose { .. } => "proposing an action".to_owned(),
-        ActionCommand::Expect { action, .. } => format!("saying what {action} is to change"),
+        ActionCommand::Expect { action, .. } => format!("setting the expected effect of {action}"),
         ActionCommand::Decide { action, approve: true, .. } => format!("approving {action}"),
         ActionCommand::Decide { action, approve: false, .. } => format!("declining {action}"),
         ActionCommand::Done { action: Some(action), .. } => format!("recording {action} as done"),
@@ -97,7 +97,7 @@ fn describe_action(command: &ActionCommand) -> String {
 fn describe_document(command: &DocumentCommand) -> String {
     match command {
         DocumentCommand::Write { .. } => "writing a part of the post-mortem".to_owned(),
-        DocumentCommand::Pin { id, pinned: true } => format!("taking {id} into the post-mortem"),
+        DocumentCommand::Pin { id, pinned: true } => format!("including {id} in the post-mortem"),
         DocumentCommand::Pin { id, pinned: false } => format!("leaving {id} out of the post-mortem"),
         DocumentCommand::Comment { on, .. } => format!("commenting on {on}"),
         DocumentCommand::SetAlias { .. } => "setting an alias".to_owned(),

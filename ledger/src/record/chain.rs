@@ -83,26 +83,26 @@ impl Chain {
 
     fn find_mismatch(&self, record: &Record) -> Option<String> {
         if record.seq != self.head.seq.saturating_add(1) {
-            return Some(format!("it follows event {}, so records are missing, doubled or out of order", self.head.seq));
+            return Some(format!("it follows event {}, so records are missing, duplicated or out of order", self.head.seq));
         }
         if self.head.ledger.as_ref().is_some_and(|ledger| *ledger != record.ledger) {
             return Some("it belongs to another ledger".to_owned());
         }
         if record.prev_hash != self.head.hash {
-            return Some("it does not name the hash of the record before it".to_owned());
+            return Some("its link to the previous record's hash does not match".to_owned());
         }
         if record.at < self.head.at {
-            return Some("it was recorded before the record before it".to_owned());
+            return Some("its timestamp is earlier than the previous record's".to_owned());
         }
         if record.hash != hash_of(record) {
-            return Some("its fields do not give its hash".to_owned());
+            return Some("its fields do not match its hash".to_owned());
         }
         match (&record.nonce, &record.body) {
             (Some(nonce), Some(body)) if record.body_digest == digest_of(nonce, body) => None,
-            (Some(_), Some(_)) => Some("its body does not give its digest".to_owned()),
+            (Some(_), Some(_)) => Some("its body does not match its digest".to_owned()),
             // Checked in `finish`.
             (None, None | Some(_)) => None,
-            (Some(_), None) => Some("a redaction takes the nonce with the body; here the nonce is left".to_owned()),
+            (Some(_), None) => Some("its body was erased but its nonce was not".to_owned()),
         }
     }
 }

@@ -14,7 +14,7 @@ pub const REDACTED: &str = "[redacted]";
 
 /// The text is part of a structural value, such as an ID or enum tag, and cannot be redacted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("event {seq} can't be read any more without it")]
+#[error("event {seq} would become unreadable without this text")]
 pub struct RedactionError {
     pub seq: u64,
 }

@@ -12,7 +12,7 @@ use ledger::view::parts::Sign;
 const ERRORS: &str = r#"increase(broker_errors_total{broker="A"}[5m])"#;
 
 fn sign(fixture: &Fixture, id: EvidenceId) -> Sign {
-    evidence_page(&fixture.state, &names(), &"max".into(), id).expect("there is such evidence").shown.sign
+    evidence_page(&fixture.state, &names(), &"max".into(), id).expect("the evidence exists").shown.sign
 }
 
 fn retract(fixture: &mut Fixture, claim: EvidenceId, refuting: EvidenceId) {
@@ -95,7 +95,7 @@ fn a_control_of_one_component_proves_nothing_of_another() {
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     fixture.run_past_query(&other, 9, None, Outcome::Value);
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::Unproven));
-    let refusal = fixture.try_submit_past_query(&other, 9, Some(zero)).expect_err("it asks of another component");
+    let refusal = fixture.try_submit_past_query(&other, 9, Some(zero)).expect_err("the component differs");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
     assert!(refusal.why.contains("component"), "{refusal}");
 }
@@ -125,7 +125,7 @@ fn that_no_known_event_exists_is_a_third_state_with_its_reason() {
     fixture.execute(&person("max"), excuse("The counter was added yesterday and has never moved."));
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::NoKnownEvent));
     let control = fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Zero);
-    assert_eq!(absence_of(&fixture.state, zero), Some(Absence::ControlFailed { control }), "a control says more than an excuse");
+    assert_eq!(absence_of(&fixture.state, zero), Some(Absence::ControlFailed { control }), "a control overrides a waiver");
     let refusal = fixture.try_execute(&person("max"), &excuse("Still none.")).expect_err("there is a known event");
     assert!(refusal.why.contains(&control.to_string()), "{refusal}");
 }
@@ -157,7 +157,7 @@ fn an_attempt_to_refute_counts_once_a_control_has_passed() {
     let question = *fixture.state.questions.last_key_value().expect("the refuter's question").0;
     let looked = Command::LookFor { question, observed: ledger::event::Observed::No, evidence: vec![zero], text: String::new() };
     let hint = fixture.execute(&person("max"), looked).hint;
-    assert!(hint.is_some_and(|hint| hint.contains("no attempt yet")));
+    assert!(hint.is_some_and(|hint| hint.contains("does not count as an attempt yet")));
     let state = |fixture: &Fixture| state_of(&fixture.state, fixture.state.hypotheses.values().next().expect("a hypothesis"));
     assert_eq!(state(&fixture), HypothesisState::Inconclusive);
     fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);

@@ -111,7 +111,7 @@ fn measure(fixture: &mut Fixture, before: &[f64], after: &[f64]) -> Result<(), R
 fn the_experiment_improved_the_throughput() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     assert_eq!(verdict(&fixture), Some(Verdict::Improved));
 }
 
@@ -119,7 +119,7 @@ fn the_experiment_improved_the_throughput() {
 fn the_same_move_against_what_was_expected_is_worse() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Down))));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     assert_eq!(verdict(&fixture), Some(Verdict::Worse));
 }
 
@@ -127,7 +127,7 @@ fn the_same_move_against_what_was_expected_is_worse() {
 fn a_move_within_the_noise_is_no_effect() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &BEFORE.map(|value| value + 50.0)).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &BEFORE.map(|value| value + 50.0)).expect("both windows were queried");
     assert_eq!(verdict(&fixture), Some(Verdict::None));
 }
 
@@ -135,7 +135,7 @@ fn a_move_within_the_noise_is_no_effect() {
 fn one_point_before_tells_no_noise_and_so_no_effect() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &[100.0], &[101.0; 20]).expect("both windows are there");
+    measure(&mut fixture, &[100.0], &[101.0; 20]).expect("both windows were queried");
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)));
     let expected = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 1 before, 20 after)";
     assert_eq!(page(&fixture).row.did, expected);
@@ -163,7 +163,7 @@ fn what_was_done_without_an_expectation_is_unmeasured_and_none_can_follow() {
     fixture.execute(&person("max"), done(None, "", fixture.now));
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoExpectation)));
     let late = Command::Action(ActionCommand::Expect { action: A1, effect: effect(Direction::Up) });
-    let refusal = fixture.try_execute(&person("max"), &late).expect_err("one would choose what moved");
+    let refusal = fixture.try_execute(&person("max"), &late).expect_err("the action is already done");
     assert_eq!(refusal.kind, RefusalKind::Conflict);
 }
 
@@ -209,7 +209,7 @@ fn an_agent_proposes_and_does_not_record_as_done() {
     for command in
         [done(Some(A1), "", fixture.now), Command::Action(ActionCommand::Decide { action: A1, approve: true, why: String::new() })]
     {
-        assert_eq!(fixture.try_execute(&agent, &command).expect_err("people hold the levers").kind, RefusalKind::Forbidden);
+        assert_eq!(fixture.try_execute(&agent, &command).expect_err("agents may only propose").kind, RefusalKind::Forbidden);
     }
 }
 
@@ -218,7 +218,7 @@ fn on_behalf_of_somebody_it_is_not_confirmed_until_another_says_so() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), done(None, "operations", fixture.now));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
-    assert!(fixture.try_execute(&person("carla"), &confirm).is_err(), "who recorded it does not confirm it");
+    assert!(fixture.try_execute(&person("carla"), &confirm).is_err(), "the recorder cannot confirm");
     fixture.execute(&person("max"), confirm);
     assert!(fixture.state.actions[&A1].confirmed.is_some());
 }
@@ -245,7 +245,7 @@ fn it_cannot_have_been_done_in_the_future() {
 fn what_an_action_did_is_marked_when_a_reading_of_its_windows_falls() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let refuting = fixture.run_query(Outcome::Value, "1");
     let (why, believed) = ("The exporter counted twice.".to_owned(), String::new());
     fixture.execute(&person("max"), Command::RetractClaim { claim: EvidenceId(2).into(), killed_by: vec![refuting], why, believed });
@@ -284,7 +284,7 @@ fn the_window_after_is_not_run_before_it_has_ended() {
         expects: None,
     };
     fixture.now = DONE.plus_secs(719);
-    let refusal = fixture.try_execute(&person("max"), &ask).expect_err("a second is missing");
+    let refusal = fixture.try_execute(&person("max"), &ask).expect_err("the window ends in one second");
     assert!(refusal.why.contains("10 Sep 2026 13:22:00 UTC"), "{refusal}");
     fixture.now = DONE.plus_secs(720);
     fixture.execute(&person("max"), ask);
@@ -295,7 +295,7 @@ fn the_window_after_is_not_run_before_it_has_ended() {
 fn a_corrected_time_moves_the_windows_and_the_earlier_one_stays_beside_it() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let at = DONE.plus_secs(-300);
     fixture.execute(&person("lena"), correct(at));
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NotCompared)));
@@ -313,7 +313,7 @@ fn a_time_that_another_corrected_waits_for_whoever_did_it() {
     fixture.execute(&person("max"), done(None, "", fixture.now));
     fixture.execute(&person("lena"), correct(fixture.now.plus_secs(-60)));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
-    assert!(fixture.try_execute(&person("lena"), &confirm).is_err(), "who corrected it does not confirm it");
+    assert!(fixture.try_execute(&person("lena"), &confirm).is_err(), "the corrector cannot confirm");
     fixture.execute(&person("max"), confirm);
     assert!(fixture.state.actions[&A1].confirmed.is_some());
 }
@@ -397,7 +397,7 @@ fn range(text: &str, step_secs: u32) -> Ask {
 fn each_metric_read_before_and_after_an_action_stands_beside_it_once_its_own_first() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let idle = run_query(&mut fixture, range("min(idle)", 60), window(-3_600, 800));
     // Starts just before the action.
     let latency = run_query(&mut fixture, range("produce_total_time_ms_p99", 60), window(-74, 466));
@@ -415,7 +415,7 @@ fn a_prediction_that_a_reading_of_the_action_decided_stands_on_its_page() {
     let expects = Expectation { text: "Produce requests at least double.".into(), hypothesis: None };
     let about = "produce requests after the stop".to_owned();
     fixture.execute(&person("max"), Command::SealPrediction(NewPrediction { stream: "metrics".into(), expects, concerns: None, about }));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let (prediction, evidence, why) = (PredictionId(1), vec![EvidenceId(2)], String::new());
     fixture.execute(&person("max"), Command::ScorePrediction { prediction, score: Score::Hit, evidence, why });
     assert_eq!(page(&fixture).predictions, [(prediction, Score::Hit)]);
@@ -425,7 +425,7 @@ fn a_prediction_that_a_reading_of_the_action_decided_stands_on_its_page() {
 fn what_contradicts_a_reading_stands_on_the_page_of_the_action() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows are there");
+    measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let other = fixture.run_query(Outcome::Value, "1");
     let latency = run_query(&mut fixture, range("produce_total_time_ms_p99", 60), window(-74, 466));
     let text = "For 17:43 one reads 344 ms, the other at least 354 ms.".to_owned();

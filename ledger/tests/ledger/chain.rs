@@ -35,7 +35,7 @@ fn broken_at(records: &[Record]) -> Option<u64> {
 #[test]
 fn a_chain_verifies_and_its_head_is_the_last_hash() {
     let records = chain(&events(0));
-    let head = verify(&records).expect("whole");
+    let head = verify(&records).expect("a valid chain");
     assert_eq!((head.seq, head.hash), (u64::try_from(records.len()).expect("small"), records.last().expect("some").hash));
 }
 
@@ -111,7 +111,7 @@ fn half_a_redaction_does_not_verify() {
 fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
     let mut rewritten = Vec::new();
     for record in &mut records {
-        if let Some(new) = redact(record, text).expect("it fits") {
+        if let Some(new) = redact(record, text).expect("the text is redactable") {
             rewritten.push(RewrittenEvent { seq: new.seq, digest: body_sha256(&new) });
             *record = new;
         }
@@ -126,7 +126,7 @@ fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
         actor: "carla".into(),
         command: "redaction".into(),
     };
-    let event = Event::TextRedacted { rewritten, bodies: Vec::new(), why: "A name stood in it.".into() };
+    let event = Event::TextRedacted { rewritten, bodies: Vec::new(), why: "It contained a name.".into() };
     records.push(seal(envelope, &event, [7; 32]).expect("it fits a record"));
     records
 }
@@ -145,7 +145,7 @@ fn what_was_taken_out_is_gone_and_the_chain_holds() {
 #[test]
 fn a_record_that_reads_otherwise_and_was_not_announced_is_named() {
     let mut records = chain(&events(0));
-    records[3] = redact(&records[3], "failures").expect("it fits").expect("it is there");
+    records[3] = redact(&records[3], "failures").expect("the text is redactable").expect("the text occurs");
     assert_eq!(broken_at(&records), Some(4));
 }
 
@@ -153,7 +153,7 @@ fn a_record_that_reads_otherwise_and_was_not_announced_is_named() {
 fn a_record_changed_once_more_after_its_announcement_is_named() {
     let mut records = redact_chain(chain(&events(0)), "Broker A");
     let changed = records.iter().position(|record| record.nonce.is_none()).expect("one was rewritten");
-    records[changed] = redact(&records[changed], "completely").expect("it fits").expect("it is there");
+    records[changed] = redact(&records[changed], "completely").expect("the text is redactable").expect("the text occurs");
     assert_eq!(broken_at(&records), Some(records[changed].seq));
 }
 

@@ -27,7 +27,7 @@ fn it_is_listed_until_it_is_explained() {
     let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
     assert_eq!(open_count(&fixture), 1);
-    let refusal = fixture.try_execute(&person("carla"), &explain("They measure different things.")).expect_err("it rests on nothing");
+    let refusal = fixture.try_execute(&person("carla"), &explain("They measure different things.")).expect_err("no evidence is cited");
     assert!(refusal.todo.contains("E-17"), "{}", refusal.todo);
     fixture.execute(&person("carla"), explain(&format!("The client counts all its retries: {client}.")));
     assert_eq!(open_count(&fixture), 0);
@@ -56,8 +56,12 @@ fn a_side_that_fell_explains_it_in_words() {
     let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
     let refuting = fixture.run_query(Outcome::Value, "1");
-    let retract =
-        Command::RetractClaim { claim: broker.into(), killed_by: vec![refuting], why: "Its clock stood.".into(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: broker.into(),
+        killed_by: vec![refuting],
+        why: "Its clock had stopped.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
     fixture.execute(&person("carla"), explain("The broker's reading was retracted."));
     assert_eq!(open_count(&fixture), 0);

@@ -71,7 +71,7 @@ fn streams_of_one_name_get_numbers() {
 
 #[test]
 fn an_incident_opens_once() {
-    assert_refused(&mut Fixture::open(), "carla", open_incident(Vec::new(), false), RefusalKind::Conflict, "open already");
+    assert_refused(&mut Fixture::open(), "carla", open_incident(Vec::new(), false), RefusalKind::Conflict, "already open");
 }
 
 #[test]
@@ -165,7 +165,7 @@ fn a_text_written_after_a_fall_names_and_does_not_rest() {
     fixture.record_finding("It is fine.");
     let refuting = fixture.run_query(Outcome::Value, "500");
     fixture.execute(&person("max"), retract(vec![refuting]));
-    let result = fixture.execute(&person("carla"), Command::WriteParagraph { text: "F-1 fell".into() });
+    let result = fixture.execute(&person("carla"), Command::WriteParagraph { text: "F-1 was retracted".into() });
     assert_eq!(result.cites[0].how, CitationKind::Mentions);
 }
 
@@ -190,7 +190,7 @@ fn a_finding_answers_its_question_in_the_same_act() {
 
 #[test]
 fn a_finding_needs_evidence() {
-    assert_refused(&mut Fixture::open(), "max", record("It is full.", Vec::new()), RefusalKind::Invalid, "rests on evidence");
+    assert_refused(&mut Fixture::open(), "max", record("It is full.", Vec::new()), RefusalKind::Invalid, "needs supporting evidence");
 }
 
 #[test]
@@ -204,9 +204,9 @@ fn evidence_cited_in_the_text_is_enough() {
 fn a_finding_on_a_run_without_an_answer_is_refused() {
     let mut fixture = Fixture::open();
     let pending = fixture.submit_query();
-    assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Conflict, "E-1 has not answered yet");
+    assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Conflict, "E-1 has no result yet");
     fixture.execute(&person("max"), Command::CancelQuery { evidence: pending });
-    assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Invalid, "ended without an answer");
+    assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Invalid, "ended without a result");
 }
 
 #[test]
@@ -214,13 +214,7 @@ fn a_run_without_an_answer_is_refused_in_the_text_too() {
     let mut fixture = Fixture::open();
     let answered = fixture.run_query(Outcome::Value, "500");
     fixture.submit_query();
-    assert_refused(
-        &mut fixture,
-        "max",
-        record("It is full, unless E-2.", vec![answered]),
-        RefusalKind::Conflict,
-        "E-2 has not answered yet",
-    );
+    assert_refused(&mut fixture, "max", record("It is full, unless E-2.", vec![answered]), RefusalKind::Conflict, "E-2 has no result yet");
 }
 
 #[test]
@@ -228,7 +222,7 @@ fn a_finding_on_a_source_that_could_not_be_asked_gets_a_hint() {
     let mut fixture = Fixture::open();
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
     let result = fixture.execute(&person("max"), record("Nothing is known.", vec![failed]));
-    assert!(result.hint.expect("a hint").contains("E-1 could not be asked"));
+    assert!(result.hint.expect("a hint").contains("E-1 is a failed query"));
 }
 
 #[test]
@@ -236,7 +230,7 @@ fn what_could_not_be_asked_kills_no_claim() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
-    assert_refused(&mut fixture, "max", retract(vec![failed]), RefusalKind::Invalid, "it shows nothing");
+    assert_refused(&mut fixture, "max", retract(vec![failed]), RefusalKind::Invalid, "cited queries failed");
 }
 
 #[test]
@@ -321,7 +315,7 @@ fn a_stream_asks_its_own_source_only() {
         control_of: None,
         expects: None,
     };
-    assert_refused(&mut fixture, "max", ask("metrics", "logs", query("up")), RefusalKind::Invalid, "asks prometheus, not logs");
+    assert_refused(&mut fixture, "max", ask("metrics", "logs", query("up")), RefusalKind::Invalid, "queries prometheus, not logs");
     assert_refused(&mut fixture, "max", ask("metrics", "prometheus", query("  ")), RefusalKind::Invalid, "empty");
     let no_step = Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 0, piece_secs: None }, ..query("up") };
     assert_refused(&mut fixture, "max", ask("metrics", "prometheus", no_step), RefusalKind::Invalid, "0 seconds");
@@ -373,12 +367,12 @@ fn material_has_what_it_cannot_do_without() {
     let add = |material| Command::AddEvidence { stream: "war-room".into(), title: "It".into(), material, raw: None, question: None };
     let code = |lines| Material::Code { repository: "broker".into(), commit: "8334".into(), path: "a.scala".into(), lines };
     let cases = [
-        (Material::File { name: "dump.txt".into() }, "bytes are missing"),
-        (Material::Paste, "bytes are missing"),
-        (Material::Picture { shows: "traffic".into() }, "bytes are missing"),
-        (Material::Link { url: "ftp://example.org".into(), why: String::new() }, "no web address"),
+        (Material::File { name: "dump.txt".into() }, "content is missing"),
+        (Material::Paste, "content is missing"),
+        (Material::Picture { shows: "traffic".into() }, "content is missing"),
+        (Material::Link { url: "ftp://example.org".into(), why: String::new() }, "not an HTTP or HTTPS URL"),
         (code(Some((9, 3))), "lines 9 to 3"),
-        (Material::Statement { who: "an operator".into(), said_at: START.plus_secs(1), first_hand: true }, "still to come"),
+        (Material::Statement { who: "an operator".into(), said_at: START.plus_secs(1), first_hand: true }, "in the future"),
     ];
     for (material, why) in cases {
         assert_refused(&mut fixture, "max", add(material), RefusalKind::Invalid, why);
@@ -393,10 +387,10 @@ fn a_retraction_names_evidence_that_was_executed_before() {
     assert_refused(&mut fixture, "max", retract(Vec::new()), RefusalKind::Invalid, "no evidence");
     assert_refused(&mut fixture, "max", retract(vec![EvidenceId(9)]), RefusalKind::Missing, "E-9");
     let pending = fixture.submit_query();
-    assert_refused(&mut fixture, "max", retract(vec![pending]), RefusalKind::Conflict, "not answered yet");
+    assert_refused(&mut fixture, "max", retract(vec![pending]), RefusalKind::Conflict, "no result yet");
     let later = fixture.now.plus_secs(60);
     fixture.execute_system(&answer(pending, Outcome::Value, "500", later));
-    assert_refused(&mut fixture, "max", retract(vec![pending]), RefusalKind::Invalid, "after now");
+    assert_refused(&mut fixture, "max", retract(vec![pending]), RefusalKind::Invalid, "in the future");
 }
 
 #[test]
@@ -436,7 +430,7 @@ fn a_finding_does_not_rest_on_itself() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let amend = Command::AmendFinding { finding: FindingId(1), text: "F-1 says so.".into(), why: Amendment::Slip };
-    assert_refused(&mut fixture, "max", amend, RefusalKind::Invalid, "on itself");
+    assert_refused(&mut fixture, "max", amend, RefusalKind::Invalid, "cannot cite itself");
 }
 
 #[test]
@@ -462,7 +456,7 @@ fn a_version_names_versions_of_its_paragraph() {
     fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
     for bases in [vec![], vec![1]] {
         let save = Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "two".into() };
-        assert_refused(&mut fixture, "max", save, RefusalKind::Invalid, "does not name versions");
+        assert_refused(&mut fixture, "max", save, RefusalKind::Invalid, "not based on a version");
     }
 }
 
@@ -470,8 +464,8 @@ fn a_version_names_versions_of_its_paragraph() {
 fn a_moment_has_happened_and_ends_after_it_begins() {
     let mut fixture = Fixture::open();
     let at = |at: Micros, until| Occurred { until, ..Occurred::point(at, Precision::Minute) };
-    assert_refused(&mut fixture, "max", moment(at(START.plus_secs(1), None)), RefusalKind::Invalid, "still to come");
-    assert_refused(&mut fixture, "max", moment(at(START, Some(START.plus_secs(1)))), RefusalKind::Invalid, "still to come");
+    assert_refused(&mut fixture, "max", moment(at(START.plus_secs(1), None)), RefusalKind::Invalid, "in the future");
+    assert_refused(&mut fixture, "max", moment(at(START, Some(START.plus_secs(1)))), RefusalKind::Invalid, "in the future");
     assert_refused(&mut fixture, "max", moment(at(START, Some(START.plus_secs(-1)))), RefusalKind::Invalid, "ends before");
     fixture.execute(&person("max"), moment(at(START.plus_secs(-60), Some(START))));
 }
@@ -505,7 +499,7 @@ fn a_closed_incident_takes_runs_and_retractions() {
 fn an_incident_that_is_closed_closes_no_more() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), close());
-    assert_refused(&mut fixture, "carla", close(), RefusalKind::Conflict, "closed already");
+    assert_refused(&mut fixture, "carla", close(), RefusalKind::Conflict, "already closed");
 }
 
 #[test]

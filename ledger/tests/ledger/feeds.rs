@@ -44,7 +44,7 @@ fn what_could_not_be_asked_is_still_to_be_asked() {
     let evidence = fixture.run_query(Outcome::Value, "1");
     add(&mut fixture, vec![imported(evidence, 1, 10, true)]);
     fixture.execute(&person("max"), ask_query(Some(evidence)));
-    let again = *fixture.state.evidence.last_key_value().expect("a query was asked").0;
+    let again = *fixture.state.evidence.last_key_value().expect("a query was submitted").0;
     fixture.advance_secs(1);
     fixture.execute_system(&answer(again, Outcome::CouldNotAsk, "", fixture.now));
     assert_eq!(feeds(&fixture.state)[0].evidence, evidence);
@@ -86,7 +86,7 @@ fn a_series_is_asked_again_from_before_its_newest_answer_ended_and_a_search_from
     // Five minutes before 13:00, aligned to a sample.
     assert_eq!(from(&fixture), [(series, at(55)), (search, at(30))]);
     retract(&mut fixture, 3, series);
-    assert_eq!(from(&fixture), [(series, at(55)), (search, at(30))], "what was retracted was brought all the same");
+    assert_eq!(from(&fixture), [(series, at(55)), (search, at(30))], "retracted entries still count as imported");
 }
 
 #[test]

@@ -83,7 +83,7 @@ impl Fixture {
     /// Submits a query as Max and leaves it pending.
     pub fn submit_query(&mut self) -> EvidenceId {
         self.execute(&person("max"), ask_query(None));
-        *self.state.evidence.last_key_value().expect("a query was asked").0
+        *self.state.evidence.last_key_value().expect("a query was submitted").0
     }
 
     /// Runs a query as Max over the hour starting `hours_before` hours before [`START`].
@@ -109,12 +109,12 @@ impl Fixture {
             expects: None,
         };
         self.try_execute(&person("max"), &command)?;
-        Ok(*self.state.evidence.last_key_value().expect("a query was asked").0)
+        Ok(*self.state.evidence.last_key_value().expect("a query was submitted").0)
     }
 
     /// Records a result for the latest query, which `who` must have submitted.
     pub fn answer_latest_query(&mut self, who: &str) -> EvidenceId {
-        let id = *self.state.evidence.last_key_value().expect("a query was asked").0;
+        let id = *self.state.evidence.last_key_value().expect("a query was submitted").0;
         assert_eq!(self.state.evidence[&id].recorded.by, who.into());
         self.advance_secs(1);
         self.execute_system(&answer(id, Outcome::Value, "7", self.now));

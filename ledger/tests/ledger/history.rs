@@ -79,7 +79,7 @@ fn events_of_one_microsecond_are_all_in() {
     fixture.record_finding("The queue is fine.");
     let last = fixture.entries.last().expect("entries").at;
     let together = fixture.entries.iter().filter(|entry| entry.at == last).count();
-    assert!(together > 1, "the answer and the finding are of one moment");
+    assert!(together > 1, "the answer and the finding share a timestamp");
     assert_eq!(history(&fixture.entries).as_of(last), fixture.state);
 }
 
@@ -98,7 +98,7 @@ fn what_was_taken_out_counts() {
     let mut entries = Fixture::open().entries;
     assert_eq!(redaction_count(&fold(entries.clone())), 0);
     let last = entries.last().expect("an entry").clone();
-    let event = Event::TextRedacted { rewritten: Vec::new(), bodies: Vec::new(), why: "A name stood in it.".into() };
+    let event = Event::TextRedacted { rewritten: Vec::new(), bodies: Vec::new(), why: "It contained a name.".into() };
     entries.push(Entry { seq: last.seq + 1, event: Content::Event(event), ..last });
     assert_eq!(redaction_count(&fold(entries)), 1);
 }

@@ -51,7 +51,7 @@ fn a_hypothesis_without_a_refuter_is_refused() {
     let mut fixture = Fixture::open();
     let refusal =
         expect_refusal(&mut fixture, &Command::ProposeHypothesis { hunch: None, text: "It is the disk.".into(), refuters: Vec::new() });
-    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Invalid, "nothing is named that would refute it"));
+    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Invalid, "a hypothesis needs an observation that would refute it"));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn an_open_question_can_be_a_refuter_of_one_hypothesis() {
     let propose = |text: &str| Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![NewRefuter::Asked(Q1)] };
     let result = fixture.execute(&person("carla"), propose("The queue starves it."));
     assert_eq!((ids(&result), fixture.state.questions[&Q1].refutes), (vec!["H-1".to_owned()], Some(H1)));
-    assert_eq!(expect_refusal(&mut fixture, &propose("The threads starve it.")).why, "Q-1 would refute H-1 already");
+    assert_eq!(expect_refusal(&mut fixture, &propose("The threads starve it.")).why, "Q-1 is already a refuter of H-1");
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn what_could_not_be_asked_refutes_nothing() {
     let mut fixture = proposed();
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
     let refusal = expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![failed]));
-    assert_eq!(refusal.why, "nothing of it could be asked, so it shows nothing");
+    assert_eq!(refusal.why, "all of the cited queries failed");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::CantTell, vec![failed]));
     assert_eq!(state(&fixture, H1), HypothesisState::Inconclusive);
 }
@@ -118,7 +118,7 @@ fn a_refuter_is_answered_by_whether_it_was_observed() {
     let mut fixture = proposed();
     let evidence = vec![fixture.run_query(Outcome::Value, "0.21")];
     let refusal = expect_refusal(&mut fixture, &Command::AnswerQuestion { question: Q1, evidence, text: String::new() });
-    assert_eq!(refusal.why, "Q-1 would refute H-1, and it is not said whether that was observed");
+    assert_eq!(refusal.why, "Q-1 would refute H-1, so the answer must state whether that was observed");
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn not_observed_by_a_query_that_shows_nothing_is_no_attempt() {
         let evidence = fixture.run_query(outcome, "0");
         let result = fixture.execute(&person("max"), test_refuter(Q1, Observed::No, vec![evidence]));
         assert_eq!(state(&fixture, H1), HypothesisState::Inconclusive, "{outcome:?}");
-        assert!(result.hint.is_some_and(|hint| hint.contains("no attempt yet")), "{outcome:?}");
+        assert!(result.hint.is_some_and(|hint| hint.contains("does not count as an attempt yet")), "{outcome:?}");
     }
 }
 
@@ -164,7 +164,7 @@ fn not_observed_by_a_query_that_shows_nothing_is_no_attempt() {
 fn what_cannot_be_told_needs_a_reason_or_evidence_and_is_no_attempt() {
     let mut fixture = proposed();
     let bare = test_refuter(Q1, Observed::CantTell, Vec::new());
-    assert_eq!(expect_refusal(&mut fixture, &bare).why, "neither evidence nor a reason is named");
+    assert_eq!(expect_refusal(&mut fixture, &bare).why, "neither evidence nor a reason was given");
     let text = "Retention does not reach back.".to_owned();
     fixture.execute(&person("max"), Command::LookFor { question: Q1, observed: Observed::CantTell, evidence: Vec::new(), text });
     assert_eq!(state(&fixture, H1), HypothesisState::Inconclusive);
@@ -189,7 +189,7 @@ fn a_look_rests_on_evidence_that_was_executed_before() {
     let later = fixture.now.plus_secs(60);
     fixture.execute_system(&answer(pending, Outcome::Value, "500", later));
     let refusal = expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![pending]));
-    assert!(refusal.why.contains("after now"), "{}", refusal.why);
+    assert!(refusal.why.contains("in the future"), "{}", refusal.why);
 }
 
 #[test]
@@ -198,7 +198,10 @@ fn a_question_that_refutes_nothing_is_not_looked_for() {
     let ask = Command::AskQuestion { stream: "metrics".into(), text: "Is it full?".into(), window: None, component: None, metric: None };
     fixture.execute(&person("carla"), ask);
     let evidence = fixture.run_query(Outcome::Value, "1");
-    assert_eq!(expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![evidence])).why, "Q-1 is no refuter of a hypothesis");
+    assert_eq!(
+        expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![evidence])).why,
+        "Q-1 is not a refuter of any hypothesis"
+    );
 }
 
 #[test]
@@ -274,7 +277,10 @@ fn a_relation_is_recorded_once_and_not_to_itself() {
     fixture.execute(&person("max"), relate(H2));
     let seq = fixture.state.seq;
     fixture.execute(&person("max"), relate(H2));
-    assert_eq!((fixture.state.seq, expect_refusal(&mut fixture, &relate(H1)).why.as_str()), (seq, "it is named twice"));
+    assert_eq!(
+        (fixture.state.seq, expect_refusal(&mut fixture, &relate(H1)).why.as_str()),
+        (seq, "a hypothesis cannot be related to itself")
+    );
 }
 
 #[test]

@@ -1,11 +1,6 @@
 //! Integration tests for the public API of `ledger`.
 
-#![expect(
-    clippy::expect_used,
-    clippy::indexing_slicing,
-    clippy::panic,
-    reason = "a test that meets what it does not expect fails, and says where"
-)]
+#![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "panicking is how a test fails")]
 
 mod absences;
 mod actions;

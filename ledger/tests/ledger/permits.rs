@@ -279,7 +279,7 @@ fn the_coordinator_hears_why_no_query_can_be_run() {
     let mut fixture = fixture();
     fixture.execute(&person("max"), own("metrics", &"carla".into()));
     let refusal = may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
-    assert_eq!(refusal.why, "you coordinate: whoever weighs the answers does not pick the readings");
+    assert_eq!(refusal.why, "the coordinator evaluates evidence and cannot run queries");
 }
 
 #[test]

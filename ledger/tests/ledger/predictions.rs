@@ -50,13 +50,13 @@ fn surviving(fixture: &mut Fixture) -> HypothesisId {
 }
 
 fn state(fixture: &Fixture, hypothesis: HypothesisId) -> HypothesisState {
-    state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("there is such a hypothesis"))
+    state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("the hypothesis exists"))
 }
 
 #[test]
 fn one_act_seals_and_runs() {
     let mut fixture = Fixture::open();
-    let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else { panic!("it asks a query") };
+    let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else { panic!("expected a query command") };
     let expects = Some(expecting("864 ± 5", None));
     let both = Command::AskQuery { stream, source, query, policy, question: None, rerun_of: None, control_of: None, expects };
     let result = fixture.execute(&person("max"), both);
@@ -76,7 +76,7 @@ fn evidence_that_is_older_than_the_seal_is_refused_with_both_times() {
     fixture.advance_secs(60);
     fixture.execute(&person("max"), seal("864", None));
     fixture.advance_secs(60);
-    let refusal = fixture.try_execute(&person("max"), &score(Score::Hit, vec![old])).expect_err("it was there before");
+    let refusal = fixture.try_execute(&person("max"), &score(Score::Hit, vec![old])).expect_err("the evidence predates the seal");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
     let (executed, sealed) = (START.plus_secs(1), START.plus_secs(61));
     assert!(refusal.why.contains(&executed.day_time()) && refusal.why.contains(&sealed.day_time()), "{refusal}");
@@ -85,7 +85,7 @@ fn evidence_that_is_older_than_the_seal_is_refused_with_both_times() {
 #[test]
 fn what_was_asked_before_the_seal_makes_it_already_seen_and_it_counts_in_no_score() {
     let mut fixture = Fixture::open();
-    let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else { panic!("it asks a query") };
+    let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else { panic!("expected a query command") };
     let asked = |expects| Command::AskQuery {
         stream: stream.clone(),
         source: source.clone(),
@@ -101,7 +101,7 @@ fn what_was_asked_before_the_seal_makes_it_already_seen_and_it_counts_in_no_scor
     fixture.execute_system(&answer(EvidenceId(1), Outcome::Value, "864", fixture.now));
     fixture.advance_secs(1);
     let result = fixture.execute(&person("max"), seal("864", None));
-    assert!(result.hint.is_some_and(|hint| hint.contains("E-1")), "the sealer is told which run");
+    assert!(result.hint.is_some_and(|hint| hint.contains("E-1")), "the hint names the earlier run");
     fixture.execute(&person("max"), asked(None));
     fixture.advance_secs(1);
     fixture.execute_system(&answer(EvidenceId(2), Outcome::Value, "864", fixture.now));
@@ -135,7 +135,7 @@ fn what_cannot_be_decided_says_why() {
     assert!(fixture.try_execute(&person("max"), &score(Score::NotDecidable, Vec::new())).is_err());
     let why = "The exporter was down.".to_owned();
     fixture.execute(&person("max"), Command::ScorePrediction { prediction: P1, score: Score::NotDecidable, evidence: Vec::new(), why });
-    assert!(fixture.try_execute(&person("max"), &score(Score::Hit, Vec::new())).is_err(), "a hit names what shows it");
+    assert!(fixture.try_execute(&person("max"), &score(Score::Hit, Vec::new())).is_err(), "a hit requires evidence");
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn a_prediction_says_what_it_concerns() {
         concerns: None,
         about: " ".into(),
     });
-    let refusal = fixture.try_execute(&person("max"), &nothing).expect_err("nobody could tell when it came");
+    let refusal = fixture.try_execute(&person("max"), &nothing).expect_err("the subject is missing");
     assert!(refusal.todo.contains("dump"), "{}", refusal.todo);
 }
 

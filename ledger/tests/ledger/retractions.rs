@@ -103,8 +103,8 @@ fn standing_by_what_nothing_speaks_against_is_no_event() {
 fn nobody_stands_by_what_fell() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
-    let refusal = fixture.try_execute(&person("max"), &affirm(&[FindingId(1).into()])).expect_err("it fell");
-    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Conflict, "F-1 was retracted before, see R-1"));
+    let refusal = fixture.try_execute(&person("max"), &affirm(&[FindingId(1).into()])).expect_err("already retracted");
+    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Conflict, "F-1 was already retracted, see R-1"));
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn paragraphs_questions_and_retractions_do_not_fall() {
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     for claim in ["N-1", "Q-1", "R-1"] {
         let claim: AnyId = claim.parse().expect("an id");
-        let refusal = fixture.try_execute(&person("max"), &retract(claim, refuting)).expect_err("it is no claim");
+        let refusal = fixture.try_execute(&person("max"), &retract(claim, refuting)).expect_err("not a retractable claim");
         assert_eq!((refusal.kind, refusal.why.starts_with(&claim.to_string())), (RefusalKind::Invalid, true), "{}", refusal.why);
     }
 }
@@ -132,15 +132,15 @@ fn paragraphs_questions_and_retractions_do_not_fall() {
 fn evidence_does_not_kill_its_own_reading() {
     let (mut fixture, _) = chain();
     let refusal = fixture.try_execute(&person("max"), &retract(EvidenceId(1), EvidenceId(1))).expect_err("it is the same");
-    assert_eq!(refusal.why, "E-1 cannot kill itself");
+    assert_eq!(refusal.why, "E-1 cannot be the evidence for its own retraction");
 }
 
 #[test]
 fn nothing_new_rests_on_a_reading_that_fell() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(EvidenceId(1), refuting));
-    let refusal = fixture.try_execute(&person("max"), &record("Still fine.", vec![EvidenceId(1)])).expect_err("it fell");
-    assert_eq!(refusal.why, "the reading of E-1 was retracted, see R-1");
+    let refusal = fixture.try_execute(&person("max"), &record("Still fine.", vec![EvidenceId(1)])).expect_err("already retracted");
+    assert_eq!(refusal.why, "E-1 was retracted, see R-1");
 }
 
 const ITEMS_PER_KIND: u32 = 7;

@@ -30,8 +30,7 @@ fn command_is_handed_over_in_one_act_and_whoever_did_may_query_from_then() {
     fixture.execute(&person("carla"), hand_over("max"));
     assert_eq!(fixture.state.incident.as_ref().expect("open").coordinator, "max".into());
     assert_eq!(fixture.state.members[&"carla".into()].role, Role::Investigator);
-    let refusal =
-        fixture.try_execute(&person("max"), &crate::fixture::ask_query(None)).expect_err("who coordinates does not pick the readings");
+    let refusal = fixture.try_execute(&person("max"), &crate::fixture::ask_query(None)).expect_err("the coordinator cannot query");
     assert_eq!(refusal.kind, RefusalKind::Forbidden);
     // The handover also gave Max's stream to Carla.
     fixture.execute(&person("carla"), crate::fixture::ask_query(None));
@@ -40,10 +39,10 @@ fn command_is_handed_over_in_one_act_and_whoever_did_may_query_from_then() {
 #[test]
 fn command_goes_only_to_somebody_who_takes_part_and_writes() {
     let mut fixture = Fixture::open();
-    assert_eq!(fixture.try_execute(&person("carla"), &hand_over("nobody")).expect_err("not here").kind, RefusalKind::Missing);
+    assert_eq!(fixture.try_execute(&person("carla"), &hand_over("nobody")).expect_err("not a member").kind, RefusalKind::Missing);
     fixture.execute(&person("rita"), Command::Join { role: Role::Reader });
-    assert_eq!(fixture.try_execute(&person("carla"), &hand_over("rita")).expect_err("reads").kind, RefusalKind::Invalid);
-    assert_eq!(fixture.try_execute(&person("max"), &hand_over("max")).expect_err("not his to give").kind, RefusalKind::Forbidden);
+    assert_eq!(fixture.try_execute(&person("carla"), &hand_over("rita")).expect_err("read-only member").kind, RefusalKind::Invalid);
+    assert_eq!(fixture.try_execute(&person("max"), &hand_over("max")).expect_err("not the coordinator").kind, RefusalKind::Forbidden);
 }
 
 #[test]
@@ -62,7 +61,7 @@ fn a_responder_writes_and_asks_no_source_not_even_that_of_an_own_stream() {
     );
     assert_eq!(fixture.state.members[&"guest".into()].role, Role::Responder);
     fixture.execute(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("guest".into()) });
-    let refusal = fixture.try_execute(&guest, &crate::fixture::ask_query(None)).expect_err("a responder asks no source");
+    let refusal = fixture.try_execute(&guest, &crate::fixture::ask_query(None)).expect_err("a responder cannot query");
     assert!(refusal.why.contains("respond"), "{refusal}");
 }
 
@@ -77,7 +76,7 @@ fn what_one_person_asked_read_and_weighed_says_so_until_another_stands_by_it() {
         why: "Read the same in the group's description.".into(),
     };
     let own = affirm(&fixture);
-    assert_eq!(fixture.execute(&person("max"), own).seq, fixture.state.seq, "one's own word changes nothing");
+    assert_eq!(fixture.execute(&person("max"), own).seq, fixture.state.seq, "self-review has no effect");
     assert!(needs_review(&fixture));
     let other = affirm(&fixture);
     fixture.execute(&person("lena"), other);
@@ -96,7 +95,7 @@ fn an_incident_of_one_is_split_and_its_streams_go_to_another() {
         fixture.try_execute(&person("max"), &crate::fixture::ask_query(None)).expect_err("he coordinates").kind,
         RefusalKind::Forbidden
     );
-    assert!(needs_review(&fixture), "what was found alone stays so");
+    assert!(needs_review(&fixture), "earlier solo findings still need review");
     fixture.execute(&person("lena"), crate::fixture::ask_query(None));
     let later = fixture.answer_latest_query("lena");
     fixture.execute(&person("lena"), record("Seven of them are idle.", vec![later]));

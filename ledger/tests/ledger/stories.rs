@@ -63,10 +63,10 @@ fn play(script: &str) -> String {
         let words = tokenize(line);
         let [time, who, rest @ ..] = &words[..] else { panic!("no time and name in: {line}") };
         fixture.now = at(time);
-        writeln!(out, "{line}").expect("a string takes it");
+        writeln!(out, "{line}").expect("writing to a String");
         if who == "source" {
             let events = fixture.execute_system(&answer(rest, fixture.now));
-            writeln!(out, "      {} event", events.len()).expect("a string takes it");
+            writeln!(out, "      {} event", events.len()).expect("writing to a String");
             continue;
         }
         match fixture.try_execute(&actor(who), &command(&fixture.state, who, rest)) {
@@ -167,7 +167,7 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             severity: None,
             observed: None,
         },
-        ["retracts", claim, why, "killed", "by", ..] => Command::RetractClaim {
+        ["retracts", claim, why, "refuted", "by", ..] => Command::RetractClaim {
             claim: id(claim),
             why: why.into(),
             believed: String::new(),
@@ -184,10 +184,10 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
         ["proposes", "the", "cause", hypothesis, "against", rival, text] => {
             Command::ProposeCause { hypothesis: id(hypothesis), rival: id(rival), text: text.into() }
         }
-        ["looks", "for", question, "observed", observed, "by", ..] => Command::LookFor {
+        ["tests", question, "observed", observed, "by", ..] => Command::LookFor {
             question: id(question),
             observed: if observed == "yes" { Observed::Yes } else { Observed::No },
-            evidence: ids(&words[6..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
+            evidence: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
             text: String::new(),
         },
         ["seals", text, "about", about, "in", stream] => Command::SealPrediction(NewPrediction {
@@ -203,14 +203,14 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             Command::Action(ActionCommand::Done { action: None, text: text.into(), by: String::new(), at: DAY, how: String::new() })
         }
         ["demotes", hypothesis, why] => Command::DemoteHypothesis { hypothesis: id(hypothesis), why: why.into() },
-        ["stands", "by", claim, why] => Command::AffirmClaims { claims: vec![id(claim)], why: why.into() },
+        ["reaffirms", claim, why] => Command::AffirmClaims { claims: vec![id(claim)], why: why.into() },
         ["writes", text] => Command::WriteParagraph { text: text.into() },
         ["rewrites", paragraph, text] => {
             let paragraph = id(paragraph);
             let bases = state.paragraphs.get(&paragraph).map(|known| known.heads.clone()).unwrap_or_default();
             Command::ReviseParagraph { paragraph, bases, text: text.into() }
         }
-        ["stands", text] => Command::WriteStand { text: text.into() },
+        ["summarizes", text] => Command::WriteStand { text: text.into() },
         ["completes", finding, "could", "not", "check", text] => {
             Command::CompleteFinding { finding: id(finding), reasoning: None, ruled_out: None, could_not_check: Some(text.into()) }
         }
@@ -252,14 +252,14 @@ fn answer(words: &[String], now: Micros) -> SystemCommand {
 
 fn write_result(out: &mut String, result: &CommandResult) {
     let ids: String = result.ids.iter().map(|id| format!(" {id}")).collect();
-    writeln!(out, "      done{ids}").expect("a string takes it");
+    writeln!(out, "      done{ids}").expect("writing to a String");
     if let Some(hint) = &result.hint {
-        writeln!(out, "      hint: {hint}").expect("a string takes it");
+        writeln!(out, "      hint: {hint}").expect("writing to a String");
     }
 }
 
 fn write_refusal(out: &mut String, refusal: &Refusal) {
-    writeln!(out, "      refused: {refusal}. {}", refusal.todo).expect("a string takes it");
+    writeln!(out, "      refused: {refusal}. {}", refusal.todo).expect("writing to a String");
 }
 
 /// Renders the note, query history, pending work per member and chat summary.
@@ -269,13 +269,19 @@ fn render_views(state: &State) -> String {
     let who = "carla".into();
     let mut out = String::from("\n== Note ==\n");
     for pass in note(state, &names, &who).passes {
-        writeln!(out, "Pass {}. {}", pass.number, pass.title).expect("a string takes it");
+        writeln!(out, "Pass {}. {}", pass.number, pass.title).expect("writing to a String");
         for entry in pass.entries {
-            writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0).expect("a string takes it");
+            writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0).expect("writing to a String");
             if let Some(retracted) = entry.fallen {
                 let minutes = retracted.stood_us / 60_000_000;
-                writeln!(out, "      fell {} after {minutes} min, {}: {}", retracted.at.clock(), retracted.retraction, retracted.why.0)
-                    .expect("a string takes it");
+                writeln!(
+                    out,
+                    "      retracted {} after {minutes} min, {}: {}",
+                    retracted.at.clock(),
+                    retracted.retraction,
+                    retracted.why.0
+                )
+                .expect("writing to a String");
             }
             out.push_str(&render_flags(entry.marked.as_ref()));
         }
@@ -284,25 +290,25 @@ fn render_views(state: &State) -> String {
         out.push_str("\n== Hypotheses ==\n");
     }
     for row in state.hypotheses.values() {
-        writeln!(out, "{} {:?}: {}", row.id, state_of(state, row), row.text).expect("a string takes it");
+        writeln!(out, "{} {:?}: {}", row.id, state_of(state, row), row.text).expect("writing to a String");
     }
     for stream in &state.streams {
         let Some(page) = stream_page(state, &names, &who, &stream.key) else { continue };
-        writeln!(out, "\n== {} ==", page.card.name).expect("a string takes it");
+        writeln!(out, "\n== {} ==", page.card.name).expect("writing to a String");
         for chain in page.tries {
             for row in std::iter::once(chain.latest).chain(chain.earlier) {
                 let id = row.id.map(|id| id.to_string()).unwrap_or_default();
                 let place = format!("{} of {}", row.place.number, row.place.of);
-                writeln!(out, "{id}, {place}: {} -> {}", row.title, render_outcome(&row.shown)).expect("a string takes it");
+                writeln!(out, "{id}, {place}: {} -> {}", row.title, render_outcome(&row.shown)).expect("writing to a String");
             }
         }
     }
     for person in state.members.keys() {
         let Some(header) = header(state, &names, person) else { continue };
-        writeln!(out, "\nneeds {person}: {}", header.needs_you.count()).expect("a string takes it");
+        writeln!(out, "\nneeds {person}: {}", header.needs_you.count()).expect("writing to a String");
     }
     write!(out, "\n== Copy for chat ==\n{}\n", chat_copy(state, &"lock-convoy".into(), "https://inquest.example"))
-        .expect("a string takes it");
+        .expect("writing to a String");
     out
 }
 
@@ -310,7 +316,7 @@ fn render_flags(marked: Option<&Marked>) -> String {
     let mut out = String::new();
     for dependency in marked.into_iter().flat_map(|marked| &marked.falls) {
         let through = dependency.through.map(|through| format!(" through {through}")).unwrap_or_default();
-        writeln!(out, "      rests on {}, which fell{through}", dependency.claim).expect("a string takes it");
+        writeln!(out, "      depends on retracted {}{through}", dependency.claim).expect("writing to a String");
     }
     out
 }
@@ -321,7 +327,7 @@ fn render_outcome(shown: &Shown) -> String {
         Sign::Value => headline.trim().to_owned(),
         Sign::UnprovenZero => "0?".to_owned(),
         Sign::NoData => "no data".to_owned(),
-        Sign::CouldNotAsk => "could not ask".to_owned(),
+        Sign::CouldNotAsk => "query failed".to_owned(),
         Sign::Pending => "pending".to_owned(),
         Sign::Ended { .. } => "ended".to_owned(),
         Sign::TrueZero => "0".to_owned(),

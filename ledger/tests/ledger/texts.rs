@@ -73,9 +73,9 @@ fn blank_lines_part_paragraphs_and_dashes_make_lists() {
 fn one_line_has_no_markup_and_is_cut_between_words() {
     assert_eq!(one_line("**a** `b`\n\n- E-2:9\n- d", 100), "a b E-2:9 d");
     assert_eq!(one_line("äöü äöü", 5), "äöü…");
-    assert_eq!(one_line("A leads 864, then B 771", 22), "A leads 864, then B…", "half a number is another number");
+    assert_eq!(one_line("A leads 864, then B 771", 22), "A leads 864, then B…", "numbers are not split");
     assert_eq!(one_line("A leads 864, then", 12), "A leads 864,…");
-    assert_eq!(one_line("to äöüäöüäöüäöü", 8), "to äöüäö…", "a long word is cut within");
+    assert_eq!(one_line("to äöüäöüäöüäöü", 8), "to äöüäö…", "a long word is split");
 }
 
 fn leaves(blocks: &[Block]) -> String {

@@ -32,7 +32,7 @@ fn readings_belong_to_the_record_they_repeat_and_mint_no_id() {
     let watch = header(&fixture.state, &names(), &"carla".into()).expect("open").watch.expect("watched");
     let last = watch.last.expect("it was read");
     assert_eq!((watch.evidence, last.headline.text.as_str(), last.executed_at), (run, "61", fixture.now));
-    assert!(watch.may_end, "whoever coordinates may end it");
+    assert!(watch.may_end, "the coordinator may end it");
 }
 
 #[test]
