@@ -410,7 +410,7 @@ pub enum Event {
         )]
         kind: MomentKind,
         /// Origin of an imported entry.
-        #[serde(default, skip_serializing_if = "Told::is_empty")]
+        #[serde(default, skip_serializing_if = "Provenance::is_empty")]
         told: Provenance,
     },
     /// A timeline entry was corrected. The previous version is kept.

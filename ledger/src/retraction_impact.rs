@@ -3,18 +3,18 @@
 use crate::event::{CitationKind, Cite};
 use crate::id::AnyId;
 use crate::state::{Retraction, State};
-use crate::view::parts::{Fall, Marked, count};
+use crate::view::parts::{RetractedDependency, RetractionWarning, count};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maps each active claim to its unacknowledged retracted dependencies.
-pub(crate) struct RetractionImpact(BTreeMap<AnyId, Marked>);
+pub(crate) struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
 
 impl RetractionImpact {
     /// Follows citations backwards from every retracted claim. The traversal stops at claims that
     /// are themselves retracted or were reaffirmed despite that retraction.
     pub(crate) fn of(state: &State) -> Self {
-        let mut falls: BTreeMap<AnyId, Vec<Fall>> = BTreeMap::new();
+        let mut dependencies: BTreeMap<AnyId, Vec<RetractedDependency>> = BTreeMap::new();
         for (root, retraction) in &state.fallen {
             let Some(retraction) = state.retractions.get(retraction) else { continue };
             let mut visited = BTreeSet::from([*root]);
@@ -24,18 +24,18 @@ impl RetractionImpact {
                     if !depends_on(state, *citing, cited) || is_affirmed(state, *citing, retraction) || !visited.insert(*citing) {
                         continue;
                     }
-                    falls.entry(*citing).or_default().push(to_dependency(retraction, (cited != *root).then_some(cited)));
+                    dependencies.entry(*citing).or_default().push(to_dependency(retraction, (cited != *root).then_some(cited)));
                     pending.push(*citing);
                 }
             }
         }
-        let marked: BTreeSet<AnyId> = falls.keys().copied().collect();
-        let mark = |(id, falls): (AnyId, Vec<Fall>)| {
+        let affected: BTreeSet<AnyId> = dependencies.keys().copied().collect();
+        let to_warning = |(id, dependencies): (AnyId, Vec<RetractedDependency>)| {
             let supports = supports(state, id);
-            let lost = supports.iter().filter(|support| state.fallen.contains_key(support) || marked.contains(support)).count();
-            (id, Marked { falls, supports: count(supports.len()), lost: count(lost) })
+            let lost = supports.iter().filter(|support| state.fallen.contains_key(support) || affected.contains(support)).count();
+            (id, RetractionWarning { falls: dependencies, supports: count(supports.len()), lost: count(lost) })
         };
-        Self(falls.into_iter().map(mark).collect())
+        Self(dependencies.into_iter().map(to_warning).collect())
     }
 
     /// Iterates over the affected claims in ID order.
@@ -44,7 +44,7 @@ impl RetractionImpact {
     }
 
     /// Returns the retracted dependencies of an item.
-    pub(crate) fn for_item(&self, id: AnyId) -> Option<Marked> {
+    pub(crate) fn for_item(&self, id: AnyId) -> Option<RetractionWarning> {
         self.0.get(&id).cloned()
     }
 
@@ -54,31 +54,33 @@ impl RetractionImpact {
     }
 
     /// Returns the retracted dependencies of a text that has no ID.
-    pub(crate) fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<Marked> {
+    pub(crate) fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<RetractionWarning> {
         let supports = supporting_ids(cites);
-        let mut falls: Vec<Fall> = Vec::new();
+        let mut dependencies: Vec<RetractedDependency> = Vec::new();
         let mut lost = 0;
         for id in &supports {
             let direct = state.retraction_of(*id).map(|retraction| to_dependency(retraction, None));
-            let transitive = self.0.get(id).into_iter().flat_map(|marked| &marked.falls);
-            let retracted: Vec<Fall> =
-                direct.into_iter().chain(transitive.map(|dependency| Fall { through: Some(*id), ..dependency.clone() })).collect();
+            let transitive = self.0.get(id).into_iter().flat_map(|warning| &warning.falls);
+            let retracted: Vec<RetractedDependency> = direct
+                .into_iter()
+                .chain(transitive.map(|dependency| RetractedDependency { through: Some(*id), ..dependency.clone() }))
+                .collect();
             lost += usize::from(!retracted.is_empty());
-            falls.extend(retracted);
+            dependencies.extend(retracted);
         }
         let mut visited = BTreeSet::new();
-        falls.retain(|dependency| visited.insert(dependency.retraction));
-        (!falls.is_empty()).then_some(Marked { falls, supports: count(supports.len()), lost: count(lost) })
+        dependencies.retain(|dependency| visited.insert(dependency.retraction));
+        (!dependencies.is_empty()).then_some(RetractionWarning { falls: dependencies, supports: count(supports.len()), lost: count(lost) })
     }
 
     /// Lists the claims affected by the retraction of `claim`.
     pub(crate) fn affected_by(&self, claim: AnyId) -> Vec<AnyId> {
-        self.0.iter().filter(|(_, marked)| marked.falls.iter().any(|dependency| dependency.claim == claim)).map(|(id, _)| *id).collect()
+        self.0.iter().filter(|(_, warning)| warning.falls.iter().any(|dependency| dependency.claim == claim)).map(|(id, _)| *id).collect()
     }
 }
 
-fn to_dependency(retraction: &Retraction, through: Option<AnyId>) -> Fall {
-    Fall { claim: retraction.claim, retraction: retraction.id, at: retraction.stamp.at, through }
+fn to_dependency(retraction: &Retraction, through: Option<AnyId>) -> RetractedDependency {
+    RetractedDependency { claim: retraction.claim, retraction: retraction.id, at: retraction.stamp.at, through }
 }
 
 fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {

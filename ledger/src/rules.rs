@@ -80,7 +80,7 @@ pub enum TestOutcome {
 pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
     let outcomes: Vec<TestOutcome> =
         hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).map(|test| evaluate_test(state, test)).collect();
-    let survived = outcomes.iter().filter(|test| **test == TestOutcome::NotSeen).count();
+    let survived = outcomes.iter().filter(|outcome| **outcome == TestOutcome::NotSeen).count();
     if state.fallen.contains_key(&AnyId::from(hypothesis.id)) {
         HypothesisState::Retracted
     } else if hypothesis.proposed.is_none() {
@@ -93,7 +93,7 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
         HypothesisState::Contradicted
     } else if survived > 0 {
         HypothesisState::Surviving(u32::try_from(survived).unwrap_or(u32::MAX))
-    } else if outcomes.iter().any(|test| *test != TestOutcome::Fallen) {
+    } else if outcomes.iter().any(|outcome| *outcome != TestOutcome::Fallen) {
         HypothesisState::Inconclusive
     } else {
         HypothesisState::Untested
@@ -154,6 +154,6 @@ pub fn needs_second_review(state: &State, finding: &Finding) -> bool {
 
 /// Whether any refuter was tested conclusively.
 pub fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
-    let mut outcomes = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
-    outcomes.any(|test| matches!(evaluate_test(state, test), TestOutcome::Seen | TestOutcome::NotSeen))
+    let mut tests = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
+    tests.any(|test| matches!(evaluate_test(state, test), TestOutcome::Seen | TestOutcome::NotSeen))
 }

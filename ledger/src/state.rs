@@ -231,7 +231,7 @@ pub struct Moment {
     )]
     pub kind: MomentKind,
     /// Origin of an imported entry.
-    #[serde(default, skip_serializing_if = "Told::is_empty")]
+    #[serde(default, skip_serializing_if = "Provenance::is_empty")]
     pub told: Provenance,
     pub recorded: Stamp,
     /// Previous times and texts, oldest first.

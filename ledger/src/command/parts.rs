@@ -193,7 +193,7 @@ mod tests {
     use crate::event::Precision;
 
     #[test]
-    fn whoever_adds_moments_hears_on_which_days_they_are() {
+    fn confirmation_includes_the_date_range() {
         // 9 Sep 2026 22:10:00 UTC.
         let first = Micros(1_788_991_800_000_000);
         let moment = |mins: i64| NewMoment::at(Occurred::point(first.plus_secs(60 * mins), Precision::Minute), "Broker A blocks.");

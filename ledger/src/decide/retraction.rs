@@ -11,7 +11,7 @@ use crate::rules::needs_second_review;
 pub(super) fn retract(
     context: &Context<'_>,
     claim: AnyId,
-    killed_by: &[EvidenceId],
+    refuted_by: &[EvidenceId],
     why: &str,
     believed: &str,
 ) -> Result<Decision, Refusal> {
@@ -34,8 +34,8 @@ pub(super) fn retract(
         }
     }
     let next_step = "Cite the evidence that refutes it. To cite a person, add their statement as evidence first.";
-    let killed_by = context.require_successful_evidence(killed_by, next_step)?;
-    if killed_by.iter().any(|refuting| AnyId::from(*refuting) == claim) {
+    let refuted_by = context.require_successful_evidence(refuted_by, next_step)?;
+    if refuted_by.iter().any(|refuting| AnyId::from(*refuting) == claim) {
         return refuse(format!("{claim} cannot be the evidence for its own retraction"), "Cite other evidence that refutes it.");
     }
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
@@ -43,7 +43,7 @@ pub(super) fn retract(
     context.resolve_citations(&why)?;
     context.resolve_citations(&believed)?;
     let retraction = RetractionId::next(&context.state.retractions);
-    Ok(Event::ClaimRetracted { retraction, claim, killed_by, why, believed }.into())
+    Ok(Event::ClaimRetracted { retraction, claim, killed_by: refuted_by, why, believed }.into())
 }
 
 /// Whether the actor is reviewing a finding that someone else produced alone.

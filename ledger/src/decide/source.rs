@@ -12,7 +12,7 @@ use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
 
 /// The query, its window and its policy must fit in one event.
-const MAX_QUERY_CHARS: usize = 16_000;
+const MAX_QUERY_CHARS: usize = evidence::query::MAX_QUERY_CHARS;
 
 pub(super) struct QueryRequest<'a> {
     pub stream: &'a StreamKey,
@@ -203,7 +203,7 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
         }
         Material::Link { url, why } => {
             context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
-            let url = context.text("the URL", url, MAX_SENTENCE_CHARS)?;
+            let url = context.text("the URL", url, MAX_QUERY_CHARS)?;
             if url.starts_with("http://") || url.starts_with("https://") {
                 return Ok(());
             }

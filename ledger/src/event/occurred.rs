@@ -208,7 +208,7 @@ mod tests {
     const AT: Micros = Micros(1_789_049_400_000_000);
 
     #[test]
-    fn a_time_is_no_more_precise_than_it_is_known() {
+    fn formats_at_the_known_precision() {
         let cases = [
             (Precision::Second, "10 Sep 2026 14:10:00", "10 Sep 2026 14:10:00"),
             (Precision::Minute, "10 Sep 14:10", "10 Sep 2026 14:10"),
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_span_says_its_second_day_when_it_is_another_and_whether_it_ended() {
+    fn formats_closed_and_ongoing_spans() {
         let point = Occurred::point(AT, Precision::Minute);
         let until = |secs: i64| Occurred { until: Some(AT.plus_secs(secs)), ..point };
         assert_eq!(until(600).short(), "10 Sep 14:10 to 14:20");
@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_joined_without_saying_a_day_twice() {
+    fn joins_dates_and_collapses_equal_times() {
         assert_eq!(format_time_range("2 Sep 2026", "10 Sep 2026"), "2 Sep 2026 to 10 Sep 2026");
         assert_eq!(format_time_range("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"), "10 Sep 2026 13:30:00");
     }

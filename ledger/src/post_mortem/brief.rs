@@ -3,8 +3,8 @@
 use super::format::{format_time, single_line, state_label, stream_name};
 use super::sections::{prose_blocks, section, table};
 use super::{Block, Document, find_retracted, join_ids, post_mortem};
-use crate::falls::Falls;
 use crate::id::AnyId;
+use crate::retraction_impact::RetractionImpact;
 use crate::rules::{HypothesisState, state_of};
 use crate::state::State;
 use crate::text::Prose;
@@ -157,7 +157,7 @@ fn list_retractions(state: &State) -> Vec<Block> {
 }
 
 fn list_flagged(state: &State) -> Vec<Block> {
-    let ids: Vec<AnyId> = Falls::of(state).all();
+    let ids: Vec<AnyId> = RetractionImpact::of(state).all();
     if ids.is_empty() {
         return Vec::new();
     }

@@ -2,14 +2,14 @@
 
 use super::{Block, Document, ExportOptions, OPEN_POINTS};
 use crate::id::AnyId;
-use crate::text::escaped;
+use crate::text::escape_html;
 use crate::text::{self, Inline, Prose};
 use std::collections::BTreeSet;
 
 /// Renders a complete HTML file with the CSS in `style` embedded.
 pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
     let ExportOptions { exporter, lint, head, charts, .. } = options;
-    let title = escaped(&document.title);
+    let title = escape_html(&document.title);
     let mut out = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -17,18 +17,18 @@ pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> Str
          <title>Post-mortem: {title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n<dl>\n"
     );
     for (name, value) in &document.facts {
-        out.push_str(&format!("<div><dt>{}</dt><dd>{}</dd></div>\n", escaped(name), escaped(value)));
+        out.push_str(&format!("<div><dt>{}</dt><dd>{}</dd></div>\n", escape_html(name), escape_html(value)));
     }
     out.push_str("</dl>\n");
     let anchors = collect_anchors(document);
     for section in &document.sections {
-        out.push_str(&format!("<section id=\"{}\">\n<h2>{}</h2>\n", escaped(&section.anchor), escaped(&section.heading)));
+        out.push_str(&format!("<section id=\"{}\">\n<h2>{}</h2>\n", escape_html(&section.anchor), escape_html(&section.heading)));
         let ids = Ids { rows: &anchors, fallen: document.retracted_in(section) };
         let mut caption = &section.heading;
         for block in &section.blocks {
             match block {
                 Block::Heading(heading) => {
-                    out.push_str(&format!("<h3>{}</h3>\n", escaped(heading)));
+                    out.push_str(&format!("<h3>{}</h3>\n", escape_html(heading)));
                     caption = heading;
                 }
                 Block::Prose(prose) => write_prose(prose, &ids, &mut out),
@@ -47,8 +47,8 @@ pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> Str
         out.push_str("</section>\n");
     }
     if !lint.is_empty() {
-        let points: String = lint.iter().map(|point| format!("<li>{}</li>\n", escaped(point))).collect();
-        let exporter = escaped(exporter);
+        let points: String = lint.iter().map(|point| format!("<li>{}</li>\n", escape_html(point))).collect();
+        let exporter = escape_html(exporter);
         out.push_str(&format!(
             "<section class=\"open\">\n<h2>{OPEN_POINTS}</h2>\n<ul>\n{points}</ul>\n<p>Exported by {exporter}.</p>\n</section>\n"
         ));
@@ -56,7 +56,7 @@ pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> Str
     out.push_str(&format!(
         "<footer><p>Generated from {} events. Ledger head <code>{}</code>.</p></footer>\n</main>\n</body>\n</html>\n",
         document.seq,
-        escaped(head)
+        escape_html(head)
     ));
     out
 }
@@ -94,8 +94,8 @@ fn write_prose(prose: &Prose, ids: &Ids<'_>, out: &mut String) {
 
 /// A row whose first cell is a bare ID becomes the link target for that ID.
 fn write_table(caption: &str, (columns, rows): (&[String], &[Vec<Prose>]), ids: &Ids<'_>, out: &mut String) {
-    let head: String = columns.iter().map(|column| format!("<th scope=\"col\">{}</th>", escaped(column))).collect();
-    out.push_str(&format!("<table>\n<caption>{}</caption>\n<thead><tr>{head}</tr></thead>\n<tbody>\n", escaped(caption)));
+    let head: String = columns.iter().map(|column| format!("<th scope=\"col\">{}</th>", escape_html(column))).collect();
+    out.push_str(&format!("<table>\n<caption>{}</caption>\n<thead><tr>{head}</tr></thead>\n<tbody>\n", escape_html(caption)));
     for row in rows {
         let anchor = row.first().and_then(|cell| cell.0.parse::<AnyId>().ok());
         let id = anchor.map(|id| format!(" id=\"{id}\"")).unwrap_or_default();
@@ -117,10 +117,10 @@ fn write_table(caption: &str, (columns, rows): (&[String], &[Vec<Prose>]), ids: 
 
 fn render_inline(inlines: &[Inline], ids: &Ids<'_>) -> String {
     let piece = |piece: &Inline| match piece {
-        Inline::Text(text) => escaped(text),
+        Inline::Text(text) => escape_html(text),
         Inline::Bold(inner) => format!("<b>{}</b>", render_inline(inner, ids)),
-        Inline::Code(code) => format!("<code>{}</code>", escaped(code)),
-        Inline::Link { text, url } => format!("<a href=\"{}\" rel=\"noopener noreferrer\">{}</a>", escaped(url), escaped(text)),
+        Inline::Code(code) => format!("<code>{}</code>", escape_html(code)),
+        Inline::Link { text, url } => format!("<a href=\"{}\" rel=\"noopener noreferrer\">{}</a>", escape_html(url), escape_html(text)),
         Inline::Id { id, line } => {
             let line = line.map(|line| format!(":{line}")).unwrap_or_default();
             let suffix = if ids.fallen.contains(id) { " (retracted)" } else { "" };

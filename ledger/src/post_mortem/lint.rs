@@ -1,10 +1,10 @@
 //! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
-use crate::event::{Milestone, Part, Weight};
-use crate::falls::Falls;
+use crate::event::{CitationKind, Milestone, Part};
 use crate::id::{ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId};
-use crate::rules::{Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, missing_turns, state_of, verdict_of};
-use crate::state::{State, Written};
+use crate::retraction_impact::RetractionImpact;
+use crate::rules::{Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, missing_milestones, state_of, verdict_of};
+use crate::state::{AuthoredText, State};
 use crate::text::{citations, one_line};
 use serde::{Deserialize, Serialize};
 
@@ -83,7 +83,7 @@ impl Lint {
             Self::FollowUpLacks { follow_up, lacks } => format!("{follow_up} has {lacks}"),
             Self::MendUnchecked(finding) => format!("{finding} has a fix that nobody has checked"),
             Self::MendMisses(finding) => format!("{finding} has a fix that does not address it"),
-            Self::NoMoment(milestone) => format!("No timeline entry is marked as \"{}\"", milestone.word()),
+            Self::NoMoment(milestone) => format!("No timeline entry is marked as \"{}\"", milestone.as_str()),
         }
     }
 
@@ -139,17 +139,17 @@ const RELATIVE_TIMES: [&str; 10] =
 
 /// Returns all open points in reading order.
 pub fn lint(state: &State) -> Vec<Lint> {
-    let impact = Falls::of(state);
+    let impact = RetractionImpact::of(state);
     let mut lints = Vec::new();
     for (place, versions) in [(Place::Impact, &state.impact), (Place::Stand, &state.stand)] {
-        if let Some(latest) = versions.last().map(AsRef::<Written>::as_ref) {
+        if let Some(latest) = versions.last().map(AsRef::<AuthoredText>::as_ref) {
             check_text(place, &latest.text, &mut lints);
-            lints.extend(impact.below_text(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)));
+            lints.extend(impact.for_citations(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)));
         }
     }
     for (part, written) in &state.parts {
         check_text(Place::Part(*part), &written.text, &mut lints);
-        lints.extend(impact.below_text(state, &written.cites).map(|_| Lint::TextRestsOnFallen(Place::Part(*part))));
+        lints.extend(impact.for_citations(state, &written.cites).map(|_| Lint::TextRestsOnFallen(Place::Part(*part))));
     }
     for paragraph in state.paragraphs.values() {
         for version in paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq)) {
@@ -160,12 +160,12 @@ pub fn lint(state: &State) -> Vec<Lint> {
     }
     for moment in state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into())) {
         // An entry's citations cover its whole text.
-        if !moment.cites.iter().any(|cite| cite.how == Weight::RestsOn) {
+        if !moment.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
             check_text(Place::Thing(moment.id.into()), &moment.text, &mut lints);
         }
         check_dependencies(&impact, moment.id.into(), &mut lints);
     }
-    lints.extend(missing_turns(state).into_iter().map(Lint::NoMoment));
+    lints.extend(missing_milestones(state).into_iter().map(Lint::NoMoment));
     for finding in state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into())) {
         let unproven = absence_of_finding(state, finding).filter(|absence| !absence.holds());
         lints.extend(unproven.map(|absence| Lint::AbsenceUnproven { finding: finding.id, absence }));
@@ -213,8 +213,8 @@ pub fn lint(state: &State) -> Vec<Lint> {
     lints
 }
 
-fn check_dependencies(impact: &Falls, id: AnyId, lints: &mut Vec<Lint>) {
-    lints.extend(impact.below(id).map(|_| Lint::RestsOnFallen(id)));
+fn check_dependencies(impact: &RetractionImpact, id: AnyId, lints: &mut Vec<Lint>) {
+    lints.extend(impact.for_item(id).map(|_| Lint::RestsOnFallen(id)));
 }
 
 /// Checks each sentence for uncited numbers and relative times.

@@ -2,13 +2,13 @@
 
 use super::format::{absence_label, format_duration, format_time, single_line, state_label, stream_name};
 use super::{Block, RETRACTIONS, Section, closing, join_ids, question_end_label, timeline};
-use crate::event::{Observed, Part, Score, between};
+use crate::event::{Observed, Part, Score, format_time_range};
 use crate::id::{AnyId, EvidenceId};
 use crate::rules::{
-    Look, Verdict, absence_of_finding, already_seen, corroboration_of, effect_title, effect_words, look_of, moved, score_of, state_of,
-    verdict_of,
+    TestOutcome, Verdict, absence_of_finding, already_seen, corroboration_of, describe_change, describe_effect, effect_title,
+    evaluate_test, score_of, state_of, verdict_of,
 };
-use crate::state::{Action, Evidence, Progress, State, What};
+use crate::state::{Action, Evidence, EvidenceKind, Progress, State};
 use crate::text::{Prose, one_line};
 use crate::view::context::{claim_text, describe_result, evidence_title};
 use crate::view::parts::ResultKind;
@@ -77,7 +77,7 @@ pub(super) fn table<const N: usize>(columns: [&str; N], rows: Vec<[String; N]>) 
     vec![Block::Table { columns: columns.map(str::to_owned).to_vec(), rows }]
 }
 
-pub(super) fn prose_blocks(latest: Option<&std::sync::Arc<crate::state::Written>>) -> Vec<Block> {
+pub(super) fn prose_blocks(latest: Option<&std::sync::Arc<crate::state::AuthoredText>>) -> Vec<Block> {
     latest.map(|written| Block::Prose(Prose(written.text.clone()))).into_iter().collect()
 }
 
@@ -147,12 +147,12 @@ fn list_hypotheses(state: &State) -> Vec<Block> {
             let question = refuter.question;
             let unchecked = refuter.looks.is_empty().then(|| format!("{question} {asked} Not checked"));
             let checked = refuter.looks.iter().map(move |check| {
-                let label = match (look_of(state, check), check.observed) {
-                    (Look::Seen, _) => "Observed",
-                    (Look::NotSeen, _) => "Looked for, not observed",
-                    (Look::Unproven, _) => "Not observed, but nothing shows that the query would have found it",
-                    (Look::Undecided, _) => "Inconclusive",
-                    (Look::Fallen, Observed::Yes | Observed::No | Observed::CantTell) => "Evidence retracted",
+                let label = match (evaluate_test(state, check), check.observed) {
+                    (TestOutcome::Seen, _) => "Observed",
+                    (TestOutcome::NotSeen, _) => "Looked for, not observed",
+                    (TestOutcome::Unproven, _) => "Not observed, but nothing shows that the query would have found it",
+                    (TestOutcome::Undecided, _) => "Inconclusive",
+                    (TestOutcome::Fallen, Observed::Yes | Observed::No | Observed::CantTell) => "Evidence retracted",
                 };
                 format!("{question} {label}: {}", join_ids(&check.evidence))
             });
@@ -219,12 +219,13 @@ fn list_actions(state: &State) -> Vec<Block> {
     let rows = all.into_iter().map(|action| {
         let when = action.done.as_ref().map_or_else(|| "not done".to_owned(), |done| format_time(done.at));
         let how = if action.command.is_empty() { String::new() } else { format!(" `{}`", action.command.replace('`', "'")) };
-        let verdict = verdict_of(action).map_or("", Verdict::words).to_owned();
+        let verdict = verdict_of(action).map_or("", Verdict::label).to_owned();
         [action.id.to_string(), format!("{}{how}", single_line(&action.text)), when, verdict, format_measurement(action)]
     });
     let mut blocks = table(["Id", "Action", "Done, UTC", "Verdict", "Before and after"], rows.collect());
     let measured = state.actions.values().filter(|action| action.measured.is_some());
-    blocks.extend(measured.map(|action| chart(action.id, format!("{} {}", action.id, effect_title(&action.text, &effect_words(action))))));
+    blocks
+        .extend(measured.map(|action| chart(action.id, format!("{} {}", action.id, effect_title(&action.text, &describe_effect(action))))));
     blocks
 }
 
@@ -232,8 +233,8 @@ fn list_actions(state: &State) -> Vec<Block> {
 fn list_charts(state: &State) -> Vec<Block> {
     let pinned = state.evidence.values().filter(|record| state.pinned.contains(&record.id.into()));
     let caption = |record: &Evidence| match &record.what {
-        What::Run(run) => {
-            let window = between(&format_time(run.query.window.start), &format_time(run.query.window.end));
+        EvidenceKind::Run(run) => {
+            let window = format_time_range(&format_time(run.query.window.start), &format_time(run.query.window.end));
             format!(
                 "{} `{}`, {}, {window} UTC: {}",
                 record.id,
@@ -242,7 +243,7 @@ fn list_charts(state: &State) -> Vec<Block> {
                 format_result(state, record)
             )
         }
-        What::Material { .. } => format!("{} {}", record.id, single_line(evidence_title(record))),
+        EvidenceKind::Material { .. } => format!("{} {}", record.id, single_line(evidence_title(record))),
     };
     let block = |record: &Evidence| {
         let caption = caption(record);
@@ -253,7 +254,7 @@ fn list_charts(state: &State) -> Vec<Block> {
 
 /// Whether a query has at most one value, so that a caption replaces the chart.
 fn is_one_value(record: &Evidence) -> bool {
-    let What::Run(run) = &record.what else { return false };
+    let EvidenceKind::Run(run) = &record.what else { return false };
     let Progress::Answered(answered) = &run.progress else { return true };
     answered.summary.series <= 1 && answered.summary.items <= 1
 }
@@ -264,9 +265,9 @@ fn chart(of: impl Into<AnyId>, caption: String) -> Block {
 
 fn format_measurement(action: &Action) -> String {
     let (Some((_, effect)), Some((_, before, after))) = (&action.expects, &action.measured) else { return String::new() };
-    let window = |measured: &crate::event::Measured| format!("{} to {} ({})", measured.low, measured.high, measured.evidence);
+    let window = |measured: &crate::event::Measurement| format!("{} to {} ({})", measured.low, measured.high, measured.evidence);
     let metric = effect.ask.text().replace('`', "'");
-    format!("`{metric}`: {}; before {}, after {}", moved(before, after), window(before), window(after))
+    format!("`{metric}`: {}; before {}, after {}", describe_change(before, after), window(before), window(after))
 }
 
 fn list_contradictions(state: &State) -> Vec<Block> {
@@ -305,15 +306,15 @@ fn list_unknowns(state: &State) -> Vec<Block> {
 fn list_evidence(state: &State) -> Vec<Block> {
     let rows = state.evidence.values().map(|record| {
         let (asked, window, digest) = match &record.what {
-            What::Run(run) => {
+            EvidenceKind::Run(run) => {
                 let window = run.query.window;
                 let digest = match &run.progress {
                     Progress::Answered(answered) => answered.raw.as_ref(),
                     Progress::Pending | Progress::Ended { .. } => None,
                 };
-                (run.source.clone(), between(&format_time(window.start), &format_time(window.end)), digest)
+                (run.source.clone(), format_time_range(&format_time(window.start), &format_time(window.end)), digest)
             }
-            What::Material { raw, .. } => (String::new(), String::new(), raw.as_ref()),
+            EvidenceKind::Material { raw, .. } => (String::new(), String::new(), raw.as_ref()),
         };
         let title = format!("`{}`", one_line(&evidence_title(record).replace('`', "'"), 200));
         let digest = digest.map_or_else(String::new, |raw| format!("`{}`", raw.digest.get(..12).unwrap_or_default()));

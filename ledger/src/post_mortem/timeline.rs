@@ -4,9 +4,9 @@ use super::Block;
 use super::format::{format_duration, single_line};
 use super::sections::table;
 use crate::actor::Names;
-use crate::event::between;
+use crate::event::format_time_range;
 use crate::id::AnyId;
-use crate::rules::turns;
+use crate::rules::milestone_times;
 use crate::state::State;
 use crate::text::Prose;
 use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, extent, items, layout, svg};
@@ -28,15 +28,15 @@ pub(super) fn blocks(state: &State) -> Vec<Block> {
     let omitted = count - all.len();
     let shown: BTreeSet<AnyId> = all.iter().map(|moment| moment.id.into()).collect();
     let rows = all.into_iter().map(|moment| {
-        let shown: Vec<String> = moment.cites.iter().filter(|cite| cite.shows()).map(|cite| cite.id.to_string()).collect();
+        let shown: Vec<String> = moment.cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id.to_string()).collect();
         let cited = if shown.is_empty() { "uncited".to_owned() } else { shown.join(" ") };
         [moment.occurred.full(), single_line(&moment.text), cited]
     });
     let mut blocks = draw(state, &shown);
-    let turns = turns(state).into_iter().filter(|turn| turn.moment.is_some());
+    let turns = milestone_times(state).into_iter().filter(|turn| turn.moment.is_some());
     let turns = turns.filter_map(|turn| {
         let after = turn.since_onset_secs.map_or_else(String::new, |secs| format_duration(secs.saturating_mul(1_000_000)));
-        Some([turn.milestone.word().to_owned(), turn.at?.short(), after, turn.moment?.to_string()])
+        Some([turn.milestone.as_str().to_owned(), turn.at?.short(), after, turn.moment?.to_string()])
     });
     blocks.extend(table(["Milestone", "When, UTC", "After the onset", "Entry"], turns.collect()));
     blocks.extend(table(["Occurred, UTC", "What", "Evidence"], rows.collect()));
@@ -55,7 +55,7 @@ fn draw(state: &State, shown: &BTreeSet<AnyId>) -> Vec<Block> {
     let drawing =
         |window: Window| svg(&layout(&list, window, Axis::Occurred, LANE_WIDTH), &list, &Links { thing: None, window: None, zone: None });
     let [from, to] = [window.start, window.end].map(Micros::day_time);
-    let caption = format!("{LEGEND} Numbers: clusters of nearby entries. {} UTC.", between(&from, &to));
+    let caption = format!("{LEGEND} Numbers: clusters of nearby entries. {} UTC.", format_time_range(&from, &to));
     let mut blocks = vec![Block::Drawing { svg: drawing(window), caption: Prose(caption) }];
     if let Some((day, window)) = busiest_day(&list).filter(|_| window.secs() > 2 * DAY_SECS) {
         let caption = format!("Detail of the busiest day, {} UTC.", day.day());

@@ -37,12 +37,12 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
                 }
             }
         }
-        _ => collect_support(state, claim, &mut BTreeSet::new(), &mut supporting),
+        _ => collect_support(state, claim, &mut supporting),
     }
     let open = state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
     for contradiction in open.filter(|contradiction| contradiction.sides.contains(&claim)) {
         for side in contradiction.sides.iter().filter(|side| **side != claim) {
-            collect_support(state, *side, &mut BTreeSet::new(), &mut against);
+            collect_support(state, *side, &mut against);
         }
     }
     let streams = streams_of(state, &supporting);
@@ -55,17 +55,23 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
 }
 
 /// Collects the evidence that supports a claim, directly or transitively.
-fn collect_support(state: &State, claim: AnyId, met: &mut BTreeSet<AnyId>, found: &mut BTreeSet<EvidenceId>) {
-    if state.fallen.contains_key(&claim) || !met.insert(claim) {
-        return;
-    }
-    if let AnyId::EvidenceId(id) = claim {
-        found.insert(id);
-        return;
-    }
-    let cites = crate::retraction_impact::cites(state, claim);
-    for cite in cites.iter().filter(|cite| cite.how == CitationKind::RestsOn) {
-        collect_support(state, cite.id, met, found);
+fn collect_support(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>) {
+    let mut visited = BTreeSet::new();
+    // A chain of citations can be deeper than the call stack.
+    let mut pending = vec![claim];
+    while let Some(id) = pending.pop() {
+        match id {
+            _ if state.fallen.contains_key(&id) => {}
+            AnyId::EvidenceId(id) => {
+                found.insert(id);
+            }
+            _ if visited.insert(id) => {
+                pending.extend(
+                    crate::retraction_impact::cites(state, id).iter().filter(|cite| cite.how == CitationKind::RestsOn).map(|cite| cite.id),
+                );
+            }
+            _ => {}
+        }
     }
 }
 

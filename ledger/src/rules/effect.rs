@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn the_difference_has_its_range_and_its_ratio() {
+    fn difference_includes_interval_and_ratio() {
         // The experiment of 10 September: 11,870 requests a second before, 33,100 after.
         let before = measured(["11400", "11870", "12160"], Some(["11400", "12160"]));
         let after = measured(["32600", "33100", "36300"], Some(["32600", "36300"]));
@@ -318,35 +318,35 @@ mod tests {
     }
 
     #[test]
-    fn without_ranges_or_numbers_nothing_is_made_up() {
+    fn omits_unavailable_intervals_and_values() {
         assert_eq!(describe_change(&measured(["0"; 3], None), &measured(["-2.5"; 3], None)), "the median fell from 0 to -2.5, -2.5");
         assert_eq!(describe_change(&measured([""; 3], None), &measured([""; 3], None)), "no series has a number in both windows");
         assert_eq!(describe_change(&measured(["3"; 3], None), &measured([""; 3], None)), "there are numbers before and none after");
     }
 
     #[test]
-    fn a_title_says_what_was_done_and_what_that_did() {
+    fn title_joins_action_and_effect() {
         let title = effect_title("Stop the eight\nreplication consumers.", "improved");
         assert_eq!(title, "Stop the eight replication consumers: improved");
     }
 
     /// The interval bounds any undetected effect to a few hundred requests per second.
     #[test]
-    fn no_effect_has_its_range_too() {
+    fn change_within_noise_includes_its_interval() {
         let before = measured(["11491", "11700", "11907"], Some(["11600", "11800"]));
         let after = measured(["11565", "11750", "11920"], Some(["11650", "11850"]));
         assert_eq!(describe_change(&before, &after), "the median stayed within its noise, from 11700 to 11750, +50 (95 %: -150 to +250)");
     }
 
     #[test]
-    fn a_few_points_that_did_not_change_stayed() {
+    fn unchanged_sparse_series_has_a_caveat() {
         let before = Measurement { points: 2, ..measured(["0"; 3], None) };
         let expected = "the median stayed at 0 (too few points to tell it from noise: 2 before, 20 after)";
         assert_eq!(describe_change(&before, &measured(["0"; 3], None)), expected);
     }
 
     #[test]
-    fn seven_points_are_too_few_to_tell_a_move() {
+    fn seven_points_are_too_few_to_detect_a_change() {
         let before = Measurement { points: 7, ..measured(["100"; 3], None) };
         let after = measured(["101"; 3], None);
         assert_eq!(compare_series(&before, &after).iter().map(|item| item.beyond).collect::<Vec<_>>(), [None]);
@@ -357,14 +357,14 @@ mod tests {
 
     /// FetchFollower local time, p75 in ms: D drops from 12-15 to 1, while E stays at 17-47.
     #[test]
-    fn a_broker_that_recovers_is_found_among_peers_that_do_not() {
+    fn detects_one_recovering_series_among_peers() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);
         let after = brokers([("D", ["1", "1", "1"]), ("E", ["17", "31", "47"])]);
         assert_eq!(describe_change(&before, &after), "1 of 2 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %");
     }
 
     #[test]
-    fn a_broker_with_too_few_points_shows_from_what_to_what_it_went() {
+    fn sparse_series_reports_both_medians() {
         let (mut before, after) = (brokers([("D", ["12", "13", "15"])]), brokers([("D", ["1", "1", "1"])]));
         before.series.values_mut().for_each(|item| item.points = 3);
         let text = "`D` went from 13 to 1, -12, -92.3 % (too few points to tell it from noise: 3 before, 20 after)";
@@ -372,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broker_that_is_in_one_window_only_is_named() {
+    fn lists_series_present_in_only_one_window() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);
         let after = brokers([("D", ["1", "1", "1"]), ("F", ["2", "2", "2"])]);
         let expected =

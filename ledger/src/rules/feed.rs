@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn an_older_record_feeds_the_timeline_once_nothing_of_its_answer_is_missing_there() {
+    fn older_import_becomes_a_feed_once_complete() {
         assert_eq!(feed_counts(&search(20), 3, &[(10, None), (20, None), (30, None)]), [0, 0, 1]);
         // One sample per minute: 10 to 14, 20, and 30 to 31.
         let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_series_that_was_asked_in_pieces_after_a_long_time_is_still_the_same() {
+    fn split_rerun_belongs_to_the_same_feed() {
         let mut state = State::default();
         let series = |piece_secs| Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs };
         let first = add_run(&mut state, &series(None), at(0), 1);
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn a_series_goes_on_from_what_it_brought_and_not_from_an_answer_that_somebody_only_looked_at() {
+    fn result_that_was_not_imported_does_not_advance_the_feed() {
         let mut state = State::default();
         let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
         let first = add_run(&mut state, &series, at(0), 1);
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_whose_newest_lines_fill_an_answer_goes_on_after_them() {
+    fn saturated_search_resumes_after_its_newest_timestamp() {
         let mut state = State::default();
         let first = add_run(&mut state, &search(2), at(0), 2);
         import_line(&mut state, first, 1, (10, None));
@@ -294,6 +294,6 @@ mod tests {
         let after = Micros(at(20).0 + 1_000);
         assert_eq!(next(&state), Some((after, Some(at(20)))));
         add_run(&mut state, &search(2), after, 0);
-        assert_eq!(next(&state), Some((after, None)), "nothing came since");
+        assert_eq!(next(&state), Some((after, None)), "no newer hits");
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Item, Kind, Lane, Layout, Mark, Tick};
 use crate::event::{Occurred, Precision};
-use crate::text::{escaped, one_line};
+use crate::text::{escape_html, one_line};
 use evidence::time::{Micros, Window, Zone};
 use std::fmt::Write;
 
@@ -55,20 +55,20 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
         layout.window.start.millis(),
         layout.window.end.millis(),
         LEFT_MARGIN + layout.width,
-        escaped(&summary(layout))
+        escape_html(&summary(layout))
     );
     let (mut rules, mut times, mut layers) = (String::new(), String::new(), Layers::default());
     for tick in &layout.ticks {
         let x = LEFT_MARGIN + tick.x;
         let _ = write!(rules, "M{x:.1} {top}V{height:.1}");
-        let _ = write!(times, "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>", anchor(layout, tick), escaped(&tick.label));
+        let _ = write!(times, "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>", anchor(layout, tick), escape_html(&tick.label));
     }
     let mut y = top;
     for lane in &layout.lanes {
         let name: String = lane.name.chars().take(20).collect();
         let lane_height = height_of(lane);
         let _ = write!(rules, "M0 {y:.1}H{width:.1}");
-        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", y + lane_height / 2.0 + 4.0, escaped(&name));
+        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", y + lane_height / 2.0 + 4.0, escape_html(&name));
         for mark in &lane.marks {
             draw(&mut layers, mark, items, (y + LANE_PADDING / 2.0 + rows(mark.row), top, height), links);
         }
@@ -154,7 +154,7 @@ fn draw(
         let label = format!("{count} {noun}, {}: opens them", format_window(mark.window));
         let url = links.window.map(|before| {
             let (start, end) = zoom_window(mark.window);
-            format!("{}from={}&amp;to={}", escaped(before), start.rfc3339(), end.rfc3339())
+            format!("{}from={}&amp;to={}", escape_html(before), start.rfc3339(), end.rfc3339())
         });
         open_link(out, url.as_deref(), mark.window, &label);
         #[expect(clippy::cast_precision_loss, reason = "a count of at most a few digits")]
@@ -168,7 +168,7 @@ fn draw(
     let suffix = if first.fallen { ", retracted" } else { "" };
     let text = one_line(&first.text, MAX_TEXT_CHARS);
     let label = format!("{}, {} {}{suffix}: {text}", format_occurrence(first, mark.window), first.kind.label(), first.id);
-    let url = links.thing.map(|before| format!("{}{}", escaped(before), first.id));
+    let url = links.thing.map(|before| format!("{}{}", escape_html(before), first.id));
     open_link(out, url.as_deref(), mark.window, &label);
     let dashed = if first.fallen { " stroke-dasharray=\"3 2\"" } else { "" };
     if mark.width > 0.0 && first.precision == Precision::Between {
@@ -193,7 +193,7 @@ fn draw(
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a number of letters")]
         let bar_label = fit_label(&first.id.to_string(), &text, max_chars as usize);
         if !bar_label.is_empty() {
-            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", x + 4.0, middle + 4.0, escaped(&bar_label));
+            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", x + 4.0, middle + 4.0, escape_html(&bar_label));
         }
     } else {
         let (fill, stroke) = match (first.kind, first.fallen) {
@@ -234,7 +234,7 @@ fn fit_label(id: &str, text: &str, max_chars: usize) -> String {
 /// Opens a mark's element. `data-at` holds its midpoint, so that zooming centers on the focused
 /// link.
 fn open_link(out: &mut String, url: Option<&str>, window: Window, label: &str) {
-    let label = escaped(label);
+    let label = escape_html(label);
     match url {
         Some(url) => {
             let at = window.start.millis().midpoint(window.end.millis());

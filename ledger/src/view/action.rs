@@ -2,10 +2,10 @@
 
 use crate::actor::Names;
 use crate::decide::effect_windows;
-use crate::event::{Effect, Measured, Score};
+use crate::event::{Effect, Measurement, Score};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
-use crate::rules::{Verdict, effect_words, latest, score_of, stated_afterwards, verdict_of};
-use crate::state::{Action, Progress, Run, State, What};
+use crate::rules::{Verdict, describe_effect, latest_possible_time, score_of, stated_afterwards, verdict_of};
+use crate::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
@@ -63,7 +63,7 @@ pub struct EffectRow {
     /// The latest complete run of the metric over each window.
     pub runs: (Option<EvidenceLine>, Option<EvidenceLine>),
     /// Measurements before and after the action.
-    pub measured: Option<(Measured, Measured)>,
+    pub measured: Option<(Measurement, Measurement)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -108,7 +108,7 @@ pub fn action_page(state: &State, names: &Names, viewer: &ActorId, id: ActionId)
 
 /// Predictions sealed before the action and scored by evidence in `shown`.
 fn predictions_of(state: &State, done: Micros, shown: &[AnyId]) -> Vec<(PredictionId, Score)> {
-    let before = state.predictions.values().filter(|prediction| prediction.sealed.at <= latest(done));
+    let before = state.predictions.values().filter(|prediction| prediction.sealed.at <= latest_possible_time(done));
     let scored = before.filter_map(|prediction| Some((prediction.id, score_of(state, prediction)?)));
     let by_these = scored.filter(|(_, scored)| scored.evidence.iter().any(|id| shown.contains(&AnyId::from(*id))));
     by_these.map(|(id, scored)| (id, scored.score)).collect()
@@ -128,7 +128,7 @@ fn find_related_results(state: &State, action: &Action, (before, after): (Window
     let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= MIN_POINTS);
     let mut related: Vec<(EvidenceId, &Run)> = Vec::new();
     for evidence in state.evidence.values().filter(|record| !state.fallen.contains_key(&record.id.into())) {
-        if let What::Run(run) = &evidence.what
+        if let EvidenceKind::Run(run) = &evidence.what
             && let Progress::Answered(answered) = &run.progress
             && matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
             && is_in_both(run)
@@ -199,21 +199,21 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         done,
         effect,
         verdict: verdict_of(action),
-        did: effect_words(action),
-        marked: context.falls.below(action.id.into()),
+        did: describe_effect(action),
+        marked: context.impact.for_item(action.id.into()),
     }
 }
 
 /// The latest complete run of the metric that was executed after `window` ended.
 fn latest_run(context: &ViewContext<'_>, effect: &Effect, window: Window) -> Option<EvidenceLine> {
-    let matches = |what: &What| match what {
-        What::Run(run) => {
+    let matches = |what: &EvidenceKind| match what {
+        EvidenceKind::Run(run) => {
             run.source == effect.source
                 && run.query.ask == effect.ask
                 && run.query.window == window
                 && matches!(&run.progress, Progress::Answered(answered) if answered.executed_at >= window.end && answered.summary.missing.is_empty())
         }
-        What::Material { .. } => false,
+        EvidenceKind::Material { .. } => false,
     };
     let record = context
         .state
@@ -237,5 +237,5 @@ pub(super) fn collect_ids(row: &ActionRow, referenced: &mut ReferencedIds) {
             referenced.ids(&[before.evidence, after.evidence]);
         }
     }
-    referenced.marked(row.marked.as_ref());
+    referenced.warning(row.marked.as_ref());
 }

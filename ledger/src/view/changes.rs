@@ -5,7 +5,7 @@ use crate::apply::{Content, Entry};
 use crate::event::{Amendment, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role, Score};
 use crate::id::{ActorId, AnyId, HypothesisId, StreamKey};
 use crate::rules::{HypothesisState, state_of};
-use crate::state::{Progress, State, What};
+use crate::state::{EvidenceKind, Progress, State};
 use crate::text::{Prose, one_line};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, describe_result, evidence_title};
@@ -185,7 +185,7 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
         // A finished query gets its row from the event that finished it.
         Event::QueryAsked { evidence, .. } => {
             let found = context.state.evidence.get(evidence)?;
-            let pending = matches!(&found.what, What::Run(run) if run.progress == Progress::Pending);
+            let pending = matches!(&found.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
             if pending { row(Some((*evidence).into()), "asked, not answered yet", &format_code(evidence_title(found))) } else { None }
         }
         Event::QueryAnswered { evidence, .. } => {
@@ -205,8 +205,8 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
         Event::EvidenceAdded { evidence, title, .. } => row(Some((*evidence).into()), "added", title),
         Event::MomentAdded { moment, text, .. } => row(Some((*moment).into()), "added", text),
         Event::MomentCorrected { moment, text, .. } => row(Some((*moment).into()), "corrected", text),
-        Event::MilestoneNamed { milestone, moment: Some(moment), .. } => row(Some((*moment).into()), "named", milestone.word()),
-        Event::MilestoneNamed { milestone, moment: None, .. } => row(None, "no longer named", milestone.word()),
+        Event::MilestoneNamed { milestone, moment: Some(moment), .. } => row(Some((*moment).into()), "named", milestone.as_str()),
+        Event::MilestoneNamed { milestone, moment: None, .. } => row(None, "no longer named", milestone.as_str()),
         _ => None,
     }
 }

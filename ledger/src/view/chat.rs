@@ -1,8 +1,8 @@
 //! The incident as plain text, to paste into a chat.
 
 use crate::event::IncidentState;
-use crate::falls::Falls;
 use crate::id::Slug;
+use crate::retraction_impact::RetractionImpact;
 use crate::state::State;
 use crate::text::one_line;
 use crate::view::context::claim_text;
@@ -18,7 +18,7 @@ const RETRACTION_WARNING: &str = " (depends on a retracted claim)";
 /// the server URL without a trailing slash. Empty before the incident is opened.
 pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     let Some(incident) = &state.incident else { return String::new() };
-    let impact = Falls::of(state);
+    let impact = RetractionImpact::of(state);
     let url = format!("{base}/i/{slug}");
     let status = match (&incident.closed, incident.state) {
         (Some((stamp, _)), _) => format!("closed {} UTC", stamp.at.short()),
@@ -30,7 +30,7 @@ pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     let mut lines = vec![incident.title.clone(), format!("Severity {}, {status}{onset}", incident.severity), url.clone()];
     for (name, written) in [("Impact", state.impact.last()), ("Where we stand", state.stand.last())] {
         if let Some(written) = written {
-            let warning = impact.below_text(state, &written.cites).map_or("", |_| RETRACTION_WARNING);
+            let warning = impact.for_citations(state, &written.cites).map_or("", |_| RETRACTION_WARNING);
             lines.push(format!("{name} ({} UTC): {}{warning}", written.stamp.at.short(), one_line(&written.text, MAX_LINE_CHARS)));
         }
     }
@@ -43,10 +43,10 @@ pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
         lines.extend([String::new(), "Current findings:".to_owned()]);
     }
     for finding in active {
-        let warning = impact.below(finding.id.into()).map_or("", |_| RETRACTION_WARNING);
+        let warning = impact.for_item(finding.id.into()).map_or("", |_| RETRACTION_WARNING);
         lines.push(format!("- {}: {}{warning} {url}/{}", finding.id, one_line(&finding.text, MAX_LINE_CHARS), finding.id));
     }
-    let fallen: Vec<_> = state.retractions.values().rev().take(MAX_ITEMS).collect();
+    let retractions: Vec<_> = state.retractions.values().rev().take(MAX_ITEMS).collect();
     if !retractions.is_empty() {
         lines.extend([String::new(), "Last retractions:".to_owned()]);
     }

@@ -1,10 +1,10 @@
 //! Previews of the items cited in a text.
 
 use crate::event::Material;
-use crate::falls::Falls;
 use crate::id::AnyId;
+use crate::retraction_impact::RetractionImpact;
 use crate::rules::{HypothesisState, score_of, state_of};
-use crate::state::{Finding, Paragraph, State, Version, What};
+use crate::state::{EvidenceKind, Finding, Paragraph, State, Version};
 use crate::text::one_line;
 use crate::view::context::{describe_result, evidence_title, stream_link};
 use crate::view::parts::{ResultDisplay, ResultKind, StreamLink, count};
@@ -56,11 +56,11 @@ pub type Chips = BTreeMap<AnyId, Chip>;
 const MAX_LINE_CHARS: usize = 160;
 
 pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
-    chip_of(state, &Falls::of(state), id)
+    chip_of(state, &RetractionImpact::of(state), id)
 }
 
-pub(super) fn chip_of(state: &State, falls: &Falls, id: AnyId) -> Option<Chip> {
-    let base_status = item_status(state, falls, id);
+pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {
+    let base_status = item_status(state, impact, id);
     let (kind, stream, at, text, shown, standing) = match id {
         AnyId::EvidenceId(id) => {
             let record = state.evidence.get(&id)?;
@@ -133,10 +133,10 @@ pub(super) fn chip_of(state: &State, falls: &Falls, id: AnyId) -> Option<Chip> {
 }
 
 /// Whether the item is retracted, depends on a retracted claim, or neither.
-pub(super) fn item_status(state: &State, falls: &Falls, id: AnyId) -> ItemStatus {
+pub(super) fn item_status(state: &State, impact: &RetractionImpact, id: AnyId) -> ItemStatus {
     if state.fallen.contains_key(&id) {
         ItemStatus::Fallen
-    } else if falls.below(id).is_some() {
+    } else if impact.for_item(id).is_some() {
         ItemStatus::CitesFallen
     } else {
         ItemStatus::Stands
@@ -166,10 +166,10 @@ pub(super) fn newest_head(paragraph: &Paragraph) -> Option<&Version> {
     paragraph.versions.iter().rev().find(|version| paragraph.heads.contains(&version.stamp.seq))
 }
 
-fn evidence_kind(what: &What) -> &'static str {
+fn evidence_kind(what: &EvidenceKind) -> &'static str {
     match what {
-        What::Run(_) => "query run",
-        What::Material { material, .. } => match material {
+        EvidenceKind::Run(_) => "query run",
+        EvidenceKind::Material { material, .. } => match material {
             Material::File { .. } => "file",
             Material::Paste => "pasted text",
             Material::Link { .. } => "link",

@@ -1,11 +1,11 @@
 //! Context and helpers shared by all view builders.
 
 use crate::actor::Names;
-use crate::event::{Cite, Weight};
-use crate::falls::Falls;
+use crate::event::{CitationKind, Cite};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, StreamKey};
+use crate::retraction_impact::RetractionImpact;
 use crate::rules::{Absence, Corroboration, absence_of};
-use crate::state::{Evidence, Finding, Progress, Retraction, Stamp, State, What};
+use crate::state::{Evidence, EvidenceKind, Finding, Progress, Retraction, Stamp, State};
 use crate::text::{Prose, citations, one_line};
 use crate::view::chip::{Chips, ItemStatus, chip_of, item_status};
 use crate::view::parts::{
@@ -21,12 +21,12 @@ pub(super) struct ViewContext<'a> {
     pub(super) state: &'a State,
     pub(super) names: &'a Names,
     pub(super) viewer: &'a ActorId,
-    pub(super) falls: Falls,
+    pub(super) impact: RetractionImpact,
 }
 
 impl<'a> ViewContext<'a> {
     pub(super) fn new(state: &'a State, names: &'a Names, viewer: &'a ActorId) -> Self {
-        Self { state, names, viewer, falls: Falls::of(state) }
+        Self { state, names, viewer, impact: RetractionImpact::of(state) }
     }
 
     pub(super) fn person(&self, id: &ActorId) -> Person {
@@ -54,7 +54,7 @@ impl<'a> ViewContext<'a> {
 
     /// One row per piece of evidence cited as support.
     pub(super) fn evidence_lines(&self, cites: &[Cite]) -> Vec<EvidenceLine> {
-        let supporting = cites.iter().filter(|cite| cite.how == Weight::RestsOn);
+        let supporting = cites.iter().filter(|cite| cite.how == CitationKind::RestsOn);
         supporting
             .filter_map(|cite| match cite.id {
                 AnyId::EvidenceId(id) => self.evidence_line(id, cite.line),
@@ -66,15 +66,15 @@ impl<'a> ViewContext<'a> {
     pub(super) fn evidence_line(&self, id: EvidenceId, line: Option<u32>) -> Option<EvidenceLine> {
         let record = self.state.evidence.get(&id)?;
         let query = match &record.what {
-            What::Run(run) => Some(&run.query),
-            What::Material { .. } => None,
+            EvidenceKind::Run(run) => Some(&run.query),
+            EvidenceKind::Material { .. } => None,
         };
         let took_us = match &record.what {
-            What::Run(run) => match &run.progress {
+            EvidenceKind::Run(run) => match &run.progress {
                 Progress::Answered(answered) => Some(answered.took_us),
                 Progress::Pending | Progress::Ended { .. } => None,
             },
-            What::Material { .. } => None,
+            EvidenceKind::Material { .. } => None,
         };
         Some(EvidenceLine {
             id,
@@ -94,7 +94,7 @@ impl<'a> ViewContext<'a> {
     }
 
     pub(super) fn retraction_summary(&self, claim: impl Into<AnyId>) -> Option<RetractionSummary> {
-        let retraction = self.state.fall_of(claim)?;
+        let retraction = self.state.retraction_of(claim)?;
         Some(RetractionSummary {
             retraction: retraction.id,
             at: retraction.stamp.at,
@@ -137,7 +137,7 @@ impl<'a> ViewContext<'a> {
     }
 
     pub(super) fn chips(&self, referenced: &ReferencedIds) -> Chips {
-        referenced.0.iter().filter_map(|id| chip_of(self.state, &self.falls, *id).map(|chip| (*id, chip))).collect()
+        referenced.0.iter().filter_map(|id| chip_of(self.state, &self.impact, *id).map(|chip| (*id, chip))).collect()
     }
 }
 
@@ -169,10 +169,10 @@ impl ReferencedIds {
         }
     }
 
-    pub(super) fn marked(&mut self, marked: Option<&crate::view::parts::RetractionWarning>) {
-        for fall in marked.into_iter().flat_map(|marked| &marked.falls) {
-            self.ids(&[fall.claim, AnyId::from(fall.retraction)]);
-            self.0.extend(fall.through);
+    pub(super) fn warning(&mut self, marked: Option<&crate::view::parts::RetractionWarning>) {
+        for dependency in marked.into_iter().flat_map(|marked| &marked.falls) {
+            self.ids(&[dependency.claim, AnyId::from(dependency.retraction)]);
+            self.0.extend(dependency.through);
         }
     }
 
@@ -215,9 +215,9 @@ pub(super) fn stream_link(state: &State, key: &StreamKey) -> StreamLink {
 
 /// Uses the newest active finding that the evidence supports, falling back to its question and then
 /// to the query text.
-pub(super) fn chart_title(state: &State, falls: &Falls, id: EvidenceId) -> Option<String> {
-    let supporting = |cite: &Cite| cite.id == id.into() && cite.how == Weight::RestsOn;
-    let is_active = |finding: &Finding| item_status(state, falls, finding.id.into()) == ItemStatus::Stands;
+pub(super) fn chart_title(state: &State, impact: &RetractionImpact, id: EvidenceId) -> Option<String> {
+    let supporting = |cite: &Cite| cite.id == id.into() && cite.how == CitationKind::RestsOn;
+    let is_active = |finding: &Finding| item_status(state, impact, finding.id.into()) == ItemStatus::Stands;
     let citing = state.cited_by.get(&id.into()).into_iter().flatten().rev();
     let mut findings = citing.filter_map(|id| if let AnyId::FindingId(id) = id { state.findings.get(id) } else { None });
     if let Some(finding) = findings.find(|finding| finding.cites.iter().any(supporting) && is_active(finding)) {
@@ -237,8 +237,8 @@ pub(super) fn chart_title(state: &State, falls: &Falls, id: EvidenceId) -> Optio
 /// The query text, or the title of other evidence.
 pub(crate) fn evidence_title(record: &Evidence) -> &str {
     match &record.what {
-        What::Run(run) => run.query.ask.text(),
-        What::Material { title, .. } => title,
+        EvidenceKind::Run(run) => run.query.ask.text(),
+        EvidenceKind::Material { title, .. } => title,
     }
 }
 
@@ -257,7 +257,7 @@ pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
         warnings: 0,
         absence: None,
     };
-    let What::Run(run) = &record.what else { return without_answer(ResultKind::Material) };
+    let EvidenceKind::Run(run) = &record.what else { return without_answer(ResultKind::Material) };
     let summary = match &run.progress {
         Progress::Pending => return without_answer(ResultKind::Pending),
         Progress::Ended { how, why, .. } => return without_answer(ResultKind::Ended { how: *how, why: why.clone() }),

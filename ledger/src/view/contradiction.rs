@@ -72,7 +72,7 @@ pub(super) fn contradiction_row(context: &ViewContext<'_>, contradiction: &Contr
         sides: sides.collect(),
         noted: contradiction.noted.at,
         explained: contradiction.explained.as_ref().map(|explained| (Prose(explained.text.clone()), explained.stamp.at)),
-        marked: context.falls.below(contradiction.id.into()),
+        marked: context.impact.for_item(contradiction.id.into()),
     }
 }
 
@@ -87,5 +87,5 @@ pub(super) fn collect_ids(row: &ContradictionRow, referenced: &mut ReferencedIds
     if let Some((explained, _)) = &row.explained {
         referenced.text(explained);
     }
-    referenced.marked(row.marked.as_ref());
+    referenced.warning(row.marked.as_ref());
 }

@@ -2,9 +2,9 @@
 
 use crate::actor::Names;
 use crate::event::{BodyRef, Material, QueryEnd, Replayed};
-use crate::falls::Falls;
 use crate::id::{ActorId, AnyId, EvidenceId, QuestionId};
-use crate::state::{Progress, Run, State, What};
+use crate::retraction_impact::RetractionImpact;
+use crate::state::{EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{self, ReferencedIds, ViewContext, describe_result};
@@ -96,7 +96,7 @@ pub struct AnswerRecord {
 /// Uses the newest active finding that the evidence supports, falling back to its question and then
 /// to the query text.
 pub fn chart_title(state: &State, id: EvidenceId) -> Option<String> {
-    context::chart_title(state, &Falls::of(state), id)
+    context::chart_title(state, &RetractionImpact::of(state), id)
 }
 
 pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: EvidenceId) -> Option<EvidencePage> {
@@ -105,13 +105,13 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
     let reruns: Vec<EvidenceId> = state
         .evidence
         .values()
-        .filter(|other| matches!(&other.what, What::Run(run) if run.rerun_of == Some(id)))
+        .filter(|other| matches!(&other.what, EvidenceKind::Run(run) if run.rerun_of == Some(id)))
         .map(|other| other.id)
         .collect();
     let controls: Vec<EvidenceLine> = state
         .evidence
         .values()
-        .filter(|other| matches!(&other.what, What::Run(run) if run.control_of == Some(id)))
+        .filter(|other| matches!(&other.what, EvidenceKind::Run(run) if run.control_of == Some(id)))
         .filter_map(|other| context.evidence_line(other.id, None))
         .collect();
     let no_known_event = record.no_known_event.as_ref().map(|(_, why)| Prose(why.clone()));
@@ -121,7 +121,7 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
     let place = rows.find(|row| row.id == Some(id)).map_or(Place { number: 1, of: 1 }, |row| row.place);
     let cited_by = context.cited_by(id.into());
     let (body, raw) = match &record.what {
-        What::Run(run) => {
+        EvidenceKind::Run(run) => {
             let view = run_view(run);
             let raw = match &run.progress {
                 Progress::Answered(answered) => answered.raw.clone(),
@@ -129,7 +129,7 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
             };
             (EvidenceBody::Run(Box::new(view)), raw)
         }
-        What::Material { title, material, raw } => {
+        EvidenceKind::Material { title, material, raw } => {
             let can_be_repeated = material.can_be_repeated();
             (EvidenceBody::Material { title: title.clone(), material: material.clone(), can_be_repeated }, raw.clone())
         }
@@ -158,7 +158,7 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
         question: record.question.map(|id| (id, Prose(state.questions.get(&id).map(|asked| asked.text.clone()).unwrap_or_default()))),
         open: open.map(|question| question_row(&context, question)).collect(),
         recorded: context.attribution(&record.recorded),
-        chart_title: context::chart_title(state, &context.falls, id),
+        chart_title: context::chart_title(state, &context.impact, id),
         shown,
         fallen: context.retraction_summary(id),
         body,

@@ -3,7 +3,7 @@
 use crate::actor::Names;
 use crate::event::Amendment;
 use crate::id::{ActorId, AnyId, FindingId, QuestionId, RetractionId};
-use crate::rules::{Absence, absence_of_finding, corroboration_of, one_pair_of_eyes};
+use crate::rules::{Absence, absence_of_finding, corroboration_of, needs_second_review};
 use crate::state::{Finding, State};
 use crate::text::Prose;
 use crate::view::chip::{Chips, ItemStatus, finding_status, item_status};
@@ -127,8 +127,8 @@ pub fn retraction_page(state: &State, names: &Names, viewer: &ActorId, id: Retra
         AnyId::FindingId(id) => state.findings.get(&id).map(|finding| Box::new(finding_view(&context, finding))),
         _ => None,
     };
-    let above = context.falls.above(row.fallen).into_iter().filter_map(|id| {
-        let marked = context.falls.below(id)?;
+    let above = context.impact.affected_by(row.fallen).into_iter().filter_map(|id| {
+        let marked = context.impact.for_item(id)?;
         Some(Dependent { id, supports: marked.supports, lost: marked.lost })
     });
     let (rests, leans): (Vec<_>, Vec<_>) = above.partition(|dependent| dependent.lost == dependent.supports);
@@ -143,7 +143,7 @@ pub fn retraction_page(state: &State, names: &Names, viewer: &ActorId, id: Retra
 }
 
 pub(super) fn finding_row(context: &ViewContext<'_>, finding: &Finding) -> FindingRow {
-    let standing = item_status(context.state, &context.falls, finding.id.into());
+    let standing = item_status(context.state, &context.impact, finding.id.into());
     FindingRow {
         id: finding.id,
         stream: context.stream_link(&finding.stream),
@@ -172,9 +172,9 @@ pub(super) fn finding_view(context: &ViewContext<'_>, finding: &Finding) -> Find
         could_not_check: finding.could_not_check.clone().map(Prose),
         earlier: earlier.collect(),
         fallen: context.retraction_summary(finding.id),
-        marked: context.falls.below(finding.id.into()),
+        marked: context.impact.for_item(finding.id.into()),
         absence: absence_of_finding(context.state, finding),
-        one_pair_of_eyes: one_pair_of_eyes(context.state, finding),
+        one_pair_of_eyes: needs_second_review(context.state, finding),
         corroboration: context.corroboration(&corroboration_of(context.state, finding.id.into())),
         mended: finding.mended.as_ref().map(|mended| FixView {
             at: mended.stamp.at,
@@ -206,6 +206,6 @@ pub(super) fn collect_ids(finding: &FindingView, referenced: &mut ReferencedIds)
     referenced.ids(&finding.cited_by);
     referenced.ids(&finding.sharpened);
     referenced.retraction_summary(finding.fallen.as_ref());
-    referenced.marked(finding.marked.as_ref());
+    referenced.warning(finding.marked.as_ref());
     referenced.absence(finding.absence);
 }

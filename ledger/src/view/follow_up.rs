@@ -53,7 +53,7 @@ pub(super) fn follow_up_row(context: &ViewContext<'_>, follow_up: &FollowUp) -> 
         ticket: follow_up.ticket.clone(),
         recorded: context.attribution(&follow_up.recorded),
         closed: closed.map(|(stamp, done, why)| (context.attribution(stamp), *done, Prose(why.clone()))),
-        marked: context.falls.below(follow_up.id.into()),
+        marked: context.impact.for_item(follow_up.id.into()),
     }
 }
 
@@ -64,5 +64,5 @@ pub(super) fn collect_ids(row: &FollowUpRow, referenced: &mut ReferencedIds) {
     if let Some((_, _, why)) = &row.closed {
         referenced.text(why);
     }
-    referenced.marked(row.marked.as_ref());
+    referenced.warning(row.marked.as_ref());
 }

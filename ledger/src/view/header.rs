@@ -4,7 +4,7 @@ use crate::actor::Names;
 use crate::event::{IncidentState, Role};
 use crate::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
 use crate::rules::state_since;
-use crate::state::{Problem, State, Watch, WatchReading, What};
+use crate::state::{EvidenceKind, Problem, State, Watch, WatchReading};
 use crate::view::chip::newest_head;
 use crate::view::context::{ViewContext, evidence_title};
 use crate::view::parts::{Attribution, Person};
@@ -133,7 +133,7 @@ fn watch_view(context: &ViewContext<'_>, watch: &Watch) -> WatchView {
         evidence: watch.evidence,
         stream: record.map_or_else(|| StreamKey(String::new()), |record| record.stream.clone()),
         is_metric: record.is_some_and(
-            |record| matches!(&record.what, What::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. } | Ask::PromqlInstant { .. })),
+            |record| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. } | Ask::PromqlInstant { .. })),
         ),
         reads: record.map_or_else(String::new, |record| evidence_title(record).to_owned()),
         every_secs: watch.every_secs,
@@ -178,7 +178,7 @@ fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
     });
     NeedsYou {
         questions: unseen.map(|question| question.id).collect(),
-        fallen: context.falls.marked().filter(is_author).collect(),
+        fallen: context.impact.affected().filter(is_author).collect(),
         conflicts: conflicting.map(|paragraph| paragraph.id).collect(),
     }
 }

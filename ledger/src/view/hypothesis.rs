@@ -58,7 +58,7 @@ pub struct RefuterCheckRow {
     /// The reported result.
     pub observed: Observed,
     /// The effective result, given controls and retractions.
-    pub look: rules::Look,
+    pub look: rules::TestOutcome,
     pub evidence: Vec<EvidenceId>,
     pub at: Micros,
 }
@@ -187,7 +187,7 @@ fn hypothesis_row(context: &ViewContext<'_>, hypothesis: &Hypothesis) -> Hypothe
         demoted: hypothesis.demoted.as_ref().map(|(_, why)| Prose(why.clone())),
         cause_against: hypothesis.cause.as_ref().map(|(_, rival)| *rival),
         fallen: context.retraction_summary(hypothesis.id),
-        marked: context.falls.below(hypothesis.id.into()),
+        marked: context.impact.for_item(hypothesis.id.into()),
         is_mine: hypothesis.noted.by == *context.viewer,
     }
 }
@@ -196,7 +196,7 @@ fn refuter_row(context: &ViewContext<'_>, refuter: &Refuter) -> Option<RefuterRo
     let question = context.state.questions.get(&refuter.question)?;
     let looks = refuter.looks.iter().map(|looked| RefuterCheckRow {
         observed: looked.observed,
-        look: rules::look_of(context.state, looked),
+        look: rules::evaluate_test(context.state, looked),
         evidence: looked.evidence.clone(),
         at: looked.stamp.at,
     });
@@ -258,5 +258,5 @@ pub(super) fn collect_ids(row: &HypothesisRow, referenced: &mut ReferencedIds) {
         referenced.text(why);
     }
     referenced.retraction_summary(row.fallen.as_ref());
-    referenced.marked(row.marked.as_ref());
+    referenced.warning(row.marked.as_ref());
 }

@@ -4,10 +4,10 @@
 //! chapter 8): only inconsistent evidence counts, and evidence that fits all hypotheses equally has
 //! no diagnostic value. Hypotheses are rows for readability.
 
-use crate::event::{Cite, Observed, Rating, Weight};
+use crate::event::{CitationKind, Cite, Observed, Rating};
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId};
 use crate::ratings::Ratings;
-use crate::rules::{self, HypothesisState, Look};
+use crate::rules::{self, HypothesisState, TestOutcome};
 use crate::state::{Hypothesis, State};
 use crate::text::one_line;
 use crate::view::context::evidence_title;
@@ -133,7 +133,7 @@ fn build_column(state: &State, ratings: &Ratings, hypotheses: &[&Hypothesis], id
 
 /// The text of the oldest unretracted finding that the evidence supports.
 fn supported_finding_text(state: &State, id: EvidenceId) -> Option<&str> {
-    let is_support = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == Weight::RestsOn;
+    let is_support = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == CitationKind::RestsOn;
     let mut findings = state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()));
     findings.find(|finding| finding.cites.iter().any(is_support)).map(|finding| finding.text.as_str())
 }
@@ -174,9 +174,9 @@ fn build_cell(state: &State, ratings: &Ratings, viewer: &ActorId, hypothesis: &H
 fn suggest_rating(state: &State, hypothesis: &Hypothesis, evidence: EvidenceId) -> Option<Rating> {
     let mut looks = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
     let latest = looks.rfind(|check| check.evidence.contains(&evidence))?;
-    match (latest.observed, rules::look_of(state, latest)) {
-        (Observed::Yes, Look::Seen) => Some(Rating::VeryInconsistent),
-        (Observed::No, Look::NotSeen) => Some(Rating::Consistent),
+    match (latest.observed, rules::evaluate_test(state, latest)) {
+        (Observed::Yes, TestOutcome::Seen) => Some(Rating::VeryInconsistent),
+        (Observed::No, TestOutcome::NotSeen) => Some(Rating::Consistent),
         _ => None,
     }
 }

@@ -1,7 +1,7 @@
 //! Views of individual timeline entries.
 
 use crate::actor::Names;
-use crate::event::{Cite, Milestone, MomentKind, Occurred, Told};
+use crate::event::{Cite, Milestone, MomentKind, Occurred, Provenance};
 use crate::id::{ActorId, AnyId, MomentId};
 use crate::state::{Moment, State};
 use crate::text::Prose;
@@ -18,7 +18,7 @@ pub struct MomentView {
     pub stream: Option<StreamLink>,
     pub kind: MomentKind,
     /// Provenance of an imported entry.
-    pub told: Told,
+    pub told: Provenance,
     pub recorded: Attribution,
     pub corrected: Option<Attribution>,
     pub evidence: Vec<EvidenceLine>,
@@ -65,7 +65,7 @@ pub fn moment_page(state: &State, names: &Names, viewer: &ActorId, id: MomentId)
     referenced.ids(&moment.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
     referenced.ids(&cited_by);
     referenced.retraction_summary(moment.fallen.as_ref());
-    referenced.marked(moment.marked.as_ref());
+    referenced.warning(moment.marked.as_ref());
     Some(MomentPage { moment, earlier, cited_by, chips: context.chips(&referenced) })
 }
 
@@ -80,9 +80,9 @@ fn moment_view(context: &ViewContext<'_>, moment: &Moment) -> MomentView {
         recorded: context.attribution(&moment.recorded),
         corrected: moment.corrected.as_ref().map(|stamp| context.attribution(stamp)),
         evidence: context.evidence_lines(&moment.cites),
-        uncited: !moment.cites.iter().any(Cite::shows),
+        uncited: !moment.cites.iter().any(Cite::is_evidential),
         fallen: context.retraction_summary(moment.id),
-        marked: context.falls.below(moment.id.into()),
+        marked: context.impact.for_item(moment.id.into()),
         pinned: context.state.pinned.contains(&moment.id.into()),
         is_mine: moment.recorded.by == *context.viewer,
         milestones: context.state.milestones.iter().filter(|(_, named)| **named == moment.id).map(|(milestone, _)| *milestone).collect(),

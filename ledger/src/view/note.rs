@@ -178,7 +178,7 @@ fn finding_entry(context: &ViewContext<'_>, finding: &Finding) -> NoteEntry {
         at: finding.recorded.at,
         text: Prose(finding.text.clone()),
         fallen: context.retraction_summary(finding.id),
-        marked: context.falls.below(finding.id.into()),
+        marked: context.impact.for_item(finding.id.into()),
         sharpened: context.amended_since(&finding.cites, latest_seq),
         versions: count(finding.amended.len()).saturating_add(1),
         bases: Vec::new(),
@@ -196,7 +196,7 @@ fn paragraph_entry(context: &ViewContext<'_>, paragraph: &Paragraph) -> NoteEntr
         at: paragraph.written.at,
         text: Prose(head.map(|version| version.text.clone()).unwrap_or_default()),
         fallen: None,
-        marked: context.falls.below(paragraph.id.into()),
+        marked: context.impact.for_item(paragraph.id.into()),
         sharpened: head.map(|version| context.amended_since(&version.cites, version.stamp.seq)).unwrap_or_default(),
         versions: count(paragraph.versions.len()),
         bases: paragraph.heads.clone(),
@@ -231,5 +231,5 @@ fn collect_ids(entry: &NoteEntry, referenced: &mut ReferencedIds) {
     }
     referenced.ids(&entry.sharpened);
     referenced.retraction_summary(entry.fallen.as_ref());
-    referenced.marked(entry.marked.as_ref());
+    referenced.warning(entry.marked.as_ref());
 }

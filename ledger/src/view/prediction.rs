@@ -1,10 +1,10 @@
 //! Views of predictions and their scores.
 
 use crate::actor::Names;
-use crate::event::{Concerned, Score};
+use crate::event::{PredictedQuery, Score};
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, PredictionId};
 use crate::rules::{HitRate, already_seen, hit_rate, score_of};
-use crate::state::{Prediction, State, What};
+use crate::state::{EvidenceKind, Prediction, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
@@ -21,7 +21,7 @@ pub struct PredictionRow {
     pub text: Prose,
     pub hypothesis: Option<HypothesisId>,
     /// The query it refers to or was submitted with.
-    pub concerns: Option<Concerned>,
+    pub concerns: Option<PredictedQuery>,
     /// A free-text subject; may be empty.
     pub about: Prose,
     /// The run submitted with the prediction.
@@ -105,8 +105,8 @@ pub(super) fn prediction_of_run(context: &ViewContext<'_>, run: EvidenceId) -> O
 
 fn prediction_row(context: &ViewContext<'_>, prediction: &Prediction) -> PredictionRow {
     let asked = prediction.run.and_then(|run| match &context.state.evidence.get(&run)?.what {
-        What::Run(run) => Some(Concerned { source: run.source.clone(), query: run.query.clone() }),
-        What::Material { .. } => None,
+        EvidenceKind::Run(run) => Some(PredictedQuery { source: run.source.clone(), query: run.query.clone() }),
+        EvidenceKind::Material { .. } => None,
     });
     let scored = score_of(context.state, prediction).map(|scored| ScoredRow {
         score: scored.score,

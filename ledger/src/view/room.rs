@@ -3,7 +3,7 @@
 use crate::actor::Names;
 use crate::id::ActorId;
 use crate::post_mortem::{PassDraft, pass_draft};
-use crate::state::{State, Written};
+use crate::state::{AuthoredText, State};
 use crate::text::Prose;
 use crate::view::action::{self, ActionRow, actions};
 use crate::view::chip::Chips;
@@ -109,7 +109,7 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
     }
     for written in [&impact, &stand].into_iter().flatten() {
         referenced.text(&written.text);
-        referenced.marked(written.marked.as_ref());
+        referenced.warning(written.marked.as_ref());
     }
     for row in streams.iter().flat_map(|card| &card.open) {
         referenced.ids(&[row.id]);
@@ -141,14 +141,14 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
     }
 }
 
-fn written_view(context: &ViewContext<'_>, versions: &[Arc<Written>]) -> Option<WrittenView> {
+fn written_view(context: &ViewContext<'_>, versions: &[Arc<AuthoredText>]) -> Option<WrittenView> {
     let latest = versions.last()?;
     Some(WrittenView {
         text: Prose(latest.text.clone()),
         by: context.person(&latest.stamp.by),
         at: latest.stamp.at,
         versions: count(versions.len()),
-        marked: context.falls.below_text(context.state, &latest.cites),
+        marked: context.impact.for_citations(context.state, &latest.cites),
     })
 }
 

@@ -2,10 +2,11 @@
 
 use crate::actor::Names;
 use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
-use crate::state::{Evidence, Progress, State, Stream, Try, What};
+use crate::state::{Evidence, EvidenceKind, Progress, State, Stream, UnsentQuery};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, chart_title, describe_result, evidence_title};
 use crate::view::finding::{FindingView, collect_ids, finding_view};
+use crate::view::paging::{PageRequest, Paging};
 use crate::view::parts::{Attribution, Person, ResultDisplay, ResultKind, count};
 use crate::view::prediction::{self, PredictionRow, prediction_of_run};
 use crate::view::question::{QuestionRow, QuestionState, question_row};
@@ -99,7 +100,31 @@ pub struct Place {
     pub of: u32,
 }
 
+/// A stream's page with part of its findings and runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PagedStream {
+    /// Holds only the selected findings and chains.
+    pub page: StreamPage,
+    /// The position of `page.findings`.
+    pub findings: Paging,
+    /// The position of `page.tries`.
+    pub runs: Paging,
+}
+
+/// Builds a stream's page with all findings and runs, or `None` for an unknown stream.
 pub fn stream_page(state: &State, names: &Names, viewer: &ActorId, key: &StreamKey) -> Option<StreamPage> {
+    paginate_stream(state, names, viewer, key, PageRequest::ALL, PageRequest::ALL).map(|paged| paged.page)
+}
+
+/// Like [`stream_page`], with one page of findings and one page of runs.
+pub fn paginate_stream(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    key: &StreamKey,
+    findings: PageRequest,
+    runs: PageRequest,
+) -> Option<PagedStream> {
     let context = ViewContext::new(state, names, viewer);
     let stream = state.stream(key)?;
     let mut answered = Vec::new();
@@ -113,9 +138,12 @@ pub fn stream_page(state: &State, names: &Names, viewer: &ActorId, key: &StreamK
         }
     }
     let of_stream = state.findings.values().rev().filter(|finding| finding.stream == *key);
-    let findings: Vec<FindingView> = of_stream.map(|finding| finding_view(&context, finding)).collect();
+    let finding_paging = findings.locate(of_stream.clone().count());
+    let findings: Vec<FindingView> = finding_paging.select(of_stream).map(|finding| finding_view(&context, finding)).collect();
     let card = stream_card(&context, stream);
     let tries = chains(&context, |stream, _| stream == key);
+    let run_paging = runs.locate(tries.len());
+    let tries: Vec<Chain> = run_paging.select(tries).collect();
 
     let mut referenced = ReferencedIds::default();
     for row in card.open.iter().chain(&answered).chain(&closed) {
@@ -136,7 +164,8 @@ pub fn stream_page(state: &State, names: &Names, viewer: &ActorId, key: &StreamK
         }
     }
     referenced.ids(&tries.iter().filter_map(|chain| chain.question).collect::<Vec<_>>());
-    Some(StreamPage { card, answered, closed, findings, tries, chips: context.chips(&referenced) })
+    let page = StreamPage { card, answered, closed, findings, tries, chips: context.chips(&referenced) };
+    Some(PagedStream { page, findings: finding_paging, runs: run_paging })
 }
 
 pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamCard {
@@ -146,14 +175,14 @@ pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamC
         .values()
         .filter(|question| question.stream == stream.key && question.answers.is_empty() && question.closed.is_none());
     let pending = state.evidence.values().filter(|record| record.stream == stream.key).filter_map(|record| match &record.what {
-        What::Run(run) if run.progress == Progress::Pending => Some(RunRow {
+        EvidenceKind::Run(run) if run.progress == Progress::Pending => Some(RunRow {
             id: record.id,
             query: run.query.clone(),
             source: run.source.clone(),
             asked: context.attribution(&record.recorded),
             question: record.question,
         }),
-        What::Run(_) | What::Material { .. } => None,
+        EvidenceKind::Run(_) | EvidenceKind::Material { .. } => None,
     });
     let active = state.findings.values().filter(|finding| finding.stream == stream.key && !state.fallen.contains_key(&finding.id.into()));
     StreamCard {
@@ -208,28 +237,28 @@ fn build_chain(key: ChainKey, mut rows: Vec<(u64, TryRow)>) -> Option<(u64, Chai
 
 fn chain_key(state: &State, record: &Evidence) -> ChainKey {
     match (&record.what, record.question) {
-        (What::Run(_), Some(question)) => ChainKey::Question(question),
-        (What::Run(run), None) => {
+        (EvidenceKind::Run(_), Some(question)) => ChainKey::Question(question),
+        (EvidenceKind::Run(run), None) => {
             let mut root = record.id;
             let mut earlier = run.rerun_of;
             // A rerun always refers to a lower ID. Following only those links rules out cycles.
             while let Some(before) = earlier.filter(|before| *before < root) {
                 root = before;
                 earlier = match state.evidence.get(&before).map(|record| &record.what) {
-                    Some(What::Run(run)) => run.rerun_of,
-                    Some(What::Material { .. }) | None => None,
+                    Some(EvidenceKind::Run(run)) => run.rerun_of,
+                    Some(EvidenceKind::Material { .. }) | None => None,
                 };
             }
             ChainKey::Root(root)
         }
-        (What::Material { .. }, _) => ChainKey::Root(record.id),
+        (EvidenceKind::Material { .. }, _) => ChainKey::Root(record.id),
     }
 }
 
 fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
     let run = match &record.what {
-        What::Run(run) => Some(run),
-        What::Material { .. } => None,
+        EvidenceKind::Run(run) => Some(run),
+        EvidenceKind::Material { .. } => None,
     };
     let answered = run.and_then(|run| match &run.progress {
         Progress::Answered(answered) => Some(answered),
@@ -241,7 +270,7 @@ fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
         source: run.map(|run| run.source.clone()).unwrap_or_default(),
         query: run.map(|run| run.query.clone()),
         title: evidence_title(record).to_owned(),
-        chart_title: chart_title(context.state, &context.falls, record.id),
+        chart_title: chart_title(context.state, &context.impact, record.id),
         place: Place { number: 1, of: 1 },
         shown: describe_result(context.state, record),
         executed_at: record.executed_at(),
@@ -252,7 +281,7 @@ fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
     }
 }
 
-fn try_row(context: &ViewContext<'_>, attempt: &Try) -> TryRow {
+fn try_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> TryRow {
     TryRow {
         id: None,
         by: context.attribution(&attempt.stamp),

@@ -1,10 +1,10 @@
 //! The timeline page: the drawing, its entries and the gaps between them.
 
 use crate::actor::Names;
-use crate::event::{Cite, IncidentState, Occurred, Told};
-use crate::falls::Falls;
+use crate::event::{Cite, IncidentState, Occurred, Provenance};
 use crate::id::{AnyId, QuestionId, Slug};
-use crate::rules::{Feed, Turn, feeds, state_since, turns};
+use crate::retraction_impact::RetractionImpact;
+use crate::rules::{Feed, MilestoneTime, feeds, milestone_times, state_since};
 use crate::state::{Question, State};
 use crate::text::{Prose, citations};
 use crate::timeline::{Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg};
@@ -102,7 +102,7 @@ pub struct TimelinePage {
     /// Number of entries in the window omitted from `rows`.
     pub more: usize,
     /// The incident's milestones.
-    pub turns: Vec<Turn>,
+    pub turns: Vec<MilestoneTime>,
     /// The longest gaps, limited to the requested window.
     pub gaps: Vec<Gap>,
     /// Number of shorter gaps omitted.
@@ -133,7 +133,7 @@ pub struct TimelineRow {
     /// When this version was recorded.
     pub recorded: Micros,
     /// Provenance of an imported entry.
-    pub told: Told,
+    pub told: Provenance,
     /// Whether it was retracted.
     pub fallen: bool,
     /// Whether this version is a correction or was superseded by one.
@@ -173,7 +173,7 @@ pub fn draw_standalone(state: &State, names: &Names, params: TimelineParams) -> 
 
 /// When the incident began, if recorded.
 pub fn onset(state: &State) -> Option<Micros> {
-    let [onset, ..] = turns(state);
+    let [onset, ..] = milestone_times(state);
     onset.at
 }
 
@@ -210,7 +210,7 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
             drawing: String::new(),
             rows: Vec::new(),
             more: 0,
-            turns: turns(state).to_vec(),
+            turns: milestone_times(state).to_vec(),
             gaps: Vec::new(),
             more_gaps: 0,
             feeds: Vec::new(),
@@ -224,7 +224,7 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
     let ids = rows
         .iter()
         .flat_map(|row| row.evidence.iter().copied().chain([row.id]).chain(citations(&row.text.0).into_iter().map(|(id, _)| id)));
-    let (falls, feeds) = (Falls::of(state), feeds(state));
+    let (impact, feeds) = (RetractionImpact::of(state), feeds(state));
     let (gaps, more_gaps) = longest_gaps(state, items, params);
     let feed_ids = feeds.iter().map(|feed| AnyId::from(feed.evidence));
     let gap_ids = gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
@@ -232,7 +232,7 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
         .chain(milestone_ids)
         .chain(feed_ids)
         .chain(gap_ids)
-        .filter_map(|id| chip_of(state, &falls, id).map(|chip| (id, chip)))
+        .filter_map(|id| chip_of(state, &impact, id).map(|chip| (id, chip)))
         .collect();
     TimelinePage {
         window: Some(window),
@@ -241,7 +241,7 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
         drawing: String::new(),
         more: inside.len() - rows.len(),
         rows,
-        turns: turns(state).to_vec(),
+        turns: milestone_times(state).to_vec(),
         gaps,
         more_gaps,
         feeds,
@@ -268,13 +268,13 @@ fn render(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<
 }
 
 fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
-    let evidence_of = |cites: &[Cite]| cites.iter().filter(|cite| cite.shows()).map(|cite| cite.id).collect::<Vec<_>>();
+    let evidence_of = |cites: &[Cite]| cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id).collect::<Vec<_>>();
     let (told, evidence) = match item.id {
         AnyId::MomentId(id) => state.moments.get(&id).map(|moment| (moment.told.clone(), evidence_of(&moment.cites)))?,
-        AnyId::ActionId(id) => state.actions.get(&id).map(|action| (Told::default(), evidence_of(&action.cites)))?,
+        AnyId::ActionId(id) => state.actions.get(&id).map(|action| (Provenance::default(), evidence_of(&action.cites)))?,
         AnyId::RetractionId(id) => {
             let killed_by = &state.retractions.get(&id)?.killed_by;
-            (Told::default(), killed_by.iter().map(|id| AnyId::from(*id)).collect())
+            (Provenance::default(), killed_by.iter().map(|id| AnyId::from(*id)).collect())
         }
         _ => return None,
     };

@@ -7,11 +7,11 @@ use ledger::id::EvidenceId;
 use ledger::refusal::RefusalKind;
 use ledger::rules::{Absence, HypothesisState, absence_of, absence_of_finding, state_of};
 use ledger::view::evidence::evidence_page;
-use ledger::view::parts::Sign;
+use ledger::view::parts::ResultKind;
 
 const ERRORS: &str = r#"increase(broker_errors_total{broker="A"}[5m])"#;
 
-fn sign(fixture: &Fixture, id: EvidenceId) -> Sign {
+fn sign(fixture: &Fixture, id: EvidenceId) -> ResultKind {
     evidence_page(&fixture.state, &names(), &"max".into(), id).expect("the evidence exists").shown.sign
 }
 
@@ -26,20 +26,20 @@ fn retract(fixture: &mut Fixture, claim: EvidenceId, refuting: EvidenceId) {
 }
 
 #[test]
-fn a_zero_alone_proves_nothing() {
+fn zero_without_a_control_is_unproven() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::Unproven));
-    assert_eq!(sign(&fixture, zero), Sign::UnprovenZero);
+    assert_eq!(sign(&fixture, zero), ResultKind::UnprovenZero);
 }
 
 #[test]
-fn a_control_that_finds_a_known_event_makes_it_a_true_zero() {
+fn successful_control_verifies_a_zero() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let control = fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::Proven { control }));
-    assert_eq!(sign(&fixture, zero), Sign::TrueZero);
+    assert_eq!(sign(&fixture, zero), ResultKind::TrueZero);
 }
 
 #[test]
@@ -48,11 +48,11 @@ fn a_control_that_finds_nothing_fails() {
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let control = fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Zero);
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::ControlFailed { control }));
-    assert_eq!(sign(&fixture, zero), Sign::UnprovenZero);
+    assert_eq!(sign(&fixture, zero), ResultKind::UnprovenZero);
 }
 
 #[test]
-fn a_control_that_fails_after_one_passed_opens_the_absence_again() {
+fn latest_control_overrides_an_earlier_one() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);
@@ -61,7 +61,7 @@ fn a_control_that_fails_after_one_passed_opens_the_absence_again() {
 }
 
 #[test]
-fn a_control_that_could_not_be_asked_says_nothing() {
+fn control_whose_query_failed_is_ignored() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::CouldNotAsk);
@@ -69,7 +69,7 @@ fn a_control_that_could_not_be_asked_says_nothing() {
 }
 
 #[test]
-fn a_control_whose_reading_fell_proves_nothing_any_more() {
+fn retracted_control_is_ignored() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let control = fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);
@@ -79,7 +79,7 @@ fn a_control_whose_reading_fell_proves_nothing_any_more() {
 }
 
 #[test]
-fn any_run_of_the_same_that_shows_a_value_elsewhere_is_a_control() {
+fn same_query_with_a_value_in_another_window_is_a_control() {
     let mut fixture = Fixture::open();
     let control = fixture.run_past_query(ERRORS, 9, None, Outcome::Value);
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
@@ -89,7 +89,7 @@ fn any_run_of_the_same_that_shows_a_value_elsewhere_is_a_control() {
 }
 
 #[test]
-fn a_control_of_one_component_proves_nothing_of_another() {
+fn control_must_query_the_same_component() {
     let mut fixture = Fixture::open();
     let other = ERRORS.replace("\"A\"", "\"B\"");
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
@@ -101,7 +101,7 @@ fn a_control_of_one_component_proves_nothing_of_another() {
 }
 
 #[test]
-fn the_same_window_is_no_control() {
+fn control_must_use_another_window() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let refusal = fixture.try_submit_past_query(ERRORS, 1, Some(zero)).expect_err("it is the same window");
@@ -109,7 +109,7 @@ fn the_same_window_is_no_control() {
 }
 
 #[test]
-fn what_shows_a_value_needs_no_control() {
+fn result_with_a_value_needs_no_control() {
     let mut fixture = Fixture::open();
     let value = fixture.run_past_query(ERRORS, 1, None, Outcome::Value);
     assert_eq!(absence_of(&fixture.state, value), None);
@@ -117,7 +117,7 @@ fn what_shows_a_value_needs_no_control() {
 }
 
 #[test]
-fn that_no_known_event_exists_is_a_third_state_with_its_reason() {
+fn waiver_needs_a_reason_and_is_overridden_by_a_control() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let excuse = |why: &str| Command::ExcuseAbsence { evidence: zero, why: why.into() };
@@ -131,7 +131,7 @@ fn that_no_known_event_exists_is_a_third_state_with_its_reason() {
 }
 
 #[test]
-fn a_finding_shows_the_worst_of_what_it_rests_on() {
+fn finding_reports_the_worst_absence_of_its_evidence() {
     let mut fixture = Fixture::open();
     let value = fixture.run_past_query("up", 1, None, Outcome::Value);
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);

@@ -11,7 +11,7 @@ use ledger::id::{ActionId, EvidenceId, PredictionId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::rules::{Unmeasured, Verdict, verdict_of};
 use ledger::view::action::{ActionPage, action_page};
-use ledger::view::chip::{Standing, chip};
+use ledger::view::chip::{ItemStatus, chip};
 use std::collections::BTreeMap;
 
 const A1: ActionId = ActionId(1);
@@ -108,7 +108,7 @@ fn measure(fixture: &mut Fixture, before: &[f64], after: &[f64]) -> Result<(), R
 }
 
 #[test]
-fn the_experiment_improved_the_throughput() {
+fn change_in_the_expected_direction_is_improved() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
@@ -116,7 +116,7 @@ fn the_experiment_improved_the_throughput() {
 }
 
 #[test]
-fn the_same_move_against_what_was_expected_is_worse() {
+fn change_in_the_opposite_direction_is_worse() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Down))));
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
@@ -124,7 +124,7 @@ fn the_same_move_against_what_was_expected_is_worse() {
 }
 
 #[test]
-fn a_move_within_the_noise_is_no_effect() {
+fn change_within_noise_has_no_effect() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &BEFORE, &BEFORE.map(|value| value + 50.0)).expect("both windows were queried");
@@ -132,7 +132,7 @@ fn a_move_within_the_noise_is_no_effect() {
 }
 
 #[test]
-fn one_point_before_tells_no_noise_and_so_no_effect() {
+fn single_baseline_point_gives_no_verdict() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &[100.0], &[101.0; 20]).expect("both windows were queried");
@@ -158,7 +158,7 @@ fn a_window_without_numbers_is_unmeasured() {
 }
 
 #[test]
-fn what_was_done_without_an_expectation_is_unmeasured_and_none_can_follow() {
+fn expected_effect_cannot_be_added_after_the_action() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), done(None, "", fixture.now));
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoExpectation)));
@@ -168,7 +168,7 @@ fn what_was_done_without_an_expectation_is_unmeasured_and_none_can_follow() {
 }
 
 #[test]
-fn nobody_picks_the_windows_afterwards() {
+fn measurement_must_use_the_derived_windows() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     let at = START.plus_secs(600);
@@ -184,7 +184,7 @@ fn nobody_picks_the_windows_afterwards() {
 
 /// Half of the storage nodes did not respond after the action, so the sum looks like a drop.
 #[test]
-fn a_partial_answer_is_no_effect() {
+fn measurement_refuses_a_partial_result() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Down))));
     fixture.now = DONE;
@@ -202,7 +202,7 @@ fn a_partial_answer_is_no_effect() {
 }
 
 #[test]
-fn an_agent_proposes_and_does_not_record_as_done() {
+fn agent_can_propose_but_not_approve_or_complete() {
     let mut fixture = Fixture::open();
     let agent = Actor { nature: ActorKind::Agent, ..person("bot") };
     fixture.execute(&agent, propose(None));
@@ -214,7 +214,7 @@ fn an_agent_proposes_and_does_not_record_as_done() {
 }
 
 #[test]
-fn on_behalf_of_somebody_it_is_not_confirmed_until_another_says_so() {
+fn action_recorded_for_someone_else_needs_confirmation() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), done(None, "operations", fixture.now));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
@@ -224,7 +224,7 @@ fn on_behalf_of_somebody_it_is_not_confirmed_until_another_says_so() {
 }
 
 #[test]
-fn a_decline_has_a_reason_and_what_is_done_all_the_same_is_on_record() {
+fn declining_needs_a_reason_and_does_not_block_completion() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(None));
     let decline = |why: &str| Command::Action(ActionCommand::Decide { action: A1, approve: false, why: why.into() });
@@ -235,21 +235,21 @@ fn a_decline_has_a_reason_and_what_is_done_all_the_same_is_on_record() {
 }
 
 #[test]
-fn it_cannot_have_been_done_in_the_future() {
+fn completion_time_cannot_be_in_the_future() {
     let mut fixture = Fixture::open();
     let refusal = fixture.try_execute(&person("max"), &done(None, "", fixture.now.plus_secs(60))).expect_err("not yet");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
 }
 
 #[test]
-fn what_an_action_did_is_marked_when_a_reading_of_its_windows_falls() {
+fn retracting_a_measurement_flags_the_action() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let refuting = fixture.run_query(Outcome::Value, "1");
     let (why, believed) = ("The exporter counted twice.".to_owned(), String::new());
     fixture.execute(&person("max"), Command::RetractClaim { claim: EvidenceId(2).into(), killed_by: vec![refuting], why, believed });
-    assert_eq!(chip(&fixture.state, A1.into()).expect("A-1").standing, Standing::CitesFallen);
+    assert_eq!(chip(&fixture.state, A1.into()).expect("A-1").standing, ItemStatus::CitesFallen);
 }
 
 /// When [`measure`] records the action as done.
@@ -268,7 +268,7 @@ fn correct(at: Micros) -> Command {
 }
 
 #[test]
-fn the_window_after_is_not_run_before_it_has_ended() {
+fn after_window_cannot_be_queried_until_it_ends() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     fixture.now = DONE;
@@ -292,7 +292,7 @@ fn the_window_after_is_not_run_before_it_has_ended() {
 
 /// The action was recorded late without an explicit time, so its windows were wrong.
 #[test]
-fn a_corrected_time_moves_the_windows_and_the_earlier_one_stays_beside_it() {
+fn time_correction_moves_windows_and_keeps_history() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
@@ -308,7 +308,7 @@ fn a_corrected_time_moves_the_windows_and_the_earlier_one_stays_beside_it() {
 }
 
 #[test]
-fn a_time_that_another_corrected_waits_for_whoever_did_it() {
+fn correction_by_another_person_needs_confirmation() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), done(None, "", fixture.now));
     fixture.execute(&person("lena"), correct(fixture.now.plus_secs(-60)));
@@ -319,7 +319,7 @@ fn a_time_that_another_corrected_waits_for_whoever_did_it() {
 }
 
 #[test]
-fn what_is_not_done_has_no_time_to_correct() {
+fn only_a_completed_action_can_be_corrected() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(None));
     assert_eq!(fixture.try_execute(&person("max"), &correct(START)).expect_err("not done").kind, RefusalKind::Conflict);
@@ -327,7 +327,7 @@ fn what_is_not_done_has_no_time_to_correct() {
 
 /// The author of a backdated action has already seen its effect.
 #[test]
-fn an_expectation_from_after_the_action_predicts_nothing() {
+fn backdated_action_is_marked_stated_afterwards() {
     let mut fixture = Fixture::open();
     fixture.now = DONE.plus_secs(900);
     let stated = fixture.now;
@@ -374,7 +374,7 @@ fn measure_two_brokers(e_before: &[f64], e_after: &[f64]) -> Option<Verdict> {
 }
 
 #[test]
-fn one_broker_that_recovers_among_its_peers_is_an_effect() {
+fn one_recovering_broker_counts_as_improved() {
     assert_eq!(measure_two_brokers(E, &[17.0, 31.0, 47.0]), Some(Verdict::Improved));
 }
 
@@ -384,7 +384,7 @@ fn one_broker_better_and_one_worse_is_mixed() {
 }
 
 #[test]
-fn one_broker_better_and_one_gone_or_new_is_no_improvement() {
+fn missing_or_new_series_makes_the_verdict_incomplete() {
     assert_eq!(measure_two_brokers(E, &[]), Some(Verdict::Incomplete));
     assert_eq!(measure_two_brokers(&[], E), Some(Verdict::Incomplete));
 }
@@ -394,7 +394,7 @@ fn range(text: &str, step_secs: u32) -> Ask {
 }
 
 #[test]
-fn each_metric_read_before_and_after_an_action_stands_beside_it_once_its_own_first() {
+fn page_lists_each_spanning_metric_once_with_its_own_first() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
@@ -409,7 +409,7 @@ fn each_metric_read_before_and_after_an_action_stands_beside_it_once_its_own_fir
 }
 
 #[test]
-fn a_prediction_that_a_reading_of_the_action_decided_stands_on_its_page() {
+fn page_lists_predictions_scored_with_its_measurements() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     let expects = Expectation { text: "Produce requests at least double.".into(), hypothesis: None };
@@ -422,7 +422,7 @@ fn a_prediction_that_a_reading_of_the_action_decided_stands_on_its_page() {
 }
 
 #[test]
-fn what_contradicts_a_reading_stands_on_the_page_of_the_action() {
+fn page_lists_contradictions_of_its_metrics() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");

@@ -68,7 +68,7 @@ fn the_hash_is_sha256_over_length_prefixed_fields() {
 }
 
 #[test]
-fn every_kind_comes_back_from_its_record() {
+fn every_event_kind_round_trips() {
     let events = events(0);
     for (record, event) in chain(&events).iter().zip(events) {
         assert_eq!(decode::<Event>(record).event, Content::Event(event));
@@ -76,7 +76,7 @@ fn every_kind_comes_back_from_its_record() {
 }
 
 #[test]
-fn every_house_event_comes_back_from_its_record() {
+fn every_system_event_round_trips() {
     let events = [
         SystemEvent::ServerStarted { version: "0.1.0".into(), config_digest: "00ff".into(), sources: vec!["prometheus".into()] },
         SystemEvent::PersonAdded { actor: "max".into() },
@@ -101,7 +101,7 @@ fn erasing_any_event_except_a_rating_breaks_the_chain() {
 }
 
 #[test]
-fn half_a_redaction_does_not_verify() {
+fn erased_body_with_a_nonce_breaks_the_chain() {
     let mut records = chain(&events(0));
     records[3].body = None;
     assert_eq!(broken_at(&records), Some(4));
@@ -132,7 +132,7 @@ fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
 }
 
 #[test]
-fn what_was_taken_out_is_gone_and_the_chain_holds() {
+fn redaction_removes_text_and_keeps_hashes() {
     let before = chain(&events(0));
     let records = redact_chain(before.clone(), "Broker A");
     assert_eq!(broken_at(&records), None);
@@ -143,14 +143,14 @@ fn what_was_taken_out_is_gone_and_the_chain_holds() {
 }
 
 #[test]
-fn a_record_that_reads_otherwise_and_was_not_announced_is_named() {
+fn undeclared_rewrite_breaks_the_chain() {
     let mut records = chain(&events(0));
     records[3] = redact(&records[3], "failures").expect("the text is redactable").expect("the text occurs");
     assert_eq!(broken_at(&records), Some(4));
 }
 
 #[test]
-fn a_record_changed_once_more_after_its_announcement_is_named() {
+fn rewrite_after_a_redaction_breaks_the_chain() {
     let mut records = redact_chain(chain(&events(0)), "Broker A");
     let changed = records.iter().position(|record| record.nonce.is_none()).expect("one was rewritten");
     records[changed] = redact(&records[changed], "completely").expect("the text is redactable").expect("the text occurs");
@@ -158,7 +158,7 @@ fn a_record_changed_once_more_after_its_announcement_is_named() {
 }
 
 #[test]
-fn what_is_part_of_an_id_or_a_kind_stays() {
+fn ids_cannot_be_redacted() {
     let records = chain(&events(0));
     let asked = records.iter().find(|record| record.kind == "question.asked").expect("a question");
     assert!(redact(asked, "Q-1").is_err());
@@ -172,7 +172,7 @@ fn a_missing_record_breaks_the_chain() {
 }
 
 #[test]
-fn records_in_another_order_break_the_chain() {
+fn reordered_records_break_the_chain() {
     let mut records = chain(&events(0));
     records.swap(3, 4);
     assert_eq!(broken_at(&records), Some(5));
@@ -248,7 +248,7 @@ proptest! {
     }
 
     #[test]
-    fn a_record_comes_back_from_a_line_of_json(shift in 0u32..1_000, redacted in any::<bool>()) {
+    fn record_round_trips_through_a_json_line(shift in 0u32..1_000, redacted in any::<bool>()) {
         for mut record in chain(&events(shift)) {
             if redacted {
                 (record.body, record.nonce) = (None, None);
@@ -260,7 +260,7 @@ proptest! {
     }
 
     #[test]
-    fn any_body_is_read_or_called_unreadable(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::KINDS.len()) {
+    fn decoding_never_panics(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::KINDS.len()) {
         let mut record = chain(&events(0)).remove(0);
         record.kind = Event::KINDS.get(kind).map_or("unknown", |(kind, _)| kind).into();
         record.body = Some(body);

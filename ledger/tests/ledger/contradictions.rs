@@ -22,7 +22,7 @@ fn open_count(fixture: &Fixture) -> usize {
 }
 
 #[test]
-fn it_is_listed_until_it_is_explained() {
+fn contradiction_is_listed_until_explained() {
     let mut fixture = Fixture::open();
     let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
@@ -34,7 +34,7 @@ fn it_is_listed_until_it_is_explained() {
 }
 
 #[test]
-fn it_has_two_different_sides_that_say_something() {
+fn contradiction_needs_two_distinct_claims() {
     let mut fixture = Fixture::open();
     let reading = fixture.run_query(Outcome::Value, "9 min");
     let asked = Command::AskQuestion {
@@ -51,7 +51,7 @@ fn it_has_two_different_sides_that_say_something() {
 }
 
 #[test]
-fn a_side_that_fell_explains_it_in_words() {
+fn explanation_needs_no_citation_if_a_side_is_retracted() {
     let mut fixture = Fixture::open();
     let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
@@ -68,7 +68,7 @@ fn a_side_that_fell_explains_it_in_words() {
 }
 
 #[test]
-fn a_hypothesis_on_one_side_is_contradicted_while_it_is_open() {
+fn open_contradiction_marks_a_hypothesis_contradicted() {
     let mut fixture = Fixture::open();
     let refuter =
         NewRefuter::Ask { observation: "A peer without it stalls too.".into(), stream: "metrics".into(), component: None, window: None };
@@ -83,7 +83,7 @@ fn a_hypothesis_on_one_side_is_contradicted_while_it_is_open() {
 }
 
 #[test]
-fn an_explanation_is_marked_when_what_it_rests_on_falls() {
+fn retracting_its_evidence_flags_an_explanation() {
     let mut fixture = Fixture::open();
     let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));

@@ -28,7 +28,7 @@ fn two_runs_on_one_source_are_one_source() {
 }
 
 #[test]
-fn another_stream_that_asks_the_same_source_is_no_second_one() {
+fn streams_on_the_same_source_count_once() {
     let mut fixture = Fixture::open();
     let stream = NewStream { name: "Metrics again".into(), source: Some("prometheus".into()), owner: Some("max".into()) };
     fixture.execute(&person("max"), Command::OpenStream(stream));
@@ -51,7 +51,7 @@ fn another_stream_that_asks_the_same_source_is_no_second_one() {
 }
 
 #[test]
-fn a_finding_that_cites_a_finding_is_carried_by_what_carries_that() {
+fn support_is_transitive() {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "1");
     fixture.execute(&person("max"), record("It stalls.", vec![run]));
@@ -63,7 +63,7 @@ fn a_finding_that_cites_a_finding_is_carried_by_what_carries_that() {
 }
 
 #[test]
-fn the_other_side_of_an_open_contradiction_speaks_against_it() {
+fn open_contradiction_counts_against_a_claim() {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "54 s");
     fixture.execute(&person("max"), record("The broker waits 54 s.", vec![run]));
@@ -83,7 +83,7 @@ fn the_other_side_of_an_open_contradiction_speaks_against_it() {
 }
 
 #[test]
-fn what_fell_carries_nothing() {
+fn retracted_evidence_gives_no_support() {
     let mut fixture = Fixture::open();
     let [run, refuting] = [fixture.run_query(Outcome::Value, "1"), fixture.run_query(Outcome::Value, "2")];
     let statement = add_statement(&mut fixture, "war-room");

@@ -55,13 +55,13 @@ fn moment(occurred: Occurred) -> Command {
 }
 
 #[test]
-fn whoever_opens_an_incident_coordinates_it() {
+fn creator_becomes_the_coordinator() {
     let fixture = Fixture::open();
     assert_eq!(fixture.state.members[&"carla".into()].role, Role::Coordinator);
 }
 
 #[test]
-fn streams_of_one_name_get_numbers() {
+fn duplicate_stream_keys_get_a_suffix() {
     let mut fixture = Fixture::empty();
     let stream = |name: &str| NewStream { name: name.into(), source: None, owner: None };
     fixture.execute(&person("carla"), open_incident(vec![stream("Logs"), stream("logs"), stream("ログ")], false));
@@ -75,12 +75,12 @@ fn an_incident_opens_once() {
 }
 
 #[test]
-fn nothing_goes_before_the_opening() {
+fn commands_require_an_opened_incident() {
     assert_refused(&mut Fixture::empty(), "max", Command::WriteParagraph { text: "x".into() }, RefusalKind::Missing, "not open yet");
 }
 
 #[test]
-fn the_first_write_joins() {
+fn first_write_adds_the_actor_as_a_member() {
     let mut fixture = Fixture::open();
     let joined = events_of(&mut fixture, "lena", ask("Is it full?"));
     assert_eq!(joined[0], Event::MemberJoined { member: "lena".into(), role: Role::Investigator, by_link: false });
@@ -88,7 +88,7 @@ fn the_first_write_joins() {
 }
 
 #[test]
-fn who_came_by_link_is_marked_so() {
+fn link_members_are_marked() {
     let mut fixture = Fixture::open();
     fixture.execute(&by_link("guest", Role::Investigator), ask("Is it full?"));
     assert!(fixture.state.members[&"guest".into()].by_link);
@@ -134,7 +134,7 @@ fn texts_have_limits() {
 }
 
 #[test]
-fn an_unknown_id_in_a_text_is_refused_with_the_nearest() {
+fn unknown_id_is_refused_with_a_suggestion() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let refusal = fixture.try_execute(&person("max"), &Command::WriteParagraph { text: "see F-12".into() }).expect_err("no F-12");
@@ -148,7 +148,7 @@ fn an_id_in_code_is_not_looked_up() {
 }
 
 #[test]
-fn evidence_and_findings_carry_a_text_and_questions_are_named() {
+fn evidence_and_findings_are_support_and_questions_are_mentions() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     fixture.execute(&person("max"), ask("Is it full?"));
@@ -160,7 +160,7 @@ fn evidence_and_findings_carry_a_text_and_questions_are_named() {
 }
 
 #[test]
-fn a_text_written_after_a_fall_names_and_does_not_rest() {
+fn retracted_claim_is_cited_as_a_mention() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is fine.");
     let refuting = fixture.run_query(Outcome::Value, "500");
@@ -170,7 +170,7 @@ fn a_text_written_after_a_fall_names_and_does_not_rest() {
 }
 
 #[test]
-fn a_finding_answers_its_question_in_the_same_act() {
+fn finding_also_answers_its_question() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
     let evidence = fixture.run_query(Outcome::Value, "500");
@@ -201,7 +201,7 @@ fn evidence_cited_in_the_text_is_enough() {
 }
 
 #[test]
-fn a_finding_on_a_run_without_an_answer_is_refused() {
+fn finding_cannot_attach_a_run_without_a_result() {
     let mut fixture = Fixture::open();
     let pending = fixture.submit_query();
     assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Conflict, "E-1 has no result yet");
@@ -210,7 +210,7 @@ fn a_finding_on_a_run_without_an_answer_is_refused() {
 }
 
 #[test]
-fn a_run_without_an_answer_is_refused_in_the_text_too() {
+fn finding_cannot_cite_a_pending_run() {
     let mut fixture = Fixture::open();
     let answered = fixture.run_query(Outcome::Value, "500");
     fixture.submit_query();
@@ -218,7 +218,7 @@ fn a_run_without_an_answer_is_refused_in_the_text_too() {
 }
 
 #[test]
-fn a_finding_on_a_source_that_could_not_be_asked_gets_a_hint() {
+fn finding_on_a_failed_query_gets_a_hint() {
     let mut fixture = Fixture::open();
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
     let result = fixture.execute(&person("max"), record("Nothing is known.", vec![failed]));
@@ -226,7 +226,7 @@ fn a_finding_on_a_source_that_could_not_be_asked_gets_a_hint() {
 }
 
 #[test]
-fn what_could_not_be_asked_kills_no_claim() {
+fn failed_query_cannot_justify_a_retraction() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
@@ -234,7 +234,7 @@ fn what_could_not_be_asked_kills_no_claim() {
 }
 
 #[test]
-fn a_wide_question_is_asked_and_gets_a_hint() {
+fn broad_question_is_accepted_with_a_hint() {
     for text in ["Find the root cause", "What is wrong with the brokers?", "Why is it slow?", "Please check everything"] {
         let result = Fixture::open().execute(&person("carla"), ask(text));
         assert_eq!(result.ids.len(), 1, "{text}");
@@ -243,14 +243,14 @@ fn a_wide_question_is_asked_and_gets_a_hint() {
 }
 
 #[test]
-fn a_question_that_can_be_closed_gets_no_hint() {
+fn specific_question_gets_no_hint() {
     for text in ["Which listener is starved?", "Is broker A short of CPU while it blocks?", "Any produce errors 17:40 to 17:49?"] {
         assert_eq!(Fixture::open().execute(&person("carla"), ask(text)).hint, None, "{text}");
     }
 }
 
 #[test]
-fn a_window_turned_round_is_refused() {
+fn reversed_window_is_refused() {
     let mut fixture = Fixture::open();
     let window = Window { start: START, end: START.plus_secs(-1) };
     let command =
@@ -284,7 +284,7 @@ fn a_question_closes_as_answered_only_with_an_answer() {
 }
 
 #[test]
-fn a_second_look_is_no_event() {
+fn only_the_first_view_of_a_question_is_recorded() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
     let see = || Command::SeeQuestion { question: QuestionId(1) };
@@ -293,7 +293,7 @@ fn a_second_look_is_no_event() {
 }
 
 #[test]
-fn a_question_sent_on_is_unseen_there() {
+fn reassigning_a_question_resets_seen_and_taken() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
     fixture.execute(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
@@ -303,7 +303,7 @@ fn a_question_sent_on_is_unseen_there() {
 }
 
 #[test]
-fn a_stream_asks_its_own_source_only() {
+fn query_needs_the_streams_source_text_and_a_step() {
     let mut fixture = Fixture::open();
     let ask = |stream: &str, source: &str, query: Query| Command::AskQuery {
         stream: stream.into(),
@@ -322,7 +322,7 @@ fn a_stream_asks_its_own_source_only() {
 }
 
 #[test]
-fn a_run_repeats_a_run_that_is_there() {
+fn rerun_requires_an_existing_run() {
     let mut fixture = Fixture::open();
     assert_refused(&mut fixture, "max", ask_query(Some(EvidenceId(7))), RefusalKind::Missing, "E-7");
     let first = fixture.submit_query();
@@ -330,7 +330,7 @@ fn a_run_repeats_a_run_that_is_there() {
 }
 
 #[test]
-fn an_answer_after_the_end_is_kept_and_late() {
+fn result_after_cancellation_is_marked_late() {
     let mut fixture = Fixture::open();
     let run = fixture.submit_query();
     fixture.execute(&person("max"), Command::CancelQuery { evidence: run });
@@ -341,7 +341,7 @@ fn an_answer_after_the_end_is_kept_and_late() {
 }
 
 #[test]
-fn an_answer_after_the_closure_is_kept_and_late() {
+fn result_after_incident_closure_is_marked_late() {
     let mut fixture = Fixture::open();
     let run = fixture.submit_query();
     fixture.execute(&person("carla"), close());
@@ -352,7 +352,7 @@ fn an_answer_after_the_closure_is_kept_and_late() {
 }
 
 #[test]
-fn a_second_answer_and_an_end_after_an_answer_come_to_nothing() {
+fn answered_run_ignores_further_system_commands() {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "1");
     let at = fixture.now;
@@ -362,7 +362,7 @@ fn a_second_answer_and_an_end_after_an_answer_come_to_nothing() {
 }
 
 #[test]
-fn material_has_what_it_cannot_do_without() {
+fn material_is_validated() {
     let mut fixture = Fixture::open();
     let add = |material| Command::AddEvidence { stream: "war-room".into(), title: "It".into(), material, raw: None, question: None };
     let code = |lines| Material::Code { repository: "broker".into(), commit: "8334".into(), path: "a.scala".into(), lines };
@@ -381,7 +381,7 @@ fn material_has_what_it_cannot_do_without() {
 }
 
 #[test]
-fn a_retraction_names_evidence_that_was_executed_before() {
+fn retraction_requires_executed_evidence() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is fine.");
     assert_refused(&mut fixture, "max", retract(Vec::new()), RefusalKind::Invalid, "no evidence");
@@ -394,7 +394,7 @@ fn a_retraction_names_evidence_that_was_executed_before() {
 }
 
 #[test]
-fn a_retraction_keeps_how_long_the_claim_stood() {
+fn retraction_records_the_age_of_the_claim() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is fine.");
     let refuting = fixture.submit_query();
@@ -406,7 +406,7 @@ fn a_retraction_keeps_how_long_the_claim_stood() {
 }
 
 #[test]
-fn a_finding_falls_once() {
+fn finding_cannot_be_retracted_twice() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is fine.");
     let refuting = fixture.run_query(Outcome::Value, "500");
@@ -426,7 +426,7 @@ fn an_amendment_keeps_both_texts_and_the_evidence() {
 }
 
 #[test]
-fn a_finding_does_not_rest_on_itself() {
+fn finding_cannot_cite_itself() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let amend = Command::AmendFinding { finding: FindingId(1), text: "F-1 says so.".into(), why: Amendment::Slip };
@@ -434,7 +434,7 @@ fn a_finding_does_not_rest_on_itself() {
 }
 
 #[test]
-fn two_editors_of_one_paragraph_lose_nothing() {
+fn concurrent_paragraph_edits_are_both_kept() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
     let base = fixture.state.seq;
@@ -451,7 +451,7 @@ fn two_editors_of_one_paragraph_lose_nothing() {
 }
 
 #[test]
-fn a_version_names_versions_of_its_paragraph() {
+fn revision_requires_valid_bases() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
     for bases in [vec![], vec![1]] {
@@ -461,7 +461,7 @@ fn a_version_names_versions_of_its_paragraph() {
 }
 
 #[test]
-fn a_moment_has_happened_and_ends_after_it_begins() {
+fn timeline_entry_must_be_in_the_past_and_ordered() {
     let mut fixture = Fixture::open();
     let at = |at: Micros, until| Occurred { until, ..Occurred::point(at, Precision::Minute) };
     assert_refused(&mut fixture, "max", moment(at(START.plus_secs(1), None)), RefusalKind::Invalid, "in the future");
@@ -477,7 +477,7 @@ fn an_update_is_due_in_the_future() {
 }
 
 #[test]
-fn a_closed_incident_takes_no_new_claim() {
+fn closed_incident_refuses_new_claims() {
     let mut fixture = Fixture::open();
     let evidence = fixture.run_query(Outcome::Value, "1");
     fixture.execute(&person("carla"), close());
@@ -487,7 +487,7 @@ fn a_closed_incident_takes_no_new_claim() {
 }
 
 #[test]
-fn a_closed_incident_takes_runs_and_retractions() {
+fn closed_incident_accepts_runs_and_retractions() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is fine.");
     fixture.execute(&person("carla"), close());
@@ -496,14 +496,14 @@ fn a_closed_incident_takes_runs_and_retractions() {
 }
 
 #[test]
-fn an_incident_that_is_closed_closes_no_more() {
+fn incident_cannot_be_closed_twice() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), close());
     assert_refused(&mut fixture, "carla", close(), RefusalKind::Conflict, "already closed");
 }
 
 #[test]
-fn what_was_made_is_told() {
+fn result_reports_new_ids_and_sequence_number() {
     let mut fixture = Fixture::open();
     let result = fixture.execute(&person("carla"), ask("Is it full?"));
     assert_eq!(result.ids, [QuestionId(1).into()]);

@@ -1,9 +1,9 @@
 //! The post-mortem (text, pins, profiles, versions, follow-ups) and the handover brief.
 
-use crate::desk::{Desk, answer, names, person, record};
+use crate::fixture::{Fixture, answer, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
-use ledger::command::{Command, DocumentCommand, FollowUpCommand, MendCommand, NewMoment, PassEnd, SystemCommand};
+use ledger::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, NewMoment, PassEnd, SystemCommand};
 use ledger::event::{Occurred, Part, Precision, Profile};
 use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
 use ledger::post_mortem::{
@@ -14,8 +14,8 @@ use ledger::view::note::note;
 const F1: FindingId = FindingId(1);
 const U1: FollowUpId = FollowUpId(1);
 
-fn document(desk: &Desk) -> Document {
-    post_mortem(&desk.state).expect("open")
+fn document(fixture: &Fixture) -> Document {
+    post_mortem(&fixture.state).expect("open")
 }
 
 fn text(document: &Document) -> String {
@@ -31,47 +31,47 @@ fn write(part: Part, text: &str) -> Command {
 }
 
 /// An incident with one run, one finding and two timeline entries.
-fn desk() -> Desk {
-    let mut desk = Desk::open();
-    let run = desk.answered(Outcome::Value, "54 s");
-    desk.must(&person("max"), record("broker-1 waits 54 s.", vec![run]));
-    desk.must(&person("carla"), Command::WriteStand { text: "broker-1 stalls (F-1).".into() });
+fn fixture() -> Fixture {
+    let mut fixture = Fixture::open();
+    let run = fixture.run_query(Outcome::Value, "54 s");
+    fixture.execute(&person("max"), record("broker-1 waits 54 s.", vec![run]));
+    fixture.execute(&person("carla"), Command::WriteStand { text: "broker-1 stalls (F-1).".into() });
     for (minutes, what) in [(0, "broker-1 stalls"), (5, "broker-1 is back")] {
-        let occurred = Occurred::point(Micros(desk.now.0 - (60 - minutes) * 60_000_000), Precision::Minute);
+        let occurred = Occurred::point(Micros(fixture.now.0 - (60 - minutes) * 60_000_000), Precision::Minute);
         let moments = vec![NewMoment { evidence: vec![(run, None)], ..NewMoment::at(occurred, what) }];
-        desk.must(&person("max"), Command::AddMoments { moments });
+        fixture.execute(&person("max"), Command::AddMoments { moments });
     }
-    desk
+    fixture
 }
 
 #[test]
 fn manual_text_moves_the_note_to_its_own_section() {
-    let mut desk = desk();
-    desk.must(&person("carla"), Command::WriteParagraph { text: "Somebody looks at the disks.".into() });
-    assert!(!anchors(&document(&desk)).contains(&"note"));
-    desk.must(&person("max"), write(Part::WhatHappened, "A lock was held too long (F-1)."));
-    let written = document(&desk);
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Somebody looks at the disks.".into() });
+    assert!(!anchors(&document(&fixture)).contains(&"note"));
+    fixture.execute(&person("max"), write(Part::WhatHappened, "A lock was held too long (F-1)."));
+    let written = document(&fixture);
     assert!(anchors(&written).contains(&"note"));
     let happened = written.sections.iter().find(|section| section.anchor == "what-happened").expect("written");
     assert_eq!(happened.blocks.len(), 1);
-    desk.must(&person("max"), write(Part::WhatHappened, ""));
-    assert!(!anchors(&document(&desk)).contains(&"note"));
+    fixture.execute(&person("max"), write(Part::WhatHappened, ""));
+    assert!(!anchors(&document(&fixture)).contains(&"note"));
 }
 
 #[test]
 fn a_number_in_prose_without_a_citation_is_an_open_point() {
-    let mut desk = desk();
-    desk.must(&person("max"), write(Part::Summary, "It took 54 s."));
-    assert!(lint(&desk.state).iter().any(|point| matches!(point, Lint::UncitedNumber { .. })));
-    desk.must(&person("max"), write(Part::Summary, "It took 54 s (F-1)."));
-    assert!(!lint(&desk.state).iter().any(|point| matches!(point, Lint::UncitedNumber { .. })));
+    let mut fixture = fixture();
+    fixture.execute(&person("max"), write(Part::Summary, "It took 54 s."));
+    assert!(lint(&fixture.state).iter().any(|point| matches!(point, Lint::UncitedNumber { .. })));
+    fixture.execute(&person("max"), write(Part::Summary, "It took 54 s (F-1)."));
+    assert!(!lint(&fixture.state).iter().any(|point| matches!(point, Lint::UncitedNumber { .. })));
 }
 
 #[test]
 fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
-    let mut desk = desk();
-    desk.must(&person("max"), Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }));
-    let document = document(&desk);
+    let mut fixture = fixture();
+    fixture.execute(&person("max"), Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }));
+    let document = document(&fixture);
     let timeline = document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
     let Some(Block::Table { rows, .. }) = timeline.blocks.first() else { panic!("a table") };
     assert_eq!(rows.len(), 1);
@@ -80,7 +80,7 @@ fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
 
 #[test]
 fn the_timeline_drawing_has_a_date_zone_and_legend() {
-    let document = document(&desk());
+    let document = document(&fixture());
     let timeline = document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
     let Some(Block::Drawing { svg, caption }) = timeline.blocks.first() else { panic!("a drawing") };
     assert!(svg.contains(">10 Sep 12:0"), "{svg}");
@@ -89,19 +89,19 @@ fn the_timeline_drawing_has_a_date_zone_and_legend() {
 
 #[test]
 fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
-    let mut desk = desk();
-    let single = desk.answered(Outcome::Value, "864");
-    let many = desk.asked();
-    let mut several = answer(many, Outcome::Value, "77 to 864", desk.now);
+    let mut fixture = fixture();
+    let single = fixture.run_query(Outcome::Value, "864");
+    let many = fixture.submit_query();
+    let mut several = answer(many, Outcome::Value, "77 to 864", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut several {
         (summary.series, summary.items) = (8, 8);
         summary.missing = vec!["not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces".into()];
     }
-    desk.system(&several);
+    fixture.execute_system(&several);
     for id in [single, many] {
-        desk.must(&person("max"), Command::Document(DocumentCommand::Pin { id: id.into(), pinned: true }));
+        fixture.execute(&person("max"), Command::Document(DocumentCommand::Pin { id: id.into(), pinned: true }));
     }
-    let document = document(&desk);
+    let document = document(&fixture);
     let charts = document.sections.iter().find(|section| section.anchor == "charts").expect("charts");
     let [Block::Prose(caption), Block::Chart { of, caption: of_chart }] = &charts.blocks[..] else { panic!("{:?}", charts.blocks) };
     assert!(caption.0.starts_with(&single.to_string()) && caption.0.ends_with("`864`"), "{}", caption.0);
@@ -115,39 +115,39 @@ fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
 
 #[test]
 fn the_customer_profile_applies_aliases_and_omits_the_note() {
-    let mut desk = desk();
-    desk.must(&person("carla"), Command::WriteParagraph { text: "Somebody blames the disks.".into() });
-    desk.must(&person("carla"), Command::Document(DocumentCommand::SetAlias { name: "broker-1".into(), alias: "one server".into() }));
-    let customer = for_profile(document(&desk), Profile::Customer, &desk.state);
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Somebody blames the disks.".into() });
+    fixture.execute(&person("carla"), Command::Document(DocumentCommand::SetAlias { name: "broker-1".into(), alias: "one server".into() }));
+    let customer = for_profile(document(&fixture), Profile::Customer, &fixture.state);
     let page = text(&customer);
     assert!(page.contains("one server stalls") && !page.contains("broker-1") && !page.contains("disks"), "{page}");
     assert!(!anchors(&customer).contains(&"evidence"));
-    assert!(text(&for_profile(document(&desk), Profile::Internal, &desk.state)).contains("broker-1"));
+    assert!(text(&for_profile(document(&fixture), Profile::Internal, &fixture.state)).contains("broker-1"));
 }
 
 #[test]
 fn signatures_are_unique_and_later_versions_need_a_summary() {
-    let mut desk = desk();
+    let mut fixture = fixture();
     let publish = |why: &str| Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: why.into() });
-    desk.must(&person("carla"), publish(""));
+    fixture.execute(&person("carla"), publish(""));
     for who in ["carla", "max", "max"] {
-        desk.must(&person(who), Command::Document(DocumentCommand::Sign { version: 1 }));
+        fixture.execute(&person(who), Command::Document(DocumentCommand::Sign { version: 1 }));
     }
-    assert_eq!(desk.state.published[0].signed.len(), 2);
-    assert!(desk.act(&person("carla"), &publish("")).is_err());
-    assert!(desk.act(&person("carla"), &Command::Document(DocumentCommand::Sign { version: 2 })).is_err());
-    desk.must(&person("carla"), publish("The cause is named."));
-    assert!(text(&document(&desk)).contains("The cause is named."));
+    assert_eq!(fixture.state.published[0].signed.len(), 2);
+    assert!(fixture.try_execute(&person("carla"), &publish("")).is_err());
+    assert!(fixture.try_execute(&person("carla"), &Command::Document(DocumentCommand::Sign { version: 2 })).is_err());
+    fixture.execute(&person("carla"), publish("The cause is named."));
+    assert!(text(&document(&fixture)).contains("The cause is named."));
 }
 
 #[test]
 fn the_diff_lists_changed_rows() {
-    let mut desk = desk();
-    let before = document(&desk);
-    assert!(diff(&before, &document(&desk)).is_empty());
-    let run = desk.answered(Outcome::Value, "9 min");
-    desk.must(&person("max"), record("The client waits 9 min.", vec![run]));
-    let differences = diff(&before, &document(&desk));
+    let mut fixture = fixture();
+    let before = document(&fixture);
+    assert!(diff(&before, &document(&fixture)).is_empty());
+    let run = fixture.run_query(Outcome::Value, "9 min");
+    fixture.execute(&person("max"), record("The client waits 9 min.", vec![run]));
+    let differences = diff(&before, &document(&fixture));
     let new = differences.iter().find(|one| one.section == "Findings").expect("a new finding");
     assert!(new.was.is_none() && new.now.as_ref().is_some_and(|now| now.0.contains("The client waits 9 min.")));
     assert!(differences.iter().all(|one| one.was != one.now));
@@ -155,7 +155,7 @@ fn the_diff_lists_changed_rows() {
 
 #[test]
 fn missing_follow_up_fields_are_open_points() {
-    let mut desk = desk();
+    let mut fixture = fixture();
     let record = FollowUpCommand::Record {
         text: "Bound the fetch sessions.".into(),
         answers: None,
@@ -163,9 +163,9 @@ fn missing_follow_up_fields_are_open_points() {
         due: None,
         ticket: String::new(),
     };
-    desk.must(&person("max"), Command::FollowUp(record));
+    fixture.execute(&person("max"), Command::FollowUp(record));
     let lacks = || Lint::FollowUpLacks { follow_up: U1, lacks: "no owner, no due date, no ticket, no claim that it addresses".into() };
-    assert!(lint(&desk.state).contains(&lacks()));
+    assert!(lint(&fixture.state).contains(&lacks()));
     let assign = |ticket: &str| {
         Command::FollowUp(FollowUpCommand::Assign {
             follow_up: U1,
@@ -174,60 +174,60 @@ fn missing_follow_up_fields_are_open_points() {
             ticket: ticket.into(),
         })
     };
-    assert!(desk.act(&person("max"), &assign("OPS-7")).is_err(), "a ticket must be a URL");
-    desk.must(&person("max"), assign("https://tickets.example.org/7"));
-    assert!(lint(&desk.state).contains(&Lint::FollowUpLacks { follow_up: U1, lacks: "no claim that it addresses".into() }));
+    assert!(fixture.try_execute(&person("max"), &assign("OPS-7")).is_err(), "a ticket must be a URL");
+    fixture.execute(&person("max"), assign("https://tickets.example.org/7"));
+    assert!(lint(&fixture.state).contains(&Lint::FollowUpLacks { follow_up: U1, lacks: "no claim that it addresses".into() }));
     let close = |done, why: &str| Command::FollowUp(FollowUpCommand::Close { follow_up: U1, done, why: why.into() });
-    assert!(desk.act(&person("max"), &close(false, "")).is_err(), "cancelling requires a reason");
-    desk.must(&person("max"), close(true, ""));
-    assert!(!lint(&desk.state).iter().any(|point| matches!(point, Lint::FollowUpLacks { .. })));
-    assert!(desk.act(&person("max"), &close(true, "")).is_err(), "closed once");
+    assert!(fixture.try_execute(&person("max"), &close(false, "")).is_err(), "cancelling requires a reason");
+    fixture.execute(&person("max"), close(true, ""));
+    assert!(!lint(&fixture.state).iter().any(|point| matches!(point, Lint::FollowUpLacks { .. })));
+    assert!(fixture.try_execute(&person("max"), &close(true, "")).is_err(), "closed once");
 }
 
 #[test]
 fn a_comment_is_attached_to_its_paragraph() {
-    let mut desk = desk();
-    desk.must(&person("carla"), Command::WriteParagraph { text: "Here.".into() });
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Here.".into() });
     let on: AnyId = "N-1".parse().expect("an id");
-    desk.must(&person("max"), Command::Document(DocumentCommand::Comment { on, text: "Where?".into() }));
-    let view = note(&desk.state, &names(), &"carla".into());
+    fixture.execute(&person("max"), Command::Document(DocumentCommand::Comment { on, text: "Where?".into() }));
+    let view = note(&fixture.state, &names(), &"carla".into());
     let entry = view.passes.iter().flat_map(|pass| &pass.entries).find(|entry| entry.id == on).expect("the paragraph");
     assert_eq!(entry.comments.iter().map(|comment| comment.text.0.as_str()).collect::<Vec<_>>(), ["Where?"]);
 }
 
 #[test]
 fn unchecked_and_failed_fixes_are_open_points() {
-    let mut desk = desk();
-    let check = |holds, why: &str| Command::Mend(MendCommand::Check { finding: F1, holds, why: why.into() });
-    assert!(desk.act(&person("carla"), &check(true, "")).is_err(), "no fix is recorded yet");
-    desk.must(&person("max"), Command::Mend(MendCommand::Mend { finding: F1, by: "commit 4f2c".into() }));
-    assert!(lint(&desk.state).contains(&Lint::MendUnchecked(F1)));
-    assert!(desk.act(&person("carla"), &check(false, "")).is_err(), "a failed check requires a reason");
-    desk.must(&person("carla"), check(false, "The second caller still blocks."));
-    let open = lint(&desk.state);
+    let mut fixture = fixture();
+    let check = |holds, why: &str| Command::Mend(FixCommand::Check { finding: F1, holds, why: why.into() });
+    assert!(fixture.try_execute(&person("carla"), &check(true, "")).is_err(), "no fix is recorded yet");
+    fixture.execute(&person("max"), Command::Mend(FixCommand::Mend { finding: F1, by: "commit 4f2c".into() }));
+    assert!(lint(&fixture.state).contains(&Lint::MendUnchecked(F1)));
+    assert!(fixture.try_execute(&person("carla"), &check(false, "")).is_err(), "a failed check requires a reason");
+    fixture.execute(&person("carla"), check(false, "The second caller still blocks."));
+    let open = lint(&fixture.state);
     assert!(!open.contains(&Lint::MendUnchecked(F1)) && open.contains(&Lint::MendMisses(F1)));
-    assert!(text(&document(&desk)).contains("the fix does not address it: The second caller still blocks."));
+    assert!(text(&document(&fixture)).contains("the fix does not address it: The second caller still blocks."));
 }
 
 #[test]
 fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
-    let mut desk = desk();
+    let mut fixture = fixture();
     let end = || Command::EndPass(PassEnd { believed: "The lock (F-1).".into(), fell: String::new(), next: "Count the waiters.".into() });
-    assert!(desk.act(&person("carla"), &end()).is_err(), "no pass was started");
-    desk.must(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
-    desk.must(&person("carla"), end());
-    assert!(desk.act(&person("carla"), &end()).is_err(), "it ended before");
-    let brief = text(&brief(&desk.state).expect("open"));
+    assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "no pass was started");
+    fixture.execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
+    fixture.execute(&person("carla"), end());
+    assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "it ended before");
+    let brief = text(&brief(&fixture.state).expect("open"));
     assert!(brief.contains("The lock (F-1).") && brief.contains("Count the waiters."), "{brief}");
 }
 
 #[test]
 fn the_pass_draft_suggests_contradictions_and_open_questions() {
-    let mut desk = desk();
-    desk.must(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
     let ask = Command::AskQuestion { stream: "metrics".into(), text: "How many wait?".into(), window: None, component: None, metric: None };
-    desk.must(&person("carla"), ask);
-    let other = desk.answered(Outcome::Value, "9 min");
-    desk.must(&person("carla"), Command::NoteContradiction { text: "9 min or 54 s?".into(), sides: vec![F1.into(), other.into()] });
-    assert_eq!(pass_draft(&desk.state).next, "- X-1: which is correct? 9 min or 54 s?\n- Q-1 How many wait?");
+    fixture.execute(&person("carla"), ask);
+    let other = fixture.run_query(Outcome::Value, "9 min");
+    fixture.execute(&person("carla"), Command::NoteContradiction { text: "9 min or 54 s?".into(), sides: vec![F1.into(), other.into()] });
+    assert_eq!(pass_draft(&fixture.state).next, "- X-1: which is correct? 9 min or 54 s?\n- Q-1 How many wait?");
 }

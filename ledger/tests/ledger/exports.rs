@@ -1,13 +1,13 @@
 //! Exports contain only what their audience may see, and user text stays text.
 
 use crate::chain::chain;
-use crate::desk::{Desk, person};
 use crate::every_kind::events;
+use crate::fixture::{Fixture, person};
 use ledger::apply::fold;
 use ledger::command::Command;
 use ledger::event::{Event, Profile};
 use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
-use ledger::record::{Kinded, decode};
+use ledger::record::{LedgerEvent, decode};
 use ledger::state::State;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
 use serde_json::Value;
@@ -76,10 +76,10 @@ fn no_internal_field_reaches_the_customer_export() {
 
 #[test]
 fn only_the_internal_export_lists_open_points() {
-    let mut desk = Desk::open();
-    desk.must(&person("carla"), Command::WriteParagraph { text: "kubectl restarted 12 pods.".into() });
-    assert!(export(&desk.state, Profile::Internal).iter().all(|text| text.contains("Appendix: open points")));
-    assert!(export(&desk.state, Profile::Management).iter().all(|text| !text.contains("kubectl") && !text.contains("open points")));
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("carla"), Command::WriteParagraph { text: "kubectl restarted 12 pods.".into() });
+    assert!(export(&fixture.state, Profile::Internal).iter().all(|text| text.contains("Appendix: open points")));
+    assert!(export(&fixture.state, Profile::Management).iter().all(|text| !text.contains("kubectl") && !text.contains("open points")));
 }
 
 #[test]
@@ -92,9 +92,9 @@ fn a_markdown_renderer_finds_no_html_or_remote_image_in_the_export() {
         "[b](https://a.example/\\)<i>",
         "`a``b` `<i>`",
     ] {
-        let mut desk = Desk::open();
-        desk.must(&person("carla"), Command::WriteStand { text: text.into() });
-        let [exported, _] = export(&desk.state, Profile::Internal);
+        let mut fixture = Fixture::open();
+        fixture.execute(&person("carla"), Command::WriteStand { text: text.into() });
+        let [exported, _] = export(&fixture.state, Profile::Internal);
         let markup = Parser::new_ext(&exported, Options::ENABLE_TABLES)
             .find(|event| matches!(event, Markdown::Html(_) | Markdown::InlineHtml(_) | Markdown::Start(Tag::Image { .. })));
         assert_eq!(markup, None, "{exported}");
@@ -103,5 +103,5 @@ fn a_markdown_renderer_finds_no_html_or_remote_image_in_the_export() {
 
 #[test]
 fn escaped_text_has_no_character_that_xml_forbids() {
-    assert_eq!(ledger::text::escaped("\u{1b}[1;31mred\u{1b}[0m\0\u{ffff}\t<"), "red\t&lt;");
+    assert_eq!(ledger::text::escape_html("\u{1b}[1;31mred\u{1b}[0m\0\u{ffff}\t<"), "red\t&lt;");
 }

@@ -31,7 +31,7 @@ fn retract(fixture: &mut Fixture, moment: u32, by: EvidenceId) {
 }
 
 #[test]
-fn a_query_of_which_somebody_chose_entries_adds_none_by_itself() {
+fn selective_import_creates_no_feed() {
     let mut fixture = Fixture::open();
     let evidence = fixture.run_query(Outcome::Value, "50");
     add(&mut fixture, vec![imported(evidence, 4, 10, false), imported(evidence, 9, 20, false)]);
@@ -39,7 +39,7 @@ fn a_query_of_which_somebody_chose_entries_adds_none_by_itself() {
 }
 
 #[test]
-fn what_could_not_be_asked_is_still_to_be_asked() {
+fn failed_query_does_not_advance_the_feed() {
     let mut fixture = Fixture::open();
     let evidence = fixture.run_query(Outcome::Value, "1");
     add(&mut fixture, vec![imported(evidence, 1, 10, true)]);
@@ -51,7 +51,7 @@ fn what_could_not_be_asked_is_still_to_be_asked() {
 }
 
 #[test]
-fn a_series_of_which_a_part_is_missing_is_asked_again_from_where_it_began() {
+fn partial_result_resumes_at_its_start() {
     let mut fixture = Fixture::open();
     let series = fixture.submit_query();
     let mut partial = answer(series, Outcome::Value, "1", fixture.now);
@@ -64,7 +64,7 @@ fn a_series_of_which_a_part_is_missing_is_asked_again_from_where_it_began() {
 }
 
 #[test]
-fn a_series_is_asked_again_from_before_its_newest_answer_ended_and_a_search_from_its_newest_entry() {
+fn metric_resumes_with_overlap_and_search_at_its_newest_entry() {
     let mut fixture = Fixture::open();
     let series = fixture.run_query(Outcome::Value, "1");
     let ask = Ask::QueryString { index: "kafka-*".into(), text: "deployed".into(), time_field: "@timestamp".into(), size: 20 };
@@ -90,7 +90,7 @@ fn a_series_is_asked_again_from_before_its_newest_answer_ended_and_a_search_from
 }
 
 #[test]
-fn a_query_feeds_nothing_once_all_that_it_brought_was_retracted() {
+fn feed_ends_when_all_its_entries_are_retracted() {
     let mut fixture = Fixture::open();
     let evidence = fixture.run_query(Outcome::Value, "1");
     add(&mut fixture, vec![imported(evidence, 1, 10, true)]);

@@ -10,11 +10,11 @@ use ledger::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::hypothesis::hypotheses_page;
+use ledger::view::item::item_page;
 use ledger::view::matrix::matrix;
 use ledger::view::room::war_room;
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::thing::thing_page;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
@@ -63,7 +63,7 @@ fn a_whole_investigation_folds_without_a_problem() {
 }
 
 #[test]
-fn what_is_not_there_becomes_a_problem_and_changes_nothing_else() {
+fn dangling_reference_only_adds_a_problem() {
     let seen = Event::QuestionSeen { question: "Q-9".parse().expect("an id") };
     let state = fold(in_order([seen]));
     assert_eq!(state.problems[0].what, "names Q-9, which is not there");
@@ -71,7 +71,7 @@ fn what_is_not_there_becomes_a_problem_and_changes_nothing_else() {
 }
 
 #[test]
-fn a_missing_event_is_shown() {
+fn sequence_gap_is_a_problem() {
     let mut entries = in_order(events(0));
     entries.remove(2);
     assert_eq!(fold(entries).problems[0].seq, 4);
@@ -93,7 +93,7 @@ fn a_question_touches_questions_only() {
 }
 
 #[test]
-fn a_snapshot_is_not_changed_by_what_comes_after() {
+fn later_events_do_not_change_a_snapshot() {
     let entries = in_order(events(0));
     let snapshot = fold(entries[..20].to_vec());
     let mut state = snapshot.clone();
@@ -105,7 +105,7 @@ fn a_snapshot_is_not_changed_by_what_comes_after() {
 
 proptest! {
     #[test]
-    fn any_events_in_any_order_fold_and_show(entries in entries()) {
+    fn fold_and_views_never_panic(entries in entries()) {
         let state = fold(entries);
         let names = Default::default();
         let who = "max".into();
@@ -118,13 +118,13 @@ proptest! {
         matrix(&state, &Ratings::default(), &who);
         for letter in ["E", "F", "H", "Q", "R", "N", "M"] {
             for number in 1..5 {
-                thing_page(&state, &names, &who, format!("{letter}-{number}").parse().expect("an id"));
+                item_page(&state, &names, &who, format!("{letter}-{number}").parse().expect("an id"));
             }
         }
     }
 
     #[test]
-    fn folding_in_two_parts_is_folding_at_once(entries in entries(), cut in 0usize..80) {
+    fn incremental_fold_equals_full_fold(entries in entries(), cut in 0usize..80) {
         let cut = cut.min(entries.len());
         let mut parts = fold(entries[..cut].to_vec());
         for entry in &entries[cut..] {
@@ -134,14 +134,14 @@ proptest! {
     }
 
     #[test]
-    fn a_state_comes_back_from_the_wire(entries in entries()) {
+    fn state_round_trips_through_json(entries in entries()) {
         let state = fold(entries);
         let wire = serde_json::to_string(&state).expect("a state is JSON");
         prop_assert_eq!(serde_json::from_str::<State>(&wire).expect("a state"), state);
     }
 
     #[test]
-    fn an_entry_comes_back_from_the_wire(content in content()) {
+    fn entry_round_trips_through_json(content in content()) {
         let sent = entry(7, content);
         let wire = serde_json::to_string(&sent).expect("an entry is JSON");
         prop_assert_eq!(serde_json::from_str::<Entry>(&wire).expect("an entry"), sent);

@@ -39,7 +39,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
     #[test]
-    fn as_of_is_the_fold_of_the_prefix_at_thirty_times(entries in ledgers(3 * SNAPSHOT_EVERY), times in prop::collection::vec(0.0..1.0_f64, 30)) {
+    fn as_of_equals_the_fold_of_the_prefix(entries in ledgers(3 * SNAPSHOT_EVERY), times in prop::collection::vec(0.0..1.0_f64, 30)) {
         let history = history(&entries);
         let length = entries.last().map_or(0, |last| last.at.0 - START.0);
         for share in times {
@@ -74,7 +74,7 @@ proptest! {
 }
 
 #[test]
-fn events_of_one_microsecond_are_all_in() {
+fn as_of_includes_all_events_with_the_same_timestamp() {
     let mut fixture = Fixture::open();
     fixture.record_finding("The queue is fine.");
     let last = fixture.entries.last().expect("entries").at;
@@ -84,7 +84,7 @@ fn events_of_one_microsecond_are_all_in() {
 }
 
 #[test]
-fn an_entry_that_does_not_follow_is_not_taken() {
+fn out_of_sequence_entry_is_rejected() {
     let fixture = Fixture::open();
     let mut history = history(&fixture.entries);
     let [first, last] = [fixture.entries.first(), fixture.entries.last()].map(|entry| entry.expect("entries").clone());
@@ -94,7 +94,7 @@ fn an_entry_that_does_not_follow_is_not_taken() {
 }
 
 #[test]
-fn what_was_taken_out_counts() {
+fn counts_redactions() {
     let mut entries = Fixture::open().entries;
     assert_eq!(redaction_count(&fold(entries.clone())), 0);
     let last = entries.last().expect("an entry").clone();
@@ -120,7 +120,7 @@ fn summaries(changes: &Changes) -> Vec<(String, &str)> {
 }
 
 #[test]
-fn a_fall_is_listed_with_what_was_said_meanwhile() {
+fn changes_list_a_retraction_and_its_evidence() {
     let mut fixture = Fixture::open();
     let finding = fixture.record_finding("The queue is fine.");
     let seq = fixture.state.seq;
@@ -133,7 +133,7 @@ fn a_fall_is_listed_with_what_was_said_meanwhile() {
 }
 
 #[test]
-fn what_was_said_and_fell_meanwhile_had_not_been_believed_before() {
+fn retracted_since_ignores_newer_claims() {
     let mut fixture = Fixture::open();
     let before = fixture.state.clone();
     let finding = fixture.record_finding("The queue is fine.");
@@ -143,7 +143,7 @@ fn what_was_said_and_fell_meanwhile_had_not_been_believed_before() {
 }
 
 #[test]
-fn a_hypothesis_moves_although_no_event_says_so() {
+fn changes_include_derived_hypothesis_states() {
     let mut fixture = Fixture::open();
     let refuter =
         NewRefuter::Ask { observation: "A block while the disks idle.".into(), stream: "metrics".into(), component: None, window: None };
@@ -177,7 +177,7 @@ fn a_rating_counts_from_when_it_was_given() {
 }
 
 #[test]
-fn every_kind_is_listed_or_known_to_be_quiet() {
+fn every_kind_is_listed_or_deliberately_hidden() {
     let entries: Vec<Entry> = events(0)
         .into_iter()
         .zip(1..)
@@ -206,7 +206,7 @@ fn a_long_list_keeps_the_newest_and_counts_the_rest() {
 }
 
 #[test]
-fn what_fell_is_listed_however_much_was_said_since() {
+fn truncation_keeps_retractions() {
     let mut fixture = Fixture::open();
     let seq = fixture.state.seq;
     let evidence = fixture.run_query(Outcome::Value, "1");

@@ -8,8 +8,8 @@ use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
 use ledger::post_mortem::{Lint, lint};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::rules::{HypothesisState, state_of};
-use ledger::view::chip::{Standing, chip};
-use ledger::view::hypothesis::{NextWhy, hypotheses_page};
+use ledger::view::chip::{ItemStatus, chip};
+use ledger::view::hypothesis::{NextQuestionReason, hypotheses_page};
 
 const H1: HypothesisId = HypothesisId(1);
 const H2: HypothesisId = HypothesisId(2);
@@ -88,7 +88,7 @@ fn a_hunch_has_no_state_and_keeps_its_id_when_it_gets_a_refuter() {
 }
 
 #[test]
-fn a_hunch_is_not_rated_and_not_demoted() {
+fn hunch_cannot_be_demoted() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::NoteHunch { text: "Something with the CPU.".into() });
     let refusal = expect_refusal(&mut fixture, &Command::DemoteHypothesis { hypothesis: H1, why: "No.".into() });
@@ -96,7 +96,7 @@ fn a_hunch_is_not_rated_and_not_demoted() {
 }
 
 #[test]
-fn observed_refutes() {
+fn observed_refuter_refutes_the_hypothesis() {
     let mut fixture = proposed();
     let evidence = fixture.run_query(Outcome::Value, "0.21");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::Yes, vec![evidence]));
@@ -104,7 +104,7 @@ fn observed_refutes() {
 }
 
 #[test]
-fn what_could_not_be_asked_refutes_nothing() {
+fn failed_query_cannot_refute() {
     let mut fixture = proposed();
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
     let refusal = expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![failed]));
@@ -114,7 +114,7 @@ fn what_could_not_be_asked_refutes_nothing() {
 }
 
 #[test]
-fn a_refuter_is_answered_by_whether_it_was_observed() {
+fn refuter_rejects_a_plain_answer() {
     let mut fixture = proposed();
     let evidence = vec![fixture.run_query(Outcome::Value, "0.21")];
     let refusal = expect_refusal(&mut fixture, &Command::AnswerQuestion { question: Q1, evidence, text: String::new() });
@@ -122,7 +122,7 @@ fn a_refuter_is_answered_by_whether_it_was_observed() {
 }
 
 #[test]
-fn a_finding_that_answers_a_refuter_says_in_the_same_act_what_was_observed() {
+fn finding_can_record_a_refuter_result() {
     let mut fixture = proposed();
     let evidence = vec![fixture.run_query(Outcome::Value, "0.21")];
     let finding = |observed| Command::RecordFinding {
@@ -140,7 +140,7 @@ fn a_finding_that_answers_a_refuter_says_in_the_same_act_what_was_observed() {
 }
 
 #[test]
-fn not_observed_by_a_query_that_shows_other_values_is_a_failed_attempt() {
+fn negative_test_with_values_counts_as_survived() {
     let mut fixture = proposed();
     for attempts in 1..=2 {
         let evidence = fixture.run_query(Outcome::Value, "0.9");
@@ -150,7 +150,7 @@ fn not_observed_by_a_query_that_shows_other_values_is_a_failed_attempt() {
 }
 
 #[test]
-fn not_observed_by_a_query_that_shows_nothing_is_no_attempt() {
+fn negative_test_without_values_is_inconclusive() {
     for outcome in [Outcome::Zero, Outcome::NoData, Outcome::CouldNotAsk] {
         let mut fixture = proposed();
         let evidence = fixture.run_query(outcome, "0");
@@ -161,7 +161,7 @@ fn not_observed_by_a_query_that_shows_nothing_is_no_attempt() {
 }
 
 #[test]
-fn what_cannot_be_told_needs_a_reason_or_evidence_and_is_no_attempt() {
+fn inconclusive_test_needs_a_reason_or_evidence() {
     let mut fixture = proposed();
     let bare = test_refuter(Q1, Observed::CantTell, Vec::new());
     assert_eq!(expect_refusal(&mut fixture, &bare).why, "neither evidence nor a reason was given");
@@ -171,7 +171,7 @@ fn what_cannot_be_told_needs_a_reason_or_evidence_and_is_no_attempt() {
 }
 
 #[test]
-fn a_refutation_falls_with_its_evidence() {
+fn retracting_evidence_undoes_a_refutation() {
     let mut fixture = proposed();
     let evidence = fixture.run_query(Outcome::Value, "0.21");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::Yes, vec![evidence]));
@@ -183,7 +183,7 @@ fn a_refutation_falls_with_its_evidence() {
 }
 
 #[test]
-fn a_look_rests_on_evidence_that_was_executed_before() {
+fn refuter_test_requires_executed_evidence() {
     let mut fixture = proposed();
     let pending = fixture.submit_query();
     let later = fixture.now.plus_secs(60);
@@ -193,7 +193,7 @@ fn a_look_rests_on_evidence_that_was_executed_before() {
 }
 
 #[test]
-fn a_question_that_refutes_nothing_is_not_looked_for() {
+fn ordinary_question_cannot_be_tested_as_a_refuter() {
     let mut fixture = Fixture::open();
     let ask = Command::AskQuestion { stream: "metrics".into(), text: "Is it full?".into(), window: None, component: None, metric: None };
     fixture.execute(&person("carla"), ask);
@@ -232,7 +232,7 @@ fn a_cause_needs_an_attempt_on_itself_and_on_its_rival() {
 }
 
 #[test]
-fn a_cause_that_is_refuted_afterwards_is_an_open_point() {
+fn refuted_cause_is_reported_by_lint() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     let evidence = fixture.run_query(Outcome::Value, "0.9");
@@ -247,7 +247,7 @@ fn a_cause_that_is_refuted_afterwards_is_an_open_point() {
 }
 
 #[test]
-fn a_demotion_is_marked_when_its_reason_falls() {
+fn retracting_its_evidence_flags_a_demotion() {
     let mut fixture = proposed();
     let reason = fixture.run_query(Outcome::Value, "2 episodes");
     fixture.execute(&person("max"), Command::DemoteHypothesis { hypothesis: H1, why: format!("It times the episodes ({reason}).") });
@@ -255,11 +255,11 @@ fn a_demotion_is_marked_when_its_reason_falls() {
     let retract =
         Command::RetractClaim { claim: reason.into(), killed_by: vec![refuting], why: "Other broker.".into(), believed: String::new() };
     fixture.execute(&person("max"), retract);
-    assert_eq!(chip(&fixture.state, H1.into()).expect("H-1").standing, Standing::CitesFallen);
+    assert_eq!(chip(&fixture.state, H1.into()).expect("H-1").standing, ItemStatus::CitesFallen);
 }
 
 #[test]
-fn a_paragraph_about_a_cause_is_marked_when_the_hypothesis_is_retracted() {
+fn retracting_a_hypothesis_flags_citing_paragraphs() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), Command::WriteParagraph { text: "What stalls the broker is H-1.".into() });
     let refuting = fixture.run_query(Outcome::Value, "7");
@@ -284,17 +284,17 @@ fn a_relation_is_recorded_once_and_not_to_itself() {
 }
 
 #[test]
-fn without_expectations_the_oldest_refuter_nobody_looked_for_comes_next() {
+fn next_question_defaults_to_the_oldest_untested_refuter() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     let evidence = fixture.run_query(Outcome::Value, "0.9");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::No, vec![evidence]));
     let next = hypotheses_page(&fixture.state, &names(), &"carla".into()).next.expect("one is left");
-    assert_eq!((next.question, next.why), (QuestionId(2), NextWhy::OldestRefuter { hypothesis: H2 }));
+    assert_eq!((next.question, next.why), (QuestionId(2), NextQuestionReason::OldestRefuter { hypothesis: H2 }));
 }
 
 #[test]
-fn the_question_on_which_most_pairs_differ_comes_next() {
+fn next_question_separates_the_most_hypothesis_pairs() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     fixture.execute(&person("carla"), propose("A wide fetch holds one lock."));
@@ -306,5 +306,5 @@ fn the_question_on_which_most_pairs_differ_comes_next() {
     }
     let next = hypotheses_page(&fixture.state, &names(), &"carla".into()).next.expect("one splits");
     // Of the three pairs, 1-3 and 2-3 differ.
-    assert_eq!((next.question, next.why), (QuestionId(4), NextWhy::Splits { pairs: 2, of: 3 }));
+    assert_eq!((next.question, next.why), (QuestionId(4), NextQuestionReason::Splits { pairs: 2, of: 3 }));
 }

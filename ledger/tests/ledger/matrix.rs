@@ -1,6 +1,6 @@
 //! The arithmetic of the matrix, against an independent computation.
 
-use crate::desk::{Desk, person};
+use crate::fixture::{Fixture, person};
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, fold};
 use ledger::command::{Command, NewRefuter};
@@ -91,7 +91,7 @@ fn visible_matrix(state: &State, ratings: &Ratings) -> Matrix {
 proptest! {
     #[test]
     fn the_inconsistency_score_sums_negative_means(given in given(), retracted in prop::collection::btree_set(1..=COLUMNS, 0..2)) {
-        let fallen: Vec<u32> = retracted.into_iter().collect();
+        let retracted: Vec<u32> = retracted.into_iter().collect();
         let (state, ratings) = rated(&given, &retracted);
         let means = means(&given);
         for row in visible_matrix(&state, &ratings).rows {
@@ -183,15 +183,15 @@ fn a_rating_is_withheld_on_the_wire() {
 
 #[test]
 fn a_refuter_check_suggests_a_rating() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     let refuters =
         vec![NewRefuter::Ask { observation: "A block without pressure.".into(), stream: "metrics".into(), component: None, window: None }];
-    desk.must(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters });
-    let evidence = desk.answered(evidence::reading::Outcome::Value, "0.2");
-    desk.must(
+    fixture.execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters });
+    let evidence = fixture.run_query(evidence::reading::Outcome::Value, "0.2");
+    fixture.execute(
         &person("max"),
         Command::LookFor { question: QuestionId(1), observed: Observed::Yes, evidence: vec![evidence], text: String::new() },
     );
-    let cell = matrix(&desk.state, &Ratings::default(), &"carla".into()).rows[0].cells[0].clone();
+    let cell = matrix(&fixture.state, &Ratings::default(), &"carla".into()).rows[0].cells[0].clone();
     assert_eq!((cell.mine, cell.suggested), (None, Some(Rating::VeryInconsistent)));
 }

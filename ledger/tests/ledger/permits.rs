@@ -275,7 +275,7 @@ fn the_table_has_every_command() {
 }
 
 #[test]
-fn the_coordinator_hears_why_no_query_can_be_run() {
+fn refusal_explains_why_the_coordinator_cannot_query() {
     let mut fixture = fixture();
     fixture.execute(&person("max"), own("metrics", &"carla".into()));
     let refusal = may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
@@ -283,7 +283,7 @@ fn the_coordinator_hears_why_no_query_can_be_run() {
 }
 
 #[test]
-fn one_person_who_does_all_on_record_may_ask() {
+fn solo_coordinator_may_query() {
     let mut fixture = Fixture::empty();
     let metrics = NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None };
     fixture.execute(&person("carla"), open_incident(vec![metrics], true));
@@ -291,7 +291,7 @@ fn one_person_who_does_all_on_record_may_ask() {
 }
 
 #[test]
-fn an_admin_who_coordinates_may_not_ask_either() {
+fn coordinating_admin_may_not_query() {
     let mut fixture = fixture();
     let admin = Actor { via: AuthMethod::Account { admin: true }, ..person("carla") };
     fixture.execute(&person("max"), own("metrics", &"carla".into()));
@@ -299,7 +299,7 @@ fn an_admin_who_coordinates_may_not_ask_either() {
 }
 
 #[test]
-fn an_account_that_joined_to_read_only_reads() {
+fn account_that_joined_as_reader_cannot_write() {
     let mut fixture = fixture();
     fixture.execute(&person("lena"), Command::Join { role: Role::Reader });
     let write = Command::WriteParagraph { text: "text".into() };
@@ -308,7 +308,7 @@ fn an_account_that_joined_to_read_only_reads() {
 }
 
 #[test]
-fn a_stream_that_is_not_there_is_missing_rather_than_forbidden() {
+fn unknown_stream_is_missing_rather_than_forbidden() {
     let command = Command::OwnStream { stream: "nowhere".into(), owner: None };
     let refusal = may(&fixture().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
     assert_eq!(refusal.kind, RefusalKind::Missing);

@@ -54,7 +54,7 @@ fn state(fixture: &Fixture, hypothesis: HypothesisId) -> HypothesisState {
 }
 
 #[test]
-fn one_act_seals_and_runs() {
+fn one_command_seals_and_runs() {
     let mut fixture = Fixture::open();
     let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else { panic!("expected a query command") };
     let expects = Some(expecting("864 ± 5", None));
@@ -83,7 +83,7 @@ fn evidence_that_is_older_than_the_seal_is_refused_with_both_times() {
 }
 
 #[test]
-fn what_was_asked_before_the_seal_makes_it_already_seen_and_it_counts_in_no_score() {
+fn known_result_is_excluded_from_the_hit_rate() {
     let mut fixture = Fixture::open();
     let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else { panic!("expected a query command") };
     let asked = |expects| Command::AskQuery {
@@ -112,7 +112,7 @@ fn what_was_asked_before_the_seal_makes_it_already_seen_and_it_counts_in_no_scor
 }
 
 #[test]
-fn another_window_that_does_not_overlap_was_not_seen() {
+fn run_over_a_disjoint_window_does_not_reveal_the_result() {
     let mut fixture = Fixture::open();
     fixture.run_past_query("leaders", 9, None, Outcome::Value);
     let result = fixture.execute(&person("max"), seal("864", None));
@@ -129,7 +129,7 @@ fn only_a_person_scores() {
 }
 
 #[test]
-fn what_cannot_be_decided_says_why() {
+fn undecidable_score_needs_a_reason() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), seal("864", None));
     assert!(fixture.try_execute(&person("max"), &score(Score::NotDecidable, Vec::new())).is_err());
@@ -139,7 +139,7 @@ fn what_cannot_be_decided_says_why() {
 }
 
 #[test]
-fn a_prediction_says_what_it_concerns() {
+fn prediction_needs_a_subject() {
     let mut fixture = Fixture::open();
     let nothing = Command::SealPrediction(NewPrediction {
         stream: "metrics".into(),
@@ -152,7 +152,7 @@ fn a_prediction_says_what_it_concerns() {
 }
 
 #[test]
-fn a_miss_contradicts_the_hypothesis_until_what_shows_it_falls() {
+fn miss_contradicts_the_hypothesis_until_its_evidence_is_retracted() {
     let mut fixture = Fixture::open();
     let hypothesis = surviving(&mut fixture);
     assert_eq!(state(&fixture, hypothesis), HypothesisState::Surviving(1));
@@ -169,7 +169,7 @@ fn a_miss_contradicts_the_hypothesis_until_what_shows_it_falls() {
 
 /// A seal can be compared with an external copy to verify the prediction.
 #[test]
-fn another_text_or_another_time_has_another_seal() {
+fn seal_depends_on_text_and_time() {
     let seal_after = |text: &str, secs: i64| {
         let mut fixture = Fixture::open();
         fixture.advance_secs(secs);

@@ -12,11 +12,11 @@ use ledger::state::State;
 use ledger::view::finding::{finding_page, retraction_page};
 use ledger::view::moment::moment_page;
 use ledger::view::note::paragraph_page;
-use ledger::view::parts::Marked;
+use ledger::view::parts::RetractionWarning;
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-fn flags_of(state: &State, id: AnyId) -> Option<Marked> {
+fn flags_of(state: &State, id: AnyId) -> Option<RetractionWarning> {
     let (names, who) = (names(), "carla".into());
     match id {
         AnyId::FindingId(id) => finding_page(state, &names, &who, id)?.finding.marked,
@@ -46,7 +46,7 @@ fn chain() -> (Fixture, EvidenceId) {
 }
 
 #[test]
-fn evidence_whose_reading_fell_marks_what_rests_on_it() {
+fn retracting_evidence_flags_transitive_dependents() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(EvidenceId(1), refuting));
     let through: Vec<Option<AnyId>> = [FindingId(1).into(), FindingId(2).into(), ParagraphId(1).into()]
@@ -57,7 +57,7 @@ fn evidence_whose_reading_fell_marks_what_rests_on_it() {
 }
 
 #[test]
-fn what_has_other_supports_says_how_many_it_lost() {
+fn warning_counts_lost_and_total_supports() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     let marked = flags_of(&fixture.state, FindingId(2).into()).expect("marked");
@@ -65,7 +65,7 @@ fn what_has_other_supports_says_how_many_it_lost() {
 }
 
 #[test]
-fn a_retraction_lists_apart_what_still_has_a_support() {
+fn page_separates_unsupported_from_partly_supported_claims() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     let page = retraction_page(&fixture.state, &names(), &"carla".into(), RetractionId(1)).expect("a page");
@@ -74,7 +74,7 @@ fn a_retraction_lists_apart_what_still_has_a_support() {
 }
 
 #[test]
-fn standing_by_a_claim_clears_it_and_what_rests_on_it_alone() {
+fn reaffirming_clears_a_claim_and_its_dependents() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     fixture.execute(&person("max"), affirm(&[FindingId(2).into()]));
@@ -82,7 +82,7 @@ fn standing_by_a_claim_clears_it_and_what_rests_on_it_alone() {
 }
 
 #[test]
-fn a_later_fall_marks_again_what_was_stood_by() {
+fn later_retraction_flags_a_reaffirmed_claim_again() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     fixture.execute(&person("max"), affirm(&[FindingId(2).into()]));
@@ -92,7 +92,7 @@ fn a_later_fall_marks_again_what_was_stood_by() {
 }
 
 #[test]
-fn standing_by_what_nothing_speaks_against_is_no_event() {
+fn reaffirming_an_unflagged_claim_does_nothing() {
     let (mut fixture, _) = chain();
     let seq = fixture.state.seq;
     fixture.execute(&person("max"), affirm(&[FindingId(2).into()]));
@@ -100,7 +100,7 @@ fn standing_by_what_nothing_speaks_against_is_no_event() {
 }
 
 #[test]
-fn nobody_stands_by_what_fell() {
+fn retracted_claim_cannot_be_reaffirmed() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     let refusal = fixture.try_execute(&person("max"), &affirm(&[FindingId(1).into()])).expect_err("already retracted");
@@ -108,7 +108,7 @@ fn nobody_stands_by_what_fell() {
 }
 
 #[test]
-fn a_moment_can_fall() {
+fn timeline_entry_can_be_retracted() {
     let (mut fixture, refuting) = chain();
     let moments = vec![NewMoment::at(Occurred::point(fixture.now, Precision::Minute), "It restarted.")];
     fixture.execute(&person("max"), Command::AddMoments { moments });
@@ -118,7 +118,7 @@ fn a_moment_can_fall() {
 }
 
 #[test]
-fn paragraphs_questions_and_retractions_do_not_fall() {
+fn paragraphs_questions_and_retractions_cannot_be_retracted() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     for claim in ["N-1", "Q-1", "R-1"] {
@@ -129,14 +129,14 @@ fn paragraphs_questions_and_retractions_do_not_fall() {
 }
 
 #[test]
-fn evidence_does_not_kill_its_own_reading() {
+fn evidence_cannot_justify_its_own_retraction() {
     let (mut fixture, _) = chain();
     let refusal = fixture.try_execute(&person("max"), &retract(EvidenceId(1), EvidenceId(1))).expect_err("it is the same");
     assert_eq!(refusal.why, "E-1 cannot be the evidence for its own retraction");
 }
 
 #[test]
-fn nothing_new_rests_on_a_reading_that_fell() {
+fn retracted_evidence_cannot_support_a_new_finding() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(EvidenceId(1), refuting));
     let refusal = fixture.try_execute(&person("max"), &record("Still fine.", vec![EvidenceId(1)])).expect_err("already retracted");
@@ -258,7 +258,7 @@ fn reference_flags(state: &State) -> BTreeSet<(AnyId, RetractionId)> {
 
 proptest! {
     #[test]
-    fn the_marks_are_those_of_a_naive_walk(events in ledgers()) {
+    fn flags_match_the_reference_implementation(events in ledgers()) {
         let entries = events.into_iter().zip(1..).map(|(event, seq)| {
             Entry { seq, at: Micros(0), wall: Micros(0), actor: "max".into(), event: Content::Event(event) }
         });
@@ -272,7 +272,7 @@ proptest! {
 }
 
 #[test]
-fn an_affirmation_of_nothing_that_is_there_is_a_problem() {
+fn reaffirming_an_unknown_claim_is_a_problem() {
     let affirmed =
         Event::ClaimsAffirmed { claims: vec![AffirmedClaim { claim: FindingId(9).into(), despite: Vec::new() }], why: String::new() };
     let mut state = State::default();

@@ -24,7 +24,7 @@ fn needs_review(fixture: &Fixture) -> bool {
 }
 
 #[test]
-fn command_is_handed_over_in_one_act_and_whoever_did_may_query_from_then() {
+fn handover_swaps_roles_and_streams() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::Join { role: Role::Investigator });
     fixture.execute(&person("carla"), hand_over("max"));
@@ -37,7 +37,7 @@ fn command_is_handed_over_in_one_act_and_whoever_did_may_query_from_then() {
 }
 
 #[test]
-fn command_goes_only_to_somebody_who_takes_part_and_writes() {
+fn handover_requires_a_member_with_write_access() {
     let mut fixture = Fixture::open();
     assert_eq!(fixture.try_execute(&person("carla"), &hand_over("nobody")).expect_err("not a member").kind, RefusalKind::Missing);
     fixture.execute(&person("rita"), Command::Join { role: Role::Reader });
@@ -46,7 +46,7 @@ fn command_goes_only_to_somebody_who_takes_part_and_writes() {
 }
 
 #[test]
-fn a_responder_writes_and_asks_no_source_not_even_that_of_an_own_stream() {
+fn responder_can_write_but_not_query() {
     let mut fixture = Fixture::open();
     let guest = by_link("guest", Role::Responder);
     fixture.execute(
@@ -66,7 +66,7 @@ fn a_responder_writes_and_asks_no_source_not_even_that_of_an_own_stream() {
 }
 
 #[test]
-fn what_one_person_asked_read_and_weighed_says_so_until_another_stands_by_it() {
+fn solo_finding_needs_review_until_someone_else_reaffirms_it() {
     let mut fixture = solo_incident();
     let evidence = fixture.run_query(Outcome::Value, "8");
     fixture.execute(&person("max"), record("Eight consumers fetch everything.", vec![evidence]));
@@ -84,7 +84,7 @@ fn what_one_person_asked_read_and_weighed_says_so_until_another_stands_by_it() {
 }
 
 #[test]
-fn an_incident_of_one_is_split_and_its_streams_go_to_another() {
+fn ending_solo_mode_reassigns_streams() {
     let mut fixture = solo_incident();
     let evidence = fixture.run_query(Outcome::Value, "8");
     fixture.execute(&person("max"), record("Eight consumers fetch everything.", vec![evidence]));

@@ -18,7 +18,7 @@ use ledger::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::note::note;
-use ledger::view::parts::{Marked, Shown, Sign};
+use ledger::view::parts::{ResultDisplay, ResultKind, RetractionWarning};
 use ledger::view::stream::stream_page;
 use std::fmt::Write as _;
 use std::fs;
@@ -312,7 +312,7 @@ fn render_views(state: &State) -> String {
     out
 }
 
-fn render_flags(marked: Option<&Marked>) -> String {
+fn render_flags(marked: Option<&RetractionWarning>) -> String {
     let mut out = String::new();
     for dependency in marked.into_iter().flat_map(|marked| &marked.falls) {
         let through = dependency.through.map(|through| format!(" through {through}")).unwrap_or_default();
@@ -321,16 +321,16 @@ fn render_flags(marked: Option<&Marked>) -> String {
     out
 }
 
-fn render_outcome(shown: &Shown) -> String {
+fn render_outcome(shown: &ResultDisplay) -> String {
     let headline = format!("{} {}", shown.headline.text, shown.headline.unit);
     match &shown.sign {
-        Sign::Value => headline.trim().to_owned(),
-        Sign::UnprovenZero => "0?".to_owned(),
-        Sign::NoData => "no data".to_owned(),
-        Sign::CouldNotAsk => "query failed".to_owned(),
-        Sign::Pending => "pending".to_owned(),
-        Sign::Ended { .. } => "ended".to_owned(),
-        Sign::TrueZero => "0".to_owned(),
-        Sign::Material => "material".to_owned(),
+        ResultKind::Value => headline.trim().to_owned(),
+        ResultKind::UnprovenZero => "0?".to_owned(),
+        ResultKind::NoData => "no data".to_owned(),
+        ResultKind::CouldNotAsk => "query failed".to_owned(),
+        ResultKind::Pending => "pending".to_owned(),
+        ResultKind::Ended { .. } => "ended".to_owned(),
+        ResultKind::TrueZero => "0".to_owned(),
+        ResultKind::Material => "material".to_owned(),
     }
 }

@@ -17,14 +17,14 @@ fn text(text: &str) -> Inline {
 }
 
 #[test]
-fn bold_code_and_links_are_read() {
+fn parses_bold_code_and_links() {
     check("a **b** c", &[text("a "), Inline::Bold(vec![text("b")]), text(" c")]);
     check("`x > 1`", &[Inline::Code("x > 1".into())]);
     check("[notes](https://example.org/a?b=c)", &[Inline::Link { text: "notes".into(), url: "https://example.org/a?b=c".into() }]);
 }
 
 #[test]
-fn markup_that_does_not_close_is_text() {
+fn unclosed_markup_is_text() {
     for source in ["**open", "`open", "[a](https://example.org", "[a]", "****", "``", "[](https://example.org)"] {
         check(source, &[text(source)]);
     }
@@ -38,7 +38,7 @@ fn other_schemes_are_text() {
 }
 
 #[test]
-fn ids_are_read_with_their_line() {
+fn parses_ids_with_line_numbers() {
     check("see E-28:4.", &[text("see "), Inline::Id { id: id("E-28"), line: Some(4) }, text(".")]);
     check("**F-7** fell", &[Inline::Bold(vec![Inline::Id { id: id("F-7"), line: None }]), text(" fell")]);
     check("F-7:3", &[Inline::Id { id: id("F-7"), line: None }, text(":3")]);
@@ -58,7 +58,7 @@ fn code_is_not_cited() {
 }
 
 #[test]
-fn blank_lines_part_paragraphs_and_dashes_make_lists() {
+fn parses_paragraphs_and_lists() {
     let blocks = parse("one\ntwo\n\nthree\n- a\n- b\nfour");
     let expected = [
         Block::Paragraph(vec![text("one\ntwo")]),
@@ -105,7 +105,7 @@ fn leaves(blocks: &[Block]) -> String {
 
 proptest! {
     #[test]
-    fn any_text_is_read(source in any::<String>()) {
+    fn parsing_never_panics(source in any::<String>()) {
         parse(&source);
     }
 
@@ -118,26 +118,26 @@ proptest! {
     }
 
     #[test]
-    fn one_line_holds_all_leaves(source in "[ab EFQ0-9:*`\n\t-]{0,60}") {
+    fn one_line_keeps_all_text(source in "[ab EFQ0-9:*`\n\t-]{0,60}") {
         let strip = |text: &str| text.split_whitespace().collect::<String>();
         prop_assert_eq!(strip(&one_line(&source, 1_000)), strip(&leaves(&parse(&source))));
     }
 
     #[test]
-    fn many_open_brackets_are_read_in_time(count in 1_000usize..20_000) {
+    fn long_run_of_open_brackets_is_text(count in 1_000usize..20_000) {
         let source = "[".repeat(count);
         prop_assert_eq!(parse_inline(&source), vec![text(&source)]);
     }
 
     #[test]
-    fn ids_parse_to_what_they_display(number in 1u32..999_999_999, letter in "[EFQRNM]") {
+    fn ids_round_trip(number in 1u32..999_999_999, letter in "[EFQRNM]") {
         let text = format!("{letter}-{number}");
         prop_assert_eq!(id(&text).to_string(), text);
     }
 }
 
 #[test]
-fn a_text_from_elsewhere_cites_only_what_is_there() {
+fn imported_text_cites_only_known_ids() {
     let known = |cited: AnyId| cited == id("E-17");
     let text = quote_unknown_ids("As E-17 says, M-5 motors and `H-1` stopped.", known);
     assert_eq!(text, "As E-17 says, `M-5` motors and `H-1` stopped.");

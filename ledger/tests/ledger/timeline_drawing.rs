@@ -139,7 +139,7 @@ fn span_labels_keep_the_id_and_mark_truncation() {
     let list = [span(1, 40), span(2, 11), span(3, 6), span(4, 2)];
     let placed = layout(&list, window(0, 300), Axis::Occurred, 3_000.0);
     let drawing = svg(&placed, &list, &Links { thing: None, window: None, zone: None });
-    let said: Vec<&str> =
+    let labels: Vec<&str> =
         drawing.split("</text>").filter_map(|part| part.rsplit('>').next()).filter(|text| text.starts_with("M-")).collect();
     assert_eq!(labels, ["M-1 Broker A, which leads most", "M-2 Broker A…", "M-3"]);
 }

@@ -1,6 +1,6 @@
 //! View models.
 
-use crate::desk::{Desk, ask_query, by_link, names, person, record, summary};
+use crate::fixture::{Fixture, ask_query, by_link, names, person, record, summary};
 use evidence::reading::{Outcome, Reason};
 use evidence::time::Micros;
 use ledger::actor::Name;
@@ -24,18 +24,18 @@ fn id(text: &str) -> AnyId {
     text.parse().expect("an id")
 }
 
-fn header_of(desk: &Desk, who: &str) -> Header {
-    header(&desk.state, &names(), &who.into()).expect("an open incident")
+fn header_of(fixture: &Fixture, who: &str) -> Header {
+    header(&fixture.state, &names(), &who.into()).expect("an open incident")
 }
 
-fn room_of(desk: &Desk) -> WarRoom {
-    war_room(&desk.state, &names(), &ActorId::from("carla"))
+fn room_of(fixture: &Fixture) -> WarRoom {
+    war_room(&fixture.state, &names(), &ActorId::from("carla"))
 }
 
-fn ask(desk: &mut Desk) {
+fn ask(fixture: &mut Fixture) {
     let text = "Is it full?".into();
     let stream = "metrics".into();
-    desk.must(&person("carla"), Command::AskQuestion { stream, text, window: None, component: None, metric: None });
+    fixture.execute(&person("carla"), Command::AskQuestion { stream, text, window: None, component: None, metric: None });
 }
 
 fn write(text: &str) -> Command {
@@ -43,16 +43,16 @@ fn write(text: &str) -> Command {
 }
 
 /// N-1 (Carla) and F-2 cite F-1 (Max), and N-2 cites F-2. F-1 is retracted after an hour.
-fn with_retraction() -> Desk {
-    let mut desk = Desk::open();
-    desk.found("It is fine.");
-    desk.must(&person("carla"), write("Fine, says F-1."));
-    desk.must(&person("max"), record("So it is elsewhere, F-1.", Vec::new()));
-    desk.must(&person("max"), write("Elsewhere, F-2."));
-    desk.must(&person("carla"), Command::WriteStand { text: "Elsewhere: F-2.".into() });
-    desk.wait_secs(3_599);
-    let refuting = desk.answered(Outcome::Value, "500");
-    desk.must(
+fn with_retraction() -> Fixture {
+    let mut fixture = Fixture::open();
+    fixture.record_finding("It is fine.");
+    fixture.execute(&person("carla"), write("Fine, says F-1."));
+    fixture.execute(&person("max"), record("So it is elsewhere, F-1.", Vec::new()));
+    fixture.execute(&person("max"), write("Elsewhere, F-2."));
+    fixture.execute(&person("carla"), Command::WriteStand { text: "Elsewhere: F-2.".into() });
+    fixture.advance_secs(3_599);
+    let refuting = fixture.run_query(Outcome::Value, "500");
+    fixture.execute(
         &person("max"),
         Command::RetractClaim {
             claim: FindingId(1).into(),
@@ -61,7 +61,7 @@ fn with_retraction() -> Desk {
             believed: String::new(),
         },
     );
-    desk
+    fixture
 }
 
 #[test]
@@ -73,30 +73,30 @@ fn outcomes_never_look_alike() {
         (Outcome::CouldNotAsk, ResultKind::CouldNotAsk),
     ];
     for (outcome, sign) in cases {
-        let mut desk = Desk::open();
-        let evidence = desk.answered(outcome, "0");
-        let page = evidence_page(&desk.state, &names(), &"max".into(), evidence).expect("a page");
+        let mut fixture = Fixture::open();
+        let evidence = fixture.run_query(outcome, "0");
+        let page = evidence_page(&fixture.state, &names(), &"max".into(), evidence).expect("a page");
         assert_eq!(page.shown.sign, sign);
     }
 }
 
 #[test]
 fn a_partial_result_lists_the_missing_parts() {
-    let mut desk = Desk::open();
-    let evidence = desk.asked();
+    let mut fixture = Fixture::open();
+    let evidence = fixture.submit_query();
     let mut partial = summary(Outcome::Value, "3");
     partial.missing = vec!["2 of 5 shards did not answer".into()];
-    desk.system(&SystemCommand::RecordAnswer {
+    fixture.execute_system(&SystemCommand::RecordAnswer {
         evidence,
         summary: Box::new(partial),
         raw: None,
-        executed_at: desk.now,
+        executed_at: fixture.now,
         took_us: 1,
         status: None,
         source_build: None,
         replayed: None,
     });
-    let page = evidence_page(&desk.state, &names(), &"max".into(), evidence).expect("a page");
+    let page = evidence_page(&fixture.state, &names(), &"max".into(), evidence).expect("a page");
     assert_eq!(page.shown.missing, ["2 of 5 shards did not answer"]);
 }
 
@@ -110,14 +110,14 @@ fn a_retraction_is_shown_with_its_claim() {
 
 #[test]
 fn direct_and_indirect_dependents_of_a_retraction_are_flagged() {
-    let desk = with_retraction();
-    let note = note(&desk.state, &names(), &"carla".into());
+    let fixture = with_retraction();
+    let note = note(&fixture.state, &names(), &"carla".into());
     let through = |wanted: &str| {
         let entry = note.passes[0].entries.iter().find(|entry| entry.id == id(wanted)).expect("an entry");
         entry.marked.as_ref().map(|marked| marked.falls[0].through)
     };
     assert_eq!([through("N-1"), through("F-2"), through("N-2")], [Some(None), Some(None), Some(Some(id("F-2")))]);
-    assert_eq!(room_of(&desk).stand.expect("written").marked.expect("marked").falls[0].through, Some(id("F-2")));
+    assert_eq!(room_of(&fixture).stand.expect("written").marked.expect("marked").falls[0].through, Some(id("F-2")));
 }
 
 #[test]
@@ -128,25 +128,25 @@ fn the_chat_summary_flags_retracted_dependencies() {
 
 #[test]
 fn a_retraction_lists_all_dependents() {
-    let desk = with_retraction();
-    let page = retraction_page(&desk.state, &names(), &"carla".into(), "R-1".parse().expect("an id")).expect("a page");
+    let fixture = with_retraction();
+    let page = retraction_page(&fixture.state, &names(), &"carla".into(), "R-1".parse().expect("an id")).expect("a page");
     assert_eq!(page.rests.iter().map(|dependent| dependent.id).collect::<Vec<_>>(), [id("F-2"), id("N-1"), id("N-2")]);
 }
 
 #[test]
 fn a_rewritten_paragraph_is_no_longer_marked() {
-    let mut desk = with_retraction();
-    let bases = desk.state.paragraphs[&ParagraphId(1)].heads.clone();
-    desk.must(&person("carla"), Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "Open again: F-1 fell.".into() });
-    assert_eq!(chip(&desk.state, id("N-1")).expect("a chip").standing, ItemStatus::Stands);
+    let mut fixture = with_retraction();
+    let bases = fixture.state.paragraphs[&ParagraphId(1)].heads.clone();
+    fixture.execute(&person("carla"), Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "Open again: F-1 fell.".into() });
+    assert_eq!(chip(&fixture.state, id("N-1")).expect("a chip").standing, ItemStatus::Stands);
 }
 
 #[test]
 fn chips_show_the_item_status() {
-    let desk = with_retraction();
-    let standing = |wanted: &str| chip(&desk.state, id(wanted)).expect("a chip").standing;
+    let fixture = with_retraction();
+    let standing = |wanted: &str| chip(&fixture.state, id(wanted)).expect("a chip").standing;
     assert_eq!([standing("F-1"), standing("F-2"), standing("E-1")], [ItemStatus::Fallen, ItemStatus::CitesFallen, ItemStatus::Stands]);
-    assert_eq!(chip(&desk.state, id("F-9")), None);
+    assert_eq!(chip(&fixture.state, id("F-9")), None);
 }
 
 #[test]
@@ -167,82 +167,82 @@ fn findings_are_attributed_to_streams_and_paragraphs_to_people() {
 
 #[test]
 fn amending_a_finding_flags_text_that_cites_it() {
-    let mut desk = Desk::open();
-    desk.found("It is full.");
-    desk.must(&person("carla"), write("Full, says F-1."));
+    let mut fixture = Fixture::open();
+    fixture.record_finding("It is full.");
+    fixture.execute(&person("carla"), write("Full, says F-1."));
     let amend = Command::AmendFinding { finding: FindingId(1), text: "It is full on A.".into(), why: Amendment::SharperReading };
-    desk.must(&person("max"), amend);
-    let note = note(&desk.state, &names(), &"carla".into());
+    fixture.execute(&person("max"), amend);
+    let note = note(&fixture.state, &names(), &"carla".into());
     assert_eq!(note.passes[0].entries[1].sharpened, [FindingId(1)]);
-    assert_eq!(chip(&desk.state, id("F-1")).expect("a chip").standing, ItemStatus::Amended);
+    assert_eq!(chip(&fixture.state, id("F-1")).expect("a chip").standing, ItemStatus::Amended);
 }
 
 #[test]
 fn both_texts_of_a_conflict_are_shown() {
-    let mut desk = Desk::open();
-    desk.must(&person("max"), write("one"));
-    let base = desk.state.seq;
+    let mut fixture = Fixture::open();
+    fixture.execute(&person("max"), write("one"));
+    let base = fixture.state.seq;
     for (who, text) in [("max", "two"), ("carla", "three")] {
-        desk.must(&person(who), Command::ReviseParagraph { paragraph: ParagraphId(1), bases: vec![base], text: text.into() });
+        fixture.execute(&person(who), Command::ReviseParagraph { paragraph: ParagraphId(1), bases: vec![base], text: text.into() });
     }
-    let note = note(&desk.state, &names(), &"carla".into());
+    let note = note(&fixture.state, &names(), &"carla".into());
     let texts: Vec<&str> = note.passes[0].entries[0].conflict.iter().map(|version| version.text.0.as_str()).collect();
     assert_eq!(texts, ["two", "three"]);
-    assert_eq!(header_of(&desk, "max").needs_you.conflicts, [ParagraphId(1)]);
-    assert_eq!(header_of(&desk, "lena").needs_you.conflicts, []);
+    assert_eq!(header_of(&fixture, "max").needs_you.conflicts, [ParagraphId(1)]);
+    assert_eq!(header_of(&fixture, "lena").needs_you.conflicts, []);
 }
 
 #[test]
 fn a_new_question_notifies_the_owner_until_it_is_seen() {
-    let mut desk = Desk::open();
-    ask(&mut desk);
-    assert_eq!(header_of(&desk, "max").needs_you.questions, [QuestionId(1)]);
-    assert_eq!(header_of(&desk, "carla").needs_you.questions, []);
-    desk.must(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
-    assert_eq!(header_of(&desk, "max").needs_you.count(), 0);
+    let mut fixture = Fixture::open();
+    ask(&mut fixture);
+    assert_eq!(header_of(&fixture, "max").needs_you.questions, [QuestionId(1)]);
+    assert_eq!(header_of(&fixture, "carla").needs_you.questions, []);
+    fixture.execute(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
+    assert_eq!(header_of(&fixture, "max").needs_you.count(), 0);
 }
 
 #[test]
 fn a_retraction_notifies_the_authors_of_dependents() {
-    let desk = with_retraction();
-    assert_eq!(header_of(&desk, "max").needs_you.fallen, [id("F-2"), id("N-2")]);
-    assert_eq!(header_of(&desk, "carla").needs_you.fallen, [id("N-1")]);
+    let fixture = with_retraction();
+    assert_eq!(header_of(&fixture, "max").needs_you.fallen, [id("F-2"), id("N-2")]);
+    assert_eq!(header_of(&fixture, "carla").needs_you.fallen, [id("N-1")]);
 }
 
 #[test]
 fn the_coordinator_cannot_query_an_owned_stream() {
-    let mut desk = Desk::open();
-    assert_eq!(header_of(&desk, "max").me.asks, ["metrics".into()]);
-    desk.must(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("carla".into()) });
-    let me = header_of(&desk, "carla").me;
+    let mut fixture = Fixture::open();
+    assert_eq!(header_of(&fixture, "max").me.asks, ["metrics".into()]);
+    fixture.execute(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("carla".into()) });
+    let me = header_of(&fixture, "carla").me;
     assert_eq!((me.owns, me.asks), (vec!["metrics".into()], vec![]));
 }
 
 #[test]
 fn a_question_goes_through_its_states() {
-    let mut desk = Desk::open();
-    ask(&mut desk);
-    let state = |desk: &Desk| question_page(&desk.state, &names(), &"max".into(), QuestionId(1)).expect("a page").row.state;
-    assert_eq!(state(&desk), QuestionState::Unseen);
-    desk.must(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
-    assert_eq!(state(&desk), QuestionState::Seen);
-    desk.must(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
-    assert_eq!(state(&desk), QuestionState::Taken);
-    let evidence = vec![desk.answered(Outcome::Value, "500")];
-    desk.must(&person("max"), Command::AnswerQuestion { question: QuestionId(1), evidence, text: "Yes.".into() });
-    assert_eq!(state(&desk), QuestionState::Answered { finding: None });
-    desk.must(&person("max"), Command::CloseQuestion { question: QuestionId(1), how: QuestionEnd::Answered, why: String::new() });
-    assert!(matches!(state(&desk), QuestionState::Closed { how: QuestionEnd::Answered, .. }));
+    let mut fixture = Fixture::open();
+    ask(&mut fixture);
+    let state = |fixture: &Fixture| question_page(&fixture.state, &names(), &"max".into(), QuestionId(1)).expect("a page").row.state;
+    assert_eq!(state(&fixture), QuestionState::Unseen);
+    fixture.execute(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
+    assert_eq!(state(&fixture), QuestionState::Seen);
+    fixture.execute(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
+    assert_eq!(state(&fixture), QuestionState::Taken);
+    let evidence = vec![fixture.run_query(Outcome::Value, "500")];
+    fixture.execute(&person("max"), Command::AnswerQuestion { question: QuestionId(1), evidence, text: "Yes.".into() });
+    assert_eq!(state(&fixture), QuestionState::Answered { finding: None });
+    fixture.execute(&person("max"), Command::CloseQuestion { question: QuestionId(1), how: QuestionEnd::Answered, why: String::new() });
+    assert!(matches!(state(&fixture), QuestionState::Closed { how: QuestionEnd::Answered, .. }));
 }
 
 #[test]
 fn an_answer_shows_its_query_window_timing_and_value() {
-    let mut desk = Desk::open();
-    ask(&mut desk);
-    let evidence = desk.answered(Outcome::Value, "500");
-    let executed_at = desk.now;
-    desk.must(&person("max"), Command::AnswerQuestion { question: QuestionId(1), evidence: vec![evidence], text: String::new() });
-    let page = question_page(&desk.state, &names(), &"max".into(), QuestionId(1)).expect("a page");
+    let mut fixture = Fixture::open();
+    ask(&mut fixture);
+    let evidence = fixture.run_query(Outcome::Value, "500");
+    let executed_at = fixture.now;
+    fixture.execute(&person("max"), Command::AnswerQuestion { question: QuestionId(1), evidence: vec![evidence], text: String::new() });
+    let page = question_page(&fixture.state, &names(), &"max".into(), QuestionId(1)).expect("a page");
     let line = &page.answers[0].evidence[0];
     assert_eq!((line.reads.as_str(), line.executed_at, line.took_us), ("up", Some(executed_at), Some(388_000)));
     assert_eq!((line.window.map(|window| window.secs()), line.shown.headline.text.as_str()), (Some(3_600), "500"));
@@ -250,17 +250,20 @@ fn an_answer_shows_its_query_window_timing_and_value() {
 
 #[test]
 fn attempts_for_one_question_form_a_chain() {
-    let mut desk = Desk::open();
-    ask(&mut desk);
+    let mut fixture = Fixture::open();
+    ask(&mut fixture);
     let (stream, source, question) = ("metrics".into(), "prometheus".to_owned(), Some(QuestionId(1)));
     let reason = Reason { code: "syntax".into(), what: "it does not parse".into(), detail: String::new(), todo: "Close it.".into() };
-    let query = crate::desk::query("up(");
-    desk.must(&person("max"), Command::KeepTry { stream, source, query, reason, question });
+    let query = crate::fixture::query("up(");
+    fixture.execute(&person("max"), Command::KeepTry { stream, source, query, reason, question });
     for _ in 0..2 {
         let Command::AskQuery { stream, source, query, policy, rerun_of, .. } = ask_query(None) else { panic!("a query") };
-        desk.must(&person("max"), Command::AskQuery { stream, source, query, policy, question, rerun_of, control_of: None, expects: None });
+        fixture.execute(
+            &person("max"),
+            Command::AskQuery { stream, source, query, policy, question, rerun_of, control_of: None, expects: None },
+        );
     }
-    let page = stream_page(&desk.state, &names(), &"max".into(), &"metrics".into()).expect("a page");
+    let page = stream_page(&fixture.state, &names(), &"max".into(), &"metrics".into()).expect("a page");
     assert_eq!(page.tries.len(), 1);
     let latest = &page.tries[0].latest;
     assert_eq!((latest.id, latest.place.number, latest.place.of), (Some(EvidenceId(2)), 3, 3));
@@ -270,77 +273,77 @@ fn attempts_for_one_question_form_a_chain() {
 
 #[test]
 fn reruns_form_a_chain_with_the_original() {
-    let mut desk = Desk::open();
-    let first = desk.asked();
-    desk.must(&person("max"), ask_query(Some(first)));
-    desk.must(&person("max"), ask_query(Some(EvidenceId(2))));
-    let page = evidence_page(&desk.state, &names(), &"max".into(), EvidenceId(3)).expect("a page");
+    let mut fixture = Fixture::open();
+    let first = fixture.submit_query();
+    fixture.execute(&person("max"), ask_query(Some(first)));
+    fixture.execute(&person("max"), ask_query(Some(EvidenceId(2))));
+    let page = evidence_page(&fixture.state, &names(), &"max".into(), EvidenceId(3)).expect("a page");
     assert_eq!((page.place.number, page.place.of), (3, 3));
     assert!(matches!(page.body, EvidenceBody::Run(run) if run.rerun_of == Some(EvidenceId(2))));
-    assert_eq!(evidence_page(&desk.state, &names(), &"max".into(), first).expect("a page").reruns, [EvidenceId(2)]);
+    assert_eq!(evidence_page(&fixture.state, &names(), &"max".into(), first).expect("a page").reruns, [EvidenceId(2)]);
 }
 
 #[test]
 fn a_chart_title_prefers_finding_then_question_then_query() {
-    let mut desk = Desk::open();
-    let by_itself = desk.answered(Outcome::Value, "3");
-    assert_eq!(chart_title(&desk.state, by_itself).as_deref(), Some("up"));
-    ask(&mut desk);
+    let mut fixture = Fixture::open();
+    let by_itself = fixture.run_query(Outcome::Value, "3");
+    assert_eq!(chart_title(&fixture.state, by_itself).as_deref(), Some("up"));
+    ask(&mut fixture);
     let mut query = ask_query(None);
     if let Command::AskQuery { question, .. } = &mut query {
         *question = Some(QuestionId(1));
     }
-    desk.must(&person("max"), query);
-    let evidence = desk.answered_by("max");
-    let title = |desk: &Desk| chart_title(&desk.state, evidence).expect("a title");
-    assert_eq!(title(&desk), "Q-1: Is it full?");
-    desk.must(&person("max"), record("It is full.", vec![evidence]));
-    assert_eq!(title(&desk), "F-1: It is full.");
-    let refuting = desk.answered(Outcome::Value, "500");
+    fixture.execute(&person("max"), query);
+    let evidence = fixture.answer_latest_query("max");
+    let title = |fixture: &Fixture| chart_title(&fixture.state, evidence).expect("a title");
+    assert_eq!(title(&fixture), "Q-1: Is it full?");
+    fixture.execute(&person("max"), record("It is full.", vec![evidence]));
+    assert_eq!(title(&fixture), "F-1: It is full.");
+    let refuting = fixture.run_query(Outcome::Value, "500");
     let retract =
         Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![refuting], why: "It is not.".into(), believed: String::new() };
-    desk.must(&person("max"), retract);
-    assert_eq!(title(&desk), "Q-1: Is it full?");
+    fixture.execute(&person("max"), retract);
+    assert_eq!(title(&fixture), "Q-1: Is it full?");
 }
 
 #[test]
 fn pending_runs_appear_on_the_stream_card() {
-    let mut desk = Desk::open();
-    let run = desk.asked();
-    assert_eq!(room_of(&desk).streams[0].pending[0].id, run);
-    desk.must(&person("max"), Command::CancelQuery { evidence: run });
-    assert_eq!(room_of(&desk).streams[0].pending, []);
+    let mut fixture = Fixture::open();
+    let run = fixture.submit_query();
+    assert_eq!(room_of(&fixture).streams[0].pending[0].id, run);
+    fixture.execute(&person("max"), Command::CancelQuery { evidence: run });
+    assert_eq!(room_of(&fixture).streams[0].pending, []);
 }
 
 #[test]
 fn the_median_of_an_even_count_averages_the_middle_values() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     for (text, minutes) in [("one", 20), ("two", 40)] {
-        let finding = desk.found(text);
-        let killed_by = vec![desk.answered(Outcome::Value, "1")];
-        desk.wait_secs(minutes * 60 - 1);
-        desk.must(
+        let finding = fixture.record_finding(text);
+        let killed_by = vec![fixture.run_query(Outcome::Value, "1")];
+        fixture.advance_secs(minutes * 60 - 1);
+        fixture.execute(
             &person("max"),
             Command::RetractClaim { claim: finding.into(), killed_by, why: "It was not.".into(), believed: String::new() },
         );
     }
-    assert_eq!(room_of(&desk).median_stood_us, Some(30 * 60 * 1_000_000));
+    assert_eq!(room_of(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
 }
 
 #[test]
 fn the_war_room_shows_the_newest_part_of_a_long_note() {
-    let mut desk = Desk::open();
+    let mut fixture = Fixture::open();
     for number in 0..100 {
-        desk.must(&person("max"), write(&format!("line {number}")));
+        fixture.execute(&person("max"), write(&format!("line {number}")));
     }
-    let note = room_of(&desk).note;
+    let note = room_of(&fixture).note;
     assert_eq!((note.older, note.passes[0].entries[0].text.0.as_str()), (80, "line 80"));
 }
 
 #[test]
 fn omitted_finding_fields_are_none() {
-    let desk = with_retraction();
-    let page = finding_page(&desk.state, &names(), &"max".into(), FindingId(1)).expect("a page");
+    let fixture = with_retraction();
+    let page = finding_page(&fixture.state, &names(), &"max".into(), FindingId(1)).expect("a page");
     assert_eq!((page.finding.reasoning, page.finding.ruled_out, page.finding.could_not_check), (None, None, None));
 }
 
@@ -352,19 +355,19 @@ fn a_row_counts_active_and_retracted_findings() {
 
 #[test]
 fn the_header_flags_a_viewer_who_joined_by_link() {
-    let mut desk = Desk::open();
-    desk.must(&by_link("guest", Role::Investigator), write("Here."));
-    assert!(header_of(&desk, "guest").me.by_link);
+    let mut fixture = Fixture::open();
+    fixture.execute(&by_link("guest", Role::Investigator), write("Here."));
+    assert!(header_of(&fixture, "guest").me.by_link);
 }
 
 #[test]
 fn only_existing_ids_have_a_page() {
-    let desk = with_retraction();
+    let fixture = with_retraction();
     for existing in ["E-1", "F-1", "R-1", "N-1"] {
-        assert!(item_page(&desk.state, &names(), &"max".into(), id(existing)).is_some(), "{existing}");
+        assert!(item_page(&fixture.state, &names(), &"max".into(), id(existing)).is_some(), "{existing}");
     }
     for missing in ["E-9", "F-9", "Q-1", "R-9", "N-9", "M-1"] {
-        assert!(item_page(&desk.state, &names(), &"max".into(), id(missing)).is_none(), "{missing}");
+        assert!(item_page(&fixture.state, &names(), &"max".into(), id(missing)).is_none(), "{missing}");
     }
 }
 
@@ -377,16 +380,18 @@ fn a_war_room_round_trips_through_json() {
 
 #[test]
 fn an_incident_without_events_has_no_header() {
-    assert_eq!(header(&Desk::empty().state, &names(), &"max".into()), None);
-    assert_eq!(Desk::empty().state.at, Micros(0));
+    assert_eq!(header(&Fixture::empty().state, &names(), &"max".into()), None);
+    assert_eq!(Fixture::empty().state.at, Micros(0));
 }
 
 #[test]
 fn authors_who_joined_by_link_are_labeled() {
-    let mut desk = Desk::open();
-    desk.must(&by_link("guest", Role::Investigator), Command::WriteParagraph { text: "Here.".into() });
+    let mut fixture = Fixture::open();
+    fixture.execute(&by_link("guest", Role::Investigator), Command::WriteParagraph { text: "Here.".into() });
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Dana".into(), by_link: true, agent: false });
-    let Author::Person(author) = note(&desk.state, &names, &"carla".into()).passes[0].entries[0].voice.clone() else { panic!("no person") };
+    let Author::Person(author) = note(&fixture.state, &names, &"carla".into()).passes[0].entries[0].voice.clone() else {
+        panic!("no person")
+    };
     assert_eq!(author.name, "Dana (by link)");
 }

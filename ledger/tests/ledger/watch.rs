@@ -19,7 +19,7 @@ fn reading(fixture: &Fixture, evidence: EvidenceId, text: &str) -> SystemCommand
 }
 
 #[test]
-fn readings_belong_to_the_record_they_repeat_and_mint_no_id() {
+fn readings_allocate_no_evidence_id() {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "54 s");
     fixture.execute(&person("max"), pin(run, 60));
@@ -36,7 +36,7 @@ fn readings_belong_to_the_record_they_repeat_and_mint_no_id() {
 }
 
 #[test]
-fn a_reading_of_what_is_not_watched_any_more_comes_to_nothing() {
+fn reading_after_the_watch_ended_is_ignored() {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "54 s");
     fixture.execute(&person("max"), pin(run, 60));
@@ -46,7 +46,7 @@ fn a_reading_of_what_is_not_watched_any_more_comes_to_nothing() {
 }
 
 #[test]
-fn only_an_answered_run_is_watched_and_not_more_often_than_a_source_bears() {
+fn watch_requires_a_result_and_a_valid_interval() {
     let mut fixture = Fixture::open();
     let pending = fixture.submit_query();
     assert!(fixture.try_execute(&person("max"), &pin(pending, 60)).is_err());
