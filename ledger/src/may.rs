@@ -4,7 +4,7 @@
 //! operation is valid in the current state is checked later, in [`decide`](crate::decide).
 
 use crate::actor::{Actor, ActorKind, AuthMethod};
-use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, WatchCommand};
+use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
 use crate::event::{Material, Role};
 use crate::id::{ActorId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
@@ -108,7 +108,8 @@ enum Rule<'a> {
     /// The stream's owner, the question's author or the coordinator.
     CloseQuestion(QuestionId),
     /// An account may open an unowned stream or its own. Other owners need [`Rule::Coordinate`].
-    OpenStream(Option<&'a ActorId>),
+    /// A guest is limited to the sources that the incident already uses.
+    OpenStream(&'a NewStream),
     /// The current owner or [`Rule::Coordinate`]. Any contributor may claim an unowned stream.
     OwnStream(&'a StreamKey, Option<&'a ActorId>),
     /// Anyone whose account or link allows the role.
@@ -274,7 +275,8 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
             coordinates || contributes && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
         }
-        Rule::OpenStream(new_owner) => coordinates || account && contributes && (new_owner.is_none() || is_me(new_owner)),
+        Rule::OpenStream(new) if account => coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref())),
+        Rule::OpenStream(new) => coordinates && (new.source.is_none() || state.streams.iter().any(|stream| stream.source == new.source)),
         Rule::OwnStream(stream, new_owner) => match owner(stream).ok_or_else(|| no_stream(stream))? {
             Some(owner) => coordinates || contributes && *owner == actor.id,
             None => coordinates || contributes && (new_owner.is_none() || is_me(new_owner)),
@@ -359,7 +361,7 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "only the owner or the coordinator can reassign a stream",
             "Ask the owner or the coordinator. You can take an unowned stream yourself.",
         ),
-        (Rule::OpenStream(_), Standing::Coordinator) => {
+        (Rule::OpenStream(_), AccessLevel::Coordinator) => {
             ("a guest cannot add a source to the incident", "Ask someone with an account to open this stream.")
         }
         (Rule::OpenStream(_), _) => (

@@ -25,7 +25,7 @@ const PYTHON: Program = Program { name: "python3", package: "python3", purpose: 
 const VICTORIA: Program = Program { name: "victoria-metrics", package: "victoria-metrics", purpose: "a second source of metrics" };
 
 /// Required by the tests.
-pub const ALL: [Program; 7] = [CHROMIUM, PROMETHEUS, PROMTOOL, INITDB, PG_CTL, JAVAC, MAVEN];
+pub const ALL: [Program; 11] = [CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
 
 /// Required by the benchmark.
 pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];
@@ -68,7 +68,7 @@ fn missing(needed: &[Program]) -> Vec<Program> {
     needed.iter().copied().filter(|program| !is_present(program.name)).collect()
 }
 
-/// Debian installs PostgreSQL's server programs outside `PATH`, in one folder per version.
+/// Debian keeps nginx and the PostgreSQL server programs out of an ordinary user's search path.
 fn is_present(name: &str) -> bool {
     let found = format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
     step::read(Command::new("sh").args(["-c", &found]), "").is_ok()

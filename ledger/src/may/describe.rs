@@ -10,7 +10,7 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Act::ReadIncident => return "reading the incident".to_owned(),
         Act::OpenIncident => return "opening an incident".to_owned(),
         Act::GetHelp(stream) => return format!("completing a query on stream {stream}"),
-        Act::MakeLink => return "making a join link".to_owned(),
+        Act::MakeLink => return "managing join links".to_owned(),
         Act::MakeUploadToken(stream) => return format!("creating an upload token for stream {stream}"),
         Act::Redact => return "redacting the record".to_owned(),
         Act::RunHouse => return "managing people and sources".to_owned(),
