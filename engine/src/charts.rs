@@ -5,7 +5,7 @@ use super::effects::series_namer;
 use super::parsing::parse_body;
 use super::readers::TextFile;
 use super::redact::is_redacted;
-use super::results::{parse_response, raw_of, step_of};
+use super::results::{parse_measurement, parse_response, raw_of, step_of};
 use super::selection::query_of;
 use super::{Engine, failed, leadership};
 use crate::drawing::{ChartRenderer, Size};
@@ -226,7 +226,7 @@ pub(super) struct SeriesResult {
 }
 
 pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
-    let (query, reading) = parse_response(record, bytes)?;
+    let (query, reading) = parse_measurement(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
     Some(SeriesResult { window: query.window, series, unit: reading.headline.unit, step_secs: step_of(query) })
 }

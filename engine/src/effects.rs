@@ -2,7 +2,7 @@
 
 use super::charts::parse_evidence;
 use super::refusal::refuse;
-use super::results::parse_response;
+use super::results::parse_measurement;
 use super::runs::source_of;
 use super::{Engine, failed};
 use api::error::ApiError;
@@ -88,7 +88,7 @@ impl Engine {
 }
 
 fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<Vec<Series>> {
-    Some(series_of(parse_response(record, bytes)?.1.data))
+    Some(series_of(parse_measurement(record, bytes)?.1.data))
 }
 
 /// Returns no series for other kinds of data.

@@ -6,7 +6,7 @@ mod spans;
 use super::Engine;
 use super::charts::parse_evidence;
 use super::refusal::refuse;
-use super::results::{parse_response, step_of};
+use super::results::{parse_measurement, step_of};
 use crate::ids;
 use crate::zones::zone;
 use api::error::ApiError;
@@ -233,7 +233,7 @@ fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) 
             sentence
         }
         What::Run(_) => {
-            let (query, reading) = parse_response(record, bytes)?;
+            let (query, reading) = parse_measurement(record, bytes)?;
             match reading.data {
                 Data::Lines { lines, .. } => of_lines(&lines),
                 Data::Table(table) => of_table(&table),

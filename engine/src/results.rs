@@ -94,6 +94,16 @@ pub(super) fn parse_response<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(
     Some((&run.query, read_answer(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
 }
 
+/// Like [`parse_response`], without the context series that leadership queries add, such as sample
+/// times and baselines.
+pub(super) fn parse_measurement<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
+    let (query, mut reading) = parse_response(record, bytes)?;
+    if evidence::kafka::has_context(query.ask.text()) {
+        evidence::kafka::led_alone(&mut reading, query.ask.text());
+    }
+    Some((query, reading))
+}
+
 fn preview_response(record: &Evidence, bytes: &[u8]) -> Holds {
     let Some((query, mut reading)) = parse_response(record, bytes) else { return Holds::Nothing };
     let total = reading.data.counts().0;

@@ -10,7 +10,7 @@ use ureq::Agent;
 
 use crate::data::logs;
 use crate::error::LabError;
-use crate::process::{Log, Server, create_file, create_folder, free_port, holds, remove_folder, run, write_file};
+use crate::process::{Log, Server, create_file, create_folder, file_equals, free_port, remove_folder, run, write_file};
 use crate::{digest, http};
 
 const SOURCES: [(&str, &str); 4] = [
@@ -21,44 +21,46 @@ const SOURCES: [(&str, &str); 4] = [
 ];
 const JDK_HINT: &str = "install a JDK 17 or newer, such as `apt-get install openjdk-17-jdk-headless`";
 const MAVEN_HINT: &str = "install it with `apt-get install maven`";
-/// How long the node may take to become ready: it starts in seconds on a quiet machine, in minutes on a busy one.
-const LIMIT: Duration = Duration::from_secs(300);
+/// How long the node may take to become ready: it starts in seconds on a quiet machine, in minutes
+/// on a busy one.
+const TIMEOUT: Duration = Duration::from_secs(300);
 /// Lines sent in one request.
 const BULK_LINES: usize = 2_000;
 
-/// A running search engine; ended when dropped.
+/// A running server. Dropping it stops the process.
 #[derive(Debug)]
 pub struct Search {
-    /// Its address, such as `http://127.0.0.1:40124`.
+    /// Base URL, such as `http://127.0.0.1:40124`.
     pub url: String,
     _server: Server,
 }
 
 impl Search {
-    /// Starts one on the data folder `folder`, and loads the log lines unless it holds these very lines already.
+    /// Starts the search engine and loads the logs unless `folder` is up to date.
     ///
-    /// The first start on a machine fetches about 60 MB from Maven Central into the user's cache.
+    /// The first start downloads about 60 MB from Maven Central into the user's cache.
     ///
     /// # Errors
-    /// A JDK or Maven is missing, the jars cannot be fetched, the folder cannot be written, the node does not become
-    /// ready within five minutes, or it refuses the lines.
+    ///
+    /// A JDK or Maven is missing, the download fails, the folder is not writable, the node is not
+    /// ready within five minutes, or it rejects the logs.
     pub fn start(folder: &Path) -> Result<Self, LabError> {
         let program = compile()?;
         create_folder(folder)?;
         let log = Log::claim("the search engine", folder.join("search.log"))?;
-        let (node, mark) = (folder.join("node"), folder.join("digest"));
-        let bulks = bulks();
+        let (node, digest_file) = (folder.join("node"), folder.join("digest"));
+        let bulks = build_bulk_bodies();
         let digest = digest(bulks.iter().map(String::as_bytes));
-        let loaded = holds(&mark, &digest) && node.is_dir();
+        let loaded = file_equals(&digest_file, &digest) && node.is_dir();
         if !loaded {
-            // The mark goes first and comes back last: a load that was cut off is done again.
-            write_file(&mark, "")?;
+            // The digest is cleared first and written last, so an interrupted load is repeated.
+            write_file(&digest_file, "")?;
             remove_folder(&node)?;
         }
         create_folder(&node)?;
 
-        // Asked first by name, since the shell's answer to a missing program would hide in the log.
-        run("asking Java for its version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
+        // Check that the program exists; otherwise the shell's error would only appear in the log.
+        run("checking the Java version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
         let port = free_port()?;
         let mut command = Command::new("java");
         command.args(["-Xms256m", "-Xmx512m", "-cp"]).arg(format!("{0}/classes:{0}/jars/*", program.display()));
@@ -66,29 +68,29 @@ impl Search {
         let mut server = Server::start("the search engine", &command, log)?;
         let (url, client) = (format!("http://127.0.0.1:{port}"), http::client());
         let health = format!("{url}/_cluster/health?wait_for_status=yellow&timeout=1s");
-        server.wait_until(LIMIT, || http::answers(&client, &health))?;
+        server.wait_until(TIMEOUT, || http::is_ready(&client, &health))?;
         if !loaded {
             load(&client, &url, &bulks)?;
-            write_file(&mark, &digest)?;
+            write_file(&digest_file, &digest)?;
         }
         Ok(Self { url, _server: server })
     }
 }
 
-/// Fetches the jars and compiles the node into the user's cache, once for each version of its sources; gives that folder.
+/// Downloads the jars and compiles the launcher, once per source version. Returns the cache folder.
 fn compile() -> Result<PathBuf, LabError> {
     let cache = cache_folder()?.join("inquest-lab");
     create_folder(&cache)?;
     let lock_path = cache.join("lock");
     let lock = create_file(&lock_path)?;
-    // Labs that start at the same time fetch once; released when the file is closed.
+    // Prevents concurrent downloads. Closing the file releases the lock.
     lock.lock().map_err(|source| LabError::File { attempt: "lock", path: lock_path, source })?;
     let digest = digest(SOURCES.iter().map(|(_, text)| text.as_bytes()));
-    let (program, mark) = (cache.join("search"), cache.join("search-digest"));
-    if holds(&mark, &digest) && program.is_dir() {
+    let (program, digest_file) = (cache.join("search"), cache.join("search-digest"));
+    if file_equals(&digest_file, &digest) && program.is_dir() {
         return Ok(program);
     }
-    write_file(&mark, "")?;
+    write_file(&digest_file, "")?;
     remove_folder(&program)?;
     let sources = program.join("sources");
     create_folder(&sources)?;
@@ -102,19 +104,19 @@ fn compile() -> Result<PathBuf, LabError> {
     let mut javac = Command::new("javac");
     javac.arg("-d").arg(program.join("classes")).arg("-cp").arg(format!("{}/jars/*", program.display()));
     javac.args(SOURCES.iter().map(|(name, _)| sources.join(name)).filter(|path| path.extension().is_some_and(|end| end == "java")));
-    run("compiling the search engine's starter", &mut javac, "javac", JDK_HINT)?;
-    write_file(&mark, &digest)?;
+    run("compiling the search engine's launcher", &mut javac, "javac", JDK_HINT)?;
+    write_file(&digest_file, &digest)?;
     Ok(program)
 }
 
-#[expect(clippy::disallowed_methods, reason = "the one place of the lab that reads the environment: where the user's cache is")]
+#[expect(clippy::disallowed_methods, reason = "the cache location is the lab's only environment setting")]
 fn cache_folder() -> Result<PathBuf, LabError> {
     let named = std::env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
     named.or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache"))).ok_or(LabError::NoCache)
 }
 
-/// Gives the bodies of all bulk requests, the lines numbered within their index.
-fn bulks() -> Vec<String> {
+/// Builds the bulk request bodies. Document IDs are sequential within each index.
+fn build_bulk_bodies() -> Vec<String> {
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
     let numbered = logs::lines().into_iter().map(|line| {
         let number = numbers.entry(line.index.clone()).and_modify(|number| *number += 1).or_insert(1);
@@ -134,8 +136,8 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
     for bulk in bulks {
         let bulk_url = format!("{url}/_bulk");
         let answer = http::send(client, "POST", &bulk_url, bulk, "load log lines")?;
-        // A bulk request succeeds as a whole even when it refuses single lines.
-        if let Some(reason) = first_refusal(&answer) {
+        // A bulk request returns success even if individual documents are rejected.
+        if let Some(reason) = first_bulk_error(&answer) {
             return Err(LabError::Request { attempt: "load log lines", url: bulk_url, answer: reason });
         }
     }
@@ -144,10 +146,10 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
     Ok(())
 }
 
-/// Gives the reason of the first line that a bulk request refused, if it refused any.
-fn first_refusal(answer: &str) -> Option<String> {
+/// Returns the first document error in a bulk response.
+fn first_bulk_error(answer: &str) -> Option<String> {
     let answer: Value =
         serde_json::from_str(answer).unwrap_or_else(|problem| json!({"items": [{"index": {"error": problem.to_string()}}]}));
     let items = answer.get("items").and_then(Value::as_array)?;
-    items.iter().find_map(|item| item.pointer("/index/error")).map(|error| format!("a line was refused: {error}"))
+    items.iter().find_map(|item| item.pointer("/index/error")).map(|error| format!("a log line was rejected: {error}"))
 }

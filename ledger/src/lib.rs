@@ -1,26 +1,30 @@
-//! The investigation.
+//! The domain model of an investigation: events, authorization ([`may`](may::may)), validation
+//! ([`decide`](decide::decide)), the fold ([`apply`](apply::apply)) and views.
 //!
-//! Pure code: events, the fold ([`apply`](apply::apply), total), the decision ([`decide`](decide::decide)) and the views.
-//! No I/O, no clock, no randomness; builds for wasm32. The server and the browser run this very code.
-//! What is hard here: nothing may ever be edited or lost, so every correction is an event, and the fold takes any events in any order.
+//! The crate uses no I/O, clock or randomness, and runs on both the server and wasm32. The ledger
+//! is append-only: every correction is a new event, and the fold accepts any events in any order.
 
 pub mod actor;
 pub mod apply;
 pub mod command;
+mod compat;
 pub mod decide;
-pub mod docs;
 pub mod event;
-mod falls;
 pub mod history;
-pub mod house;
 pub mod id;
 pub mod may;
 pub mod post_mortem;
 pub mod ratings;
 pub mod record;
 pub mod refusal;
+mod retraction_impact;
 pub mod rules;
+pub mod search;
 pub mod state;
+pub mod system;
 pub mod text;
 pub mod timeline;
 pub mod view;
+
+#[doc(hidden)]
+pub use crate::compat::root::*;

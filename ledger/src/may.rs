@@ -1,43 +1,37 @@
-//! Who may do what: one table.
+//! Authorization.
 //!
-//! Two questions stand behind every answer. What is somebody here: see `Standing`. What does the act ask for: see `Rule`.
-//! Whether the act fits the state of the incident (closed, answered, already retracted) is not asked here but in [`decide`](crate::decide).
+//! Each check compares the actor's `AccessLevel` with the `Rule` for the operation. Whether the
+//! operation is valid in the current state is checked later, in [`decide`](crate::decide).
 
-use crate::actor::{Actor, Nature, Via};
-use crate::command::{ActionCommand, Command, DocumentCommand, MendCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
+use crate::actor::{Actor, ActorKind, AuthMethod};
+use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
 use crate::event::{Material, Role};
 use crate::id::{ActorId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{State, What};
+use crate::state::{EvidenceKind, State};
 
-mod words;
+mod describe;
 
-pub(crate) use words::attempt;
+pub(crate) use describe::describe_act;
 
-/// What somebody wants to do.
+/// An operation that requires authorization.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Act<'a> {
-    /// Reads the list of incidents.
     ListIncidents,
-    /// Reads this incident.
     ReadIncident,
-    /// Opens an incident.
     OpenIncident,
-    /// Writes to this incident.
     Write(&'a Command),
-    /// Gets help for a query from a stream's source: metadata, completion.
+    /// Fetches metadata and query completions from a stream's source.
     GetHelp(&'a StreamKey),
     /// Creates, lists or revokes join links to this incident.
     MakeLink,
-    /// Makes an upload token for a stream.
     MakeUploadToken(&'a StreamKey),
-    /// Takes something out of the record: a secret, personal data.
     Redact,
-    /// Sees and switches what belongs to the house: people, sources.
+    /// Administers users and sources.
     RunHouse,
 }
 
-/// Proof that somebody may do something. Made by [`may`] only.
+/// Proof of authorization. Only [`may`] can create one.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Permit<'a> {
     actor: &'a Actor,
@@ -46,92 +40,83 @@ pub struct Permit<'a> {
 }
 
 impl<'a> Permit<'a> {
-    /// Who may.
     pub fn actor(&self) -> &'a Actor {
         self.actor
     }
 
-    /// Do what.
     pub fn act(&self) -> Act<'a> {
         self.act
     }
 
-    /// What they are in the incident, or become with their first write.
+    /// The actor's role in the incident, or the role they get with their first write.
     pub fn role(&self) -> Role {
         self.role
     }
 }
 
-/// What somebody is, as far as this incident is concerned.
+/// An actor's effective access to one incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Standing {
-    /// Inquest itself.
+enum AccessLevel {
     System,
     /// An upload token.
     Upload,
-    /// Reads.
     Reader,
-    /// Records what is done to the system; asks no source.
     Responder {
-        /// Has an account, rather than a link to this incident.
+        /// Signed in with an account rather than a join link.
         account: bool,
     },
-    /// Owns streams, asks sources.
     Investigator {
-        /// Has an account, rather than a link to this incident.
+        /// Signed in with an account rather than a join link.
         account: bool,
     },
-    /// Weighs the answers.
     Coordinator,
-    /// A person who manages people and sources, and does not coordinate here.
+    /// An administrator who is not this incident's coordinator.
     Admin,
 }
 
-/// What an act asks for.
+/// Who may perform an operation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Rule<'a> {
-    /// Anybody who got through the door.
+    /// Any authenticated caller except an upload token.
     Anybody,
-    /// Anybody with an account.
     Account,
-    /// A person with an account.
     PersonWithAccount,
-    /// Whoever manages people and sources.
     Admin,
-    /// Whoever coordinates, or an admin.
+    /// The coordinator or an administrator.
     Coordinate,
-    /// Everybody but readers.
+    /// Any member except readers.
     Contribute,
-    /// As [`Rule::Contribute`], and a person: what stands in spite of a fall, and what the cause is, no program says.
+    /// Like [`Rule::Contribute`], but excludes agents because it needs human judgement.
     Judge,
-    /// As [`Rule::Contribute`]; an upload token too, for a file to its own stream.
+    /// Like [`Rule::Contribute`]. An upload token may also add files to its stream.
     AddEvidence(&'a StreamKey, &'a Material),
-    /// As [`Rule::Contribute`]; an upload token too, for what its own stream knows.
+    /// Like [`Rule::Contribute`]. An upload token may also add entries to its stream.
     AddMoments(&'a [NewMoment]),
-    /// As [`Rule::Contribute`]; an upload token too, for what its own stream said goes on: an alert fires, and later it is resolved.
+    /// Like [`Rule::Contribute`]. An upload token may also correct its stream's ongoing entries,
+    /// for example to resolve an alert.
     CorrectMoment(MomentId),
-    /// The owner of the stream, who does not also weigh the answers.
+    /// The stream's owner, if their role may run queries.
     Ask(&'a StreamKey),
-    /// As [`Rule::Ask`] for the stream of a run; and whoever asked for it.
+    /// Like [`Rule::Ask`] for the run's stream, or the actor who started the run.
     Cancel(EvidenceId),
-    /// As [`Rule::Ask`] for the stream of a run: it asks its source again and again.
+    /// Like [`Rule::Ask`] for the run's stream.
     Watch(EvidenceId),
-    /// Whoever pinned the watch, whoever coordinates.
+    /// The actor who started the watch, or the coordinator.
     EndWatch,
-    /// The owner of the stream a question went to; anybody who contributes while nobody owns it.
+    /// The owner of the question's stream, or any contributor if it has no owner.
     TakeQuestion(QuestionId),
-    /// The owner of the stream, whoever asked, whoever coordinates.
+    /// The stream's owner, the question's author or the coordinator.
     CloseQuestion(QuestionId),
-    /// An account may open a stream for itself or for nobody; for others, as [`Rule::Coordinate`].
+    /// An account may open an unowned stream or its own. Other owners need [`Rule::Coordinate`].
     /// A guest is limited to the sources that the incident already uses.
     OpenStream(&'a NewStream),
-    /// An owned stream: its owner, or as [`Rule::Coordinate`]. A free one: everybody who contributes, for themselves.
+    /// The current owner or [`Rule::Coordinate`]. Any contributor may claim an unowned stream.
     OwnStream(&'a StreamKey, Option<&'a ActorId>),
-    /// With the role that account or link gives.
+    /// Anyone whose account or link allows the role.
     Join(Role),
 }
 
-fn rule(act: Act<'_>) -> Rule<'_> {
+fn rule_for(act: Act<'_>) -> Rule<'_> {
     match act {
         Act::ListIncidents => Rule::Account,
         Act::ReadIncident => Rule::Anybody,
@@ -165,7 +150,7 @@ fn rule(act: Act<'_>) -> Rule<'_> {
             | Command::ExcuseAbsence { .. }
             | Command::ExplainContradiction { .. }
             | Command::Document(DocumentCommand::Publish { .. } | DocumentCommand::Sign { .. })
-            | Command::Mend(MendCommand::Check { .. })
+            | Command::Mend(FixCommand::Check { .. })
             | Command::Action(ActionCommand::Done { .. } | ActionCommand::Correct { .. } | ActionCommand::Confirm { .. }) => Rule::Judge,
             Command::OpenStream(stream) => Rule::OpenStream(stream),
             Command::OwnStream { stream, owner } => Rule::OwnStream(stream, owner.as_ref()),
@@ -181,7 +166,7 @@ fn rule(act: Act<'_>) -> Rule<'_> {
             | Command::RecordFinding { .. }
             | Command::CompleteFinding { .. }
             | Command::AmendFinding { .. }
-            | Command::Mend(MendCommand::Mend { .. })
+            | Command::Mend(FixCommand::Mend { .. })
             | Command::RetractClaim { .. }
             | Command::NoteHunch { .. }
             | Command::ProposeHypothesis { .. }
@@ -204,75 +189,81 @@ fn rule(act: Act<'_>) -> Rule<'_> {
     }
 }
 
-/// A program never coordinates and never manages: people hold the levers.
-fn standing(state: &State, actor: &Actor) -> Standing {
-    let person = actor.nature == Nature::Person;
+/// Agents never get coordinator or administrator access.
+fn access_level(state: &State, actor: &Actor) -> AccessLevel {
+    let person = actor.nature == ActorKind::Person;
     let recorded = state.members.get(&actor.id).map(|member| member.role);
     let coordinates =
         recorded == Some(Role::Coordinator) || state.incident.as_ref().is_some_and(|incident| incident.coordinator == actor.id);
     match (&actor.via, actor.nature) {
-        (_, Nature::System) => Standing::System,
-        (Via::Upload { .. }, _) => Standing::Upload,
-        (Via::Link { role }, _) => match role {
-            Role::Reader => Standing::Reader,
-            Role::Coordinator if person => Standing::Coordinator,
-            Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => Standing::Coordinator,
-            Role::Responder => Standing::Responder { account: false },
-            Role::Investigator | Role::Coordinator => Standing::Investigator { account: false },
+        (_, ActorKind::System) => AccessLevel::System,
+        (AuthMethod::Upload { .. }, _) => AccessLevel::Upload,
+        (AuthMethod::Link { role }, _) => match role {
+            Role::Reader => AccessLevel::Reader,
+            Role::Coordinator if person => AccessLevel::Coordinator,
+            Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => AccessLevel::Coordinator,
+            Role::Responder => AccessLevel::Responder { account: false },
+            Role::Investigator | Role::Coordinator => AccessLevel::Investigator { account: false },
         },
-        (Via::Account { .. } | Via::CommandLine, _) if person && coordinates => Standing::Coordinator,
-        (Via::Account { admin: true } | Via::CommandLine, _) if person => Standing::Admin,
-        (Via::Account { .. } | Via::CommandLine, _) if recorded == Some(Role::Reader) => Standing::Reader,
-        (Via::Account { .. } | Via::CommandLine, _) if recorded == Some(Role::Responder) => Standing::Responder { account: true },
-        (Via::Account { .. } | Via::CommandLine, _) => Standing::Investigator { account: true },
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if person && coordinates => AccessLevel::Coordinator,
+        (AuthMethod::Account { admin: true } | AuthMethod::CommandLine, _) if person => AccessLevel::Admin,
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if recorded == Some(Role::Reader) => AccessLevel::Reader,
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if recorded == Some(Role::Responder) => {
+            AccessLevel::Responder { account: true }
+        }
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) => AccessLevel::Investigator { account: true },
     }
 }
 
-/// Says whether somebody may do something, or why not and what to do instead.
+/// Authorizes `act`, or returns a refusal with the reason and a next step.
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
-    let standing = standing(state, actor);
-    let coordinates = matches!(standing, Standing::Coordinator | Standing::Admin);
-    let contributes = coordinates || matches!(standing, Standing::Investigator { .. } | Standing::Responder { .. });
-    let account = coordinates && !matches!(actor.via, Via::Link { .. })
-        || matches!(standing, Standing::Investigator { account: true } | Standing::Responder { account: true });
+    let access = access_level(state, actor);
+    let coordinates = matches!(access, AccessLevel::Coordinator | AccessLevel::Admin);
+    let contributes = coordinates || matches!(access, AccessLevel::Investigator { .. } | AccessLevel::Responder { .. });
+    let account = coordinates && !matches!(actor.via, AuthMethod::Link { .. })
+        || matches!(access, AccessLevel::Investigator { account: true } | AccessLevel::Responder { account: true });
     let owner = |stream: &StreamKey| state.stream(stream).map(|stream| stream.owner.as_ref());
     let is_me = |owner: Option<&ActorId>| owner == Some(&actor.id);
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
 
-    let allowed = match rule(act) {
-        Rule::Anybody => standing != Standing::Upload,
-        Rule::Account => account || standing == Standing::Reader && !matches!(actor.via, Via::Link { .. }),
-        Rule::PersonWithAccount => account && actor.nature == Nature::Person,
-        Rule::Admin => actor.nature == Nature::Person && matches!(actor.via, Via::Account { admin: true } | Via::CommandLine),
+    let allowed = match rule_for(act) {
+        Rule::Anybody => access != AccessLevel::Upload,
+        Rule::Account => account || access == AccessLevel::Reader && !matches!(actor.via, AuthMethod::Link { .. }),
+        Rule::PersonWithAccount => account && actor.nature == ActorKind::Person,
+        Rule::Admin => {
+            actor.nature == ActorKind::Person && matches!(actor.via, AuthMethod::Account { admin: true } | AuthMethod::CommandLine)
+        }
         Rule::Coordinate => coordinates,
         Rule::Contribute => contributes,
-        Rule::Judge => contributes && actor.nature == Nature::Person,
+        Rule::Judge => contributes && actor.nature == ActorKind::Person,
         Rule::AddEvidence(stream, material) => match &actor.via {
-            Via::Upload { stream: own } if standing == Standing::Upload => own == stream && matches!(material, Material::File { .. }),
+            AuthMethod::Upload { stream: own } if access == AccessLevel::Upload => {
+                own == stream && matches!(material, Material::File { .. })
+            }
             _ => contributes,
         },
         Rule::AddMoments(moments) => match &actor.via {
-            Via::Upload { stream } if standing == Standing::Upload => {
+            AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
                 moments.iter().all(|moment| moment.stream.as_ref() == Some(stream) && moment.milestone.is_none())
             }
             _ => contributes,
         },
         Rule::CorrectMoment(moment) => match &actor.via {
-            Via::Upload { stream } if standing == Standing::Upload => {
+            AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
                 state.moments.get(&moment).is_some_and(|moment| moment.occurred.open && moment.stream.as_ref() == Some(stream))
             }
             _ => contributes,
         },
-        Rule::Ask(stream) => may_ask(standing, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?),
+        Rule::Ask(stream) => may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?),
         Rule::Cancel(evidence) => {
-            let run = state.evidence.get(&evidence).filter(|found| matches!(found.what, What::Run(_)));
-            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no query run has this id", "Check the id."))?;
-            contributes && run.recorded.by == actor.id || may_ask(standing, solo) && is_me(owner(&run.stream).flatten())
+            let run = state.evidence.get(&evidence).filter(|found| matches!(found.what, EvidenceKind::Run(_)));
+            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no query run has this id", "Check the ID."))?;
+            contributes && run.recorded.by == actor.id || may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::Watch(evidence) => {
             let run = state.evidence.get(&evidence);
-            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no evidence has this id", "Check the id."))?;
-            may_ask(standing, solo) && is_me(owner(&run.stream).flatten())
+            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no evidence has this id", "Check the ID."))?;
+            may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::EndWatch => coordinates || contributes && state.watch.as_ref().is_some_and(|watch| watch.pinned.by == actor.id),
         Rule::TakeQuestion(question) => {
@@ -286,41 +277,42 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         }
         Rule::OpenStream(new) if account => coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref())),
         Rule::OpenStream(new) => coordinates && (new.source.is_none() || state.streams.iter().any(|stream| stream.source == new.source)),
-        Rule::OwnStream(stream, for_whom) => match owner(stream).ok_or_else(|| no_stream(stream))? {
+        Rule::OwnStream(stream, new_owner) => match owner(stream).ok_or_else(|| no_stream(stream))? {
             Some(owner) => coordinates || contributes && *owner == actor.id,
-            None => coordinates || contributes && (for_whom.is_none() || is_me(for_whom)),
+            None => coordinates || contributes && (new_owner.is_none() || is_me(new_owner)),
         },
-        Rule::Join(role) => match (&actor.via, standing) {
-            (_, Standing::System | Standing::Upload) => false,
-            (_, Standing::Coordinator) => role == Role::Coordinator,
-            (Via::Link { role: given }, _) => role == *given && (role != Role::Coordinator || actor.nature == Nature::Person),
-            (_, Standing::Admin) => true,
-            (_, Standing::Reader | Standing::Responder { .. } | Standing::Investigator { .. }) => role != Role::Coordinator,
+        Rule::Join(role) => match (&actor.via, access) {
+            (_, AccessLevel::System | AccessLevel::Upload) => false,
+            (_, AccessLevel::Coordinator) => role == Role::Coordinator,
+            (AuthMethod::Link { role: given }, _) => role == *given && (role != Role::Coordinator || actor.nature == ActorKind::Person),
+            (_, AccessLevel::Admin) => true,
+            (_, AccessLevel::Reader | AccessLevel::Responder { .. } | AccessLevel::Investigator { .. }) => role != Role::Coordinator,
         },
     };
     if !allowed {
-        return Err(refusal(act, standing, actor));
+        return Err(explain_denial(act, access, actor));
     }
-    let role = match standing {
-        Standing::Coordinator => Role::Coordinator,
-        Standing::Reader => Role::Reader,
-        Standing::Responder { .. } => Role::Responder,
-        Standing::System | Standing::Upload | Standing::Investigator { .. } | Standing::Admin => Role::Investigator,
+    let role = match access {
+        AccessLevel::Coordinator => Role::Coordinator,
+        AccessLevel::Reader => Role::Reader,
+        AccessLevel::Responder { .. } => Role::Responder,
+        AccessLevel::System | AccessLevel::Upload | AccessLevel::Investigator { .. } | AccessLevel::Admin => Role::Investigator,
     };
     Ok(Permit { actor, act, role })
 }
 
-/// Whoever weighs the answers does not pick the readings, unless it is on record that one person does all.
-fn may_ask(standing: Standing, solo: bool) -> bool {
-    match standing {
-        Standing::Investigator { .. } | Standing::Admin => true,
-        Standing::Coordinator => solo,
-        Standing::System | Standing::Upload | Standing::Reader | Standing::Responder { .. } => false,
+/// To limit confirmation bias, the coordinator evaluates evidence but does not select it, except in
+/// solo mode.
+fn may_query(access: AccessLevel, solo: bool) -> bool {
+    match access {
+        AccessLevel::Investigator { .. } | AccessLevel::Admin => true,
+        AccessLevel::Coordinator => solo,
+        AccessLevel::System | AccessLevel::Upload | AccessLevel::Reader | AccessLevel::Responder { .. } => false,
     }
 }
 
-fn missing(what: &str, why: &str, todo: &str) -> Refusal {
-    Refusal::new(RefusalKind::Missing, what, why, todo)
+fn missing(what: &str, why: &str, next_step: &str) -> Refusal {
+    Refusal::new(RefusalKind::Missing, what, why, next_step)
 }
 
 fn no_stream(stream: &StreamKey) -> Refusal {
@@ -328,66 +320,66 @@ fn no_stream(stream: &StreamKey) -> Refusal {
 }
 
 fn no_question(question: QuestionId) -> Refusal {
-    missing(&question.to_string(), "this incident has no such question", "Check the id.")
+    missing(&question.to_string(), "this incident has no such question", "Check the ID.")
 }
 
-/// The words for somebody who may not.
-fn refusal(act: Act<'_>, standing: Standing, actor: &Actor) -> Refusal {
-    let what = attempt(act);
-    let (why, todo) = match (rule(act), standing) {
-        (_, Standing::System) => ("the server writes answers and nothing else", "Act as a person or an agent."),
-        (_, Standing::Upload) => (
-            "this token adds files and moments to its own stream and does nothing else",
+fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
+    let what = describe_act(act);
+    let (why, next_step) = match (rule_for(act), access) {
+        (_, AccessLevel::System) => ("the server itself only records query results", "Act as a person or an agent."),
+        (_, AccessLevel::Upload) => (
+            "this token can only add files and timeline entries to its own stream",
             "Sign in, or make a token for the other stream on its page.",
         ),
-        (Rule::Join(_), Standing::Coordinator) => (
-            "you coordinate this incident, and whoever weighs the answers does not become the one who picks the readings",
-            "Let somebody else take over coordinating first.",
-        ),
-        (Rule::Join(_), _) => (
-            "your account or link gives another role",
-            "Join with the role you were given, or ask whoever coordinates for a link with that role.",
-        ),
-        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), Standing::Coordinator) => (
-            "you coordinate: whoever weighs the answers does not pick the readings",
-            "Ask the stream a question; its owner runs the query.",
-        ),
-        (_, Standing::Reader) => {
-            ("you read this incident and do not write to it", "Ask whoever coordinates for a link that lets you write.")
+        (Rule::Join(_), AccessLevel::Coordinator) => {
+            ("the coordinator cannot switch to another role", "Hand over the coordinator role first.")
         }
-        (Rule::Ask(_) | Rule::Watch(_), Standing::Responder { .. }) => {
-            ("you respond here: you record what is done, and ask no source", "Join as an investigator, or ask the stream a question.")
+        (Rule::Join(_), _) => (
+            "your account or link does not allow this role",
+            "Join with the role you were given, or ask the coordinator for a link with that role.",
+        ),
+        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => {
+            ("the coordinator evaluates evidence and cannot run queries", "Ask the stream a question; its owner runs the query.")
+        }
+        (_, AccessLevel::Reader) => ("you have read-only access to this incident", "Ask the coordinator for a link that lets you write."),
+        (Rule::Ask(_) | Rule::Watch(_), AccessLevel::Responder { .. }) => {
+            ("responders record actions and cannot run queries", "Join as an investigator, or ask the stream a question.")
         }
         (Rule::Ask(_) | Rule::Watch(_), _) => {
-            ("only the owner of the stream asks its source", "Take the stream if nobody owns it, or ask it a question.")
+            ("only the owner of the stream can query its source", "Take the stream if nobody owns it, or ask it a question.")
         }
-        (Rule::Cancel(_), _) => ("only the owner of the stream or whoever asked may stop it", "Ask the owner of the stream to stop it."),
-        (Rule::EndWatch, _) => ("only whoever pinned it and whoever coordinates may", "Ask one of them to end it."),
+        (Rule::Cancel(_), _) => {
+            ("only the owner of the stream or the query's author can stop it", "Ask the owner of the stream to stop it.")
+        }
+        (Rule::EndWatch, _) => ("only the person who started the watch or the coordinator can end it", "Ask one of them to end it."),
         (Rule::TakeQuestion(_), _) => ("another person owns that stream", "Leave it to the owner, or answer it with evidence."),
         (Rule::CloseQuestion(_), _) => (
-            "only the owner of the stream, whoever asked, and whoever coordinates close it",
-            "Answer it instead, or tell one of them that it is done with.",
+            "only the owner of the stream, the question's author or the coordinator can close it",
+            "Answer it instead, or ask one of them to close it.",
         ),
         (Rule::OwnStream(..), _) => (
-            "a stream is given away by its owner or by whoever coordinates",
-            "Ask the owner or whoever coordinates. A stream that nobody owns you may take for yourself.",
+            "only the owner or the coordinator can reassign a stream",
+            "Ask the owner or the coordinator. You can take an unowned stream yourself.",
         ),
-        (Rule::OpenStream(_), Standing::Coordinator) => {
+        (Rule::OpenStream(_), AccessLevel::Coordinator) => {
             ("a guest cannot add a source to the incident", "Ask someone with an account to open this stream.")
         }
         (Rule::OpenStream(_), _) => (
-            "streams are opened by people with an account, for themselves, and by whoever coordinates, for anybody",
-            "Open it without an owner or with yourself as owner, or ask whoever coordinates.",
+            "opening a stream requires an account, and only the coordinator can open one for someone else",
+            "Open it without an owner or with yourself as owner, or ask the coordinator.",
         ),
-        (Rule::PersonWithAccount, _) if actor.nature == Nature::Agent => {
-            ("whoever opens an incident coordinates it, and an agent does not coordinate", "Let a person open it.")
+        (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => {
+            ("the creator of an incident becomes its coordinator, which an agent cannot be", "Let a person open it.")
         }
-        (Rule::Account | Rule::PersonWithAccount, _) => ("that needs an account here", "Sign in with an account."),
-        (Rule::Judge, _) => ("that is a person's judgement, not an agent's", "Let a person do it; record what speaks for it as a finding."),
-        (Rule::Admin, _) => ("only an administrator may", "Ask an administrator of this server."),
+        (Rule::Account | Rule::PersonWithAccount, _) => ("this needs an account", "Sign in with an account."),
+        (Rule::Judge, _) => (
+            "this requires human judgement, so an agent cannot do it",
+            "Record the supporting evidence as a finding and ask a person to decide.",
+        ),
+        (Rule::Admin, _) => ("only an administrator may do this", "Ask an administrator of this server."),
         (Rule::Anybody | Rule::Coordinate | Rule::Contribute | Rule::AddEvidence(..) | Rule::AddMoments(_) | Rule::CorrectMoment(_), _) => {
-            ("only whoever coordinates may", "Ask whoever coordinates this incident.")
+            ("only the coordinator may do this", "Ask the incident's coordinator.")
         }
     };
-    Refusal::new(RefusalKind::Forbidden, what, why, todo)
+    Refusal::new(RefusalKind::Forbidden, what, why, next_step)
 }

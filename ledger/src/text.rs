@@ -1,17 +1,19 @@
-//! The small grammar of every text people write: bold, code, links, lists and ids.
+//! The markup for user-written text: bold, code, links, lists and IDs.
 //!
-//! The server and the browser parse with this very code, so both show the same. Nothing is an error: what is no markup is text.
-//! Not here on purpose: headings, pictures, raw HTML, nested lists.
+//! The server and the browser share this parser. It never fails: invalid markup is plain text.
+//! Headings, images, raw HTML and nested lists are deliberately unsupported.
 
 use crate::id::AnyId;
 use serde::{Deserialize, Serialize};
 
-/// A text as it was written. It travels as its source and is parsed where it is shown.
+#[doc(hidden)]
+pub use crate::compat::text::*;
+
+/// Markup source. It is sent unparsed and parsed when rendered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Prose(pub String);
 
-/// A block of a text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", content = "of", rename_all = "snake_case")]
 pub enum Block {
@@ -21,7 +23,6 @@ pub enum Block {
     List(Vec<Vec<Inline>>),
 }
 
-/// A piece of a line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", content = "of", rename_all = "snake_case")]
 pub enum Inline {
@@ -32,31 +33,24 @@ pub enum Inline {
     /// `` `code` ``: nothing inside is parsed.
     Code(String),
     /// `[text](https://...)`; only http and https.
-    Link {
-        /// What is shown.
-        text: String,
-        /// Where it leads.
-        url: String,
-    },
+    Link { text: String, url: String },
     /// `E-17`, or one line of it: `E-28:4`.
     Id {
-        /// What is cited.
         id: AnyId,
-        /// Which line of it, from 1.
+        /// Starts at 1.
         line: Option<u32>,
     },
 }
 
-/// The longest address that is still taken for a link.
+/// Longer URLs are left as plain text.
 const MAX_URL_BYTES: usize = 2_048;
 
 impl Prose {
-    /// The text in blocks.
     pub fn blocks(&self) -> Vec<Block> {
         parse(&self.0)
     }
 
-    /// A text of one line; line breaks and list signs are text.
+    /// Parses inline markup only. Line breaks and list markers stay text.
     pub fn inline(&self) -> Vec<Inline> {
         parse_inline(&self.0)
     }
@@ -68,7 +62,7 @@ impl From<&str> for Prose {
     }
 }
 
-/// Reads a text of paragraphs and lists.
+/// Parses paragraphs and lists.
 pub fn parse(source: &str) -> Vec<Block> {
     let mut blocks = Vec::new();
     let mut paragraph: Vec<&str> = Vec::new();
@@ -82,7 +76,8 @@ pub fn parse(source: &str) -> Vec<Block> {
             (Some(item), Some(Block::List(items))) => items.push(parse_inline(item)),
             (Some(item), _) => blocks.push(Block::List(vec![parse_inline(item)])),
             (None, _) if line.trim().is_empty() => {
-                // An empty paragraph keeps two lists with a blank line between them apart; it is dropped below.
+                // An empty paragraph keeps two lists with a blank line between them apart; it is
+                // dropped below.
                 blocks.push(Block::Paragraph(Vec::new()));
             }
             (None, _) => paragraph.push(line),
@@ -95,12 +90,12 @@ pub fn parse(source: &str) -> Vec<Block> {
     blocks
 }
 
-/// Reads the pieces of one line or paragraph.
+/// Parses the content of one line or paragraph.
 pub fn parse_inline(source: &str) -> Vec<Inline> {
-    pieces(source, true)
+    parse_spans(source, true)
 }
 
-/// What a text cites, in order and without duplicates; ids inside code are not cited.
+/// Lists the citations in order, without duplicates. IDs inside code spans are ignored.
 pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
     let mut found = Vec::new();
     for block in parse(source) {
@@ -112,16 +107,18 @@ pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
     found
 }
 
-/// A text that was written elsewhere: a word that looks like an id and is none here stays a word, as code. Its own code marks go.
-pub fn taken_over(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
+/// Prepares imported text: removes its backticks, then wraps unknown IDs in backticks so they are
+/// not parsed as citations.
+pub fn quote_unknown_ids(source: &str, is_known: impl Fn(AnyId) -> bool) -> String {
     let word = |word: &str| {
-        let is_no_id = citations(word).into_iter().any(|(id, _)| !is_known(id));
-        if is_no_id { format!("`{word}`") } else { word.to_owned() }
+        let is_unknown_id = citations(word).into_iter().any(|(id, _)| !is_known(id));
+        if is_unknown_id { format!("`{word}`") } else { word.to_owned() }
     };
     source.replace('`', "").split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// The characters of `text` without terminal colour codes and without the characters that XML forbids.
+/// The characters of `text` without terminal colour codes and without the characters that XML
+/// forbids.
 pub fn printable(text: &str) -> impl Iterator<Item = char> {
     fn skip_colour_code(after_escape: &str) -> Option<&str> {
         after_escape.strip_prefix('[')?.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';').strip_prefix('m')
@@ -131,8 +128,8 @@ pub fn printable(text: &str) -> impl Iterator<Item = char> {
     uncoloured.flat_map(str::chars).filter(|letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..))
 }
 
-/// A text as the content or an attribute of an element of HTML or SVG.
-pub fn escaped(text: &str) -> String {
+/// Escapes text for HTML or SVG content and double-quoted attributes.
+pub fn escape_html(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in printable(text) {
         match letter {
@@ -146,11 +143,11 @@ pub fn escaped(text: &str) -> String {
     out
 }
 
-/// The text without its markup on one line, cut after `limit` characters with an ellipsis.
+/// Strips markup and line breaks, and truncates to `limit` characters plus an ellipsis.
 pub fn one_line(source: &str, limit: usize) -> String {
-    // Most texts have no markup, and a timeline reads thousands of them for each change.
+    // Fast path: most texts have no markup, and the timeline processes thousands per update.
     if !source.contains(['*', '`', '[', '\n']) && !source.starts_with("- ") {
-        return cut(source, limit);
+        return truncate_words(source, limit);
     }
     let mut plain = String::new();
     for block in parse(source) {
@@ -163,11 +160,11 @@ pub fn one_line(source: &str, limit: usize) -> String {
         }
         plain.push(' ');
     }
-    cut(&plain, limit)
+    truncate_words(&plain, limit)
 }
 
-/// The words with one space between them, cut between two of them where there are more than `limit` characters: half a number is another.
-fn cut(text: &str, limit: usize) -> String {
+/// Collapses whitespace and truncates at a word boundary, since a partial number would mislead.
+fn truncate_words(text: &str, limit: usize) -> String {
     let mut words = String::with_capacity(text.len());
     for word in text.split_whitespace() {
         if !words.is_empty() {
@@ -176,10 +173,10 @@ fn cut(text: &str, limit: usize) -> String {
         words.push_str(word);
     }
     if let Some((end, _)) = words.char_indices().nth(limit) {
-        let is_whole = words.get(end..).is_some_and(|rest| rest.starts_with(' '));
+        let at_boundary = words.get(end..).is_some_and(|rest| rest.starts_with(' '));
         words.truncate(end);
-        // A single word as long as half the line, an address say, is cut within.
-        let last = words.rfind(' ').filter(|last| !is_whole && *last > end / 2);
+        // A word longer than half the limit, such as a URL, is split.
+        let last = words.rfind(' ').filter(|last| !at_boundary && *last > end / 2);
         words.truncate(last.unwrap_or(end));
         words.truncate(words.trim_end().len());
         words.push('…');
@@ -197,7 +194,6 @@ fn collect_ids(inlines: &[Inline], found: &mut Vec<(AnyId, Option<u32>)>) {
     }
 }
 
-/// Adds the text of all leaves.
 fn write_plain(inlines: &[Inline], plain: &mut String) {
     for inline in inlines {
         match inline {
@@ -214,16 +210,16 @@ fn write_plain(inlines: &[Inline], plain: &mut String) {
 }
 
 /// Walks the source once; `strong_allowed` is false inside bold, so the depth is two.
-fn pieces(source: &str, strong_allowed: bool) -> Vec<Inline> {
+fn parse_spans(source: &str, bold_allowed: bool) -> Vec<Inline> {
     let mut found = Vec::new();
     let mut text = String::new();
     let mut rest = source;
     while let Some(letter) = rest.chars().next() {
         let markup = match letter {
-            '`' => code(rest),
-            '*' if strong_allowed => strong(rest),
-            '[' => link(rest),
-            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M' if !text.chars().next_back().is_some_and(joins_a_word) => id(rest),
+            '`' => parse_code(rest),
+            '*' if bold_allowed => parse_bold(rest),
+            '[' => parse_link(rest),
+            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M' if !text.chars().next_back().is_some_and(joins_a_word) => parse_id(rest),
             _ => None,
         };
         let (piece, after) = match markup {
@@ -247,34 +243,34 @@ fn pieces(source: &str, strong_allowed: bool) -> Vec<Inline> {
     found
 }
 
-/// Letters before or after which `E-17` is part of a longer word.
+/// Whether an adjacent `letter` makes `E-17` part of a longer word.
 fn joins_a_word(letter: char) -> bool {
     letter.is_alphanumeric() || matches!(letter, '-' | '_' | '/')
 }
 
-fn code(rest: &str) -> Option<(Inline, &str)> {
+fn parse_code(rest: &str) -> Option<(Inline, &str)> {
     let (inside, after) = rest.strip_prefix('`')?.split_once('`')?;
     (!inside.is_empty()).then(|| (Inline::Code(inside.to_owned()), after))
 }
 
-fn strong(rest: &str) -> Option<(Inline, &str)> {
+fn parse_bold(rest: &str) -> Option<(Inline, &str)> {
     let (inside, after) = rest.strip_prefix("**")?.split_once("**")?;
-    (!inside.trim().is_empty()).then(|| (Inline::Bold(pieces(inside, false)), after))
+    (!inside.trim().is_empty()).then(|| (Inline::Bold(parse_spans(inside, false)), after))
 }
 
-fn link(rest: &str) -> Option<(Inline, &str)> {
+fn parse_link(rest: &str) -> Option<(Inline, &str)> {
     let inside = rest.strip_prefix('[')?;
-    // The text ends at the first bracket of either kind, so that a row of opening brackets is not searched again and again.
+    // Stop at either bracket to avoid quadratic time on a run of `[`.
     let (text, after) = inside.split_at(inside.find(['[', ']'])?);
-    let address = after.strip_prefix("](")?;
-    let end = address.bytes().take(MAX_URL_BYTES).position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
-    let (url, after) = address.split_at_checked(end)?;
+    let target = after.strip_prefix("](")?;
+    let end = target.bytes().take(MAX_URL_BYTES).position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
+    let (url, after) = target.split_at_checked(end)?;
     let after = after.strip_prefix(')')?;
     let known = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://")).is_some_and(|host| !host.is_empty());
     (known && !text.trim().is_empty()).then(|| (Inline::Link { text: text.to_owned(), url: url.to_owned() }, after))
 }
 
-fn id(rest: &str) -> Option<(Inline, &str)> {
+fn parse_id(rest: &str) -> Option<(Inline, &str)> {
     let digits = digits_at(rest, 2)?;
     let (id, mut after) = rest.split_at_checked(2 + digits)?;
     let id: AnyId = id.parse().ok()?;
@@ -288,7 +284,8 @@ fn id(rest: &str) -> Option<(Inline, &str)> {
     (!after.chars().next().is_some_and(joins_a_word)).then_some((Inline::Id { id, line }, after))
 }
 
-/// How many digits of a number without leading zeros stand at `start`; at most nine, so that it fits an id.
+/// Counts the digits at `start`. Returns `None` unless there are one to nine, without a leading
+/// zero.
 fn digits_at(text: &str, start: usize) -> Option<usize> {
     let digits = text.get(start..)?.bytes().take_while(u8::is_ascii_digit).take(10).count();
     (1..=9).contains(&digits).then_some(digits).filter(|_| text.as_bytes().get(start) != Some(&b'0'))

@@ -1,13 +1,13 @@
-//! The timeline of the world: what happened when, in lanes, and what was on record when.
+//! The incident timeline: collects items from the state, lays them out in lanes and renders SVG.
 //!
-//! Pure and the same in browser, server and files: items of a state, a layout for a window, a drawing as SVG. What lies too close to be told
-//! apart is one cluster, so thousands of moments cost no more than a screen of them.
+//! The browser, the server and exports share this pure code. Nearby items are clustered, so the
+//! size of a drawing is bounded even with thousands of entries.
 
 mod draw;
 mod lane;
 mod layout;
 
-pub use draw::{LEGEND, Links, lanes_within, svg};
+pub use draw::{LEGEND, Links, lane_width, svg};
 pub use layout::{Lane, Layout, Mark, Tick, layout};
 
 use crate::actor::Names;
@@ -15,10 +15,13 @@ use crate::event::{MomentKind, Occurred, Precision};
 use crate::id::AnyId;
 use crate::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
-use lane::{Known, lane_of, stream_of};
+use lane::{LaneInput, lane_of, stream_of};
 use serde::{Deserialize, Serialize};
 
-/// The bands of a lane, from above: what stands in one never hides what stands in another.
+#[doc(hidden)]
+pub use crate::compat::timeline::*;
+
+/// Horizontal strips of a lane, from top to bottom. Marks in different bands never overlap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Band {
     Actions,
@@ -27,28 +30,24 @@ enum Band {
     Retractions,
 }
 
-/// How many bands a lane has.
 const BANDS: usize = 4;
 
-/// What an item is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// Something that happened.
+    /// A general timeline entry.
     Moment,
-    /// Something that changed the system: a deploy, a configuration, an election.
+    /// A system change, such as a deployment, configuration change or election.
     Change,
-    /// Something that raised an alarm.
     Alert,
-    /// Something that people did to the system.
+    /// An action taken by responders.
     Action,
-    /// A claim that fell; it happened when it was recorded.
+    /// Placed at the time it was recorded.
     Retraction,
 }
 
 impl Kind {
-    /// The word for it.
-    pub fn word(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Moment => "moment",
             Self::Change => "change",
@@ -58,7 +57,7 @@ impl Kind {
         }
     }
 
-    /// Where a single time of this kind stands in its lane.
+    /// The band used for items without a duration.
     fn band(self) -> Band {
         match self {
             Self::Action => Band::Actions,
@@ -68,73 +67,67 @@ impl Kind {
     }
 }
 
-/// By which of its times an item stands.
+/// Selects the timestamp that positions an item.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Axis {
     /// When it happened.
     #[default]
     Occurred,
-    /// When it was recorded: what was known when.
+    /// When it was recorded.
     Recorded,
 }
 
-/// What the lanes are.
+/// How items are grouped into lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Lanes {
-    /// The stream that knows it; changes and alerts have lanes of their own.
+    /// By stream; changes and alerts get their own lanes.
     #[default]
     Stream,
-    /// The broker that its text names, else whatever wrote it first.
+    /// By the broker named in the text or, failing that, in the original author field.
     Broker,
-    /// Moment, change, alert, action, retraction.
     Kind,
-    /// Whoever recorded it.
+    /// By the person who recorded the item.
     Person,
 }
 
-/// How often something was said.
+/// An item's position in its correction history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Said {
-    /// Once.
+pub enum Revision {
+    /// Never corrected.
     Once,
-    /// It was corrected since: only on the axis of what was recorded when.
+    /// A superseded version. Appears only on [`Axis::Recorded`].
     Before,
-    /// It corrects what was said before.
+    /// The latest correction.
     Anew,
 }
 
-/// Something on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// Which.
     pub id: AnyId,
-    /// When it happened, or when it began.
+    /// Time of occurrence, or the start of a span.
     pub at: Micros,
-    /// When it ended, if it is a span; of one that is open, how far the record goes.
+    /// The end of a span. An ongoing span extends to the latest event.
     pub until: Option<Micros>,
-    /// It has not ended, as far as is on record.
+    /// Whether the span is ongoing.
     pub open: bool,
-    /// How well the time is known.
     pub precision: Precision,
-    /// When it was recorded as it reads.
+    /// When this version was recorded.
     pub recorded: Micros,
-    /// What it is.
     pub kind: Kind,
-    /// Its lane.
     pub lane: String,
-    /// What it says, with its markup: thousands are kept for each that is drawn.
+    /// Unparsed markup, because most items are never drawn individually.
     pub text: String,
-    /// It was retracted.
+    /// Whether it was retracted.
     pub fallen: bool,
-    /// Whether it was corrected, or is a correction.
-    pub said: Said,
+    /// Whether this version is a correction or was superseded by one.
+    pub said: Revision,
 }
 
 impl Item {
-    /// Where it begins and ends on an axis.
+    /// The item's start and end on `axis`.
     pub fn on(&self, axis: Axis) -> (Micros, Micros) {
         match axis {
             Axis::Occurred => (self.at, self.until.unwrap_or(self.at)),
@@ -143,9 +136,10 @@ impl Item {
     }
 }
 
-/// All items of a state in their order on an axis. By recorded-at a moment that was corrected stands there with each of its versions.
+/// Collects all items, sorted along `axis`. [`Axis::Recorded`] includes every version of a
+/// corrected entry.
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
-    let lane = |of: &Known<'_>| lane_of(state, names, lanes, of);
+    let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
     let fallen = |id: AnyId| state.fallen.contains_key(&id);
     let mut items = Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.moments.values() {
@@ -154,7 +148,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             MomentKind::Change => Kind::Change,
             MomentKind::Alert => Kind::Alert,
         };
-        let item = |stamp: &Stamp, occurred: Occurred, text: &str, said: Said| Item {
+        let item = |stamp: &Stamp, occurred: Occurred, text: &str, said: Revision| Item {
             id: moment.id.into(),
             at: occurred.at,
             until: if occurred.open { Some(state.at.max(occurred.at)) } else { occurred.until },
@@ -162,17 +156,24 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             precision: occurred.precision,
             recorded: stamp.at,
             kind,
-            lane: lane(&Known { kind, by: &stamp.by, text, who: &moment.told.who, stream: moment.stream.as_ref(), cites: &moment.cites }),
+            lane: lane(&LaneInput {
+                kind,
+                by: &stamp.by,
+                text,
+                author: &moment.told.who,
+                stream: moment.stream.as_ref(),
+                cites: &moment.cites,
+            }),
             text: text.to_owned(),
             fallen: fallen(moment.id.into()),
             said,
         };
         if axis == Axis::Recorded {
-            items.extend(moment.earlier.iter().map(|(stamp, occurred, text)| item(stamp, *occurred, text, Said::Before)));
+            items.extend(moment.earlier.iter().map(|(stamp, occurred, text)| item(stamp, *occurred, text, Revision::Before)));
         }
         items.push(match &moment.corrected {
-            Some(corrected) => item(corrected, moment.occurred, &moment.text, Said::Anew),
-            None => item(&moment.recorded, moment.occurred, &moment.text, Said::Once),
+            Some(corrected) => item(corrected, moment.occurred, &moment.text, Revision::Anew),
+            None => item(&moment.recorded, moment.occurred, &moment.text, Revision::Once),
         });
     }
     let actions = state.actions.values().filter_map(|action| {
@@ -186,20 +187,20 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             precision: Precision::Second,
             recorded: corrected.unwrap_or(&done.recorded).at,
             kind: Kind::Action,
-            lane: lane(&Known {
+            lane: lane(&LaneInput {
                 kind: Kind::Action,
                 by: &done.recorded.by,
                 text: &action.text,
-                who: "",
+                author: "",
                 stream: None,
                 cites: &action.cites,
             }),
             text: action.text.clone(),
             fallen: fallen(action.id.into()),
-            said: corrected.map_or(Said::Once, |_| Said::Anew),
+            said: corrected.map_or(Revision::Once, |_| Revision::Anew),
         })
     });
-    let known_to = |retraction: &Retraction| {
+    let retraction_stream = |retraction: &Retraction| {
         let killed_by = retraction.killed_by.iter().map(|id| AnyId::from(*id));
         std::iter::once(retraction.claim).chain(killed_by).find_map(|id| stream_of(state, id))
     };
@@ -211,17 +212,17 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
         precision: Precision::Second,
         recorded: retraction.stamp.at,
         kind: Kind::Retraction,
-        lane: lane(&Known {
+        lane: lane(&LaneInput {
             kind: Kind::Retraction,
             by: &retraction.stamp.by,
             text: &retraction.why,
-            who: "",
-            stream: known_to(retraction),
+            author: "",
+            stream: retraction_stream(retraction),
             cites: &[],
         }),
         text: format!("{} withdrawn, because: {}", retraction.claim, retraction.why),
         fallen: false,
-        said: Said::Once,
+        said: Revision::Once,
     });
     items.extend(actions);
     items.extend(retractions);
@@ -229,19 +230,19 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
     items
 }
 
-/// From the first to the last of the items, with a margin; none without items.
-pub fn whole<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Option<Window> {
+/// The window that covers all items, plus a margin; `None` if there are no items.
+pub fn extent<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Option<Window> {
     let spans = items.into_iter().map(|item| item.on(axis));
     let (start, end) = spans.reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))?;
     let margin = ((end.0 - start.0) / 50).max(60_000_000);
     Some(Window { start: Micros(start.0.saturating_sub(margin)), end: Micros(end.0.saturating_add(margin)) })
 }
 
-/// The times within a window in which nothing began or ended for longer than so many seconds. What fell does not count; a span that goes on
-/// does not say what happened during it.
+/// Finds intervals longer than `longer_secs` in which no unretracted item starts or ends. A span
+/// that merely continues does not fill a gap.
 pub fn gaps(items: &[Item], window: Window, longer_secs: i64) -> Vec<Window> {
-    let standing = items.iter().filter(|item| !item.fallen);
-    let mut times: Vec<Micros> = standing.flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)]).flatten().collect();
+    let active = items.iter().filter(|item| !item.fallen);
+    let mut times: Vec<Micros> = active.flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)]).flatten().collect();
     times.retain(|at| window.start < *at && *at < window.end);
     times.extend([window.start, window.end]);
     times.sort_unstable();

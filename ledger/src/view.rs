@@ -1,19 +1,21 @@
-//! What screens show: pure functions of the state, the names and who looks.
+//! View models: pure functions of the state, the display names and the viewer.
 //!
-//! No clock: a view holds absolute times, and whoever shows it makes ages of them. Texts travel as [`Prose`](crate::text::Prose) and
-//! are parsed where they are shown. The server renders a view into the page; the browser computes the same view from the state it folds.
+//! Views hold absolute times; the UI converts them to ages. Text is passed as
+//! [`Prose`](crate::text::Prose) and parsed when rendered. The server and the browser compute the
+//! same views from the same folded state.
 
 pub mod action;
 pub mod changes;
 pub mod chat;
 pub mod chip;
+pub(crate) mod context;
 pub mod contradiction;
 pub mod evidence;
 pub mod finding;
 pub mod follow_up;
 pub mod header;
 pub mod hypothesis;
-pub(crate) mod look;
+pub mod item;
 pub mod matrix;
 pub mod moment;
 pub mod note;
@@ -25,7 +27,9 @@ pub mod question;
 pub mod room;
 pub mod row;
 pub mod stream;
-pub mod thing;
 pub mod timeline;
 
-pub use look::shown;
+pub use context::describe_result;
+
+#[doc(hidden)]
+pub use crate::compat::view::*;

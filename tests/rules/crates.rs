@@ -1,6 +1,6 @@
-//! What each crate may depend on.
+//! Dependency rules for each crate.
 
-use crate::{none, root};
+use crate::{assert_no_violations, root};
 use std::collections::BTreeSet;
 use std::process::Command;
 
@@ -15,35 +15,61 @@ fn tree(arguments: &[&str]) -> BTreeSet<String> {
 }
 
 #[test]
-fn evidence_and_ledger_have_no_way_to_the_outside() {
+fn evidence_and_ledger_have_no_io_dependencies() {
     // Crates that do I/O, read clocks or make randomness.
-    let outside =
+    let impure =
         ["tokio", "mio", "socket2", "reqwest", "hyper", "sqlx-core", "axum", "rand", "getrandom", "uuid", "js-sys", "web-sys", "leptos"];
     for (crate_name, features) in [("evidence", "--all-features"), ("evidence", "--no-default-features"), ("ledger", "--all-features")] {
         let found = tree(&["--package", crate_name, features]);
-        none(
+        assert_no_violations(
             &format!("{crate_name} must stay pure"),
-            outside.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
+            impure.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
         );
     }
-    // The PromQL parser brings chrono with its clock, which the lints forbid to call; the browser's part has not even that.
+    // The PromQL parser enables chrono's clock, whose use clippy forbids. The browser build must
+    // not include it at all.
     assert!(!tree(&["--package", "evidence", "--no-default-features"]).contains("iana-time-zone"), "chrono without its clock");
 }
 
+/// Each product crate below `server`, and the product crates that it may depend on.
+const LAYERS: [(&str, &[&str]); 9] = [
+    ("assets", &[]),
+    ("evidence", &[]),
+    ("ledger", &["evidence"]),
+    ("api", &["evidence", "ledger"]),
+    ("charts", &["evidence", "ledger"]),
+    ("store", &["evidence", "ledger"]),
+    ("sources", &["evidence", "ledger", "store"]),
+    ("engine", &["api", "assets", "charts", "evidence", "ledger", "sources", "store"]),
+    ("app", &["api", "charts", "evidence", "ledger"]),
+];
+
 #[test]
-fn dependencies_point_down() {
-    let order = ["evidence", "ledger", "app", "server"];
-    for (place, crate_name) in order.iter().enumerate() {
-        let found = tree(&["--package", crate_name]);
-        let above = order.iter().skip(place + 1).filter(|name| found.contains(**name));
-        none(&format!("{crate_name} must not know what stands on it"), above.map(|name| (*name).to_owned()).collect());
+fn each_crate_depends_only_on_its_permitted_layers() {
+    for (name, permitted) in LAYERS {
+        let found = tree(&["--package", name]);
+        let others = LAYERS.iter().map(|layer| layer.0).chain(["server"]).filter(|other| *other != name);
+        let forbidden = others.filter(|other| found.contains(*other) && !permitted.contains(other));
+        assert_no_violations(&format!("forbidden dependencies of {name}"), forbidden.map(str::to_owned).collect());
+    }
+}
+
+#[test]
+fn the_crates_below_the_interface_build_and_test_without_leptos() {
+    for (name, _) in LAYERS.iter().filter(|layer| layer.0 != "app") {
+        let found = tree(&["--package", name, "--edges", "dev"]);
+        assert!(!found.contains("leptos") && !found.contains("server_fn"), "{name} depends on Leptos");
     }
 }
 
 #[test]
 fn the_browser_gets_no_heavy_crate() {
     let found = tree(&["--package", "app", "--no-default-features", "--features", "hydrate", "--target", "wasm32-unknown-unknown"]);
-    // leptos itself names `regex` and `url`; what of them is not called does not stay in the module, whose size the browser tests limit.
+    // Leptos depends on `regex` and `url`, but unused code is stripped, and the browser tests limit
+    // the module's size.
     let heavy = ["promql-parser", "charming", "tokio", "reqwest", "sqlx", "axum", "zstd"];
-    none("the browser's code must stay small", heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect());
+    assert_no_violations(
+        "the browser's code must stay small",
+        heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
+    );
 }

@@ -1,8 +1,8 @@
-//! House rules, so that they hold without anybody remembering them.
+//! Enforces the project's conventions.
 //!
-//! Each test names one rule; a failure names the file and the line to mend.
+//! Each test checks one rule and lists the violations.
 
-#![expect(clippy::expect_used, reason = "a rule that cannot look fails its test")]
+#![expect(clippy::expect_used, reason = "tests report failures by panicking")]
 
 mod crates;
 mod docs;
@@ -12,29 +12,30 @@ mod words;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The root of the repository: cargo runs tests in the folder of their package. Checkouts may share what was compiled, so no path is in it.
+/// The repository root, relative to the package folder in which Cargo runs tests. No absolute path
+/// is compiled in, because checkouts may share build artifacts.
 fn root() -> PathBuf {
     PathBuf::from("..")
 }
 
 /// Every file that is or would be committed, relative to the root.
-fn tracked() -> Vec<PathBuf> {
+fn tracked_files() -> Vec<PathBuf> {
     let listed = Command::new("git")
         .args(["ls-files", "--cached", "--others", "--exclude-standard"])
         .current_dir(root())
         .output()
-        .expect("git is there");
+        .expect("git is installed");
     assert!(listed.status.success(), "git ls-files failed");
     let names = String::from_utf8(listed.stdout).expect("file names are UTF-8");
     names.lines().map(PathBuf::from).filter(|path| root().join(path).is_file()).collect()
 }
 
-/// A file's text; empty for one that is not text.
-fn text(path: &Path) -> String {
+/// Returns an empty string for a binary file.
+fn read_text(path: &Path) -> String {
     std::fs::read(root().join(path)).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
 }
 
-/// Fails with all that is wrong, one a line.
-fn none(rule: &str, wrong: Vec<String>) {
-    assert!(wrong.is_empty(), "{rule}:\n{}", wrong.join("\n"));
+/// Fails with one violation per line.
+fn assert_no_violations(rule: &str, violations: Vec<String>) {
+    assert!(violations.is_empty(), "{rule}:\n{}", violations.join("\n"));
 }

@@ -1,4 +1,5 @@
-//! The groups of `cargo xtask test`, in the order in which they run: quick and frequent failures first.
+//! The groups of `cargo xtask test`, in the order in which they run: quick and frequent failures
+//! first.
 
 use std::fs;
 use std::path::PathBuf;
@@ -18,7 +19,7 @@ pub enum Group {
     Fmt,
     /// ESLint and the TypeScript checker.
     Js,
-    /// Lints of both sides of the interface and of all tests.
+    /// Lints for the native build, the wasm build and all tests.
     Clippy,
     /// The documentation builds without a warning.
     Doc,
@@ -26,9 +27,10 @@ pub enum Group {
     Pure,
     /// The wasm and the web assets build as they ship.
     Site,
-    /// The tests inside the crates; those of the server draw charts with the code that `site` builds.
+    /// The tests inside the crates; those of the server draw charts with the code that `site`
+    /// builds.
     Unit,
-    /// Store, interface, pages, stories and house rules.
+    /// Store, API, pages, stories and project rules.
     Integration,
     /// The real server in a real browser.
     Browser,
@@ -57,7 +59,6 @@ impl Group {
         }
     }
 
-    /// Finds a group by its name.
     pub fn from_name(name: &str) -> Result<Self, Failure> {
         Self::ALL.into_iter().find(|group| group.name() == name).ok_or_else(|| {
             let names = Self::ALL.map(Self::name).join(" ");
@@ -76,7 +77,7 @@ impl Group {
             Self::Fmt => cargo(&["fmt", "--all", "--check"], "run `cargo fmt --all`"),
             Self::Js => step::run(Command::new("node").arg(workspace.web().join("check.mjs")), "fix the problems above"),
             Self::Clippy => {
-                let next = "fix what clippy names above; an exception is `#[expect(lint, reason = \"...\")]`";
+                let next = "fix the warnings above, or suppress one with `#[expect(lint, reason = \"...\")]`";
                 cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"], next)?;
                 let browser = ["clippy", "--package", "app", "--lib", "--no-default-features", "--features", "hydrate"];
                 let wasm = ["--target", "wasm32-unknown-unknown", "--", "-D", "warnings"];
@@ -113,7 +114,8 @@ impl Group {
             }
             Self::Browser => {
                 let mut node = with_server(workspace, Command::new("node"))?;
-                // A test waits for its page half of the time: one file a processor, not one less.
+                // Tests spend half their time waiting, so use every CPU instead of Node's default
+                // of one fewer.
                 let files = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
                 node.arg("--test").arg(format!("--test-concurrency={files}")).args(browser_tests(workspace)?).current_dir(&workspace.root);
                 step::run(&mut node, "fix the tests named above; they need what `cargo xtask test site` builds")
@@ -128,7 +130,7 @@ impl Group {
     }
 }
 
-/// Runs `groups` in the given order, and ends at the first that fails unless `keep_going`.
+/// Runs `groups` in order, stopping at the first failure unless `keep_going` is set.
 pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
@@ -158,7 +160,8 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
     Err(Failure::new("pass every group", format!("failed: {}", failed.join(", ")), again))
 }
 
-/// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full suite.
+/// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full
+/// suite.
 pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
     step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(arguments), "fix the tests named above")
 }
@@ -170,7 +173,7 @@ fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, F
     Ok(command)
 }
 
-/// The files of `tests/browser` that hold tests, in the order of their names.
+/// Lists the test files in `tests/browser`, sorted by name.
 fn browser_tests(workspace: &Workspace) -> Result<Vec<PathBuf>, Failure> {
     let folder = workspace.root.join("tests").join("browser");
     let unreadable = |reason| Failure::new(format!("list {}", folder.display()), reason, "restore the folder from version control");

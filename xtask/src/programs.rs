@@ -1,10 +1,10 @@
-//! The programs that tests need beside Rust and Node: a browser, a Prometheus, a PostgreSQL, a Java with Maven.
+//! External programs that the tests need besides Rust and Node.
 
 use std::process::Command;
 
 use crate::step::{self, Failure, Steps};
 
-/// A program, the Debian package that brings it, and what it is for.
+/// A required program and the Debian package that provides it.
 #[derive(Clone, Copy)]
 pub struct Program {
     name: &'static str,
@@ -22,21 +22,22 @@ const MAVEN: Program = Program { name: "mvn", package: "maven", purpose: "the se
 const NGINX: Program = Program { name: "nginx", package: "nginx", purpose: "reverse proxy tests" };
 const OPENSSL: Program = Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
 const PYTHON: Program = Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
+const VICTORIA: Program = Program { name: "victoria-metrics", package: "victoria-metrics", purpose: "a second source of metrics" };
 
-/// What the tests start.
-pub const ALL: [Program; 10] = [CHROMIUM, PROMETHEUS, PROMTOOL, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
+/// Required by the tests.
+pub const ALL: [Program; 11] = [CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
 
-/// What the bench starts.
+/// Required by the benchmark.
 pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];
 
-/// What the lab starts.
+/// Required by the lab.
 pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JAVAC, MAVEN];
 
-/// Without these a browser on a bare machine shows boxes for letters, and pictures differ.
+/// Without these fonts, a minimal system renders missing glyphs and screenshots differ.
 const FONTS: [&str; 2] = ["fonts-liberation", "fonts-noto-core"];
 
-/// Installs its arguments while Debian is told (101: forbidden by policy) that no package may start a service: the tests start their
-/// own servers, on their own ports. A machine with a policy of its own keeps it; ours goes in any case, also on an interrupt.
+/// Installs packages without starting their services (policy exit code 101), because tests start
+/// their own servers. An existing policy is kept; the temporary one is removed even on interrupt.
 const INSTALL: &str = r#"
 policy=/usr/sbin/policy-rc.d
 if [ ! -e "$policy" ]; then
@@ -47,7 +48,7 @@ fi
 DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet --no-install-recommends "$@"
 "#;
 
-/// Installs what is missing of `needed` when this is Debian and may install, else says what is missing and how to get it.
+/// Installs missing programs when run as root on Debian. Otherwise fails with instructions.
 pub fn ensure(steps: &mut Steps, needed: &[Program]) -> Result<(), Failure> {
     steps.run("programs", || {
         let missing = missing(needed);
@@ -55,11 +56,11 @@ pub fn ensure(steps: &mut Steps, needed: &[Program]) -> Result<(), Failure> {
             return Ok(());
         }
         if !may_install() {
-            return Err(refusal(&missing));
+            return Err(missing_error(&missing));
         }
         install(&missing)?;
         let still_missing = self::missing(needed);
-        if still_missing.is_empty() { Ok(()) } else { Err(refusal(&still_missing)) }
+        if still_missing.is_empty() { Ok(()) } else { Err(missing_error(&still_missing)) }
     })
 }
 
@@ -84,7 +85,7 @@ fn install(missing: &[Program]) -> Result<(), Failure> {
     step::run(&mut install, "install the packages by hand, then try again")
 }
 
-fn refusal(missing: &[Program]) -> Failure {
+fn missing_error(missing: &[Program]) -> Failure {
     let list: Vec<String> = missing.iter().map(|program| format!("{} ({})", program.name, program.purpose)).collect();
     let next = format!(
         "on Debian or Ubuntu: sudo apt-get install {}; elsewhere install them so that they are in the search path",
@@ -105,8 +106,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_names_each_program_and_each_package_once() {
-        let text = refusal(&[PROMETHEUS, PROMTOOL]).to_string();
+    fn the_error_lists_each_program_and_package_once() {
+        let text = missing_error(&[PROMETHEUS, PROMTOOL]).to_string();
         assert!(text.contains("prometheus (a real source of metrics), promtool (past data for Prometheus)"), "{text}");
         assert!(text.contains("apt-get install prometheus;"), "{text}");
     }

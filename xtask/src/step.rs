@@ -1,4 +1,4 @@
-//! Steps with names and times, commands that say why they failed.
+//! Timed build steps and subprocess helpers with actionable errors.
 
 use std::fmt::{self, Display};
 use std::process::{Command, Stdio};
@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 /// The advice that follows a failed build.
 pub const FIX_BUILD: &str = "fix the compiler errors above, then try again";
 
-/// Why a command of `cargo xtask` ended: what was attempted, the reason, and what to do next.
+/// A failed task: the attempted operation, the cause and a suggested fix.
 #[derive(Debug)]
 pub struct Failure {
     attempted: String,
@@ -40,7 +40,7 @@ impl Steps {
         Self { started: Instant::now(), done: Vec::new() }
     }
 
-    /// Announces `name`, does `work`, and keeps the time it took, also when it failed.
+    /// Prints `name`, runs `work` and records its duration, even on failure.
     pub fn run(&mut self, name: &str, work: impl FnOnce() -> Result<(), Failure>) -> Result<(), Failure> {
         println!("== {name}");
         let started = Instant::now();
@@ -49,13 +49,13 @@ impl Steps {
         outcome
     }
 
-    /// Prints the minutes of each step and of the whole.
+    /// Prints the duration of each step and the total.
     pub fn report(&self) {
         println!();
         for (name, took) in &self.done {
             println!("{:>6.1} min  {name}", minutes(*took));
         }
-        println!("{:>6.1} min  together", minutes(self.started.elapsed()));
+        println!("{:>6.1} min  total", minutes(self.started.elapsed()));
     }
 }
 
@@ -65,25 +65,30 @@ fn minutes(duration: Duration) -> f64 {
 
 /// Runs `command` with its output shown; `next` says what to do when it fails.
 pub fn run(command: &mut Command, next: &str) -> Result<(), Failure> {
-    println!("   {}", shown(command));
-    let status =
-        command.stdin(Stdio::null()).status().map_err(|reason| Failure::new(format!("start `{}`", shown(command)), reason, next))?;
-    if status.success() { Ok(()) } else { Err(Failure::new(format!("finish `{}`", shown(command)), status, next)) }
+    println!("   {}", format_command(command));
+    let status = command
+        .stdin(Stdio::null())
+        .status()
+        .map_err(|reason| Failure::new(format!("start `{}`", format_command(command)), reason, next))?;
+    if status.success() { Ok(()) } else { Err(Failure::new(format!("finish `{}`", format_command(command)), status, next)) }
 }
 
 /// Runs `command` silently and returns what it wrote to its standard output.
 pub fn read(command: &mut Command, next: &str) -> Result<String, Failure> {
-    let output =
-        command.stdin(Stdio::null()).output().map_err(|reason| Failure::new(format!("start `{}`", shown(command)), reason, next))?;
+    let output = command
+        .stdin(Stdio::null())
+        .output()
+        .map_err(|reason| Failure::new(format!("start `{}`", format_command(command)), reason, next))?;
     if !output.status.success() {
-        let said = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-        return Err(Failure::new(format!("finish `{}`", shown(command)), format!("{}: {said}", output.status), next));
+        let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+        return Err(Failure::new(format!("finish `{}`", format_command(command)), format!("{}: {stderr}", output.status), next));
     }
-    String::from_utf8(output.stdout).map_err(|reason| Failure::new(format!("read the output of `{}`", shown(command)), reason, next))
+    String::from_utf8(output.stdout)
+        .map_err(|reason| Failure::new(format!("read the output of `{}`", format_command(command)), reason, next))
 }
 
-/// The command as one would type it, with the variables that were set for it.
-pub fn shown(command: &Command) -> String {
+/// Formats the command as a shell line, including its environment variables.
+pub fn format_command(command: &Command) -> String {
     let variables = command.get_envs().filter_map(|(name, value)| Some(format!("{}={}", name.to_string_lossy(), value?.to_string_lossy())));
     let words = std::iter::once(command.get_program()).chain(command.get_args()).map(|word| word.to_string_lossy().into_owned());
     let quoted = variables.chain(words).map(|word| if word.contains(' ') { format!("'{word}'") } else { word });
@@ -107,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_that_fails_keeps_its_time() {
+    fn a_failed_step_records_its_duration() {
         let mut steps = Steps::start();
         let outcome = steps.run("one", || Err(Failure::new("do it", "no", "nothing")));
         assert!(outcome.is_err());

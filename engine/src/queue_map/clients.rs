@@ -4,7 +4,7 @@ use super::PAGE;
 use super::loader::Loader;
 use crate::charts::{SeriesResult, parse_evidence};
 use crate::effects::within;
-use crate::results::parse_response;
+use crate::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of};
 use api::error::ApiError;
 use api::records::QueueMapAsk;
@@ -51,7 +51,7 @@ pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
 }
 
 fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
-    let (query, reading) = parse_response(record, bytes)?;
+    let (query, reading) = parse_measurement(record, bytes)?;
     let series = match reading.data {
         Data::Series { series } => series,
         Data::Table(table) => table_to_series(&table),

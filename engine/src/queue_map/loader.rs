@@ -3,7 +3,7 @@
 use super::PAGE;
 use crate::charts::parse_evidence;
 use crate::clusters::find_other_clusters;
-use crate::results::parse_response;
+use crate::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapAsk};
@@ -144,7 +144,7 @@ impl Loader<'_> {
     /// A complete reading loads even if it is empty, because that means every scrape failed.
     async fn load(&self, id: EvidenceId) -> Option<Loaded> {
         let loaded = parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            let (query, reading) = parse_response(record, bytes)?;
+            let (query, reading) = parse_measurement(record, bytes)?;
             let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
             let metrics = RequestMetrics::read_response(query, series);
             let is_usable = !metrics.brokers().is_empty() || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);

@@ -5,10 +5,10 @@
 mod auth;
 mod commands;
 mod feeds;
-mod request_path;
 #[expect(dead_code, reason = "shared with the tests of `sources`")]
 #[path = "../../../sources/tests/sources/fixture.rs"]
 mod fixture;
+mod request_path;
 #[expect(dead_code, reason = "shared with the tests of `sources`")]
 #[path = "../../../sources/tests/sources/stub.rs"]
 mod stub;

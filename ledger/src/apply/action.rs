@@ -1,16 +1,15 @@
-//! The fold of actions.
+//! Applies action events.
 
 use super::links::{link, link_all, unlink};
-use super::{Touched, known, new};
+use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
 use crate::state::{Action, Done, Stamp, State};
 use std::sync::Arc;
 
-/// Folds an event that concerns actions; any other touches nothing.
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::ActionProposed { action, text, command, cites } => {
-            new(&state.actions, action)?;
+            ensure_new(&state.actions, action)?;
             let proposed = Action {
                 id: *action,
                 text: text.clone(),
@@ -27,17 +26,17 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             link_all(state, (*action).into(), cites);
         }
         Event::ActionExpects { action, effect } => {
-            let action = known(&mut state.actions, action)?;
+            let action = get_mut(&mut state.actions, action)?;
             if action.done.is_some() {
                 return Err(format!("{} was done before it was said what it would change", action.id));
             }
             action.expects = Some((stamp.clone(), (**effect).clone()));
         }
         Event::ActionDecided { action, approved, why } => {
-            known(&mut state.actions, action)?.decided = Some((stamp.clone(), *approved, why.clone()));
+            get_mut(&mut state.actions, action)?.decided = Some((stamp.clone(), *approved, why.clone()));
         }
         Event::ActionDone { action, at, by, command } => {
-            let action = known(&mut state.actions, action)?;
+            let action = get_mut(&mut state.actions, action)?;
             if action.done.is_some() {
                 return Err(format!("{} had been done before; the first record stands", action.id));
             }
@@ -45,17 +44,17 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 action.command.clone_from(command);
             }
             action.done = Some(Done { recorded: stamp.clone(), at: *at, by: by.clone(), earlier: Vec::new(), corrected: None });
-            // Whoever did it and says so needs nobody to confirm it.
+            // An action recorded by the person who performed it needs no confirmation.
             action.confirmed = by.is_empty().then(|| stamp.clone());
         }
         Event::ActionCorrected { action, at } => {
-            let corrected = known(&mut state.actions, action)?;
+            let corrected = get_mut(&mut state.actions, action)?;
             let Some(done) = &mut corrected.done else { return Err(format!("{action} is not on record as done")) };
-            let said = done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
-            done.earlier.push((said, std::mem::replace(&mut done.at, *at)));
-            // What others confirmed was the earlier time.
+            let previous_stamp = done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
+            done.earlier.push((previous_stamp, std::mem::replace(&mut done.at, *at)));
+            // An existing confirmation applied to the previous time.
             corrected.confirmed = (done.by.is_empty() && done.recorded.by == stamp.by).then(|| stamp.clone());
-            // Both windows moved, so what was compared says nothing any more.
+            // Both windows moved, which invalidates the measurement.
             let (measured, cites) = (corrected.measured.take(), corrected.cites.clone());
             for id in measured.into_iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]) {
                 unlink(state, id.into(), (*action).into());
@@ -63,10 +62,10 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             link_all(state, (*action).into(), &cites);
         }
         Event::ActionConfirmed { action } => {
-            known(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
+            get_mut(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
         }
         Event::EffectMeasured { action, before, after } => {
-            known(&mut state.actions, action)?.measured = Some((stamp.clone(), before.clone(), after.clone()));
+            get_mut(&mut state.actions, action)?.measured = Some((stamp.clone(), before.clone(), after.clone()));
             link(state, before.evidence.into(), (*action).into());
             link(state, after.evidence.into(), (*action).into());
         }

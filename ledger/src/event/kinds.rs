@@ -1,10 +1,10 @@
 //! The stable names of the kinds.
 
 use super::Event;
-use crate::record::Kinded;
+use crate::record::LedgerEvent;
 
-impl Kinded for Event {
-    /// All at their first version: the place to add an upcast is [`decode`](crate::record::decode).
+impl LedgerEvent for Event {
+    /// Every kind is at version 1. Upcasts belong in [`decode`](crate::record::decode).
     const KINDS: &'static [(&'static str, u16)] = &[
         ("incident.opened", 1),
         ("incident.described", 1),

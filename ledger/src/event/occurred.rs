@@ -1,40 +1,39 @@
-//! When something happened, how well that is known, and who said it first.
+//! Time, precision, kind and provenance of timeline entries.
 
 use evidence::time::Micros;
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// When something happened in the world.
+/// When something happened, as opposed to when it was recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Occurred {
-    /// When, or when it began.
+    /// The instant, or the start of a span.
     pub at: Micros,
-    /// When it ended; absent: a point, or a span that is `open`.
+    /// The end of a span. `None` for an instant or an ongoing span.
     pub until: Option<Micros>,
-    /// It had begun and not ended when this was said.
+    /// The span was still ongoing when recorded.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub open: bool,
-    /// How well it is known.
     pub precision: Precision,
 }
 
 impl Occurred {
-    /// A point in time.
     pub fn point(at: Micros, precision: Precision) -> Self {
         Self { at, until: None, open: false, precision }
     }
 
-    /// In words, no sharper than it is known, UTC without saying so: `10 Sep 13:18 to 10 Sep 15:49`, `about 10 Sep 13:18`.
+    /// Formats in UTC at the known precision, without a zone suffix: `10 Sep 13:18 to 15:49`,
+    /// `about 10 Sep 13:18`.
     pub fn short(self) -> String {
-        self.words(Micros::short, Micros::day_time)
+        self.format_with(Micros::short, Micros::day_time)
     }
 
-    /// The same with the year: `10 Sep 2026 13:18 to 15:49`.
+    /// Like [`Self::short`], with the year: `10 Sep 2026 13:18 to 15:49`.
     pub fn full(self) -> String {
-        self.words(|at| at.day_time().rsplit_once(':').map_or_else(String::new, |(minute, _)| minute.to_owned()), Micros::day_time)
+        self.format_with(|at| at.day_time().rsplit_once(':').map_or_else(String::new, |(minute, _)| minute.to_owned()), Micros::day_time)
     }
 
-    fn words(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
-        let words = |at: Micros| match self.precision {
+    fn format_with(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
+        let format_time = |at: Micros| match self.precision {
             Precision::Second => second(at),
             Precision::Minute | Precision::Between => minute(at),
             Precision::Day => at.day(),
@@ -42,17 +41,17 @@ impl Occurred {
         };
         match self.until {
             Some(until) if self.precision == Precision::Between => {
-                format!("between {}", between(&words(self.at), &words(until)).replacen(" to ", " and ", 1))
+                format!("between {}", format_time_range(&format_time(self.at), &format_time(until)).replacen(" to ", " and ", 1))
             }
-            Some(until) => between(&words(self.at), &words(until)),
-            None if self.open => format!("since {}, not ended", words(self.at)),
-            None => words(self.at),
+            Some(until) => format_time_range(&format_time(self.at), &format_time(until)),
+            None if self.open => format!("since {}, not ended", format_time(self.at)),
+            None => format_time(self.at),
         }
     }
 }
 
-/// From one time to another; the day of the second only when it is another: `10 Sep 2026 12:48:00 to 12:57:00`.
-pub fn between(from: &str, to: &str) -> String {
+/// Joins two formatted times, omitting a repeated date: `10 Sep 2026 12:48:00 to 12:57:00`.
+pub fn format_time_range(from: &str, to: &str) -> String {
     match (from.rsplit_once(' '), to.rsplit_once(' ')) {
         _ if from == to => from.to_owned(),
         (Some((day, _)), Some((same, time))) if day == same && time.contains(':') => format!("{from} to {time}"),
@@ -60,63 +59,61 @@ pub fn between(from: &str, to: &str) -> String {
     }
 }
 
-/// Where a moment comes from: whoever wrote its words, when they were taken over from a chat, a log or another tool, or the series of a
-/// chart that it was noted on.
+/// The origin of a timeline entry that was imported from another tool or added on a chart. Unknown
+/// values are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Told {
-    /// Whoever wrote them, as the tool names them; may be empty.
+pub struct Provenance {
+    /// The author's name in the original tool.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub who: String,
-    /// Where they stand there; may be empty.
+    /// URL of the original.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub link: String,
-    /// When they were last changed there, if they were.
+    /// When the original was last edited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edited: Option<Micros>,
-    /// By which clock their time was read, where they do not name it: `+02:00`, `Europe/Berlin`; empty: UTC.
+    /// The zone assumed for a timestamp without one, such as `+02:00` or `Europe/Berlin`. Empty
+    /// means UTC.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub zone: String,
-    /// The series, by its name in the chart of the cited evidence; empty: it was not noted on one.
+    /// The series in the cited evidence's chart on which the entry was added.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub series: String,
-    /// What their tool knows it by while its words change: the fingerprint of an alert. May be empty.
+    /// A stable ID in the original tool, such as an alert fingerprint.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub id: String,
-    /// Every entry of that answer was taken over: its query feeds the timeline.
+    /// All entries of the query result were imported, which makes the query a timeline feed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub whole: bool,
 }
 
-impl Told {
-    /// Whether nothing is known of it.
+impl Provenance {
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }
 
-/// What a moment is: each kind but the first has a lane of its own.
+/// The kind of a timeline entry. Changes and alerts have their own lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MomentKind {
-    /// Something happened.
     #[default]
     Moment,
-    /// It changed the system: a deploy, a configuration, an election.
+    /// A change to the system, such as a deploy, configuration change or election.
     Change,
-    /// Something raised an alarm.
     Alert,
 }
 
 impl MomentKind {
-    /// All, the usual first, each with what it means.
+    /// Every kind with its description, default first.
     pub const ALL: [(Self, &'static str); 3] = [
         (Self::Moment, "something happened"),
         (Self::Change, "the system was changed: a deploy, a configuration, an election"),
         (Self::Alert, "an alert fired"),
     ];
 
-    /// The word for it, as it is written.
-    pub fn word(self) -> &'static str {
+    /// The serialized name.
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Moment => "moment",
             Self::Change => "change",
@@ -124,49 +121,46 @@ impl MomentKind {
         }
     }
 
-    /// Whether it is the usual kind, which is not written.
-    pub(crate) fn is_usual(&self) -> bool {
+    pub(crate) fn is_default(&self) -> bool {
         *self == Self::default()
     }
 
-    /// Reads a kind, or the yes or no to "was it a change?" of earlier records.
-    pub(crate) fn or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+    /// Also accepts the boolean `change` field of older records.
+    pub(crate) fn deserialize_kind_or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(untagged)]
-        enum Written {
+        enum Stored {
             Flag(bool),
             Kind(MomentKind),
         }
-        Ok(match Written::deserialize(from)? {
-            Written::Flag(false) => Self::Moment,
-            Written::Flag(true) => Self::Change,
-            Written::Kind(kind) => kind,
+        Ok(match Stored::deserialize(from)? {
+            Stored::Flag(false) => Self::Moment,
+            Stored::Flag(true) => Self::Change,
+            Stored::Kind(kind) => kind,
         })
     }
 }
 
-/// A turn of the incident that everybody asks for.
+/// A key point in the incident's lifecycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Milestone {
-    /// It began.
     Onset,
-    /// Somebody noticed.
     Detected,
-    /// Somebody began to work on it.
+    /// The response began.
     Responding,
-    /// Nobody was hurt any more.
+    /// The impact ended.
     Mitigated,
-    /// The cause was gone.
+    /// The cause was removed.
     Resolved,
 }
 
 impl Milestone {
-    /// All, in their order.
+    /// In lifecycle order.
     pub const ALL: [Self; 5] = [Self::Onset, Self::Detected, Self::Responding, Self::Mitigated, Self::Resolved];
 
-    /// The word for it.
-    pub fn word(self) -> &'static str {
+    /// The serialized name.
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Onset => "onset",
             Self::Detected => "detected",
@@ -177,28 +171,25 @@ impl Milestone {
     }
 }
 
-/// How well a time is known.
+/// How precisely a time is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Precision {
-    /// To the second.
     Second,
-    /// To the minute.
     Minute,
-    /// To the day.
     Day,
-    /// About.
+    /// Approximate.
     About,
-    /// A point somewhere between its two times.
+    /// An unknown instant between `at` and `until`.
     Between,
 }
 
 impl Precision {
-    /// All, the usual first.
+    /// The most common comes first.
     pub const ALL: [Self; 5] = [Self::Minute, Self::Second, Self::Day, Self::About, Self::Between];
 
-    /// The word for it, as records have it.
-    pub fn word(self) -> &'static str {
+    /// The serialized name.
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Second => "second",
             Self::Minute => "minute",
@@ -217,7 +208,7 @@ mod tests {
     const AT: Micros = Micros(1_789_049_400_000_000);
 
     #[test]
-    fn a_time_is_no_more_precise_than_it_is_known() {
+    fn formats_at_the_known_precision() {
         let cases = [
             (Precision::Second, "10 Sep 2026 14:10:00", "10 Sep 2026 14:10:00"),
             (Precision::Minute, "10 Sep 14:10", "10 Sep 2026 14:10"),
@@ -231,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_span_says_its_second_day_when_it_is_another_and_whether_it_ended() {
+    fn formats_closed_and_ongoing_spans() {
         let point = Occurred::point(AT, Precision::Minute);
         let until = |secs: i64| Occurred { until: Some(AT.plus_secs(secs)), ..point };
         assert_eq!(until(600).short(), "10 Sep 14:10 to 14:20");
@@ -241,8 +232,8 @@ mod tests {
     }
 
     #[test]
-    fn times_are_joined_without_saying_a_day_twice() {
-        assert_eq!(between("2 Sep 2026", "10 Sep 2026"), "2 Sep 2026 to 10 Sep 2026");
-        assert_eq!(between("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"), "10 Sep 2026 13:30:00");
+    fn joins_dates_and_collapses_equal_times() {
+        assert_eq!(format_time_range("2 Sep 2026", "10 Sep 2026"), "2 Sep 2026 to 10 Sep 2026");
+        assert_eq!(format_time_range("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"), "10 Sep 2026 13:30:00");
     }
 }

@@ -1,7 +1,7 @@
-//! Taking a text out of a record: a secret, personal data.
+//! Removes secrets and personal data from records.
 //!
-//! The record keeps its digest and its hash, so the chain holds; nonce and bytes go, and what is left of the body stands in their place.
-//! A later event, `text.redacted`, holds the digest of that, so nobody can change it unseen.
+//! A redacted record keeps its digest and hash but loses its nonce. A later `text.redacted` event
+//! stores the digest of the new body, so further changes are detectable.
 
 use super::{Record, decode};
 use crate::apply::Content;
@@ -9,48 +9,47 @@ use crate::event::Event;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-/// What stands in the place of a text that was taken out.
+/// The replacement for redacted text.
 pub const REDACTED: &str = "[redacted]";
 
-/// A text that can't be taken out, because it is part of something that is no text: an id, a name of a kind.
+/// The text is part of a structural value, such as an ID or enum tag, and cannot be redacted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("event {seq} can't be read any more without it")]
-pub struct Unfit {
-    /// Which event.
+#[error("event {seq} would become unreadable without this text")]
+pub struct RedactionError {
     pub seq: u64,
 }
 
-/// The record without a text, wherever that stands in it; none if it does not.
-pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, Unfit> {
+/// Replaces every occurrence of `text`. Returns `None` if the record does not contain it.
+pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, RedactionError> {
     let Some(body) = &record.body else { return Ok(None) };
     let Ok(mut value) = serde_json::from_slice::<Value>(body) else { return Ok(None) };
-    if text.is_empty() || !take_out(&mut value, text) {
+    if text.is_empty() || !redact_value(&mut value, text) {
         return Ok(None);
     }
     let rewritten = Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
     match decode::<Event>(&rewritten).event {
         Content::Event(_) => Ok(Some(rewritten)),
-        Content::Redacted | Content::Unreadable { .. } => Err(Unfit { seq: record.seq }),
+        Content::Redacted | Content::Unreadable { .. } => Err(RedactionError { seq: record.seq }),
     }
 }
 
-/// sha256 in hex of a record's body as it reads now; of none, of nothing.
+/// Hex SHA-256 of the current body. An erased body is hashed as empty.
 pub fn body_sha256(record: &Record) -> String {
     let digest = Sha256::digest(record.body.as_deref().unwrap_or_default());
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Answers whether the text was there.
-fn take_out(value: &mut Value, text: &str) -> bool {
+/// Returns whether anything was replaced.
+fn redact_value(value: &mut Value, text: &str) -> bool {
     match value {
-        Value::String(held) if held.contains(text) => {
-            *held = held.replace(text, REDACTED);
+        Value::String(string) if string.contains(text) => {
+            *string = string.replace(text, REDACTED);
             true
         }
         Value::Array(items) => {
             let mut found = false;
             for item in items {
-                found |= take_out(item, text);
+                found |= redact_value(item, text);
             }
             found
         }
@@ -60,7 +59,7 @@ fn take_out(value: &mut Value, text: &str) -> bool {
                 *fields = std::mem::take(fields).into_iter().map(|(name, item)| (name.replace(text, REDACTED), item)).collect();
             }
             for item in fields.values_mut() {
-                found |= take_out(item, text);
+                found |= redact_value(item, text);
             }
             found
         }

@@ -1,79 +1,76 @@
-//! The timeline as an SVG element: text that a page, a file and a browser take as it is.
+//! Renders a timeline layout as SVG for pages and exports.
 
 use super::{Item, Kind, Lane, Layout, Mark, Tick};
 use crate::event::{Occurred, Precision};
-use crate::text::{escaped, one_line};
+use crate::text::{escape_html, one_line};
 use evidence::time::{Micros, Window, Zone};
 use std::fmt::Write;
 
-/// Where marks lead.
+/// Link targets and the secondary time zone of a drawing.
 pub struct Links<'a> {
-    /// What stands before an id: `/i/<slug>/` on a page. None in a file: marks lead nowhere there.
+    /// URL prefix for item links, such as `/i/<slug>/`. `None` in exports.
     pub thing: Option<&'a str>,
-    /// The zone whose times stand below those of UTC.
+    /// Time zone for a second row of axis labels below UTC.
     pub zone: Option<&'a Zone>,
-    /// The address of a window, up to where `from=...` follows: `/i/<slug>/timeline?`. None in a file: a cluster leads nowhere there.
+    /// URL prefix for cluster links, to which `from=...` is appended: `/i/<slug>/timeline?`. `None`
+    /// in exports.
     pub window: Option<&'a str>,
 }
 
-/// What the marks mean that stand in files and on pages.
 pub const LEGEND: &str = "Circles and bars: what happened. Arrow: still going on. Line between two ends: some time in between. Squares: changes. Triangles: alerts. Diamonds with a dotted line: what people did.";
 
-/// The look of words within the drawing.
-const WORDS: &str = "fill=\"var(--ink)\" stroke=\"none\"";
+const TEXT_STYLE: &str = "fill=\"var(--ink)\" stroke=\"none\"";
 /// The longest text of an item, in characters.
-const TEXT: usize = 120;
-/// The height of a row of marks, in pixels: what is to be pressed lies that far apart.
-const ROW: f64 = 24.0;
+const MAX_TEXT_CHARS: usize = 120;
+/// In pixels, like all sizes below. Keeps click targets far enough apart.
+const ROW_HEIGHT: f64 = 24.0;
 /// The height of a span.
-const BAR: f64 = 18.0;
-/// What a lane is higher than its rows.
-const PAD: f64 = 8.0;
-/// The space for a row of times above the lanes.
-const TIMES: f64 = 26.0;
-/// The space for the names of lanes on the left.
-const LEFT: f64 = 130.0;
-/// The space after the lanes.
-const RIGHT: f64 = 14.0;
+const BAR_HEIGHT: f64 = 18.0;
+const LANE_PADDING: f64 = 8.0;
+const AXIS_HEIGHT: f64 = 26.0;
+/// Leaves space for the lane names.
+const LEFT_MARGIN: f64 = 130.0;
+const RIGHT_MARGIN: f64 = 14.0;
 
-/// How wide lanes are in a drawing of so many pixels, as far as something can still be told apart.
-pub fn lanes_within(width: f64) -> f64 {
-    (width - LEFT - RIGHT).max(150.0)
+/// The lane width for a drawing `width` pixels wide, with a minimum for legibility.
+pub fn lane_width(width: f64) -> f64 {
+    (width - LEFT_MARGIN - RIGHT_MARGIN).max(150.0)
 }
 
-/// Draws a layout. Every mark is a link with a name that says when, what and which; clusters lead to their window.
+/// Renders a layout. Each mark has an accessible name and links to its item; a cluster links to its
+/// time window.
 pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let mut out = String::new();
-    let top = if links.zone.is_some() { TIMES + 16.0 } else { TIMES };
+    let top = if links.zone.is_some() { AXIS_HEIGHT + 16.0 } else { AXIS_HEIGHT };
     #[expect(clippy::cast_precision_loss, reason = "there are few rows")]
-    let rows = |rows: usize| ROW * rows as f64;
-    let height_of = |lane: &Lane| rows(lane.rows.max(1)) + PAD;
+    let rows = |rows: usize| ROW_HEIGHT * rows as f64;
+    let height_of = |lane: &Lane| rows(lane.rows.max(1)) + LANE_PADDING;
     let height = top + layout.lanes.iter().map(height_of).sum::<f64>();
-    let width = LEFT + layout.width + RIGHT;
-    // A browser pays for every element and attribute before the first paint: what most marks share stands here once.
+    let width = LEFT_MARGIN + layout.width + RIGHT_MARGIN;
+    // Shared attributes go on the root, because every element and attribute delays the first paint.
     let _ = write!(
         out,
-        "<svg class=\"tl\" data-axis=\"{} {} {LEFT} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
+        "<svg class=\"tl\" data-axis=\"{} {} {LEFT_MARGIN} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
          font-size=\"12\" fill=\"var(--paper)\" stroke=\"var(--ink)\">",
         layout.window.start.millis(),
         layout.window.end.millis(),
-        LEFT + layout.width,
-        escaped(&summary(layout))
+        LEFT_MARGIN + layout.width,
+        escape_html(&summary(layout))
     );
     let (mut rules, mut times, mut layers) = (String::new(), String::new(), Layers::default());
     for tick in &layout.ticks {
-        let x = LEFT + tick.x;
+        let x = LEFT_MARGIN + tick.x;
         let _ = write!(rules, "M{x:.1} {top}V{height:.1}");
-        let _ = write!(times, "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>", anchor(layout, tick), escaped(&tick.label));
+        let _ = write!(times, "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>", anchor(layout, tick), escape_html(&tick.label));
     }
     let mut y = top;
     for lane in &layout.lanes {
         let name: String = lane.name.chars().take(20).collect();
         let lane_height = height_of(lane);
         let _ = write!(rules, "M0 {y:.1}H{width:.1}");
-        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {WORDS}>{}</text>", y + lane_height / 2.0 + 4.0, escaped(&name));
+        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", y + lane_height / 2.0 + 4.0, escape_html(&name));
         for mark in &lane.marks {
-            draw(&mut layers, mark, items, (y + PAD / 2.0 + rows(mark.row), top, height), links);
+            draw(&mut layers, mark, items, (y + LANE_PADDING / 2.0 + rows(mark.row), top, height), links);
         }
         y += lane_height;
     }
@@ -82,51 +79,52 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
         "<path d=\"{rules}\" stroke=\"var(--rule)\"/><g fill=\"var(--ink-2)\" stroke=\"none\" text-anchor=\"middle\">{times}</g>"
     );
     if let Some(zone) = links.zone {
-        own_times(&mut out, layout, zone);
+        write_local_ticks(&mut out, layout, zone);
     }
     let Layers { behind, marks, counts } = layers;
     let _ = write!(out, "{behind}{marks}");
-    // One text for all of them: each text is laid out for itself. Their links say the same.
+    // One `<text>` holds all counts, because each is laid out separately. The link titles repeat
+    // the counts for screen readers.
     if !counts.is_empty() {
-        let _ = write!(out, "<text {WORDS} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>");
+        let _ = write!(out, "<text {TEXT_STYLE} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>");
     }
     out.push_str("</svg>");
     out
 }
 
-/// The same times by another clock. The day is written where it changes, and at first where it is not that of UTC; the offset where it
-/// begins or changes.
-fn own_times(out: &mut String, layout: &Layout, zone: &Zone) {
+/// Writes axis labels in `zone`. The date appears when it changes or initially differs from UTC;
+/// the offset appears on the first label and when it changes.
+fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
     let mut last_day = layout.ticks.first().map(|tick| tick.at.day()).unwrap_or_default();
     let mut last_offset = String::new();
     out.push_str("<g fill=\"var(--ink-3)\" stroke=\"none\" text-anchor=\"middle\">");
     for tick in &layout.ticks {
-        let own = zone.shown(tick.at);
-        let (day, offset) = (own.day(), zone.offset(tick.at));
-        let clock = own.clock();
-        let mut label = if day == last_day { clock.get(..5).unwrap_or(&clock).to_owned() } else { own.short() };
+        let local = zone.shown(tick.at);
+        let (day, offset) = (local.day(), zone.offset(tick.at));
+        let clock = local.clock();
+        let mut label = if day == last_day { clock.get(..5).unwrap_or(&clock).to_owned() } else { local.short() };
         if offset != last_offset {
             label = format!("{label} {offset}");
         }
         (last_day, last_offset) = (day, offset);
-        let _ = write!(out, "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>", LEFT + tick.x, anchor(layout, tick));
+        let _ = write!(out, "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>", LEFT_MARGIN + tick.x, anchor(layout, tick));
     }
     out.push_str("</g>");
 }
 
-/// The last time would run over the edge.
+/// Right-aligns a label that would overflow the drawing.
 fn anchor(layout: &Layout, tick: &Tick) -> &'static str {
     if tick.x > layout.width - 30.0 { " text-anchor=\"end\"" } else { "" }
 }
 
-/// What the marks are drawn into, from the back to the front.
+/// SVG fragments, from back to front.
 #[derive(Default)]
 struct Layers {
-    /// Lines through all lanes.
+    /// Vertical lines across all lanes.
     behind: String,
-    /// The names of the lanes, and the marks.
+    /// Lane names and marks.
     marks: String,
-    /// The numbers of clusters.
+    /// Item counts of clusters.
     counts: String,
 }
 
@@ -137,44 +135,44 @@ fn draw(
     (y, head, height): (f64, f64, f64),
     links: &Links<'_>,
 ) {
-    let x = LEFT + mark.x;
-    let Some(first) = mark.items.first().and_then(|place| items.get(*place)) else { return };
-    let middle = y + ROW / 2.0;
-    // What people did to the system is seen against everything that happened.
-    let through = match first.kind {
+    let x = LEFT_MARGIN + mark.x;
+    let Some(first) = mark.items.first().and_then(|index| items.get(*index)) else { return };
+    let middle = y + ROW_HEIGHT / 2.0;
+    // Actions and changes get a line across all lanes for comparison with other entries.
+    let guide_color = match first.kind {
         Kind::Action => Some("var(--accent)"),
         Kind::Change => Some("var(--ink-2)"),
         Kind::Moment | Kind::Alert | Kind::Retraction => None,
     };
-    if let Some(stroke) = through {
+    if let Some(stroke) = guide_color {
         let _ = write!(behind, "<path d=\"M{x:.1} {head}V{height:.1}\" stroke=\"{stroke}\" stroke-dasharray=\"2 4\"/>");
     }
     if mark.items.len() > 1 {
         let count = mark.items.len();
-        let alike = mark.items.iter().all(|place| items.get(*place).is_some_and(|item| item.kind == first.kind));
-        let what = if alike { format!("{}s", first.kind.word()) } else { "entries".to_owned() };
-        let label = format!("{count} {what}, {}: opens them", window_words(mark.window));
-        let address = links.window.map(|before| {
-            let (start, end) = opened(mark.window);
-            format!("{}from={}&amp;to={}", escaped(before), start.rfc3339(), end.rfc3339())
+        let same_kind = mark.items.iter().all(|index| items.get(*index).is_some_and(|item| item.kind == first.kind));
+        let noun = if same_kind { format!("{}s", first.kind.label()) } else { "entries".to_owned() };
+        let label = format!("{count} {noun}, {}: opens them", format_window(mark.window));
+        let url = links.window.map(|before| {
+            let (start, end) = zoom_window(mark.window);
+            format!("{}from={}&amp;to={}", escape_html(before), start.rfc3339(), end.rfc3339())
         });
-        open_link(out, address.as_deref(), mark.window, &label);
+        open_link(out, url.as_deref(), mark.window, &label);
         #[expect(clippy::cast_precision_loss, reason = "a count of at most a few digits")]
         let half = 7.0 + 3.5 * count.to_string().len() as f64;
-        let (left, wide, top) = (x - half, 2.0 * half, middle - 8.0);
-        let _ = write!(out, "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"16\" rx=\"8\"/>");
+        let (left, width, top) = (x - half, 2.0 * half, middle - 8.0);
+        let _ = write!(out, "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"16\" rx=\"8\"/>");
         let _ = write!(counts, "<tspan x=\"{x:.1}\" y=\"{:.1}\">{count}</tspan>", middle + 4.0);
-        close_link(out, address.is_some());
+        close_link(out, url.is_some());
         return;
     }
-    let fallen = if first.fallen { ", retracted" } else { "" };
-    let text = one_line(&first.text, TEXT);
-    let label = format!("{}, {} {}{fallen}: {text}", when(first, mark.window), first.kind.word(), first.id);
-    let address = links.thing.map(|before| format!("{}{}", escaped(before), first.id));
-    open_link(out, address.as_deref(), mark.window, &label);
+    let suffix = if first.fallen { ", retracted" } else { "" };
+    let text = one_line(&first.text, MAX_TEXT_CHARS);
+    let label = format!("{}, {} {}{suffix}: {text}", format_occurrence(first, mark.window), first.kind.label(), first.id);
+    let url = links.thing.map(|before| format!("{}{}", escape_html(before), first.id));
+    open_link(out, url.as_deref(), mark.window, &label);
     let dashed = if first.fallen { " stroke-dasharray=\"3 2\"" } else { "" };
     if mark.width > 0.0 && first.precision == Precision::Between {
-        // A point somewhere on the line.
+        // The exact time is unknown, so draw its range.
         let _ = write!(
             out,
             "<path d=\"M{x:.1} {:.1}v12m0 -6h{:.1}m0 -6v12\" fill=\"none\" stroke=\"var(--ink)\" stroke-width=\"1.5\"{dashed}/>",
@@ -182,20 +180,20 @@ fn draw(
             mark.width
         );
     } else if mark.width > 0.0 {
-        let (top, wide) = (middle - BAR / 2.0, mark.width);
+        let (top, width) = (middle - BAR_HEIGHT / 2.0, mark.width);
         let _ = write!(
             out,
-            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{BAR}\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"{dashed}/>"
+            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{BAR_HEIGHT}\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"{dashed}/>"
         );
         if first.open {
-            // It goes on beyond what is on record.
-            let _ = write!(out, "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>", x + wide);
+            // An arrowhead marks an ongoing span.
+            let _ = write!(out, "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>", x + width);
         }
-        let letters = ((wide - 8.0) / 7.0).max(0.0);
+        let max_chars = ((width - 8.0) / 7.0).max(0.0);
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a number of letters")]
-        let said = within_bar(&first.id.to_string(), &text, letters as usize);
-        if !said.is_empty() {
-            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {WORDS}>{}</text>", x + 4.0, middle + 4.0, escaped(&said));
+        let bar_label = fit_label(&first.id.to_string(), &text, max_chars as usize);
+        if !bar_label.is_empty() {
+            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", x + 4.0, middle + 4.0, escape_html(&bar_label));
         }
     } else {
         let (fill, stroke) = match (first.kind, first.fallen) {
@@ -217,29 +215,30 @@ fn draw(
             let _ = write!(out, "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--ink-2)\" stroke-dasharray=\"2 2\"/>", x - 12.0, middle + 9.0);
         }
     }
-    close_link(out, address.is_some());
+    close_link(out, url.is_some());
 }
 
-/// The id of a span, by which its row is found, and as many whole words as fit into so many letters; nothing where not even the id does.
-fn within_bar(id: &str, text: &str, letters: usize) -> String {
+/// Returns the ID and as many whole words as fit in `max_chars`; empty if the ID does not fit.
+fn fit_label(id: &str, text: &str, max_chars: usize) -> String {
     let whole = format!("{id} {text}");
-    let Some((end, _)) = whole.char_indices().nth(letters) else { return whole };
-    // What is cut off takes a letter to say so.
+    let Some((end, _)) = whole.char_indices().nth(max_chars) else { return whole };
+    // The ellipsis takes one character.
     let words = whole.get(..end).and_then(|cut| cut.rfind(' ')).and_then(|last| whole.get(..last)).filter(|words| words.len() > id.len());
     match words {
         Some(words) => format!("{}…", words.trim_end_matches([',', ':', ';', '.'])),
-        None if letters >= id.len() => id.to_owned(),
+        None if max_chars >= id.len() => id.to_owned(),
         None => String::new(),
     }
 }
 
-/// Begins a mark. A link says where the middle of its window is: whoever zooms while it has the focus stays there.
-fn open_link(out: &mut String, address: Option<&str>, window: Window, label: &str) {
-    let label = escaped(label);
-    match address {
-        Some(address) => {
+/// Opens a mark's element. `data-at` holds its midpoint, so that zooming centers on the focused
+/// link.
+fn open_link(out: &mut String, url: Option<&str>, window: Window, label: &str) {
+    let label = escape_html(label);
+    match url {
+        Some(url) => {
             let at = window.start.millis().midpoint(window.end.millis());
-            let _ = write!(out, "<a href=\"{address}\" data-at=\"{at}\"><title>{label}</title>");
+            let _ = write!(out, "<a href=\"{url}\" data-at=\"{at}\"><title>{label}</title>");
         }
         None => {
             let _ = write!(out, "<g role=\"img\"><title>{label}</title>");
@@ -251,24 +250,24 @@ fn close_link(out: &mut String, is_link: bool) {
     out.push_str(if is_link { "</a>" } else { "</g>" });
 }
 
-/// When it happened, no sharper than it is known.
-fn when(item: &Item, window: Window) -> String {
+/// Formats the item's time at its recorded precision.
+fn format_occurrence(item: &Item, window: Window) -> String {
     let is_span = window.end > window.start;
     let until = (is_span && !item.open).then_some(window.end);
     Occurred { at: window.start, until, open: is_span && item.open, precision: item.precision }.short()
 }
 
-fn window_words(window: Window) -> String {
+fn format_window(window: Window) -> String {
     if window.start == window.end { window.start.day_time() } else { format!("{} to {}", window.start.short(), window.end.short()) }
 }
 
-/// The window in which a cluster can be told apart: its own with a tenth on either side, a minute at least.
-pub(super) fn opened(window: Window) -> (Micros, Micros) {
+/// Pads a cluster's window by 10% on each side, to at least one minute in total.
+pub(super) fn zoom_window(window: Window) -> (Micros, Micros) {
     let margin = ((window.end.0 - window.start.0) / 10).max(30_000_000);
     (Micros(window.start.0.saturating_sub(margin)), Micros(window.end.0.saturating_add(margin)))
 }
 
-/// One sentence for people who can't see it.
+/// The drawing's description for screen readers.
 fn summary(layout: &Layout) -> String {
     let (before, after) = layout.outside;
     format!(

@@ -1,171 +1,153 @@
-//! Actions: what was proposed, decided, done, and what it did.
+//! Views of actions and their measured effects.
 
 use crate::actor::Names;
 use crate::decide::effect_windows;
-use crate::event::{Effect, Measured, Score};
+use crate::event::{Effect, Measurement, Score};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
-use crate::rules::{Verdict, effect_words, latest, score_of, stated_afterwards, verdict_of};
-use crate::state::{Action, Progress, Run, State, What};
+use crate::rules::{Verdict, describe_effect, latest_possible_time, score_of, stated_afterwards, verdict_of};
+use crate::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
+use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradiction_row};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{By, EvidenceLine, Marked, count};
+use crate::view::parts::{Attribution, EvidenceLine, RetractionWarning, count};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The most readings that are shown beside an action's own comparison.
-const BESIDE: usize = 12;
-/// With fewer points before or after an action a reading has no line there.
-const LEAST_POINTS: i64 = 2;
+const MAX_RELATED_RESULTS: usize = 12;
+/// A result needs this many points both before and after an action to be plotted.
+const MIN_POINTS: i64 = 2;
 
-/// An action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionRow {
-    /// Its id.
     pub id: ActionId,
-    /// What is or was done.
     pub text: Prose,
     /// The exact command or change; may be empty.
     pub command: String,
-    /// When and by whom it was first written.
-    pub proposed: By,
-    /// Approved or declined: when and by whom, which, why.
-    pub decided: Option<(By, bool, Prose)>,
-    /// That it was done.
+    pub proposed: Attribution,
+    /// The decider, whether the action was approved, and the reason.
+    pub decided: Option<(Attribution, bool, Prose)>,
     pub done: Option<DoneRow>,
-    /// What it was expected to change, chosen before it was done.
     pub effect: Option<EffectRow>,
-    /// What it did; none while it is not done.
+    /// `None` until the action is done.
     pub verdict: Option<Verdict>,
-    /// The same in words.
+    /// The verdict as display text.
     pub did: String,
-    /// What it rests on that fell.
-    pub marked: Option<Marked>,
+    /// Set if this depends on a retracted claim.
+    pub marked: Option<RetractionWarning>,
 }
 
-/// That an action was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoneRow {
-    /// When it was done.
     pub at: Micros,
-    /// By whom, as the room calls them.
+    /// Display name of the person who performed the action.
     pub by: String,
-    /// When and by whom that was recorded.
-    pub recorded: By,
-    /// The times that stood there before it was corrected, the latest first: when and by whom each was said.
-    pub earlier: Vec<(By, Micros)>,
-    /// When and by whom its time was last corrected.
-    pub corrected: Option<By>,
-    /// When and by whom it was confirmed; none: not yet.
-    pub confirmed: Option<By>,
+    pub recorded: Attribution,
+    /// Superseded completion times and who recorded each, newest first.
+    pub earlier: Vec<(Attribution, Micros)>,
+    pub corrected: Option<Attribution>,
+    pub confirmed: Option<Attribution>,
 }
 
-/// What an action was expected to change, and what is known of it.
+/// An action's expected effect and its measurement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EffectRow {
-    /// The metric, the direction, the lengths of the windows.
     pub effect: Effect,
-    /// When that was said, if only after the action was done: then it is no prediction.
+    /// Set if the expectation was stated after the action, which disqualifies it as a prediction.
     pub stated_afterwards: Option<Micros>,
-    /// The windows before and after, once it is done.
+    /// The comparison windows before and after the action; `None` until it is done.
     pub windows: Option<(Window, Window)>,
-    /// The latest runs of the metric over these windows that answered.
+    /// The latest complete run of the metric over each window.
     pub runs: (Option<EvidenceLine>, Option<EvidenceLine>),
-    /// What was compared.
-    pub measured: Option<(Measured, Measured)>,
+    /// Measurements before and after the action.
+    pub measured: Option<(Measurement, Measurement)>,
 }
 
-/// The permanent page of an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionPage {
-    /// The action.
     pub row: ActionRow,
-    /// The time before and after it, in which readings are compared; none while it is not done.
+    /// The comparison windows before and after the action; `None` until it is done.
     pub windows: Option<(Window, Window)>,
-    /// What else was read in both of them, one answer to each query.
+    /// Results that cover both windows, one per query.
     pub beside: Vec<EvidenceLine>,
-    /// How many further readings there are.
+    /// Number of results omitted from `beside`.
     pub further: u32,
-    /// The predictions from before it that one of these readings decided, and how they came.
+    /// Predictions sealed before the action and scored by one of these results.
     pub predictions: Vec<(PredictionId, Score)>,
-    /// What does not go together among all these readings.
+    /// Contradictions that involve these results.
     pub contradictions: Vec<ContradictionRow>,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes an action's page; none if it is not there.
-pub fn action_page(state: &State, names: &Names, who: &ActorId, id: ActionId) -> Option<ActionPage> {
-    let look = Look::at(state, names, who);
+pub fn action_page(state: &State, names: &Names, viewer: &ActorId, id: ActionId) -> Option<ActionPage> {
+    let context = ViewContext::new(state, names, viewer);
     let action = state.actions.get(&id)?;
-    let row = action_row(&look, action);
-    let (cited_by, windows) = (look.cited_by(id.into()), windows_of(action));
-    let mut read = windows.map_or_else(Vec::new, |windows| read_beside(state, action, windows));
-    let further = count(read.len().saturating_sub(BESIDE));
-    read.truncate(BESIDE);
+    let row = action_row(&context, action);
+    let (cited_by, windows) = (context.cited_by(id.into()), windows_of(action));
+    let mut related = windows.map_or_else(Vec::new, |windows| find_related_results(state, action, windows));
+    let further = count(related.len().saturating_sub(MAX_RELATED_RESULTS));
+    related.truncate(MAX_RELATED_RESULTS);
     let measured = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
-    let shown: Vec<AnyId> = read.iter().copied().chain(measured).map(AnyId::from).collect();
+    let shown: Vec<AnyId> = related.iter().copied().chain(measured).map(AnyId::from).collect();
     let predictions = action.done.as_ref().map_or_else(Vec::new, |done| predictions_of(state, done.at, &shown));
     let contradictions = state.contradictions.values().filter(|one| one.sides.iter().any(|side| shown.contains(side)));
-    let contradictions: Vec<ContradictionRow> = contradictions.map(|one| contradiction_row(&look, one)).collect();
-    let beside = read.iter().filter_map(|id| look.evidence_line(*id, None)).collect();
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    contradictions.iter().for_each(|row| contradiction::want(row, &mut wanted));
-    wanted.ids(&cited_by);
-    wanted.ids(&shown);
-    wanted.ids(&predictions.iter().map(|(id, _)| *id).collect::<Vec<_>>());
-    Some(ActionPage { row, windows, beside, further, predictions, contradictions, cited_by, chips: look.chips(&wanted) })
+    let contradictions: Vec<ContradictionRow> = contradictions.map(|one| contradiction_row(&context, one)).collect();
+    let beside = related.iter().filter_map(|id| context.evidence_line(*id, None)).collect();
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    contradictions.iter().for_each(|row| contradiction::collect_ids(row, &mut referenced));
+    referenced.ids(&cited_by);
+    referenced.ids(&shown);
+    referenced.ids(&predictions.iter().map(|(id, _)| *id).collect::<Vec<_>>());
+    Some(ActionPage { row, windows, beside, further, predictions, contradictions, cited_by, chips: context.chips(&referenced) })
 }
 
-/// The predictions that were sealed before an action was done and are scored by one of these readings.
+/// Predictions sealed before the action and scored by evidence in `shown`.
 fn predictions_of(state: &State, done: Micros, shown: &[AnyId]) -> Vec<(PredictionId, Score)> {
-    let before = state.predictions.values().filter(|prediction| prediction.sealed.at <= latest(done));
+    let before = state.predictions.values().filter(|prediction| prediction.sealed.at <= latest_possible_time(done));
     let scored = before.filter_map(|prediction| Some((prediction.id, score_of(state, prediction)?)));
     let by_these = scored.filter(|(_, scored)| scored.evidence.iter().any(|id| shown.contains(&AnyId::from(*id))));
     by_these.map(|(id, scored)| (id, scored.score)).collect()
 }
 
-/// The windows of its effect, else ten minutes on either side of it.
+/// The effect's windows, or ten minutes on each side by default.
 fn windows_of(action: &Action) -> Option<(Window, Window)> {
     let at = action.done.as_ref()?.at;
     let around = (Window { start: at.plus_secs(-600), end: at }, Window { start: at, end: at.plus_secs(600) });
     Some(effect_windows(action).unwrap_or(around))
 }
 
-/// What was read both before and after an action, one answer to each query: its own metric first, then others of the same source, those
-/// with the nearest window first.
-fn read_beside(state: &State, action: &Action, (before, after): (Window, Window)) -> Vec<EvidenceId> {
-    let own = action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
-    let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= LEAST_POINTS);
-    let mut read: Vec<(EvidenceId, &Run)> = Vec::new();
-    for evidence in state.evidence.values().filter(|found| !state.fallen.contains_key(&found.id.into())) {
-        if let What::Run(run) = &evidence.what
+/// Finds one result per query that covers both windows. The action's own metric comes first, then
+/// others from its source, closest window first.
+fn find_related_results(state: &State, action: &Action, (before, after): (Window, Window)) -> Vec<EvidenceId> {
+    let effect_query = action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
+    let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= MIN_POINTS);
+    let mut related: Vec<(EvidenceId, &Run)> = Vec::new();
+    for evidence in state.evidence.values().filter(|record| !state.fallen.contains_key(&record.id.into())) {
+        if let EvidenceKind::Run(run) = &evidence.what
             && let Progress::Answered(answered) = &run.progress
             && matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
             && is_in_both(run)
         {
-            read.push((evidence.id, run));
+            related.push((evidence.id, run));
         }
     }
-    read.sort_by_key(|(id, run)| {
-        let asks = (run.source.as_str(), run.query.ask.text());
+    related.sort_by_key(|(id, run)| {
+        let query_key = (run.source.as_str(), run.query.ask.text());
         let window = run.query.window;
         let distance = window.start.0.abs_diff(before.start.0).saturating_add(window.end.0.abs_diff(after.end.0));
-        (own != Some(asks), own.is_some_and(|(source, _)| source != run.source), distance, *id)
+        (effect_query != Some(query_key), effect_query.is_some_and(|(source, _)| source != run.source), distance, *id)
     });
-    let mut asked = BTreeSet::new();
-    read.retain(|(_, run)| asked.insert((run.source.as_str(), run.query.ask.text())));
-    read.into_iter().map(|(id, _)| id).collect()
+    let mut seen_queries = BTreeSet::new();
+    related.retain(|(_, run)| seen_queries.insert((run.source.as_str(), run.query.ask.text())));
+    related.into_iter().map(|(id, _)| id).collect()
 }
 
-/// How many points of a range query lie within a window.
+/// Counts the points of a range query inside `window`.
 fn points_in(query: &Query, window: Window) -> i64 {
     let Ask::PromqlRange { step_secs, .. } = query.ask else { return 0 };
     let steps_to = |at: Micros| at.0.saturating_sub(query.window.start.0).div_euclid(i64::from(step_secs.max(1)) * 1_000_000);
@@ -173,9 +155,9 @@ fn points_in(query: &Query, window: Window) -> i64 {
     steps_to(window.end.min(query.window.end)).saturating_sub(before_first).max(0)
 }
 
-/// The actions of an incident: what waits for a decision first, then what waits to be done, then the latest done first.
-pub(super) fn actions(look: &Look<'_>) -> Vec<ActionRow> {
-    let mut rows: Vec<ActionRow> = look.state.actions.values().map(|action| action_row(look, action)).collect();
+/// Lists actions in the order: undecided, approved, done (newest first), declined.
+pub(super) fn actions(context: &ViewContext<'_>) -> Vec<ActionRow> {
+    let mut rows: Vec<ActionRow> = context.state.actions.values().map(|action| action_row(context, action)).collect();
     rows.sort_by_key(|row| {
         let rank = match (&row.done, &row.decided) {
             (None, None) => 0,
@@ -188,18 +170,18 @@ pub(super) fn actions(look: &Look<'_>) -> Vec<ActionRow> {
     rows
 }
 
-fn action_row(look: &Look<'_>, action: &Action) -> ActionRow {
+fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
     let done = action.done.as_ref().map(|done| DoneRow {
         at: done.at,
-        by: if done.by.is_empty() { look.person(&done.recorded.by).name } else { done.by.clone() },
-        recorded: look.by(&done.recorded),
-        earlier: done.earlier.iter().rev().map(|(stamp, at)| (look.by(stamp), *at)).collect(),
-        corrected: done.corrected.as_ref().map(|stamp| look.by(stamp)),
-        confirmed: action.confirmed.as_ref().map(|stamp| look.by(stamp)),
+        by: if done.by.is_empty() { context.person(&done.recorded.by).name } else { done.by.clone() },
+        recorded: context.attribution(&done.recorded),
+        earlier: done.earlier.iter().rev().map(|(stamp, at)| (context.attribution(stamp), *at)).collect(),
+        corrected: done.corrected.as_ref().map(|stamp| context.attribution(stamp)),
+        confirmed: action.confirmed.as_ref().map(|stamp| context.attribution(stamp)),
     });
     let effect = action.expects.as_ref().map(|(stated, effect)| {
         let windows = effect_windows(action);
-        let run = |window: Window| latest_run(look, effect, window);
+        let run = |window: Window| latest_run(context, effect, window);
         EffectRow {
             effect: effect.clone(),
             stated_afterwards: stated_afterwards(action).then_some(stated.at),
@@ -212,45 +194,48 @@ fn action_row(look: &Look<'_>, action: &Action) -> ActionRow {
         id: action.id,
         text: Prose(action.text.clone()),
         command: action.command.clone(),
-        proposed: look.by(&action.proposed),
-        decided: action.decided.as_ref().map(|(stamp, approved, why)| (look.by(stamp), *approved, Prose(why.clone()))),
+        proposed: context.attribution(&action.proposed),
+        decided: action.decided.as_ref().map(|(stamp, approved, why)| (context.attribution(stamp), *approved, Prose(why.clone()))),
         done,
         effect,
         verdict: verdict_of(action),
-        did: effect_words(action),
-        marked: look.falls.below(action.id.into()),
+        did: describe_effect(action),
+        marked: context.impact.for_item(action.id.into()),
     }
 }
 
-/// The latest run of a metric over a window that was answered in full, asked after the window had ended.
-fn latest_run(look: &Look<'_>, effect: &Effect, window: Window) -> Option<EvidenceLine> {
-    let matches = |what: &What| match what {
-        What::Run(run) => {
+/// The latest complete run of the metric that was executed after `window` ended.
+fn latest_run(context: &ViewContext<'_>, effect: &Effect, window: Window) -> Option<EvidenceLine> {
+    let matches = |what: &EvidenceKind| match what {
+        EvidenceKind::Run(run) => {
             run.source == effect.source
                 && run.query.ask == effect.ask
                 && run.query.window == window
                 && matches!(&run.progress, Progress::Answered(answered) if answered.executed_at >= window.end && answered.summary.missing.is_empty())
         }
-        What::Material { .. } => false,
+        EvidenceKind::Material { .. } => false,
     };
-    let found =
-        look.state.evidence.values().rev().find(|found| matches(&found.what) && !look.state.fallen.contains_key(&found.id.into()))?;
-    look.evidence_line(found.id, None)
+    let record = context
+        .state
+        .evidence
+        .values()
+        .rev()
+        .find(|record| matches(&record.what) && !context.state.fallen.contains_key(&record.id.into()))?;
+    context.evidence_line(record.id, None)
 }
 
-/// Gathers the ids an action shows.
-pub(super) fn want(row: &ActionRow, wanted: &mut Wanted) {
-    wanted.ids(&[row.id]);
-    wanted.text(&row.text);
+pub(super) fn collect_ids(row: &ActionRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[row.id]);
+    referenced.text(&row.text);
     if let Some((_, _, why)) = &row.decided {
-        wanted.text(why);
+        referenced.text(why);
     }
     if let Some(effect) = &row.effect {
         let (before, after) = &effect.runs;
-        wanted.ids(&before.iter().chain(after).map(|line| line.id).collect::<Vec<_>>());
+        referenced.ids(&before.iter().chain(after).map(|line| line.id).collect::<Vec<_>>());
         if let Some((before, after)) = &effect.measured {
-            wanted.ids(&[before.evidence, after.evidence]);
+            referenced.ids(&[before.evidence, after.evidence]);
         }
     }
-    wanted.marked(row.marked.as_ref());
+    referenced.warning(row.marked.as_ref());
 }

@@ -1,78 +1,70 @@
-//! Contradictions: readings that can't all hold, open until somebody explains them.
+//! Views of contradictions. A contradiction stays open until it is explained.
 
 use crate::actor::Names;
 use crate::id::{ActorId, AnyId, ContradictionId};
 use crate::state::{Contradiction, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
-use crate::view::look::{Look, Wanted, claim};
-use crate::view::parts::{Beside, Marked, StreamLink};
+use crate::view::context::{ReferencedIds, ViewContext, claim_text};
+use crate::view::parts::{RetractionSummary, RetractionWarning, StreamLink};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A contradiction with all its sides.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContradictionRow {
-    /// Its id.
     pub id: ContradictionId,
-    /// What does not go together.
     pub text: Prose,
-    /// The sides.
     pub sides: Vec<Side>,
-    /// When it was noted.
     pub noted: Micros,
-    /// How it was explained and when; none: it is open.
+    /// The explanation and its time; `None` while open.
     pub explained: Option<(Prose, Micros)>,
-    /// What the explanation rests on that fell.
-    pub marked: Option<Marked>,
+    /// Set if this depends on a retracted claim.
+    pub marked: Option<RetractionWarning>,
 }
 
-/// One side of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Side {
-    /// Which.
     pub id: AnyId,
-    /// What it says.
+    /// The text of the claim.
     pub says: Prose,
-    /// The stream that says it, if one does.
     pub stream: Option<StreamLink>,
-    /// Its retraction, if it fell.
-    pub fallen: Option<Beside>,
+    /// Set if this was retracted.
+    pub fallen: Option<RetractionSummary>,
 }
 
-/// The permanent page of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContradictionPage {
-    /// The contradiction.
     pub row: ContradictionRow,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Makes a contradiction's page; none if it is not there.
-pub fn contradiction_page(state: &State, names: &Names, who: &ActorId, id: ContradictionId) -> Option<ContradictionPage> {
-    let look = Look::at(state, names, who);
-    let row = contradiction_row(&look, state.contradictions.get(&id)?);
-    let cited_by = look.cited_by(id.into());
-    let mut wanted = Wanted::default();
-    want(&row, &mut wanted);
-    wanted.ids(&cited_by);
-    Some(ContradictionPage { row, cited_by, chips: look.chips(&wanted) })
+pub fn contradiction_page(state: &State, names: &Names, viewer: &ActorId, id: ContradictionId) -> Option<ContradictionPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = contradiction_row(&context, state.contradictions.get(&id)?);
+    let cited_by = context.cited_by(id.into());
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&row, &mut referenced);
+    referenced.ids(&cited_by);
+    Some(ContradictionPage { row, cited_by, chips: context.chips(&referenced) })
 }
 
 /// The contradictions of an incident: the open ones first, oldest first.
-pub(super) fn contradictions(look: &Look<'_>) -> Vec<ContradictionRow> {
-    let mut rows: Vec<ContradictionRow> = look.state.contradictions.values().map(|one| contradiction_row(look, one)).collect();
+pub(super) fn contradictions(context: &ViewContext<'_>) -> Vec<ContradictionRow> {
+    let mut rows: Vec<ContradictionRow> = context.state.contradictions.values().map(|one| contradiction_row(context, one)).collect();
     rows.sort_by_key(|row| (row.explained.is_some(), row.id));
     rows
 }
 
-pub(super) fn contradiction_row(look: &Look<'_>, contradiction: &Contradiction) -> ContradictionRow {
+pub(super) fn contradiction_row(context: &ViewContext<'_>, contradiction: &Contradiction) -> ContradictionRow {
     let sides = contradiction.sides.iter().filter_map(|id| {
-        let (says, stream) = claim(look.state, *id)?;
-        Some(Side { id: *id, says: Prose(says), stream: stream.map(|key| look.stream_link(key)), fallen: look.beside(*id) })
+        let (says, stream) = claim_text(context.state, *id)?;
+        Some(Side {
+            id: *id,
+            says: Prose(says),
+            stream: stream.map(|key| context.stream_link(key)),
+            fallen: context.retraction_summary(*id),
+        })
     });
     ContradictionRow {
         id: contradiction.id,
@@ -80,21 +72,20 @@ pub(super) fn contradiction_row(look: &Look<'_>, contradiction: &Contradiction) 
         sides: sides.collect(),
         noted: contradiction.noted.at,
         explained: contradiction.explained.as_ref().map(|explained| (Prose(explained.text.clone()), explained.stamp.at)),
-        marked: look.falls.below(contradiction.id.into()),
+        marked: context.impact.for_item(contradiction.id.into()),
     }
 }
 
-/// Gathers the ids a contradiction shows.
-pub(super) fn want(row: &ContradictionRow, wanted: &mut Wanted) {
-    wanted.ids(&[row.id]);
-    wanted.text(&row.text);
+pub(super) fn collect_ids(row: &ContradictionRow, referenced: &mut ReferencedIds) {
+    referenced.ids(&[row.id]);
+    referenced.text(&row.text);
     for side in &row.sides {
-        wanted.ids(&[side.id]);
-        wanted.text(&side.says);
-        wanted.beside(side.fallen.as_ref());
+        referenced.ids(&[side.id]);
+        referenced.text(&side.says);
+        referenced.retraction_summary(side.fallen.as_ref());
     }
     if let Some((explained, _)) = &row.explained {
-        wanted.text(explained);
+        referenced.text(explained);
     }
-    wanted.marked(row.marked.as_ref());
+    referenced.warning(row.marked.as_ref());
 }

@@ -1,239 +1,211 @@
-//! Findings.
+//! Views of findings and retractions.
 
 use crate::actor::Names;
 use crate::event::Amendment;
 use crate::id::{ActorId, AnyId, FindingId, QuestionId, RetractionId};
-use crate::rules::{Absence, absence_of_finding, corroboration_of, one_pair_of_eyes};
+use crate::rules::{Absence, absence_of_finding, corroboration_of, needs_second_review};
 use crate::state::{Finding, State};
 use crate::text::Prose;
-use crate::view::chip::{Chips, Standing, finding_standing, standing_of};
-use crate::view::look::{Look, Wanted};
-use crate::view::parts::{Beside, EvidenceLine, Marked, RetractionRow, StreamLink, Streams};
+use crate::view::chip::{Chips, ItemStatus, finding_status, item_status};
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::parts::{CorroborationView, EvidenceLine, RetractionRow, RetractionSummary, RetractionWarning, StreamLink};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
-/// A finding as a row.
+#[doc(hidden)]
+pub use crate::compat::view_finding::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingRow {
-    /// Its id.
     pub id: FindingId,
-    /// The stream that says it.
     pub stream: StreamLink,
-    /// The claim, as it reads now.
     pub text: Prose,
-    /// Where it ranks, 1 is worst.
+    /// 1 is the most severe.
     pub severity: Option<u8>,
-    /// Recorded at.
     pub at: Micros,
-    /// How it stands.
-    pub standing: Standing,
-    /// What it says about absence, where it rests on evidence that shows nothing.
+    pub standing: ItemStatus,
+    /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
 }
 
-/// A finding in its stream's findings file. It names its stream, never a person.
+/// A finding in full, attributed to its stream rather than a person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingView {
-    /// Its id.
     pub id: FindingId,
-    /// The stream that says it.
     pub stream: StreamLink,
-    /// The claim, as it reads now.
     pub text: Prose,
-    /// Where it ranks, 1 is worst.
+    /// 1 is the most severe.
     pub severity: Option<u8>,
-    /// The pass it was said in; 0 before the first.
+    /// The pass number, starting at 1; 0 before the first pass.
     pub pass: u32,
-    /// Recorded at.
     pub at: Micros,
-    /// The questions it answers.
     pub answers: Vec<QuestionId>,
-    /// The evidence it rests on.
     pub evidence: Vec<EvidenceLine>,
-    /// Why the evidence means that; none is shown as missing.
     pub reasoning: Option<Prose>,
-    /// What was ruled out; none is shown as missing.
     pub ruled_out: Option<Prose>,
-    /// What could not be checked; none is shown as missing.
     pub could_not_check: Option<Prose>,
-    /// Earlier texts, oldest first.
+    /// Superseded texts, oldest first.
     pub earlier: Vec<EarlierText>,
-    /// Its retraction, if it fell.
-    pub fallen: Option<Beside>,
-    /// What it rests on that fell.
-    pub marked: Option<Marked>,
-    /// What it says about absence, where it rests on evidence that shows nothing.
+    /// Set if this was retracted.
+    pub fallen: Option<RetractionSummary>,
+    /// Set if this depends on a retracted claim.
+    pub marked: Option<RetractionWarning>,
+    /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
-    /// One person had asked, read and weighed it, and no other has stood by it since.
+    /// One person queried and interpreted the evidence, and nobody else has reaffirmed the finding.
     pub one_pair_of_eyes: bool,
-    /// How many independent sources carry it, and which streams speak against it.
-    pub corroboration: Streams,
-    /// What mended what it complains of, if somebody said so.
-    pub mended: Option<MendedView>,
-    /// Cited findings whose text was amended after this was written: a light mark.
+    pub corroboration: CorroborationView,
+    /// The recorded fix, if any.
+    pub mended: Option<FixView>,
+    /// Cited findings that were amended after this was written.
     pub sharpened: Vec<FindingId>,
-    /// Who cites it.
     pub cited_by: Vec<AnyId>,
-    /// Whether the one who looks recorded it.
+    /// Whether the viewer is the author.
     pub is_mine: bool,
 }
 
-/// What mended what a finding complains of.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MendedView {
-    /// When that was said.
+pub struct FixView {
     pub at: Micros,
-    /// By what.
+    /// A description of the fix.
     pub by: Prose,
-    /// Whether it holds, once somebody checked it: when, whether, in words.
+    /// The time of the check, whether the fix addresses the finding, and the reason.
     pub checked: Option<(Micros, bool, Prose)>,
 }
 
-/// A text a finding had before it was amended.
+/// A finding's text before an amendment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EarlierText {
-    /// The text before.
     pub text: Prose,
-    /// Until when it read so.
+    /// When it was replaced.
     pub until: Micros,
-    /// A slip, or a sharper reading.
     pub why: Amendment,
 }
 
-/// The permanent page of a finding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingPage {
-    /// The finding.
     pub finding: FindingView,
-    /// What it cites and what cites it.
     pub chips: Chips,
 }
 
-/// The permanent page of a retraction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetractionPage {
-    /// The retraction.
     pub row: RetractionRow,
-    /// What fell, if it was a finding.
+    /// The retracted claim, if it is a finding.
     pub finding: Option<Box<FindingView>>,
-    /// What killed it.
+    /// The refuting evidence.
     pub killed_by: Vec<EvidenceLine>,
-    /// What still rests on the fallen claim, directly or through others, and on nothing else that stands.
+    /// Direct and indirect dependents with no remaining support.
     pub rests: Vec<Dependent>,
-    /// What rests on it and on others that stand: it may well stand without it.
+    /// Dependents that still have other support.
     pub leans: Vec<Dependent>,
-    /// What its texts cite.
     pub chips: Chips,
 }
 
-/// Something that rests on a claim that fell.
+/// An item that depends on a retracted claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dependent {
-    /// Which.
     pub id: AnyId,
-    /// How many things carry it.
+    /// Number of supporting items.
     pub supports: u32,
-    /// How many of them fell, or rest on what fell.
+    /// How many of those are retracted or depend on a retracted claim.
     pub lost: u32,
 }
 
-/// Makes a finding's page; none if it is not there.
-pub fn finding_page(state: &State, names: &Names, who: &ActorId, id: FindingId) -> Option<FindingPage> {
-    let look = Look::at(state, names, who);
-    let finding = finding_view(&look, state.findings.get(&id)?);
-    let mut wanted = Wanted::default();
-    want(&finding, &mut wanted);
-    Some(FindingPage { chips: look.chips(&wanted), finding })
+pub fn finding_page(state: &State, names: &Names, viewer: &ActorId, id: FindingId) -> Option<FindingPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let finding = finding_view(&context, state.findings.get(&id)?);
+    let mut referenced = ReferencedIds::default();
+    collect_ids(&finding, &mut referenced);
+    Some(FindingPage { chips: context.chips(&referenced), finding })
 }
 
-/// Makes a retraction's page; none if it, or what fell, is not there.
-pub fn retraction_page(state: &State, names: &Names, who: &ActorId, id: RetractionId) -> Option<RetractionPage> {
-    let look = Look::at(state, names, who);
-    let row = look.retraction_row(state.retractions.get(&id)?)?;
+pub fn retraction_page(state: &State, names: &Names, viewer: &ActorId, id: RetractionId) -> Option<RetractionPage> {
+    let context = ViewContext::new(state, names, viewer);
+    let row = context.retraction_row(state.retractions.get(&id)?)?;
     let finding = match row.fallen {
-        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| Box::new(finding_view(&look, finding))),
+        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| Box::new(finding_view(&context, finding))),
         _ => None,
     };
-    let above = look.falls.above(row.fallen).into_iter().filter_map(|id| {
-        let marked = look.falls.below(id)?;
+    let above = context.impact.affected_by(row.fallen).into_iter().filter_map(|id| {
+        let marked = context.impact.for_item(id)?;
         Some(Dependent { id, supports: marked.supports, lost: marked.lost })
     });
     let (rests, leans): (Vec<_>, Vec<_>) = above.partition(|dependent| dependent.lost == dependent.supports);
-    let mut wanted = Wanted::default();
-    wanted.retraction(&row);
-    wanted.ids(&rests.iter().chain(&leans).map(|dependent| dependent.id).collect::<Vec<_>>());
+    let mut referenced = ReferencedIds::default();
+    referenced.retraction(&row);
+    referenced.ids(&rests.iter().chain(&leans).map(|dependent| dependent.id).collect::<Vec<_>>());
     if let Some(finding) = &finding {
-        want(finding, &mut wanted);
+        collect_ids(finding, &mut referenced);
     }
-    let killed_by = row.killed_by.iter().filter_map(|killer| look.evidence_line(*killer, None)).collect();
-    Some(RetractionPage { chips: look.chips(&wanted), killed_by, rests, leans, finding, row })
+    let killed_by = row.killed_by.iter().filter_map(|refuting| context.evidence_line(*refuting, None)).collect();
+    Some(RetractionPage { chips: context.chips(&referenced), killed_by, rests, leans, finding, row })
 }
 
-pub(super) fn finding_row(look: &Look<'_>, finding: &Finding) -> FindingRow {
-    let standing = standing_of(look.state, &look.falls, finding.id.into());
+pub(super) fn finding_row(context: &ViewContext<'_>, finding: &Finding) -> FindingRow {
+    let standing = item_status(context.state, &context.impact, finding.id.into());
     FindingRow {
         id: finding.id,
-        stream: look.stream_link(&finding.stream),
+        stream: context.stream_link(&finding.stream),
         text: Prose(finding.text.clone()),
         severity: finding.severity,
         at: finding.recorded.at,
-        standing: finding_standing(finding, standing),
-        absence: absence_of_finding(look.state, finding),
+        standing: finding_status(finding, standing),
+        absence: absence_of_finding(context.state, finding),
     }
 }
 
-pub(super) fn finding_view(look: &Look<'_>, finding: &Finding) -> FindingView {
+pub(super) fn finding_view(context: &ViewContext<'_>, finding: &Finding) -> FindingView {
     let latest_seq = finding.amended.last().map_or(finding.recorded.seq, |(stamp, ..)| stamp.seq);
     let earlier = finding.amended.iter().map(|(stamp, why, text)| EarlierText { text: Prose(text.clone()), until: stamp.at, why: *why });
     FindingView {
         id: finding.id,
-        stream: look.stream_link(&finding.stream),
+        stream: context.stream_link(&finding.stream),
         text: Prose(finding.text.clone()),
         severity: finding.severity,
         pass: finding.pass,
         at: finding.recorded.at,
         answers: finding.answers.clone(),
-        evidence: look.evidence_lines(&finding.cites),
+        evidence: context.evidence_lines(&finding.cites),
         reasoning: finding.reasoning.clone().map(Prose),
         ruled_out: finding.ruled_out.clone().map(Prose),
         could_not_check: finding.could_not_check.clone().map(Prose),
         earlier: earlier.collect(),
-        fallen: look.beside(finding.id),
-        marked: look.falls.below(finding.id.into()),
-        absence: absence_of_finding(look.state, finding),
-        one_pair_of_eyes: one_pair_of_eyes(look.state, finding),
-        corroboration: look.streams(&corroboration_of(look.state, finding.id.into())),
-        mended: finding.mended.as_ref().map(|mended| MendedView {
+        fallen: context.retraction_summary(finding.id),
+        marked: context.impact.for_item(finding.id.into()),
+        absence: absence_of_finding(context.state, finding),
+        one_pair_of_eyes: needs_second_review(context.state, finding),
+        corroboration: context.corroboration(&corroboration_of(context.state, finding.id.into())),
+        mended: finding.mended.as_ref().map(|mended| FixView {
             at: mended.stamp.at,
             by: Prose(mended.by.clone()),
             checked: mended.checked.as_ref().map(|(stamp, holds, why)| (stamp.at, *holds, Prose(why.clone()))),
         }),
-        sharpened: look.sharpened(&finding.cites, latest_seq),
-        cited_by: look.cited_by(finding.id.into()),
-        is_mine: finding.recorded.by == *look.who,
+        sharpened: context.amended_since(&finding.cites, latest_seq),
+        cited_by: context.cited_by(finding.id.into()),
+        is_mine: finding.recorded.by == *context.viewer,
     }
 }
 
-/// Gathers the ids a finding shows.
-pub(super) fn want(finding: &FindingView, wanted: &mut Wanted) {
-    wanted.text(&finding.text);
+pub(super) fn collect_ids(finding: &FindingView, referenced: &mut ReferencedIds) {
+    referenced.text(&finding.text);
     for text in [&finding.reasoning, &finding.ruled_out, &finding.could_not_check].into_iter().flatten() {
-        wanted.text(text);
+        referenced.text(text);
     }
     for earlier in &finding.earlier {
-        wanted.text(&earlier.text);
+        referenced.text(&earlier.text);
     }
     if let Some(mended) = &finding.mended {
-        wanted.text(&mended.by);
+        referenced.text(&mended.by);
         if let Some((_, _, why)) = &mended.checked {
-            wanted.text(why);
+            referenced.text(why);
         }
     }
-    wanted.ids(&finding.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
-    wanted.ids(&finding.answers);
-    wanted.ids(&finding.cited_by);
-    wanted.ids(&finding.sharpened);
-    wanted.beside(finding.fallen.as_ref());
-    wanted.marked(finding.marked.as_ref());
-    wanted.absence(finding.absence);
+    referenced.ids(&finding.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
+    referenced.ids(&finding.answers);
+    referenced.ids(&finding.cited_by);
+    referenced.ids(&finding.sharpened);
+    referenced.retraction_summary(finding.fallen.as_ref());
+    referenced.warning(finding.marked.as_ref());
+    referenced.absence(finding.absence);
 }

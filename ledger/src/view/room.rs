@@ -3,30 +3,28 @@
 use crate::actor::Names;
 use crate::id::ActorId;
 use crate::post_mortem::{PassDraft, pass_draft};
-use crate::state::{State, Written};
+use crate::state::{AuthoredText, State};
 use crate::text::Prose;
 use crate::view::action::{self, ActionRow, actions};
 use crate::view::chip::Chips;
+use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::finding::{FindingRow, finding_row};
-use crate::view::hypothesis::{HypothesisRow, NextQuestion, live_rows, next_question, want};
-use crate::view::look::{Look, Wanted};
+use crate::view::hypothesis::{HypothesisRow, NextQuestion, collect_ids, live_rows, next_question};
 use crate::view::moment::{MomentView, moments};
-use crate::view::note::{NoteView, note_of};
-use crate::view::parts::{Marked, Person, RetractionRow, count};
+use crate::view::note::{NoteView, build_note};
+use crate::view::parts::{Person, RetractionRow, RetractionWarning, count};
 use crate::view::stream::{StreamCard, stream_card};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The war room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WarRoom {
-    /// Who and what is hurt.
     pub impact: Option<WrittenView>,
-    /// Where we stand.
+    /// The latest status summary.
     pub stand: Option<WrittenView>,
-    /// Streams in the order of their opening.
+    /// In opening order.
     pub streams: Vec<StreamCard>,
     /// The newest part of the running note.
     pub note: NoteView,
@@ -36,105 +34,99 @@ pub struct WarRoom {
     pub retractions: Vec<RetractionRow>,
     /// The hypotheses that may still be the cause.
     pub hypotheses: Vec<HypothesisRow>,
-    /// The question to ask next.
     pub next: Option<NextQuestion>,
-    /// Readings that can't all hold and that nobody has explained, oldest first.
+    /// Unexplained contradictions, oldest first.
     pub contradictions: Vec<ContradictionRow>,
-    /// What people do to the system: what waits for a decision first.
+    /// Undecided actions first.
     pub actions: Vec<ActionRow>,
-    /// The latest moments of the world, newest first.
+    /// The latest timeline entries, newest first.
     pub moments: Vec<MomentView>,
-    /// All retractions.
     pub retraction_count: u32,
-    /// What the form that ends the pass is filled with; none while no pass is under way.
+    /// `None` unless a pass is in progress.
     pub draft: Option<PassDraft>,
-    /// The median of how long fallen claims had stood, microseconds; none without retractions.
+    /// Median time to retraction in microseconds.
     pub median_stood_us: Option<i64>,
-    /// What the texts outside the note cite; the note has its own.
+    /// Previews for everything except the note, which has its own.
     pub chips: Chips,
 }
 
-/// A text with its author: the latest version.
+/// The latest version of a text, with its author.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WrittenView {
-    /// The text.
     pub text: Prose,
-    /// By whom.
     pub by: Person,
-    /// When.
     pub at: Micros,
-    /// How many versions there are, this one included.
+    /// Number of versions, including the current one.
     pub versions: u32,
-    /// What it rests on that fell.
-    pub marked: Option<Marked>,
+    /// Set if this depends on a retracted claim.
+    pub marked: Option<RetractionWarning>,
 }
 
-/// How many findings, retractions and moments the war room lists.
-const LATEST: usize = 8;
+/// Applies separately to findings, retractions and timeline entries.
+const MAX_RECENT_ITEMS: usize = 8;
 
-/// How many entries of the note the war room carries, so that a step through the past stays quick; the post-mortem has all.
-const NOTE_ENTRIES: usize = 20;
+/// Keeps stepping through history fast. The post-mortem contains the full note.
+const MAX_NOTE_ENTRIES: usize = 20;
 
-/// Makes the war room.
-pub fn war_room(state: &State, names: &Names, who: &ActorId) -> WarRoom {
-    let look = Look::at(state, names, who);
-    let impact = written_view(&look, &state.impact);
-    let stand = written_view(&look, &state.stand);
-    let streams: Vec<StreamCard> = state.streams.iter().map(|stream| stream_card(&look, stream)).collect();
+pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
+    let context = ViewContext::new(state, names, viewer);
+    let impact = written_view(&context, &state.impact);
+    let stand = written_view(&context, &state.stand);
+    let streams: Vec<StreamCard> = state.streams.iter().map(|stream| stream_card(&context, stream)).collect();
     let mut newest: Vec<_> = state.findings.values().collect();
     newest.sort_by_key(|finding| std::cmp::Reverse(finding.recorded.seq));
-    let findings: Vec<FindingRow> = newest.into_iter().take(LATEST).map(|finding| finding_row(&look, finding)).collect();
+    let findings: Vec<FindingRow> = newest.into_iter().take(MAX_RECENT_ITEMS).map(|finding| finding_row(&context, finding)).collect();
     let mut newest: Vec<_> = state.retractions.values().collect();
     newest.sort_by_key(|retraction| std::cmp::Reverse(retraction.stamp.seq));
     let retractions: Vec<RetractionRow> =
-        newest.into_iter().filter_map(|retraction| look.retraction_row(retraction)).take(LATEST).collect();
-    let mut moments = moments(state, names, who);
-    let older = moments.len().saturating_sub(LATEST);
+        newest.into_iter().filter_map(|retraction| context.retraction_row(retraction)).take(MAX_RECENT_ITEMS).collect();
+    let mut moments = moments(state, names, viewer);
+    let older = moments.len().saturating_sub(MAX_RECENT_ITEMS);
     let moments: Vec<MomentView> = moments.split_off(older).into_iter().rev().collect();
 
-    let hypotheses = live_rows(&look);
-    let next = next_question(&look);
-    let mut contradictions = contradictions(&look);
+    let hypotheses = live_rows(&context);
+    let next = next_question(&context);
+    let mut contradictions = contradictions(&context);
     contradictions.retain(|row| row.explained.is_none());
 
-    let mut wanted = Wanted::default();
+    let mut referenced = ReferencedIds::default();
     for row in &hypotheses {
-        want(row, &mut wanted);
+        collect_ids(row, &mut referenced);
     }
     if let Some(next) = &next {
-        wanted.ids(&[next.question]);
-        wanted.text(&next.text);
+        referenced.ids(&[next.question]);
+        referenced.text(&next.text);
     }
-    let actions = actions(&look);
+    let actions = actions(&context);
     for row in &actions {
-        action::want(row, &mut wanted);
+        action::collect_ids(row, &mut referenced);
     }
     for row in &contradictions {
-        contradiction::want(row, &mut wanted);
+        contradiction::collect_ids(row, &mut referenced);
     }
     for moment in &moments {
-        wanted.text(&moment.text);
+        referenced.text(&moment.text);
     }
     for written in [&impact, &stand].into_iter().flatten() {
-        wanted.text(&written.text);
-        wanted.marked(written.marked.as_ref());
+        referenced.text(&written.text);
+        referenced.warning(written.marked.as_ref());
     }
     for row in streams.iter().flat_map(|card| &card.open) {
-        wanted.ids(&[row.id]);
-        wanted.text(&row.text);
+        referenced.ids(&[row.id]);
+        referenced.text(&row.text);
     }
     for row in &findings {
-        wanted.ids(&[row.id]);
-        wanted.text(&row.text);
+        referenced.ids(&[row.id]);
+        referenced.text(&row.text);
     }
     for row in &retractions {
-        wanted.retraction(row);
+        referenced.retraction(row);
     }
     WarRoom {
         impact,
         stand,
         streams,
-        note: note_of(&look, NOTE_ENTRIES),
+        note: build_note(&context, MAX_NOTE_ENTRIES),
         findings,
         retractions,
         hypotheses,
@@ -145,22 +137,22 @@ pub fn war_room(state: &State, names: &Names, who: &ActorId) -> WarRoom {
         draft: state.passes.last().filter(|pass| pass.ended.is_none()).map(|_| pass_draft(state)),
         retraction_count: count(state.retractions.len()),
         median_stood_us: median(state.retractions.values().map(|retraction| retraction.stood_us).collect()),
-        chips: look.chips(&wanted),
+        chips: context.chips(&referenced),
     }
 }
 
-fn written_view(look: &Look<'_>, versions: &[Arc<Written>]) -> Option<WrittenView> {
+fn written_view(context: &ViewContext<'_>, versions: &[Arc<AuthoredText>]) -> Option<WrittenView> {
     let latest = versions.last()?;
     Some(WrittenView {
         text: Prose(latest.text.clone()),
-        by: look.person(&latest.stamp.by),
+        by: context.person(&latest.stamp.by),
         at: latest.stamp.at,
         versions: count(versions.len()),
-        marked: look.falls.below_text(look.state, &latest.cites),
+        marked: context.impact.for_citations(context.state, &latest.cites),
     })
 }
 
-/// The middle value; of an even number of values the mean of the two in the middle, rounded towards zero.
+/// For an even count, returns the mean of the middle two values, rounded towards zero.
 pub(crate) fn median(mut values: Vec<i64>) -> Option<i64> {
     values.sort_unstable();
     let upper = *values.get(values.len() / 2)?;

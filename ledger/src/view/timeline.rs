@@ -1,44 +1,44 @@
-//! The timeline's page: a drawing of the window, the entries within it, and where nothing is on record.
+//! The timeline page: the drawing, its entries and the gaps between them.
 
 use crate::actor::Names;
-use crate::event::{Cite, IncidentState, Occurred, Told};
-use crate::falls::Falls;
+use crate::event::{Cite, IncidentState, Occurred, Provenance};
 use crate::id::{AnyId, QuestionId, Slug};
-use crate::rules::{Feed, Turn, feeds, state_since, turns};
+use crate::retraction_impact::RetractionImpact;
+use crate::rules::{Feed, MilestoneTime, feeds, milestone_times, state_since};
 use crate::state::{Question, State};
 use crate::text::{Prose, citations};
-use crate::timeline::{Axis, Item, Kind, Lanes, Links, Said, gaps, items, layout, svg, whole};
+use crate::timeline::{Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg};
 use crate::view::chip::{Chips, chip_of};
 use evidence::time::{Micros, Window, Zone, parse_moment};
 use serde::{Deserialize, Serialize};
 
-/// Rows below the drawing.
-const ROWS: usize = 60;
-/// Gaps that are listed, the longest.
-const GAPS: usize = 6;
-/// The width of the drawing between its lanes' names and its end where nobody measured, in pixels.
+#[doc(hidden)]
+pub use crate::compat::view_timeline::*;
+
+const MAX_ROWS: usize = 60;
+const MAX_GAPS: usize = 6;
+/// Default lane width in pixels, used when the viewport has not been measured.
 pub const WIDTH: f64 = 1_240.0;
 
-/// What the page is asked to show.
+/// The URL parameters of the timeline page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct TimelineAsk {
-    /// From; none: from the first entry.
+pub struct TimelineParams {
+    /// Defaults to the incident's first entry.
     pub from: Option<Micros>,
-    /// To; none: to the last entry.
+    /// Defaults to the incident's last entry.
     pub to: Option<Micros>,
-    /// By which time.
     pub axis: Axis,
-    /// What the lanes are.
+    /// How items are grouped into lanes.
     pub lanes: Lanes,
-    /// Minutes without an entry that are a gap; 0: 60.
+    /// Minutes without an entry that count as a gap; 0 selects the default of 60.
     pub gap_mins: u32,
 }
 
-impl TimelineAsk {
-    /// Reads the query of an address; what can't be read is not asked.
+impl TimelineParams {
+    /// Parses URL parameters, ignoring invalid values.
     pub fn read(value: impl Fn(&str) -> Option<String>) -> Self {
-        // An address is absolute: a time relative to now would be one about 1970.
+        // URLs hold absolute times. Relative ones resolve against the epoch and are discarded.
         let moment = |name: &str| value(name).and_then(|text| parse_moment(&text, Micros(0)).ok()).filter(|at| at.0 > 0);
         Self {
             from: moment("from"),
@@ -54,19 +54,18 @@ impl TimelineAsk {
         }
     }
 
-    /// The address of the page that shows it.
-    pub fn address(self, slug: &Slug) -> String {
-        self.address_of(slug, "timeline")
+    pub fn url(self, slug: &Slug) -> String {
+        self.file_url(slug, "timeline")
     }
 
-    /// The address of a page or file that shows it.
-    pub fn address_of(self, slug: &Slug, file: &str) -> String {
+    /// The URL of the incident's page or export `file` with these parameters.
+    pub fn file_url(self, slug: &Slug, file: &str) -> String {
         let parts: Vec<String> = self.fields().into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         let query = if parts.is_empty() { String::new() } else { format!("?{}", parts.join("&")) };
         format!("/i/{slug}/{file}{query}")
     }
 
-    /// What stands in such an address, name by name. No value needs to be encoded.
+    /// The parameters as name and value pairs. No value needs URL encoding.
     pub fn fields(self) -> Vec<(&'static str, String)> {
         let mut fields = Vec::new();
         fields.extend(self.from.map(|from| ("from", from.rfc3339())));
@@ -88,128 +87,121 @@ impl TimelineAsk {
     }
 }
 
-/// The page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelinePage {
-    /// The window it shows; none without entries.
+    /// The displayed window; `None` without entries.
     pub window: Option<Window>,
-    /// From the first to the last entry.
+    /// The time range that covers all items.
     pub whole: Option<Window>,
-    /// The days with the most entries, for choosing: the day and their number.
+    /// The busiest days and their entry counts.
     pub days: Vec<(Micros, u32)>,
-    /// The drawing as SVG, escaped.
+    /// An SVG element with its text already escaped.
     pub drawing: String,
     /// Entries within the window, newest first.
     pub rows: Vec<TimelineRow>,
-    /// Entries within the window that have no row.
+    /// Number of entries in the window omitted from `rows`.
     pub more: usize,
-    /// The turns of the incident.
-    pub turns: Vec<Turn>,
-    /// Times of the incident without an entry, the longest, within the window if one is asked for.
+    /// The incident's milestones.
+    pub turns: Vec<MilestoneTime>,
+    /// The longest gaps, limited to the requested window.
     pub gaps: Vec<Gap>,
-    /// How many shorter ones are not among them.
+    /// Number of shorter gaps omitted.
     pub more_gaps: usize,
-    /// Queries whose answers stand here.
+    /// Queries whose results were imported into the timeline.
     pub feeds: Vec<Feed>,
-    /// What the texts cite.
     pub chips: Chips,
 }
 
-/// A time without an entry.
+/// An interval without entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gap {
-    /// From when to when.
     pub window: Window,
-    /// What went on during all of it.
+    /// A span that covers the whole gap.
     pub during: Option<AnyId>,
-    /// The open question that asks what happened then.
+    /// An open question about the gap.
     pub asked: Option<QuestionId>,
 }
 
-/// An entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimelineRow {
-    /// Which.
     pub id: AnyId,
-    /// When it happened.
     pub occurred: Occurred,
-    /// What it is.
     pub kind: Kind,
-    /// What it says.
     pub text: Prose,
-    /// The evidence and the findings it rests on; none: it is uncited.
+    /// Supporting evidence and findings; empty if uncited.
     pub evidence: Vec<AnyId>,
-    /// When it was recorded as it reads.
+    /// When this version was recorded.
     pub recorded: Micros,
-    /// Who wrote it first, when it was taken over.
-    pub told: Told,
-    /// It was retracted.
+    /// Provenance of an imported entry.
+    pub told: Provenance,
+    /// Whether it was retracted.
     pub fallen: bool,
-    /// Whether it was corrected, or is a correction.
-    pub said: Said,
-    /// It goes into the post-mortem by choice.
+    /// Whether this version is a correction or was superseded by one.
+    pub said: Revision,
+    /// Whether it is pinned to the post-mortem.
     pub pinned: bool,
 }
 
-/// Makes the page; `zone` is the one that the reader sees beside UTC.
-pub fn timeline_page(state: &State, names: &Names, slug: &Slug, ask: TimelineAsk, zone: Option<&Zone>) -> TimelinePage {
-    let items = items(state, names, ask.lanes, ask.axis);
-    let drawing = drawn(&items, (slug, zone), ask, onset(state), WIDTH).map(|(_, drawing)| drawing).unwrap_or_default();
-    TimelinePage { drawing, ..page_of(state, &items, ask) }
+/// Builds the page. `zone` is displayed in addition to UTC.
+pub fn timeline_page(state: &State, names: &Names, slug: &Slug, params: TimelineParams, zone: Option<&Zone>) -> TimelinePage {
+    let items = items(state, names, params.lanes, params.axis);
+    let drawing = draw_window(&items, (slug, zone), params, onset(state), WIDTH).map(|(_, drawing)| drawing).unwrap_or_default();
+    TimelinePage { drawing, ..page_of(state, &items, params) }
 }
 
-/// The window that is asked for, and its drawing: all that a step of zooming changes at once. None without items.
-/// Without a window it is that of the incident, from its `onset` on. `width` is that of the lanes, in pixels.
-pub fn drawn(
+/// Returns the requested window and its SVG, which is all that a zoom step must update immediately;
+/// `None` without items. The window defaults to the incident from `onset`. `width` is the lane
+/// width in pixels.
+pub fn draw_window(
     items: &[Item],
     (slug, zone): (&Slug, Option<&Zone>),
-    ask: TimelineAsk,
+    params: TimelineParams,
     onset: Option<Micros>,
     width: f64,
 ) -> Option<(Window, String)> {
-    let window = window_of(items, ask, onset).filter(|_| !items.is_empty())?;
-    let (thing, before) = (format!("/i/{slug}/"), before_window(slug, ask));
-    Some((window, drawing(items, window, ask.axis, width, &Links { thing: Some(&thing), window: Some(&before), zone })))
+    let window = resolve_window(items, params, onset).filter(|_| !items.is_empty())?;
+    let (item_prefix, window_prefix) = (format!("/i/{slug}/"), window_url_prefix(slug, params));
+    Some((window, render(items, window, params.axis, width, &Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone })))
 }
 
-/// The same for a file, whose marks lead nowhere.
-pub fn drawn_alone(state: &State, names: &Names, ask: TimelineAsk) -> Option<(Window, String)> {
-    let items = items(state, names, ask.lanes, ask.axis);
-    let window = window_of(&items, ask, onset(state)).filter(|_| !items.is_empty())?;
-    Some((window, drawing(&items, window, ask.axis, WIDTH, &Links { thing: None, window: None, zone: None })))
+/// Like [`draw_window`], but without links, for exports.
+pub fn draw_standalone(state: &State, names: &Names, params: TimelineParams) -> Option<(Window, String)> {
+    let items = items(state, names, params.lanes, params.axis);
+    let window = resolve_window(&items, params, onset(state)).filter(|_| !items.is_empty())?;
+    Some((window, render(&items, window, params.axis, WIDTH, &Links { thing: None, window: None, zone: None })))
 }
 
-/// When the incident began, as far as anybody said.
+/// When the incident began, if recorded.
 pub fn onset(state: &State) -> Option<Micros> {
-    let [onset, ..] = turns(state);
+    let [onset, ..] = milestone_times(state);
     onset.at
 }
 
-/// The window that is asked for. What led to an incident may be months old, and a claim may fall long after it: both are an address away,
-/// and don't squeeze the rest.
-fn window_of(items: &[Item], ask: TimelineAsk, onset: Option<Micros>) -> Option<Window> {
-    let onset = onset.filter(|_| ask.axis == Axis::Occurred);
-    let is_of_it = |item: &&Item| {
-        let happened = ask.axis == Axis::Recorded || item.kind != Kind::Retraction;
-        happened && onset.is_none_or(|onset| item.on(ask.axis).1 >= onset)
+/// Resolves the requested window. The default ignores retractions and entries before the onset,
+/// which can be months away and would compress the rest.
+fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>) -> Option<Window> {
+    let onset = onset.filter(|_| params.axis == Axis::Occurred);
+    let is_in_incident = |item: &&Item| {
+        let happened = params.axis == Axis::Recorded || item.kind != Kind::Retraction;
+        happened && onset.is_none_or(|onset| item.on(params.axis).1 >= onset)
     };
-    let opens = match (ask.from, ask.to) {
+    let default = match (params.from, params.to) {
         (Some(start), Some(end)) => Window { start, end },
-        _ => whole(items.iter().filter(is_of_it), ask.axis).or_else(|| whole(items, ask.axis))?,
+        _ => extent(items.iter().filter(is_in_incident), params.axis).or_else(|| extent(items, params.axis))?,
     };
-    let start = ask.from.unwrap_or(opens.start);
-    Some(Window { start, end: ask.to.unwrap_or(opens.end).max(start.plus_secs(1)) })
+    let start = params.from.unwrap_or(default.start);
+    Some(Window { start, end: params.to.unwrap_or(default.end).max(start.plus_secs(1)) })
 }
 
-/// The address of the page for another window, up to where the window follows.
-fn before_window(slug: &Slug, ask: TimelineAsk) -> String {
-    let all = TimelineAsk { from: None, to: None, ..ask }.address(slug);
+/// The page URL, ready for `from` and `to` to be appended.
+fn window_url_prefix(slug: &Slug, params: TimelineParams) -> String {
+    let all = TimelineParams { from: None, to: None, ..params }.url(slug);
     format!("{all}{}", if all.contains('?') { "&" } else { "?" })
 }
 
-/// Makes the page of items that were made before, without its drawing: whoever zooms has [`drawn`] it already.
-pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage {
-    let all = whole(items, ask.axis);
+/// Builds the page without its drawing, for callers that use [`draw_window`] themselves.
+pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> TimelinePage {
+    let all = extent(items, params.axis);
     let Some(all) = all else {
         return TimelinePage {
             window: None,
@@ -218,33 +210,38 @@ pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage 
             drawing: String::new(),
             rows: Vec::new(),
             more: 0,
-            turns: turns(state).to_vec(),
+            turns: milestone_times(state).to_vec(),
             gaps: Vec::new(),
             more_gaps: 0,
             feeds: Vec::new(),
             chips: Chips::new(),
         };
     };
-    let window = window_of(items, ask, onset(state)).unwrap_or(all);
-    let inside: Vec<&Item> = within(items, window, ask.axis).collect();
-    let rows: Vec<TimelineRow> = inside.iter().rev().take(ROWS).filter_map(|item| row(state, item)).collect();
-    let named = state.milestones.values().map(|moment| AnyId::from(*moment));
+    let window = resolve_window(items, params, onset(state)).unwrap_or(all);
+    let inside: Vec<&Item> = within(items, window, params.axis).collect();
+    let rows: Vec<TimelineRow> = inside.iter().rev().take(MAX_ROWS).filter_map(|item| build_row(state, item)).collect();
+    let milestone_ids = state.milestones.values().map(|moment| AnyId::from(*moment));
     let ids = rows
         .iter()
         .flat_map(|row| row.evidence.iter().copied().chain([row.id]).chain(citations(&row.text.0).into_iter().map(|(id, _)| id)));
-    let (falls, feeds) = (Falls::of(state), feeds(state));
-    let (gaps, more_gaps) = longest_gaps(state, items, ask);
-    let fed = feeds.iter().map(|feed| AnyId::from(feed.evidence));
-    let beside = gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
-    let chips = ids.chain(named).chain(fed).chain(beside).filter_map(|id| chip_of(state, &falls, id).map(|chip| (id, chip))).collect();
+    let (impact, feeds) = (RetractionImpact::of(state), feeds(state));
+    let (gaps, more_gaps) = longest_gaps(state, items, params);
+    let feed_ids = feeds.iter().map(|feed| AnyId::from(feed.evidence));
+    let gap_ids = gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
+    let chips = ids
+        .chain(milestone_ids)
+        .chain(feed_ids)
+        .chain(gap_ids)
+        .filter_map(|id| chip_of(state, &impact, id).map(|chip| (id, chip)))
+        .collect();
     TimelinePage {
         window: Some(window),
         whole: Some(all),
-        days: days(items, ask.axis),
+        days: busiest_days(items, params.axis),
         drawing: String::new(),
         more: inside.len() - rows.len(),
         rows,
-        turns: turns(state).to_vec(),
+        turns: milestone_times(state).to_vec(),
         gaps,
         more_gaps,
         feeds,
@@ -252,11 +249,11 @@ pub fn page_of(state: &State, items: &[Item], ask: TimelineAsk) -> TimelinePage 
     }
 }
 
-/// Every entry of the window that is asked for, in the order of its axis: for a file.
-pub fn entries(state: &State, names: &Names, ask: TimelineAsk) -> Vec<TimelineRow> {
-    let items = items(state, names, ask.lanes, ask.axis);
-    let Some(window) = window_of(&items, ask, onset(state)) else { return Vec::new() };
-    within(&items, window, ask.axis).filter_map(|item| row(state, item)).collect()
+/// Lists every entry in the requested window in axis order, for exports.
+pub fn entries(state: &State, names: &Names, params: TimelineParams) -> Vec<TimelineRow> {
+    let items = items(state, names, params.lanes, params.axis);
+    let Some(window) = resolve_window(&items, params, onset(state)) else { return Vec::new() };
+    within(&items, window, params.axis).filter_map(|item| build_row(state, item)).collect()
 }
 
 fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterator<Item = &Item> {
@@ -266,19 +263,18 @@ fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterato
     })
 }
 
-/// The drawing of a window.
-fn drawing(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<'_>) -> String {
+fn render(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<'_>) -> String {
     svg(&layout(items, window, axis, width), items, links)
 }
 
-fn row(state: &State, item: &Item) -> Option<TimelineRow> {
-    let evidence_of = |cites: &[Cite]| cites.iter().filter(|cite| cite.shows()).map(|cite| cite.id).collect::<Vec<_>>();
+fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
+    let evidence_of = |cites: &[Cite]| cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id).collect::<Vec<_>>();
     let (told, evidence) = match item.id {
         AnyId::MomentId(id) => state.moments.get(&id).map(|moment| (moment.told.clone(), evidence_of(&moment.cites)))?,
-        AnyId::ActionId(id) => state.actions.get(&id).map(|action| (Told::default(), evidence_of(&action.cites)))?,
+        AnyId::ActionId(id) => state.actions.get(&id).map(|action| (Provenance::default(), evidence_of(&action.cites)))?,
         AnyId::RetractionId(id) => {
             let killed_by = &state.retractions.get(&id)?.killed_by;
-            (Told::default(), killed_by.iter().map(|id| AnyId::from(*id)).collect())
+            (Provenance::default(), killed_by.iter().map(|id| AnyId::from(*id)).collect())
         }
         _ => return None,
     };
@@ -296,8 +292,8 @@ fn row(state: &State, item: &Item) -> Option<TimelineRow> {
     })
 }
 
-/// The days with the most entries in the order of days.
-fn days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
+/// The five busiest days in chronological order.
+fn busiest_days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
     let mut counts = std::collections::BTreeMap::<i64, u32>::new();
     for item in items {
         *counts.entry(item.on(axis).0.secs().div_euclid(86_400)).or_default() += 1;
@@ -309,37 +305,37 @@ fn days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
     days.into_iter().map(|(day, count)| (Micros::from_secs(day * 86_400), count)).collect()
 }
 
-/// The longest times of the incident without an entry, in their order, and how many more there are. Before the onset and after the end
-/// nobody has to say anything; when things were recorded says nothing of what happened.
-fn longest_gaps(state: &State, items: &[Item], ask: TimelineAsk) -> (Vec<Gap>, usize) {
-    let Some(incident) = state.incident.as_ref().filter(|_| ask.axis == Axis::Occurred) else { return (Vec::new(), 0) };
+/// Returns the longest gaps in chronological order and the number omitted. Gaps are reported only
+/// between the incident's onset and end, and only on [`Axis::Occurred`].
+fn longest_gaps(state: &State, items: &[Item], params: TimelineParams) -> (Vec<Gap>, usize) {
+    let Some(incident) = state.incident.as_ref().filter(|_| params.axis == Axis::Occurred) else { return (Vec::new(), 0) };
     let began = onset(state).unwrap_or(incident.opened.at);
-    let start = ask.from.map_or(began, |from| began.max(from));
+    let start = params.from.map_or(began, |from| began.max(from));
     let ended = match (&incident.closed, incident.state) {
         (_, IncidentState::Mitigated | IncidentState::Resolved) => state_since(state).unwrap_or(incident.state_since),
         (Some((closed, _)), _) => closed.at,
-        // To ten minutes: the page is not made anew with each event.
+        // Round down to ten minutes so that the page does not change with every event.
         (None, IncidentState::Investigating) => Micros::from_secs(state.at.secs() / 600 * 600),
     };
-    let end = ask.to.map_or(ended, |to| ended.min(to));
+    let end = params.to.map_or(ended, |to| ended.min(to));
     if end <= start {
         return (Vec::new(), 0);
     }
-    let longer = i64::from(if ask.gap_mins == 0 { 60 } else { ask.gap_mins }) * 60;
-    let mut found = gaps(items, Window { start, end }, longer);
+    let threshold_secs = i64::from(if params.gap_mins == 0 { 60 } else { params.gap_mins }) * 60;
+    let mut found = gaps(items, Window { start, end }, threshold_secs);
     found.sort_by_key(|gap| std::cmp::Reverse(gap.secs()));
-    let more = found.len().saturating_sub(GAPS);
-    found.truncate(GAPS);
+    let more = found.len().saturating_sub(MAX_GAPS);
+    found.truncate(MAX_GAPS);
     found.sort_by_key(|gap| gap.start);
     let during = |gap: &Window| {
-        let goes_on = |item: &&Item| !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end);
-        items.iter().find(goes_on).map(|item| item.id)
+        let covers_gap = |item: &&Item| !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end);
+        items.iter().find(covers_gap).map(|item| item.id)
     };
-    // One that still grows was asked about when it was shorter.
-    let asks = |question: &Question, gap: &Window| {
+    // The gap may have grown since the question was asked.
+    let concerns_gap = |question: &Question, gap: &Window| {
         let is_open = question.answers.is_empty() && question.closed.is_none();
         is_open && question.window.is_some_and(|asked| asked.start == gap.start && asked.end <= gap.end)
     };
-    let asked = |gap: &Window| state.questions.values().find(|question| asks(question, gap)).map(|question| question.id);
+    let asked = |gap: &Window| state.questions.values().find(|question| concerns_gap(question, gap)).map(|question| question.id);
     (found.into_iter().map(|gap| Gap { window: gap, during: during(&gap), asked: asked(&gap) }).collect(), more)
 }

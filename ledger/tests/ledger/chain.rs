@@ -1,16 +1,16 @@
-//! Records and their chain.
+//! Records, hash chain verification and redaction.
 
 use crate::every_kind::events;
 use evidence::time::Micros;
 use ledger::apply::Content;
-use ledger::event::{Event, Rewritten};
-use ledger::house::HouseEvent;
+use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::record::{Envelope, GENESIS, Kinded, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::record::{Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::system::SystemEvent;
 use proptest::prelude::*;
 
-/// Seals events into a chain with nonces that are different and not random.
-pub fn chain<E: Kinded>(events: &[E]) -> Vec<Record> {
+/// Seals events into a chain with distinct, deterministic nonces.
+pub fn chain<E: LedgerEvent>(events: &[E]) -> Vec<Record> {
     let mut records: Vec<Record> = Vec::new();
     for (event, seq) in events.iter().zip(1u64..) {
         let at = Micros::from_secs(1_789_045_200 + i64::try_from(seq).expect("small"));
@@ -35,7 +35,7 @@ fn broken_at(records: &[Record]) -> Option<u64> {
 #[test]
 fn a_chain_verifies_and_its_head_is_the_last_hash() {
     let records = chain(&events(0));
-    let head = verify(&records).expect("whole");
+    let head = verify(&records).expect("a valid chain");
     assert_eq!((head.seq, head.hash), (u64::try_from(records.len()).expect("small"), records.last().expect("some").hash));
 }
 
@@ -68,7 +68,7 @@ fn the_hash_is_sha256_over_length_prefixed_fields() {
 }
 
 #[test]
-fn every_kind_comes_back_from_its_record() {
+fn every_event_kind_round_trips() {
     let events = events(0);
     for (record, event) in chain(&events).iter().zip(events) {
         assert_eq!(decode::<Event>(record).event, Content::Event(event));
@@ -76,16 +76,16 @@ fn every_kind_comes_back_from_its_record() {
 }
 
 #[test]
-fn every_house_event_comes_back_from_its_record() {
+fn every_system_event_round_trips() {
     let events = [
-        HouseEvent::ServerStarted { version: "0.1.0".into(), config_digest: "00ff".into(), sources: vec!["prometheus".into()] },
-        HouseEvent::PersonAdded { actor: "max".into() },
-        HouseEvent::SourceSwitched { source: "prometheus".into(), on: false, why: "it is down".into() },
+        SystemEvent::ServerStarted { version: "0.1.0".into(), config_digest: "00ff".into(), sources: vec!["prometheus".into()] },
+        SystemEvent::PersonAdded { actor: "max".into() },
+        SystemEvent::SourceSwitched { source: "prometheus".into(), on: false, why: "it is down".into() },
     ];
     let records = chain(&events);
     assert!(verify(&records).is_ok());
     for (record, event) in records.iter().zip(events) {
-        assert_eq!(decode::<HouseEvent>(record).event, Content::Event(event));
+        assert_eq!(decode::<SystemEvent>(record).event, Content::Event(event));
     }
 }
 
@@ -101,18 +101,18 @@ fn erasing_any_event_except_a_rating_breaks_the_chain() {
 }
 
 #[test]
-fn half_a_redaction_does_not_verify() {
+fn erased_body_with_a_nonce_breaks_the_chain() {
     let mut records = chain(&events(0));
     records[3].body = None;
     assert_eq!(broken_at(&records), Some(4));
 }
 
-/// Takes a text out of a chain, as a server does.
-fn taken_out(mut records: Vec<Record>, text: &str) -> Vec<Record> {
+/// Redacts `text` and appends the redaction event, as the server does.
+fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
     let mut rewritten = Vec::new();
     for record in &mut records {
-        if let Some(new) = redact(record, text).expect("it fits") {
-            rewritten.push(Rewritten { seq: new.seq, digest: body_sha256(&new) });
+        if let Some(new) = redact(record, text).expect("the text is redactable") {
+            rewritten.push(RewrittenEvent { seq: new.seq, digest: body_sha256(&new) });
             *record = new;
         }
     }
@@ -126,15 +126,15 @@ fn taken_out(mut records: Vec<Record>, text: &str) -> Vec<Record> {
         actor: "carla".into(),
         command: "redaction".into(),
     };
-    let event = Event::TextRedacted { rewritten, bodies: Vec::new(), why: "A name stood in it.".into() };
+    let event = Event::TextRedacted { rewritten, bodies: Vec::new(), why: "It contained a name.".into() };
     records.push(seal(envelope, &event, [7; 32]).expect("it fits a record"));
     records
 }
 
 #[test]
-fn what_was_taken_out_is_gone_and_the_chain_holds() {
+fn redaction_removes_text_and_keeps_hashes() {
     let before = chain(&events(0));
-    let records = taken_out(before.clone(), "Broker A");
+    let records = redact_chain(before.clone(), "Broker A");
     assert_eq!(broken_at(&records), None);
     let bytes = serde_json::to_string(&records).expect("records are JSON");
     assert!(!bytes.contains("Broker A") && bytes.contains("[redacted] blocks completely"));
@@ -143,22 +143,22 @@ fn what_was_taken_out_is_gone_and_the_chain_holds() {
 }
 
 #[test]
-fn a_record_that_reads_otherwise_and_was_not_announced_is_named() {
+fn undeclared_rewrite_breaks_the_chain() {
     let mut records = chain(&events(0));
-    records[3] = redact(&records[3], "failures").expect("it fits").expect("it is there");
+    records[3] = redact(&records[3], "failures").expect("the text is redactable").expect("the text occurs");
     assert_eq!(broken_at(&records), Some(4));
 }
 
 #[test]
-fn a_record_changed_once_more_after_its_announcement_is_named() {
-    let mut records = taken_out(chain(&events(0)), "Broker A");
+fn rewrite_after_a_redaction_breaks_the_chain() {
+    let mut records = redact_chain(chain(&events(0)), "Broker A");
     let changed = records.iter().position(|record| record.nonce.is_none()).expect("one was rewritten");
-    records[changed] = redact(&records[changed], "completely").expect("it fits").expect("it is there");
+    records[changed] = redact(&records[changed], "completely").expect("the text is redactable").expect("the text occurs");
     assert_eq!(broken_at(&records), Some(records[changed].seq));
 }
 
 #[test]
-fn what_is_part_of_an_id_or_a_kind_stays() {
+fn ids_cannot_be_redacted() {
     let records = chain(&events(0));
     let asked = records.iter().find(|record| record.kind == "question.asked").expect("a question");
     assert!(redact(asked, "Q-1").is_err());
@@ -172,7 +172,7 @@ fn a_missing_record_breaks_the_chain() {
 }
 
 #[test]
-fn records_in_another_order_break_the_chain() {
+fn reordered_records_break_the_chain() {
     let mut records = chain(&events(0));
     records.swap(3, 4);
     assert_eq!(broken_at(&records), Some(5));
@@ -210,14 +210,14 @@ fn a_body_above_64_kib_is_too_large() {
     assert_eq!(refused.size_bytes, 65_537);
 }
 
-/// Every part of a record that someone might alter.
+/// Corrupts the field selected by `part`.
 fn alter(record: &mut Record, part: usize, bit: usize) {
     let flip = |bytes: &mut [u8]| {
         let index = bit / 8 % bytes.len();
         bytes[index] ^= 1 << (bit % 8);
     };
     let flip_text = |text: &mut String| {
-        // One letter becomes another, so that the text stays text.
+        // Replace a letter so that the string stays valid UTF-8.
         let index = bit % text.len();
         let other = if text.as_bytes()[index] == b'x' { "y" } else { "x" };
         text.replace_range(index..=index, other);
@@ -248,7 +248,7 @@ proptest! {
     }
 
     #[test]
-    fn a_record_comes_back_from_a_line_of_json(shift in 0u32..1_000, redacted in any::<bool>()) {
+    fn record_round_trips_through_a_json_line(shift in 0u32..1_000, redacted in any::<bool>()) {
         for mut record in chain(&events(shift)) {
             if redacted {
                 (record.body, record.nonce) = (None, None);
@@ -260,7 +260,7 @@ proptest! {
     }
 
     #[test]
-    fn any_body_is_read_or_called_unreadable(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::KINDS.len()) {
+    fn decoding_never_panics(body in prop::collection::vec(any::<u8>(), 0..200), kind in 0..=Event::KINDS.len()) {
         let mut record = chain(&events(0)).remove(0);
         record.kind = Event::KINDS.get(kind).map_or("unknown", |(kind, _)| kind).into();
         record.body = Some(body);

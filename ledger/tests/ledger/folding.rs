@@ -1,20 +1,20 @@
-//! The fold takes anything.
+//! The fold accepts any events in any order.
 
 use crate::every_kind::events;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, Touched, apply, fold};
 use ledger::event::Event;
 use ledger::ratings::Ratings;
-use ledger::record::Kinded;
+use ledger::record::LedgerEvent;
 use ledger::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::hypothesis::hypotheses_page;
+use ledger::view::item::item_page;
 use ledger::view::matrix::matrix;
 use ledger::view::room::war_room;
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::thing::thing_page;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ fn in_order(events: impl IntoIterator<Item = Event>) -> Vec<Entry> {
     events.into_iter().zip(1..).map(|(event, seq)| entry(seq, Content::Event(event))).collect()
 }
 
-/// Any event of any of a few investigations that share their numbers in part, redacted, or unknown.
+/// Generates events from investigations with overlapping IDs, plus redacted and unknown ones.
 pub fn content() -> impl Strategy<Value = Content> {
     prop_oneof![
         20 => (0u32..3, 0..events(0).len()).prop_map(|(shift, index)| Content::Event(events(shift).swap_remove(index))),
@@ -36,7 +36,7 @@ pub fn content() -> impl Strategy<Value = Content> {
     ]
 }
 
-/// Mostly in order, with gaps and doubles.
+/// Mostly in order, with gaps and duplicates.
 fn entries() -> impl Strategy<Value = Vec<Entry>> {
     prop::collection::vec((content(), prop_oneof![8 => Just(1u64), 1 => Just(0), 1 => 0u64..u64::MAX]), 0..80).prop_map(|parts| {
         let mut seq = 0u64;
@@ -52,7 +52,7 @@ fn entries() -> impl Strategy<Value = Vec<Entry>> {
 
 #[test]
 fn the_fixture_has_every_kind() {
-    let had: BTreeSet<&str> = events(0).iter().map(Kinded::kind).collect();
+    let had: BTreeSet<&str> = events(0).iter().map(LedgerEvent::kind).collect();
     let known: BTreeSet<&str> = Event::KINDS.iter().map(|(kind, _)| *kind).collect();
     assert_eq!(had, known);
 }
@@ -63,7 +63,7 @@ fn a_whole_investigation_folds_without_a_problem() {
 }
 
 #[test]
-fn what_is_not_there_becomes_a_problem_and_changes_nothing_else() {
+fn dangling_reference_only_adds_a_problem() {
     let seen = Event::QuestionSeen { question: "Q-9".parse().expect("an id") };
     let state = fold(in_order([seen]));
     assert_eq!(state.problems[0].what, "names Q-9, which is not there");
@@ -71,7 +71,7 @@ fn what_is_not_there_becomes_a_problem_and_changes_nothing_else() {
 }
 
 #[test]
-fn a_missing_event_is_shown() {
+fn sequence_gap_is_a_problem() {
     let mut entries = in_order(events(0));
     entries.remove(2);
     assert_eq!(fold(entries).problems[0].seq, 4);
@@ -88,12 +88,12 @@ fn a_question_touches_questions_only() {
     let mut state = fold(in_order(events(0).into_iter().take(9)));
     let question = events(0).into_iter().find(|event| matches!(event, Event::QuestionAsked { .. })).expect("one is asked");
     let touched = apply(&mut state, &entry(10, Content::Event(question)));
-    assert!(touched.meets(Touched::QUESTIONS));
-    assert!(!touched.meets(Touched::NOTE | Touched::HEADER | Touched::EVIDENCE | Touched::STREAMS));
+    assert!(touched.intersects(Touched::QUESTIONS));
+    assert!(!touched.intersects(Touched::NOTE | Touched::HEADER | Touched::EVIDENCE | Touched::STREAMS));
 }
 
 #[test]
-fn a_snapshot_is_not_changed_by_what_comes_after() {
+fn later_events_do_not_change_a_snapshot() {
     let entries = in_order(events(0));
     let snapshot = fold(entries[..20].to_vec());
     let mut state = snapshot.clone();
@@ -105,7 +105,7 @@ fn a_snapshot_is_not_changed_by_what_comes_after() {
 
 proptest! {
     #[test]
-    fn any_events_in_any_order_fold_and_show(entries in entries()) {
+    fn fold_and_views_never_panic(entries in entries()) {
         let state = fold(entries);
         let names = Default::default();
         let who = "max".into();
@@ -118,13 +118,13 @@ proptest! {
         matrix(&state, &Ratings::default(), &who);
         for letter in ["E", "F", "H", "Q", "R", "N", "M"] {
             for number in 1..5 {
-                thing_page(&state, &names, &who, format!("{letter}-{number}").parse().expect("an id"));
+                item_page(&state, &names, &who, format!("{letter}-{number}").parse().expect("an id"));
             }
         }
     }
 
     #[test]
-    fn folding_in_two_parts_is_folding_at_once(entries in entries(), cut in 0usize..80) {
+    fn incremental_fold_equals_full_fold(entries in entries(), cut in 0usize..80) {
         let cut = cut.min(entries.len());
         let mut parts = fold(entries[..cut].to_vec());
         for entry in &entries[cut..] {
@@ -134,14 +134,14 @@ proptest! {
     }
 
     #[test]
-    fn a_state_comes_back_from_the_wire(entries in entries()) {
+    fn state_round_trips_through_json(entries in entries()) {
         let state = fold(entries);
         let wire = serde_json::to_string(&state).expect("a state is JSON");
         prop_assert_eq!(serde_json::from_str::<State>(&wire).expect("a state"), state);
     }
 
     #[test]
-    fn an_entry_comes_back_from_the_wire(content in content()) {
+    fn entry_round_trips_through_json(content in content()) {
         let sent = entry(7, content);
         let wire = serde_json::to_string(&sent).expect("an entry is JSON");
         prop_assert_eq!(serde_json::from_str::<Entry>(&wire).expect("an entry"), sent);

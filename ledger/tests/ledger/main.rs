@@ -1,11 +1,6 @@
-//! Tests of the investigation, through its public interface only.
+//! Integration tests for the public API of `ledger`.
 
-#![expect(
-    clippy::expect_used,
-    clippy::indexing_slicing,
-    clippy::panic,
-    reason = "a test that meets what it does not expect fails, and says where"
-)]
+#![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "panicking is how a test fails")]
 
 mod absences;
 mod actions;
@@ -13,12 +8,11 @@ mod chain;
 mod contradictions;
 mod corroboration;
 mod decisions;
-mod desk;
 mod documents;
 mod every_kind;
 mod exports;
-mod falls;
 mod feeds;
+mod fixture;
 mod folding;
 mod golden;
 mod history;
@@ -26,6 +20,7 @@ mod hypotheses;
 mod matrix;
 mod permits;
 mod predictions;
+mod retractions;
 mod roles;
 mod stories;
 mod texts;

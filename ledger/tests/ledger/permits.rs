@@ -1,16 +1,16 @@
-//! Who may do what: the whole table, every cell.
+//! Checks every operation against every kind of actor.
 
-use crate::desk::{Desk, ask_query, by_link, open_incident, person, query, record};
+use crate::fixture::{Fixture, ask_query, by_link, open_incident, person, query, record};
 use evidence::reading::Reason;
 use evidence::time::Micros;
-use ledger::actor::{Actor, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{
-    ActionCommand, Command, DocumentCommand, Expecting, FollowUpCommand, MendCommand, MomentCommand, NewMoment, NewPrediction, NewRefuter,
+    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand, MomentCommand, NewMoment, NewPrediction, NewRefuter,
     NewStream, PassEnd, WatchCommand,
 };
 use ledger::event::{
-    Amendment, Direction, Effect, IncidentState, Material, Measured, Milestone, Observed, Occurred, Part, Precision, Profile, QuestionEnd,
-    Rating, Relation, Role, Score,
+    Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Precision, Profile,
+    QuestionEnd, Rating, Relation, Role, Score,
 };
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId,
@@ -20,37 +20,38 @@ use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The columns. Lena asked E-1 while `metrics` was hers and then gave it to Max; she asked Q-1 there, Carla Q-2 in the free `war-room`.
+/// The table's columns. Lena ran E-1 and asked Q-1 in `metrics`, then gave the stream to Max. Carla
+/// asked Q-2 in the unowned `war-room`.
 fn actors() -> [Actor; 10] {
     [
-        Actor { nature: Nature::System, ..person("server") },
-        Actor { via: Via::Upload { stream: "metrics".into() }, ..person("max") },
+        Actor { nature: ActorKind::System, ..person("server") },
+        Actor { via: AuthMethod::Upload { stream: "metrics".into() }, ..person("max") },
         by_link("reader", Role::Reader),
         by_link("guest", Role::Investigator),
         by_link("second", Role::Coordinator),
         person("lena"),
         person("max"),
-        Actor { via: Via::Account { admin: true }, ..person("ada") },
+        Actor { via: AuthMethod::Account { admin: true }, ..person("ada") },
         person("carla"),
-        Actor { nature: Nature::Agent, ..person("robot") },
+        Actor { nature: ActorKind::Agent, ..person("robot") },
     ]
 }
 
 const COLUMNS: &str = "system upload reader-link investigator-link coordinator-link account owner admin coordinator agent";
 
-fn desk() -> Desk {
-    let mut desk = Desk::empty();
+fn fixture() -> Fixture {
+    let mut fixture = Fixture::empty();
     let stream = |name: &str, source: Option<&str>| NewStream { name: name.into(), source: source.map(Into::into), owner: None };
-    desk.must(&person("carla"), open_incident(vec![stream("Metrics", Some("prometheus")), stream("War room", None)], false));
-    desk.must(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) });
-    desk.must(&person("lena"), ask_query(None));
-    desk.must(&person("lena"), ask("metrics"));
-    desk.must(&person("carla"), ask("war-room"));
-    desk.must(&person("max"), Command::WriteParagraph { text: "Here.".into() });
-    desk.must(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
-    let (ended, open) = (NewMoment { stream: Some("metrics".into()), ..anew() }, Occurred { open: true, ..anew().occurred });
-    desk.must(&person("max"), Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] });
-    desk
+    fixture.execute(&person("carla"), open_incident(vec![stream("Metrics", Some("prometheus")), stream("War room", None)], false));
+    fixture.execute(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) });
+    fixture.execute(&person("lena"), ask_query(None));
+    fixture.execute(&person("lena"), ask("metrics"));
+    fixture.execute(&person("carla"), ask("war-room"));
+    fixture.execute(&person("max"), Command::WriteParagraph { text: "Here.".into() });
+    fixture.execute(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
+    let (ended, open) = (NewMoment { stream: Some("metrics".into()), ..new_moment() }, Occurred { open: true, ..new_moment().occurred });
+    fixture.execute(&person("max"), Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] });
+    fixture
 }
 
 fn ask(stream: &str) -> Command {
@@ -65,7 +66,7 @@ fn add(stream: &str, material: Material) -> Command {
     Command::AddEvidence { stream: stream.into(), title: "Dumps".into(), material, raw: None, question: None }
 }
 
-/// The rows that write: what is done (given who does it), and `y` or `n` for each column.
+/// The table's rows for commands issued by `me`, with `y` or `n` for each column.
 fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let file = || Material::File { name: "dumps.txt".into() };
     let someone = ActorId::from("someone");
@@ -75,9 +76,9 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let (q1, q2) = (QuestionId(1), QuestionId(2));
     let reason = Reason { code: text(), what: text(), detail: text(), todo: text() };
     vec![
-        // Only an account that is a person's; a link is to another incident.
+        // Only people with an account; a link is limited to its own incident.
         (open_incident(Vec::new(), false), "nnnnnyyyyn"),
-        // Whoever coordinates, or an admin.
+        // The coordinator or an administrator.
         (Command::DescribeIncident { title: None, onset: None, description: None }, "nnnnynnyyn"),
         (Command::ChangeState { state: IncidentState::Resolved, why: text() }, "nnnnynnyyn"),
         (Command::ChangeSeverity { severity: 2, why: text() }, "nnnnynnyyn"),
@@ -92,37 +93,37 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::ReassignQuestion { question: q1, stream: "war-room".into() }, "nnnnynnyyn"),
         (Command::HandOver { to: someone.clone() }, "nnnnynnyyn"),
         (Command::EndSolo { streams_to: None }, "nnnnynnyyn"),
-        // With the role that account or link gives; who coordinates stays that.
+        // The account or link limits the role. The coordinator cannot switch roles.
         (Command::Join { role: Role::Reader }, "nnynnyyyny"),
         (Command::Join { role: Role::Investigator }, "nnnynyyyny"),
         (Command::Join { role: Role::Coordinator }, "nnnnynnyyn"),
-        // For oneself or nobody: accounts. For others: whoever coordinates.
+        // Only the coordinator assigns streams to others; owners may hand over their own.
         (stream(None), "nnnnyyyyyy"),
         (stream(Some(me)), "nnnnyyyyyy"),
         (stream(Some(&someone)), "nnnnynnyyn"),
         (own("war-room", me), "nnnyyyyyyy"),
         (own("war-room", &someone), "nnnnynnyyn"),
         (own("metrics", &someone), "nnnnynyyyn"),
-        // The owner of the stream; never who coordinates.
+        // The stream's owner, never the coordinator.
         (ask_query(None), "nnnnnnynnn"),
         (
             Command::KeepTry { stream: "metrics".into(), source: "prometheus".into(), query: query("up("), reason, question: None },
             "nnnnnnynnn",
         ),
-        // Nor does who coordinates have a source asked again and again; ending that is theirs too.
+        // The coordinator cannot start a watch but can end one.
         (Command::Watch(WatchCommand::Pin { evidence: EvidenceId(1), every_secs: 60 }), "nnnnnnynnn"),
         (Command::Watch(WatchCommand::End { why: text() }), "nnnnynnyyn"),
-        // The owner, and who asked.
+        // The owner or the actor who started the query.
         (Command::CancelQuery { evidence: EvidenceId(1) }, "nnnnnyynnn"),
-        // The owner; everybody who contributes while nobody owns the stream.
+        // The owner, or any contributor if the stream is unowned.
         (Command::SeeQuestion { question: q1 }, "nnnnnnynnn"),
         (Command::TakeQuestion { question: q1 }, "nnnnnnynnn"),
         (Command::SeeQuestion { question: q2 }, "nnnyyyyyyy"),
         (Command::TakeQuestion { question: q2 }, "nnnyyyyyyy"),
-        // The owner, who asked, who coordinates.
+        // The owner, the author or the coordinator.
         (Command::CloseQuestion { question: q1, how: QuestionEnd::Unproven, why: text() }, "nnnnyyyyyn"),
         (Command::CloseQuestion { question: q2, how: QuestionEnd::Unproven, why: text() }, "nnnnynnyyn"),
-        // Everybody but readers; a token for a file to its own stream.
+        // Everyone except readers. An upload token may add files to its own stream.
         (add("metrics", file()), "nynyyyyyyy"),
         (add("war-room", file()), "nnnyyyyyyy"),
         (add("metrics", Material::Paste), "nnnyyyyyyy"),
@@ -132,7 +133,7 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::CompleteFinding { finding: FindingId(1), reasoning: None, ruled_out: None, could_not_check: None }, "nnnyyyyyyy"),
         (Command::AmendFinding { finding: FindingId(1), text: text(), why: Amendment::Slip }, "nnnyyyyyyy"),
         (Command::RetractClaim { claim: FindingId(1).into(), killed_by: Vec::new(), why: text(), believed: text() }, "nnnyyyyyyy"),
-        (Command::Mend(MendCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
+        (Command::Mend(FixCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
         (Command::Document(DocumentCommand::Write { part: Part::Summary, text: text() }), "nnnyyyyyyy"),
         (Command::Document(DocumentCommand::Pin { id: ParagraphId(1).into(), pinned: true }), "nnnyyyyyyy"),
         (Command::Document(DocumentCommand::Comment { on: ParagraphId(1).into(), text: text() }), "nnnyyyyyyy"),
@@ -142,11 +143,11 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         ),
         (Command::FollowUp(FollowUpCommand::Assign { follow_up: FollowUpId(1), owner: text(), due: None, ticket: text() }), "nnnyyyyyyy"),
         (Command::FollowUp(FollowUpCommand::Close { follow_up: FollowUpId(1), done: true, why: text() }), "nnnyyyyyyy"),
-        // What goes out and whether a mend holds, a person says.
+        // Only people publish, sign and verify fixes.
         (Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }), "nnnyyyyyyn"),
         (Command::Document(DocumentCommand::Sign { version: 1 }), "nnnyyyyyyn"),
-        (Command::Mend(MendCommand::Check { finding: FindingId(1), holds: true, why: text() }), "nnnyyyyyyn"),
-        // A person takes off the mark that a fall left.
+        (Command::Mend(FixCommand::Check { finding: FindingId(1), holds: true, why: text() }), "nnnyyyyyyn"),
+        // Only people reaffirm claims.
         (Command::AffirmClaims { claims: vec![ParagraphId(1).into()], why: text() }, "nnnyyyyyyn"),
         (Command::NoteHunch { text: text() }, "nnnyyyyyyy"),
         (Command::ProposeHypothesis { hunch: None, text: text(), refuters: Vec::new() }, "nnnyyyyyyy"),
@@ -161,24 +162,26 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::RelateHypothesis { hypothesis: h1, relation: Relation::RivalOf, other: h2 }, "nnnyyyyyyy"),
         (Command::RateEvidence { hypothesis: h1, evidence: EvidenceId(1), rating: Rating::Neutral }, "nnnyyyyyyy"),
         (Command::ExpectAnswer { question: q1, hypothesis: h1, answer: text() }, "nnnyyyyyyy"),
-        // What the cause is and what is a trigger only, a person says.
+        // Only people decide between cause and trigger.
         (Command::DemoteHypothesis { hypothesis: h1, why: text() }, "nnnyyyyyyn"),
         (Command::ProposeCause { hypothesis: h1, rival: h2, text: text() }, "nnnyyyyyyn"),
-        // So are scores, excuses and explanations. What is expected and what does not go together anybody says.
+        // Only people score, waive controls and explain. Agents may predict and note
+        // contradictions.
         (Command::ScorePrediction { prediction: PredictionId(1), score: Score::Hit, evidence: Vec::new(), why: text() }, "nnnyyyyyyn"),
         (Command::ExcuseAbsence { evidence: EvidenceId(1), why: text() }, "nnnyyyyyyn"),
         (Command::ExplainContradiction { contradiction: ContradictionId(1), text: text() }, "nnnyyyyyyn"),
         (
             Command::SealPrediction(NewPrediction {
                 stream: "metrics".into(),
-                expects: Expecting { text: text(), hypothesis: None },
+                expects: Expectation { text: text(), hypothesis: None },
                 concerns: None,
                 about: text(),
             }),
             "nnnyyyyyyy",
         ),
         (Command::NoteContradiction { text: text(), sides: Vec::new() }, "nnnyyyyyyy"),
-        // Levers: anybody proposes and measures, whoever coordinates decides, a person says that it was done.
+        // Any contributor proposes and measures actions, the coordinator approves, and a person
+        // records them as done.
         (Command::Action(ActionCommand::Propose { text: text(), how: text(), effect: None }), "nnnyyyyyyy"),
         (Command::Action(ActionCommand::Expect { action: ActionId(1), effect: effect() }), "nnnyyyyyyy"),
         (Command::Action(ActionCommand::Decide { action: ActionId(1), approve: true, why: text() }), "nnnnynnyyn"),
@@ -188,17 +191,17 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::Action(ActionCommand::Measure { action: ActionId(1), before: measured(), after: measured() }), "nnnyyyyyyy"),
         (Command::WriteParagraph { text: text() }, "nnnyyyyyyy"),
         (Command::ReviseParagraph { paragraph: ParagraphId(1), bases: Vec::new(), text: text() }, "nnnyyyyyyy"),
-        (Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew()) }), "nnnyyyyyyy"),
-        // It goes on, as the stream of the upload token said.
-        (Command::Moment(MomentCommand::Correct { moment: MomentId(2), anew: Box::new(anew()) }), "nynyyyyyyy"),
+        (Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(new_moment()) }), "nnnyyyyyyy"),
+        // M-2 is ongoing and belongs to the upload token's stream.
+        (Command::Moment(MomentCommand::Correct { moment: MomentId(2), anew: Box::new(new_moment()) }), "nynyyyyyyy"),
         (Command::Moment(MomentCommand::Name { milestone: Milestone::Onset, moment: None }), "nnnyyyyyyy"),
-        // A token adds what its own stream knows.
-        (Command::AddMoments { moments: vec![anew()] }, "nnnyyyyyyy"),
-        (Command::AddMoments { moments: vec![NewMoment { stream: Some("metrics".into()), ..anew() }] }, "nynyyyyyyy"),
+        // An upload token may add entries to its own stream.
+        (Command::AddMoments { moments: vec![new_moment()] }, "nnnyyyyyyy"),
+        (Command::AddMoments { moments: vec![NewMoment { stream: Some("metrics".into()), ..new_moment() }] }, "nynyyyyyyy"),
     ]
 }
 
-fn anew() -> NewMoment {
+fn new_moment() -> NewMoment {
     NewMoment::at(Occurred::point(Micros(0), Precision::Minute), "It began.")
 }
 
@@ -208,12 +211,12 @@ fn effect() -> Effect {
     Effect { stream: "metrics".into(), source: "prometheus".into(), ask, direction, before_secs: 600, settle_secs: 0, after_secs: 600 }
 }
 
-fn measured() -> Measured {
+fn measured() -> Measurement {
     let [low, median, high] = [const { String::new() }; 3];
-    Measured { evidence: EvidenceId(1), points: 0, low, median, high, median_range: None, series: BTreeMap::new() }
+    Measurement { evidence: EvidenceId(1), points: 0, low, median, high, median_range: None, series: BTreeMap::new() }
 }
 
-/// The rows that do not write to the incident.
+/// The table's rows for operations other than commands.
 fn other_acts(metrics: &StreamKey) -> Vec<(Act<'_>, &'static str)> {
     vec![
         (Act::ListIncidents, "nnnnnyyyyy"),
@@ -227,8 +230,8 @@ fn other_acts(metrics: &StreamKey) -> Vec<(Act<'_>, &'static str)> {
     ]
 }
 
-fn check(desk: &Desk, actor: &Actor, act: Act<'_>, expected: char, column: &str) {
-    let answer = may(&desk.state, actor, act);
+fn check(fixture: &Fixture, actor: &Actor, act: Act<'_>, expected: char, column: &str) {
+    let answer = may(&fixture.state, actor, act);
     match (expected, &answer) {
         ('y', Ok(_)) => {}
         ('n', Err(refusal)) => {
@@ -241,22 +244,22 @@ fn check(desk: &Desk, actor: &Actor, act: Act<'_>, expected: char, column: &str)
 
 #[test]
 fn every_command_by_every_actor() {
-    let desk = desk();
+    let fixture = fixture();
     for (column, (actor, name)) in actors().iter().zip(COLUMNS.split(' ')).enumerate() {
         for (command, row) in commands(&actor.id) {
             let expected = row.chars().nth(column).expect("ten columns");
-            check(&desk, actor, Act::Write(&command), expected, name);
+            check(&fixture, actor, Act::Write(&command), expected, name);
         }
     }
 }
 
 #[test]
 fn every_other_act_by_every_actor() {
-    let desk = desk();
+    let fixture = fixture();
     let metrics = StreamKey::from("metrics");
     for (column, (actor, name)) in actors().iter().zip(COLUMNS.split(' ')).enumerate() {
         for (act, row) in other_acts(&metrics) {
-            check(&desk, actor, act, row.chars().nth(column).expect("ten columns"), name);
+            check(&fixture, actor, act, row.chars().nth(column).expect("ten columns"), name);
         }
     }
 }
@@ -267,46 +270,46 @@ fn the_table_has_every_command() {
         let wire = serde_json::to_value(&command).expect("a command is JSON");
         format!("{} {}", wire["command"], wire["act"])
     });
-    // The number of variants in `command.rs`, with those of each enum within it in the place of one.
+    // The number of `Command` variants, with nested command enums expanded.
     assert_eq!(names.collect::<BTreeSet<_>>().len(), 70);
 }
 
 #[test]
-fn the_coordinator_hears_why_no_query_can_be_run() {
-    let mut desk = desk();
-    desk.must(&person("max"), own("metrics", &"carla".into()));
-    let refusal = may(&desk.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
-    assert_eq!(refusal.why, "you coordinate: whoever weighs the answers does not pick the readings");
+fn refusal_explains_why_the_coordinator_cannot_query() {
+    let mut fixture = fixture();
+    fixture.execute(&person("max"), own("metrics", &"carla".into()));
+    let refusal = may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
+    assert_eq!(refusal.why, "the coordinator evaluates evidence and cannot run queries");
 }
 
 #[test]
-fn one_person_who_does_all_on_record_may_ask() {
-    let mut desk = Desk::empty();
+fn solo_coordinator_may_query() {
+    let mut fixture = Fixture::empty();
     let metrics = NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None };
-    desk.must(&person("carla"), open_incident(vec![metrics], true));
-    assert!(may(&desk.state, &person("carla"), Act::Write(&ask_query(None))).is_ok());
+    fixture.execute(&person("carla"), open_incident(vec![metrics], true));
+    assert!(may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).is_ok());
 }
 
 #[test]
-fn an_admin_who_coordinates_may_not_ask_either() {
-    let mut desk = desk();
-    let admin = Actor { via: Via::Account { admin: true }, ..person("carla") };
-    desk.must(&person("max"), own("metrics", &"carla".into()));
-    assert!(may(&desk.state, &admin, Act::Write(&ask_query(None))).is_err());
+fn coordinating_admin_may_not_query() {
+    let mut fixture = fixture();
+    let admin = Actor { via: AuthMethod::Account { admin: true }, ..person("carla") };
+    fixture.execute(&person("max"), own("metrics", &"carla".into()));
+    assert!(may(&fixture.state, &admin, Act::Write(&ask_query(None))).is_err());
 }
 
 #[test]
-fn an_account_that_joined_to_read_only_reads() {
-    let mut desk = desk();
-    desk.must(&person("lena"), Command::Join { role: Role::Reader });
+fn account_that_joined_as_reader_cannot_write() {
+    let mut fixture = fixture();
+    fixture.execute(&person("lena"), Command::Join { role: Role::Reader });
     let write = Command::WriteParagraph { text: "text".into() };
-    assert!(may(&desk.state, &person("lena"), Act::Write(&write)).is_err());
-    assert!(may(&desk.state, &person("lena"), Act::Write(&Command::Join { role: Role::Investigator })).is_ok());
+    assert!(may(&fixture.state, &person("lena"), Act::Write(&write)).is_err());
+    assert!(may(&fixture.state, &person("lena"), Act::Write(&Command::Join { role: Role::Investigator })).is_ok());
 }
 
 #[test]
-fn a_stream_that_is_not_there_is_missing_rather_than_forbidden() {
+fn unknown_stream_is_missing_rather_than_forbidden() {
     let command = Command::OwnStream { stream: "nowhere".into(), owner: None };
-    let refusal = may(&desk().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
+    let refusal = may(&fixture().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
     assert_eq!(refusal.kind, RefusalKind::Missing);
 }

@@ -1,14 +1,16 @@
-//! Whole investigations as readable scripts with their recorded output beside them.
+//! Snapshot tests of the scripted investigations in `tests/stories`.
 //!
-//! A line is `HH:MM who does what`, in plain words; see the scripts. What was accepted shows its ids, what was refused its words.
-//! After the last line stand the views that people read.
+//! Each line has the form `HH:MM actor command`. The snapshot shows the new IDs or the refusal for
+//! each line, followed by the final views.
 
-use crate::desk::{Desk, by_link, names, person, summary};
+use crate::fixture::{Fixture, by_link, names, person, summary};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, Name, Nature};
-use ledger::command::{ActionCommand, Command, Expecting, Made, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand};
+use ledger::actor::{Actor, ActorKind, Name};
+use ledger::command::{
+    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand,
+};
 use ledger::event::{Material, Observed, QuestionEnd, Role, Score};
 use ledger::refusal::Refusal;
 use ledger::rules::state_of;
@@ -16,13 +18,13 @@ use ledger::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::note::note;
-use ledger::view::parts::{Marked, Shown, Sign};
+use ledger::view::parts::{ResultDisplay, ResultKind, RetractionWarning};
 use ledger::view::stream::stream_page;
 use std::fmt::Write as _;
 use std::fs;
 use std::str::FromStr;
 
-/// 10 Sep 2026 00:00 UTC: the day of both stories.
+/// 10 Sep 2026 00:00 UTC, the date of all stories.
 const DAY: Micros = Micros(1_788_998_400_000_000);
 
 fn check(name: &str) {
@@ -55,29 +57,29 @@ fn every_shortcut_is_refused_with_its_reason() {
 }
 
 fn play(script: &str) -> String {
-    let mut desk = Desk::empty();
+    let mut fixture = Fixture::empty();
     let mut out = String::new();
     for line in script.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-        let words = words(line);
+        let words = tokenize(line);
         let [time, who, rest @ ..] = &words[..] else { panic!("no time and name in: {line}") };
-        desk.now = at(time);
-        writeln!(out, "{line}").expect("a string takes it");
+        fixture.now = at(time);
+        writeln!(out, "{line}").expect("writing to a String");
         if who == "source" {
-            let events = desk.system(&answer(rest, desk.now));
-            writeln!(out, "      {} event", events.len()).expect("a string takes it");
+            let events = fixture.execute_system(&answer(rest, fixture.now));
+            writeln!(out, "      {} event", events.len()).expect("writing to a String");
             continue;
         }
-        match desk.act(&actor(who), &command(&desk.state, who, rest)) {
-            Ok(made) => write_made(&mut out, &made),
+        match fixture.try_execute(&actor(who), &command(&fixture.state, who, rest)) {
+            Ok(result) => write_result(&mut out, &result),
             Err(refusal) => write_refusal(&mut out, &refusal),
         }
     }
-    out.push_str(&pages(&desk.state));
+    out.push_str(&render_views(&fixture.state));
     out
 }
 
-/// Words, where quotes hold several together.
-fn words(line: &str) -> Vec<String> {
+/// Splits on whitespace, keeping quoted text together.
+fn tokenize(line: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (part, quoted) in line.split('"').zip([false, true].into_iter().cycle()) {
         match quoted {
@@ -97,7 +99,7 @@ fn at(time: &str) -> Micros {
 fn actor(who: &str) -> Actor {
     match who {
         "guest" => by_link(who, Role::Investigator),
-        "agent" => Actor { nature: Nature::Agent, ..person(who) },
+        "agent" => Actor { nature: ActorKind::Agent, ..person(who) },
         _ => person(who),
     }
 }
@@ -165,7 +167,7 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             severity: None,
             observed: None,
         },
-        ["retracts", claim, why, "killed", "by", ..] => Command::RetractClaim {
+        ["retracts", claim, why, "refuted", "by", ..] => Command::RetractClaim {
             claim: id(claim),
             why: why.into(),
             believed: String::new(),
@@ -182,15 +184,15 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
         ["proposes", "the", "cause", hypothesis, "against", rival, text] => {
             Command::ProposeCause { hypothesis: id(hypothesis), rival: id(rival), text: text.into() }
         }
-        ["looks", "for", question, "observed", observed, "by", ..] => Command::LookFor {
+        ["tests", question, "observed", observed, "by", ..] => Command::LookFor {
             question: id(question),
             observed: if observed == "yes" { Observed::Yes } else { Observed::No },
-            evidence: ids(&words[6..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
+            evidence: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
             text: String::new(),
         },
         ["seals", text, "about", about, "in", stream] => Command::SealPrediction(NewPrediction {
             stream: stream.into(),
-            expects: Expecting { text: text.into(), hypothesis: None },
+            expects: Expectation { text: text.into(), hypothesis: None },
             concerns: None,
             about: about.into(),
         }),
@@ -201,14 +203,14 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             Command::Action(ActionCommand::Done { action: None, text: text.into(), by: String::new(), at: DAY, how: String::new() })
         }
         ["demotes", hypothesis, why] => Command::DemoteHypothesis { hypothesis: id(hypothesis), why: why.into() },
-        ["stands", "by", claim, why] => Command::AffirmClaims { claims: vec![id(claim)], why: why.into() },
+        ["reaffirms", claim, why] => Command::AffirmClaims { claims: vec![id(claim)], why: why.into() },
         ["writes", text] => Command::WriteParagraph { text: text.into() },
         ["rewrites", paragraph, text] => {
             let paragraph = id(paragraph);
             let bases = state.paragraphs.get(&paragraph).map(|known| known.heads.clone()).unwrap_or_default();
             Command::ReviseParagraph { paragraph, bases, text: text.into() }
         }
-        ["stands", text] => Command::WriteStand { text: text.into() },
+        ["summarizes", text] => Command::WriteStand { text: text.into() },
         ["completes", finding, "could", "not", "check", text] => {
             Command::CompleteFinding { finding: id(finding), reasoning: None, ruled_out: None, could_not_check: Some(text.into()) }
         }
@@ -248,81 +250,87 @@ fn answer(words: &[String], now: Micros) -> SystemCommand {
     }
 }
 
-fn write_made(out: &mut String, made: &Made) {
-    let ids: String = made.ids.iter().map(|id| format!(" {id}")).collect();
-    writeln!(out, "      done{ids}").expect("a string takes it");
-    if let Some(hint) = &made.hint {
-        writeln!(out, "      hint: {hint}").expect("a string takes it");
+fn write_result(out: &mut String, result: &CommandResult) {
+    let ids: String = result.ids.iter().map(|id| format!(" {id}")).collect();
+    writeln!(out, "      done{ids}").expect("writing to a String");
+    if let Some(hint) = &result.hint {
+        writeln!(out, "      hint: {hint}").expect("writing to a String");
     }
 }
 
 fn write_refusal(out: &mut String, refusal: &Refusal) {
-    writeln!(out, "      refused: {refusal}. {}", refusal.todo).expect("a string takes it");
+    writeln!(out, "      refused: {refusal}. {}", refusal.todo).expect("writing to a String");
 }
 
-/// The note, the tries, what needs whom, and the copy for a chat.
-fn pages(state: &State) -> String {
+/// Renders the note, query history, pending work per member and chat summary.
+fn render_views(state: &State) -> String {
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Guest".into(), by_link: true, agent: false });
     let who = "carla".into();
     let mut out = String::from("\n== Note ==\n");
     for pass in note(state, &names, &who).passes {
-        writeln!(out, "Pass {}. {}", pass.number, pass.title).expect("a string takes it");
+        writeln!(out, "Pass {}. {}", pass.number, pass.title).expect("writing to a String");
         for entry in pass.entries {
-            writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0).expect("a string takes it");
-            if let Some(fallen) = entry.fallen {
-                let minutes = fallen.stood_us / 60_000_000;
-                writeln!(out, "      fell {} after {minutes} min, {}: {}", fallen.at.clock(), fallen.retraction, fallen.why.0)
-                    .expect("a string takes it");
+            writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0).expect("writing to a String");
+            if let Some(retracted) = entry.fallen {
+                let minutes = retracted.stood_us / 60_000_000;
+                writeln!(
+                    out,
+                    "      retracted {} after {minutes} min, {}: {}",
+                    retracted.at.clock(),
+                    retracted.retraction,
+                    retracted.why.0
+                )
+                .expect("writing to a String");
             }
-            out.push_str(&marked(entry.marked.as_ref()));
+            out.push_str(&render_flags(entry.marked.as_ref()));
         }
     }
     if !state.hypotheses.is_empty() {
         out.push_str("\n== Hypotheses ==\n");
     }
     for row in state.hypotheses.values() {
-        writeln!(out, "{} {:?}: {}", row.id, state_of(state, row), row.text).expect("a string takes it");
+        writeln!(out, "{} {:?}: {}", row.id, state_of(state, row), row.text).expect("writing to a String");
     }
     for stream in &state.streams {
         let Some(page) = stream_page(state, &names, &who, &stream.key) else { continue };
-        writeln!(out, "\n== {} ==", page.card.name).expect("a string takes it");
+        writeln!(out, "\n== {} ==", page.card.name).expect("writing to a String");
         for chain in page.tries {
             for row in std::iter::once(chain.latest).chain(chain.earlier) {
                 let id = row.id.map(|id| id.to_string()).unwrap_or_default();
                 let place = format!("{} of {}", row.place.number, row.place.of);
-                writeln!(out, "{id}, {place}: {} -> {}", row.title, sign(&row.shown)).expect("a string takes it");
+                writeln!(out, "{id}, {place}: {} -> {}", row.title, render_outcome(&row.shown)).expect("writing to a String");
             }
         }
     }
     for person in state.members.keys() {
         let Some(header) = header(state, &names, person) else { continue };
-        writeln!(out, "\nneeds {person}: {}", header.needs_you.count()).expect("a string takes it");
+        writeln!(out, "\nneeds {person}: {}", header.needs_you.count()).expect("writing to a String");
     }
     write!(out, "\n== Copy for chat ==\n{}\n", chat_copy(state, &"lock-convoy".into(), "https://inquest.example"))
-        .expect("a string takes it");
+        .expect("writing to a String");
     out
 }
 
-fn marked(marked: Option<&Marked>) -> String {
+fn render_flags(marked: Option<&RetractionWarning>) -> String {
     let mut out = String::new();
-    for fall in marked.into_iter().flat_map(|marked| &marked.falls) {
-        let through = fall.through.map(|through| format!(" through {through}")).unwrap_or_default();
-        writeln!(out, "      rests on {}, which fell{through}", fall.claim).expect("a string takes it");
+    for dependency in marked.into_iter().flat_map(|marked| &marked.falls) {
+        let through = dependency.through.map(|through| format!(" through {through}")).unwrap_or_default();
+        writeln!(out, "      depends on retracted {}{through}", dependency.claim).expect("writing to a String");
     }
     out
 }
 
-fn sign(shown: &Shown) -> String {
+fn render_outcome(shown: &ResultDisplay) -> String {
     let headline = format!("{} {}", shown.headline.text, shown.headline.unit);
     match &shown.sign {
-        Sign::Value => headline.trim().to_owned(),
-        Sign::UnprovenZero => "0?".to_owned(),
-        Sign::NoData => "no data".to_owned(),
-        Sign::CouldNotAsk => "could not ask".to_owned(),
-        Sign::Pending => "pending".to_owned(),
-        Sign::Ended { .. } => "ended".to_owned(),
-        Sign::TrueZero => "0".to_owned(),
-        Sign::Material => "material".to_owned(),
+        ResultKind::Value => headline.trim().to_owned(),
+        ResultKind::UnprovenZero => "0?".to_owned(),
+        ResultKind::NoData => "no data".to_owned(),
+        ResultKind::CouldNotAsk => "query failed".to_owned(),
+        ResultKind::Pending => "pending".to_owned(),
+        ResultKind::Ended { .. } => "ended".to_owned(),
+        ResultKind::TrueZero => "0".to_owned(),
+        ResultKind::Material => "material".to_owned(),
     }
 }

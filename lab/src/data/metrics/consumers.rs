@@ -1,6 +1,6 @@
-//! What an exporter that reads the cluster's metadata says: leaders of partitions, lag and members of groups.
+//! Metadata exporter metrics: partition leaders, consumer lag and group members.
 
-use super::brokers::each_up;
+use super::brokers::for_each_running_broker;
 use super::schedule;
 use crate::data::cluster::{CONCENTRATED_AT, HOT_TOPIC, Layout, Partition, leaders, replicated_partitions};
 use crate::data::convoy::replicator_members;
@@ -11,13 +11,13 @@ use crate::data::time::{Scrapes, sep};
 /// The eight groups of one member each.
 pub const REPLICATORS: [&str; 8] =
     ["replicator-1", "replicator-2", "replicator-3", "replicator-4", "replicator-5", "replicator-6", "replicator-7", "replicator-8"];
-/// Two ordinary groups on the hot topic, with their members: what a healthy width looks like.
+/// Two healthy groups on the hot topic and their member counts, for comparison.
 const ORDINARY: [(&str, f64); 2] = [("search-indexer", 15.0), ("audit-sink", 7.0)];
 
 pub fn write(text: &mut OpenMetrics) {
     let info = "kafka_broker_info";
     text.family(info, "gauge", "Maps a broker id to its address.");
-    each_up(text, &schedule::main_coarse(), |text, broker, at| {
+    for_each_running_broker(text, &schedule::main_coarse(), |text, broker, at| {
         text.sample(info, &[("address", &format!("{}:9093", broker.pod)), ("id", &broker.id.to_string())], 1.0, at);
     });
 
@@ -60,7 +60,8 @@ fn write_groups(text: &mut OpenMetrics, partitions: &[Partition]) {
     }
 }
 
-/// One per layout, and every five minutes where the ranking is taken: 4,742 series are heavy.
+/// With 4,742 series, scrapes are sparse: one per layout, and every five minutes around the
+/// ranking.
 fn leader_scrapes() -> Scrapes {
     [schedule::FIRST, CONCENTRATED_AT, sep(10, 12, 40), sep(10, 14, 10), sep(10, 15, 30), sep(10, 17, 40)]
         .into_iter()
@@ -69,7 +70,7 @@ fn leader_scrapes() -> Scrapes {
         .and(sep(10, 15, 50), sep(10, 15, 55), 300)
 }
 
-/// The first retained sample and the time of the ranking: 37,936 series are heavier still.
+/// With 37,936 series, only the first retained sample and the time of the ranking are scraped.
 fn lag_scrapes() -> Scrapes {
     [schedule::FIRST, sep(10, 13, 30)].into_iter().fold(Scrapes::default(), |scrapes, at| scrapes.and(at, at, 1))
 }
@@ -92,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn the_width_changes_by_three_per_mille_over_the_retained_span() {
+    fn the_first_sample_has_14_fewer_partitions() {
         let first = replicated_partitions().iter().filter(|partition| partition.since <= schedule::FIRST).count();
         assert_eq!(first, 4_742 - 14);
     }

@@ -1,0 +1,130 @@
+//! Finds the claims that depend on retracted claims, directly or transitively.
+
+use crate::event::{CitationKind, Cite};
+use crate::id::AnyId;
+use crate::state::{Retraction, State};
+use crate::view::parts::{RetractedDependency, RetractionWarning, count};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maps each active claim to its unacknowledged retracted dependencies.
+pub(crate) struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
+
+impl RetractionImpact {
+    /// Follows citations backwards from every retracted claim. The traversal stops at claims that
+    /// are themselves retracted or were reaffirmed despite that retraction.
+    pub(crate) fn of(state: &State) -> Self {
+        let mut dependencies: BTreeMap<AnyId, Vec<RetractedDependency>> = BTreeMap::new();
+        for (root, retraction) in &state.fallen {
+            let Some(retraction) = state.retractions.get(retraction) else { continue };
+            let mut visited = BTreeSet::from([*root]);
+            let mut pending = vec![*root];
+            while let Some(cited) = pending.pop() {
+                for citing in state.cited_by.get(&cited).into_iter().flatten() {
+                    if !depends_on(state, *citing, cited) || is_affirmed(state, *citing, retraction) || !visited.insert(*citing) {
+                        continue;
+                    }
+                    dependencies.entry(*citing).or_default().push(to_dependency(retraction, (cited != *root).then_some(cited)));
+                    pending.push(*citing);
+                }
+            }
+        }
+        let affected: BTreeSet<AnyId> = dependencies.keys().copied().collect();
+        let to_warning = |(id, dependencies): (AnyId, Vec<RetractedDependency>)| {
+            let supports = supports(state, id);
+            let lost = supports.iter().filter(|support| state.fallen.contains_key(support) || affected.contains(support)).count();
+            (id, RetractionWarning { falls: dependencies, supports: count(supports.len()), lost: count(lost) })
+        };
+        Self(dependencies.into_iter().map(to_warning).collect())
+    }
+
+    /// Iterates over the affected claims in ID order.
+    pub(crate) fn affected(&self) -> impl Iterator<Item = AnyId> {
+        self.0.keys().copied()
+    }
+
+    /// Returns the retracted dependencies of an item.
+    pub(crate) fn for_item(&self, id: AnyId) -> Option<RetractionWarning> {
+        self.0.get(&id).cloned()
+    }
+
+    /// Lists the affected claims in ID order.
+    pub(crate) fn all(&self) -> Vec<AnyId> {
+        self.0.keys().copied().collect()
+    }
+
+    /// Returns the retracted dependencies of a text that has no ID.
+    pub(crate) fn for_citations(&self, state: &State, cites: &[Cite]) -> Option<RetractionWarning> {
+        let supports = supporting_ids(cites);
+        let mut dependencies: Vec<RetractedDependency> = Vec::new();
+        let mut lost = 0;
+        for id in &supports {
+            let direct = state.retraction_of(*id).map(|retraction| to_dependency(retraction, None));
+            let transitive = self.0.get(id).into_iter().flat_map(|warning| &warning.falls);
+            let retracted: Vec<RetractedDependency> = direct
+                .into_iter()
+                .chain(transitive.map(|dependency| RetractedDependency { through: Some(*id), ..dependency.clone() }))
+                .collect();
+            lost += usize::from(!retracted.is_empty());
+            dependencies.extend(retracted);
+        }
+        let mut visited = BTreeSet::new();
+        dependencies.retain(|dependency| visited.insert(dependency.retraction));
+        (!dependencies.is_empty()).then_some(RetractionWarning { falls: dependencies, supports: count(supports.len()), lost: count(lost) })
+    }
+
+    /// Lists the claims affected by the retraction of `claim`.
+    pub(crate) fn affected_by(&self, claim: AnyId) -> Vec<AnyId> {
+        self.0.iter().filter(|(_, warning)| warning.falls.iter().any(|dependency| dependency.claim == claim)).map(|(id, _)| *id).collect()
+    }
+}
+
+fn to_dependency(retraction: &Retraction, through: Option<AnyId>) -> RetractedDependency {
+    RetractedDependency { claim: retraction.claim, retraction: retraction.id, at: retraction.stamp.at, through }
+}
+
+fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {
+    state.affirmed.get(&id).into_iter().flatten().any(|affirmation| affirmation.despite.contains(&retraction.id))
+}
+
+/// Whether `citing` is unretracted and cites `cited` as support.
+fn depends_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
+    !state.fallen.contains_key(&citing) && cites(state, citing).iter().any(|cite| cite.id == cited && cite.how == CitationKind::RestsOn)
+}
+
+fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
+    supporting_ids(&cites(state, id))
+}
+
+/// Returns an item's citations. For a paragraph, only head versions count.
+pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
+    let cites = match id {
+        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| finding.cites.as_slice()),
+        AnyId::HypothesisId(id) => state.hypotheses.get(&id).map(|hypothesis| hypothesis.cites.as_slice()),
+        AnyId::MomentId(id) => state.moments.get(&id).map(|moment| moment.cites.as_slice()),
+        AnyId::ParagraphId(id) => {
+            let paragraph = state.paragraphs.get(&id).into_iter();
+            let heads =
+                paragraph.flat_map(|paragraph| paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq)));
+            return heads.flat_map(|version| version.cites.iter().copied()).collect();
+        }
+        AnyId::ActionId(id) => {
+            let Some(action) = state.actions.get(&id) else { return Cow::Borrowed(&[]) };
+            // The measured effect depends on the runs for both windows.
+            let windows = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
+            let measurements = windows.map(|id| Cite { id: id.into(), line: None, how: CitationKind::RestsOn });
+            return action.cites.iter().copied().chain(measurements).collect();
+        }
+        AnyId::FollowUpId(id) => state.follow_ups.get(&id).map(|follow_up| follow_up.cites.as_slice()),
+        AnyId::ContradictionId(id) => {
+            let explained = state.contradictions.get(&id).and_then(|contradiction| contradiction.explained.as_ref());
+            explained.map(|explained| explained.cites.as_slice())
+        }
+        AnyId::EvidenceId(_) | AnyId::QuestionId(_) | AnyId::RetractionId(_) | AnyId::PredictionId(_) => None,
+    };
+    Cow::Borrowed(cites.unwrap_or_default())
+}
+
+fn supporting_ids(cites: &[Cite]) -> BTreeSet<AnyId> {
+    cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).map(|cite| cite.id).collect()
+}
