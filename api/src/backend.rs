@@ -12,8 +12,8 @@ use super::records::{
 use async_trait::async_trait;
 use evidence::time::{Micros, Window, Zone};
 use http::{HeaderMap, header};
-use ledger::actor::{Names, Via};
-use ledger::command::{Command, Made};
+use ledger::actor::{AuthMethod, Names};
+use ledger::command::{Command, CommandResult};
 use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug, StreamKey};
 use ledger::ratings::Ratings;
@@ -34,7 +34,7 @@ pub struct Session {
 impl Session {
     /// The caller, if signed in with an account rather than as a guest.
     pub fn account(&self) -> Option<&Me> {
-        self.me.as_ref().filter(|me| matches!(me.actor.via, Via::Account { .. }))
+        self.me.as_ref().filter(|me| matches!(me.actor.via, AuthMethod::Account { .. }))
     }
 }
 
@@ -69,7 +69,7 @@ pub trait Backend: Send + Sync + 'static {
     /// Opens a new incident.
     async fn open(&self, session: &Session, command_id: CommandId, command: Command) -> Result<Slug, ApiError>;
     /// Authorizes and executes a command, retrying on a write conflict.
-    async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<Made, ApiError>;
+    async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError>;
     async fn state_after(&self, session: &Session, slug: &Slug, seq: u64) -> Result<State, ApiError>;
     /// Searches all incidents visible to the caller.
     async fn search(&self, session: &Session, text: &str) -> Result<Hits, ApiError>;
@@ -88,7 +88,7 @@ pub trait Backend: Send + Sync + 'static {
         command_id: CommandId,
         action: ActionId,
         windows: (EvidenceId, EvidenceId),
-    ) -> Result<Made, ApiError>;
+    ) -> Result<CommandResult, ApiError>;
     /// Summarizes the change in a result between two windows.
     async fn moved(&self, session: &Session, slug: &Slug, evidence: EvidenceId, windows: (Window, Window)) -> Result<String, ApiError>;
     /// Cancels a queued or running query.
@@ -101,9 +101,21 @@ pub trait Backend: Send + Sync + 'static {
     /// Lists the timestamped entries in a piece of evidence that contain `words`.
     async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, words: &str) -> Result<TimestampedEntries, ApiError>;
     /// Imports entries from evidence into the timeline.
-    async fn take_over(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TimelineImportForm) -> Result<Made, ApiError>;
+    async fn take_over(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: TimelineImportForm,
+    ) -> Result<CommandResult, ApiError>;
     /// Reruns a timeline feed's query up to now and waits until its new entries are imported.
-    async fn feed_timeline(&self, session: &Session, slug: &Slug, command_id: CommandId, first: EvidenceId) -> Result<Made, ApiError>;
+    async fn feed_timeline(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        first: EvidenceId,
+    ) -> Result<CommandResult, ApiError>;
     /// Analyzes partition leadership from the evidence in `state`.
     async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipParams) -> Result<LeadershipPage, ApiError>;
     /// Analyzes where requests spend their time from the evidence in `state`.
@@ -134,7 +146,7 @@ pub trait Backend: Send + Sync + 'static {
         command: Command,
         media_type: &str,
         bytes: &[u8],
-    ) -> Result<Made, ApiError>;
+    ) -> Result<CommandResult, ApiError>;
     /// Creates a join link that expires after `hours`.
     async fn join_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError>;
     /// Lists an incident's active join links, newest first.

@@ -5,7 +5,7 @@
 #[doc(hidden)]
 pub use crate::compat::plan::*;
 
-use evidence::time::{Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_moment, parse_window};
+use evidence::time::{Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_timestamp, parse_window};
 
 /// The target point count of a range query without an explicit step.
 pub const DEFAULT_POINTS: u32 = 250;
@@ -51,8 +51,8 @@ pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_p
     let (from, to) = (or_default(from, "now-1h"), or_default(to, "now"));
     if language == "promql" && step.trim() == INSTANT {
         // An instant query uses only the end, so an invalid or later start is tolerated.
-        let end = parse_moment(&to, now)?;
-        let start = parse_moment(&from, now).map_or(end, |start| start.min(end));
+        let end = parse_timestamp(&to, now)?;
+        let start = parse_timestamp(&from, now).map_or(end, |start| start.min(end));
         return Ok(Plan { window: Window { start, end }, step: Step::Instant });
     }
     let window = parse_window(&from, &to, now)?;

@@ -23,7 +23,7 @@ use evidence::query::{Query, SourceKind};
 use evidence::reading::{Line, Reason, Table, Total};
 use evidence::time::{Micros, Zone};
 use ledger::actor::{Actor, Name};
-use ledger::command::Expecting;
+use ledger::command::Expectation;
 use ledger::event::Direction;
 use ledger::id::{ActorId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::header::Header;
@@ -196,7 +196,7 @@ pub struct RunForm {
     pub rerun_of: Option<EvidenceId>,
     /// The zero or no-data result that this query is a control for.
     pub control_of: Option<EvidenceId>,
-    pub expects: Option<Expecting>,
+    pub expects: Option<Expectation>,
 }
 
 /// The raw form fields describing an action's expected effect.

@@ -2,7 +2,7 @@
 
 use crate::App;
 use crate::pages::late::Parts;
-use api::backend::cookie_named;
+use api::backend::find_cookie;
 use leptos::config::LeptosOptions;
 use leptos::nonce::use_nonce;
 use leptos::prelude::*;
@@ -73,7 +73,7 @@ document.hidden ? start() : requestAnimationFrame(() => setTimeout(start));"#
 /// The theme that was chosen in this browser; none: as the system has it.
 fn theme() -> Option<&'static str> {
     let request = use_context::<axum::http::request::Parts>()?;
-    let chosen = cookie_named(&request.headers, THEME)?;
+    let chosen = find_cookie(&request.headers, THEME)?;
     ["light", "dark"].into_iter().find(|theme| *theme == chosen)
 }
 

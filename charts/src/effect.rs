@@ -7,7 +7,7 @@ use super::{
 };
 use charming::element::{AxisType, LineStyle, LineStyleType};
 use evidence::reading::Series;
-use evidence::reduce::is_one;
+use evidence::reduce::is_single_series;
 use evidence::time::{Micros, Window};
 use ledger::event::Direction;
 use serde_json::{Value, json};
@@ -55,14 +55,14 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
         None => "done",
     };
     let done = mark_line(done, effect.done.millis(), LineStyle::new().color("var(--accent)").type_(LineStyleType::Solid));
-    let is_one = is_one(before.series, after.series);
+    let is_single_series = is_single_series(before.series, after.series);
     let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(effect.unit));
-    if !is_one {
+    if !is_single_series {
         chart = chart.legend(legend(60));
     }
     let names = distinguishing_names(all());
     // The name and style index of each line. Multiple series keep their styles across both windows.
-    let styles = names.iter().enumerate().map(|(index, name)| match (is_one, index < before.series.len()) {
+    let styles = names.iter().enumerate().map(|(index, name)| match (is_single_series, index < before.series.len()) {
         (false, _) => (name.as_str(), names.iter().position(|other| other == name).unwrap_or(index)),
         (true, true) => ("before", 2),
         (true, false) => ("after", 0),

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 impl Engine {
     /// Resolves a session token. A missing, expired or revoked token gives an anonymous session.
-    pub(crate) async fn authenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
+    pub async fn authenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
         let anonymous = Session { me: None, only: None, zone: None };
         let Some(token) = token else { return Ok(anonymous) };
         let Some(visitor) = self.auth.session(token, self.clock.now()).await.map_err(failed)? else { return Ok(anonymous) };
@@ -30,12 +30,7 @@ impl Engine {
 
     /// Identifies who uploads to an incident: the holder of the upload token if there is one,
     /// otherwise the session.
-    pub(crate) async fn authenticate_upload(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        token: Option<&str>,
-    ) -> Result<(LedgerId, Actor), ApiError> {
+    pub async fn authenticate_upload(&self, session: &Session, slug: &Slug, token: Option<&str>) -> Result<(LedgerId, Actor), ApiError> {
         let Some(token) = token else {
             let (ledger, ..) = self.authorize_read(session, slug).await?;
             return Ok((ledger, signed_in(session)?.actor.clone()));

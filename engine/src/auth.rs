@@ -15,7 +15,7 @@ pub use error::AuthError;
 
 use backoff::Backoff;
 use evidence::time::Micros;
-use ledger::actor::{Actor, Name, Names, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use password::Passwords;
@@ -122,7 +122,7 @@ impl Auth {
     }
 
     /// Changes an account's password and signs it out everywhere.
-    pub(crate) async fn set_password(&self, actor: &ActorId, password: &str) -> Result<(), AuthError> {
+    pub async fn set_password(&self, actor: &ActorId, password: &str) -> Result<(), AuthError> {
         let hash = self.passwords.hash(password).await?;
         Ok(self.people.set_password_hash(actor, &hash).await?)
     }
@@ -245,8 +245,8 @@ impl Auth {
         }
         let issuer = self.people.find_person(&upload.made_by).await?;
         // Guests are always people, because agents need an account.
-        let nature = issuer.as_ref().map_or(Nature::Person, nature_of);
-        let actor = Actor { id: upload.made_by, nature, via: Via::Upload { stream: upload.stream.clone() } };
+        let nature = issuer.as_ref().map_or(ActorKind::Person, nature_of);
+        let actor = Actor { id: upload.made_by, nature, via: AuthMethod::Upload { stream: upload.stream.clone() } };
         Ok(Some(Upload { actor, ledger: upload.ledger, stream: upload.stream }))
     }
 
@@ -268,7 +268,7 @@ impl Auth {
 
     async fn find_account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
         Ok(self.people.find_enabled_person(actor).await?.map(|person| Visitor {
-            actor: Actor { id: person.actor.clone(), nature: nature_of(&person), via: Via::Account { admin: person.admin } },
+            actor: Actor { id: person.actor.clone(), nature: nature_of(&person), via: AuthMethod::Account { admin: person.admin } },
             name: Name { name: person.name, by_link: false, agent: person.agent },
             only: None,
         }))
@@ -279,7 +279,7 @@ impl Auth {
         let Some(link) = self.people.find_link(link).await? else { return Ok((None, now)) };
         let Some(link) = self.keep_if_active(link, now).await? else { return Ok((None, now)) };
         let visitor = self.people.find_guest(actor).await?.map(|guest| Visitor {
-            actor: Actor { id: guest.actor, nature: Nature::Person, via: Via::Link { role: link.role } },
+            actor: Actor { id: guest.actor, nature: ActorKind::Person, via: AuthMethod::Link { role: link.role } },
             name: Name { name: guest.name, by_link: true, agent: false },
             only: Some(link.slug),
         });
@@ -291,8 +291,8 @@ fn session_end(now: Micros, latest: Micros) -> Micros {
     Micros(now.0.saturating_add(IDLE_TIMEOUT_US)).min(latest)
 }
 
-fn nature_of(person: &Person) -> Nature {
-    if person.agent { Nature::Agent } else { Nature::Person }
+fn nature_of(person: &Person) -> ActorKind {
+    if person.agent { ActorKind::Agent } else { ActorKind::Person }
 }
 
 fn new_actor() -> ActorId {

@@ -3,18 +3,18 @@
 use super::refusal::refuse;
 use super::{Engine, failed};
 use crate::zones::zone;
-use api::backend::{Backend, Room, Session};
+use api::backend::{Backend, IncidentSnapshot, Session};
 use api::error::ApiError;
 use api::records::{
-    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipAsk, LeadershipPage, LogEnd, MapTaken,
-    Me, PasteRead, QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, SourceCard, TakeForm, TakeMapForm,
-    TakeOverForm, Timed, UploadToken, Waiting,
+    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipPage, LeadershipParams,
+    LeadershipQueryForm, LogEnd, Me, ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery,
+    RedactForm, RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm, TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
 use evidence::paste::Pasted;
 use evidence::time::{Micros, Window, Zone};
 use ledger::actor::Names;
-use ledger::command::{ActionCommand, Command, Made};
+use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
@@ -50,7 +50,7 @@ impl Backend for Engine {
         })
     }
 
-    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<Room, ApiError> {
+    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<IncidentSnapshot, ApiError> {
         let (ledger, now, names) = self.authorize_read(session, slug).await?;
         let me = signed_in(session)?.clone();
         let state = match at {
@@ -72,7 +72,7 @@ impl Backend for Engine {
             build: self.build.clone(),
             demo: self.demo_people().await,
         };
-        Ok(Room { frame, state, now, names: Arc::new(names) })
+        Ok(IncidentSnapshot { frame, state, now, names: Arc::new(names) })
     }
 
     async fn open(&self, session: &Session, command_id: CommandId, command: Command) -> Result<Slug, ApiError> {
@@ -80,7 +80,7 @@ impl Backend for Engine {
         self.open_incident(&me.actor, &command_id, &command).await
     }
 
-    async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<Made, ApiError> {
+    async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
     }
@@ -94,12 +94,12 @@ impl Backend for Engine {
         self.search_incidents(session, text).await
     }
 
-    async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<Redacted, ApiError> {
+    async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<RedactionScope, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         self.preview_redaction(&signed_in(session)?.actor, &ledger, &form).await
     }
 
-    async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<Redacted, ApiError> {
+    async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<RedactionScope, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Pages reload during a redaction, which cancels the request. The redaction must still run
@@ -124,7 +124,7 @@ impl Backend for Engine {
         command_id: CommandId,
         action: ActionId,
         windows: (EvidenceId, EvidenceId),
-    ) -> Result<Made, ApiError> {
+    ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
         let command = Command::Action(ActionCommand::Measure { action, before, after });
@@ -141,7 +141,7 @@ impl Backend for Engine {
         Engine::cancel(self, &signed_in(session)?.actor, &ledger, &command_id, evidence).await
     }
 
-    async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<PasteRead, ApiError> {
+    async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<ParsedPaste, ApiError> {
         signed_in(session)?;
         let state = match slug {
             Some(slug) => Some(self.authorize_read(session, slug).await?.1),
@@ -154,14 +154,14 @@ impl Backend for Engine {
         };
         Ok(match self.translate_paste(session, text.to_owned()).await? {
             Pasted::Query { source, query, note } => {
-                PasteRead::Query { stream: stream_of(&source), source, query: Box::new(query), notes: note }
+                ParsedPaste::Query { stream: stream_of(&source), source, query: Box::new(query), notes: note }
             }
             Pasted::Alert { title, onset, labels, query, source } => {
                 let (stream, query) = (stream_of(&source), query.map(Box::new));
-                PasteRead::Alert { title, onset, labels: labels.into_iter().collect(), source, stream, query }
+                ParsedPaste::Alert { title, onset, labels: labels.into_iter().collect(), source, stream, query }
             }
-            Pasted::Link { url, why } => PasteRead::Link { url, why },
-            Pasted::Text => PasteRead::Text,
+            Pasted::Link { url, why } => ParsedPaste::Link { url, why },
+            Pasted::Text => ParsedPaste::Text,
         })
     }
 
@@ -175,37 +175,61 @@ impl Backend for Engine {
         Engine::result(self, &ledger, &state, evidence, &slug.0).await
     }
 
-    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, filter: &str) -> Result<Timed, ApiError> {
+    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, filter: &str) -> Result<TimestampedEntries, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         self.list_entries(&ledger, &state, evidence, filter).await
     }
 
-    async fn take_over(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeOverForm) -> Result<Made, ApiError> {
+    async fn take_over(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: TimelineImportForm,
+    ) -> Result<CommandResult, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         self.import_entries(&signed_in(session)?.actor, &ledger, &command_id, &form).await
     }
 
-    async fn feed_timeline(&self, session: &Session, slug: &Slug, command_id: CommandId, first: EvidenceId) -> Result<Made, ApiError> {
+    async fn feed_timeline(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        first: EvidenceId,
+    ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::feed_timeline(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, first).await
     }
 
-    async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipAsk) -> Result<LeadershipPage, ApiError> {
+    async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipParams) -> Result<LeadershipPage, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         self.leadership_page(&ledger, state, ask).await
     }
 
-    async fn take_leadership(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeForm) -> Result<RunStarted, ApiError> {
+    async fn take_leadership(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: LeadershipQueryForm,
+    ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::take_leadership(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
-    async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapAsk) -> Result<QueueMapPage, ApiError> {
+    async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapParams) -> Result<QueueMapPage, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         super::queue_map::page(self.bodies.as_ref(), &ledger, state, ask).await
     }
 
-    async fn take_queue_map(&self, session: &Session, slug: &Slug, command_id: CommandId, form: TakeMapForm) -> Result<MapTaken, ApiError> {
+    async fn take_queue_map(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: QueueMapQueryForm,
+    ) -> Result<QueueMapSubmission, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::take_queue_map(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
@@ -218,7 +242,7 @@ impl Backend for Engine {
         command: Command,
         media_type: &str,
         bytes: &[u8],
-    ) -> Result<Made, ApiError> {
+    ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         let Command::AddEvidence { stream, title, material, question, .. } = command else {
@@ -338,8 +362,8 @@ impl Engine {
             let own = self.sources.line_up(source).into_iter().filter(|waiting| waiting.ledger == *ledger);
             let own = own.filter_map(|waiting| {
                 let evidence = waiting.evidence.parse().ok()?;
-                let sources::Waiting { stream, since, place, .. } = waiting;
-                Some(Waiting { slug: slug.clone(), evidence, stream, since, place, unsaved: false })
+                let sources::QueuedQuery { stream, since, place, .. } = waiting;
+                Some(QueuedQuery { slug: slug.clone(), evidence, stream, since, place, unsaved: false })
             });
             own.chain(self.0.runs.unsaved(ledger, slug, source)).collect()
         };

@@ -10,8 +10,8 @@ use super::selection::query_of;
 use super::{Engine, failed, leadership};
 use crate::drawing::{ChartRenderer, Size};
 use api::error::ApiError;
-use api::records::LeadershipAsk;
-use charts::{Asked, EffectChart, Noted, Side, chart_json, effect_json, on_clock, with_noted};
+use api::records::LeadershipParams;
+use charts::{Annotation, ChartParams, EffectChart, Side, chart_json, effect_json, with_annotations, with_time_range};
 use evidence::kafka;
 use evidence::promql;
 use evidence::query::Ask;
@@ -20,10 +20,10 @@ use evidence::time::{Micros, Window};
 use ledger::event::MomentKind;
 use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId};
 use ledger::post_mortem::{Charts, Document, charts_of};
-use ledger::rules::{Verdict, moved, verdict_of};
-use ledger::state::{Evidence, State, What};
+use ledger::rules::{Verdict, describe_change, verdict_of};
+use ledger::state::{Evidence, EvidenceKind, State};
 use std::sync::Arc;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 impl Engine {
     /// Builds an item's ECharts option as JSON; `Missing` if there is nothing to draw. `zoom`
@@ -41,7 +41,7 @@ impl Engine {
             AnyId::EvidenceId(id) => self.0.charts.get_or_parse(ledger, state, id, zoom.map(|zoom| (zoom.start, zoom.end)), parse).await?,
             _ => parse.await?,
         };
-        let option = on_clock(option, zoom);
+        let option = with_time_range(option, zoom);
         Ok(if omit_annotations { option } else { annotate(state, id, option) })
     }
 
@@ -62,13 +62,13 @@ impl Engine {
 }
 
 /// Renders every chart of a document. A chart that fails is omitted, leaving only its caption.
-pub async fn draw_all(renderer: &ChartRenderer, bodies: &dyn Bodies, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
+pub async fn draw_all(renderer: &ChartRenderer, bodies: &dyn BlobStore, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
     let mut charts = Charts::new();
     for id in charts_of(document) {
         // Rank brokers by leadership and stalls, as the leadership page does.
         let ranking = match id {
             AnyId::EvidenceId(id) if is_leadership_snapshot(state, id) => {
-                let ask = LeadershipAsk { of: id.to_string(), ..LeadershipAsk::default() };
+                let ask = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
                 leadership::ranking_option(bodies, ledger, state, ask).await.ok()
             }
             _ => None,
@@ -100,7 +100,13 @@ fn is_leadership_snapshot(state: &State, id: EvidenceId) -> bool {
 
 /// Charts the result of evidence or the effect of a measured action; `Missing` if there is nothing
 /// to draw.
-async fn build_option(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, id: AnyId, zoom: Option<Window>) -> Result<String, ApiError> {
+async fn build_option(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    id: AnyId,
+    zoom: Option<Window>,
+) -> Result<String, ApiError> {
     match id {
         AnyId::EvidenceId(id) => parse_evidence(bodies, ledger, state, id, move |record, bytes| evidence_option(record, bytes, zoom)).await,
         AnyId::ActionId(id) => effect_option(bodies, ledger, state, id, None).await,
@@ -111,7 +117,7 @@ async fn build_option(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, id:
 fn annotate(state: &State, id: AnyId, option: String) -> String {
     let AnyId::EvidenceId(id) = id else { return option };
     let (marks, omitted) = list_annotations(state, id);
-    with_noted(option, &marks, omitted)
+    with_annotations(option, &marks, omitted)
 }
 
 /// Limit on the actions and changes marked on one chart.
@@ -119,14 +125,15 @@ const MAX_MARKED_CHANGES: usize = 20;
 
 /// Lists the unretracted timeline entries that cite the evidence, then the actions and changes in
 /// its window. Also returns how many were omitted.
-fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Noted>, usize) {
-    let window = state.evidence.get(&id).and_then(|record| if let What::Run(run) = &record.what { Some(run.query.window) } else { None });
+fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Annotation>, usize) {
+    let window =
+        state.evidence.get(&id).and_then(|record| if let EvidenceKind::Run(run) = &record.what { Some(run.query.window) } else { None });
     let inside = |at: Micros| window.is_some_and(|window| window.start < at && at < window.end);
     let is_active = |id: AnyId| !state.fallen.contains_key(&id);
     let cited_by = state.cited_by.get(&id.into());
     let cites = |id: AnyId| cited_by.is_some_and(|by| by.contains(&id));
     let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change && !cites(moment.id.into()));
-    let mark = |id: AnyId, at, until| Noted { id, at, until, series: String::new() };
+    let mark = |id: AnyId, at, until| Annotation { id, at, until, series: String::new() };
     let actions = state.actions.values().filter_map(|action| {
         let at = action.done.as_ref()?.at;
         // The band covers the settling time.
@@ -134,10 +141,10 @@ fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Noted>, usize) {
         Some(mark(action.id.into(), at, settle_secs.map(|secs| at.plus_secs(secs))))
     });
     let changes = changes.map(|moment| mark(moment.id.into(), moment.occurred.at, None));
-    let is_shown = |mark: &Noted| inside(mark.at) && is_active(mark.id);
+    let is_shown = |mark: &Annotation| inside(mark.at) && is_active(mark.id);
     let (shown, omitted) = limit_changes(actions.filter(is_shown), changes.filter(is_shown));
     let moments = cited_by.into_iter().flatten().filter_map(|id| if let AnyId::MomentId(id) = id { state.moments.get(id) } else { None });
-    let moments = moments.map(|moment| Noted {
+    let moments = moments.map(|moment| Annotation {
         id: moment.id.into(),
         at: moment.occurred.at,
         until: moment.occurred.until,
@@ -147,8 +154,8 @@ fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Noted>, usize) {
 }
 
 /// Applies the limit, preferring actions. Also returns how many were omitted.
-fn limit_changes(actions: impl Iterator<Item = Noted>, changes: impl Iterator<Item = Noted>) -> (Vec<Noted>, usize) {
-    let mut shown: Vec<Noted> = actions.chain(changes).collect();
+fn limit_changes(actions: impl Iterator<Item = Annotation>, changes: impl Iterator<Item = Annotation>) -> (Vec<Annotation>, usize) {
+    let mut shown: Vec<Annotation> = actions.chain(changes).collect();
     let omitted = shown.len().saturating_sub(MAX_MARKED_CHANGES);
     shown.truncate(MAX_MARKED_CHANGES);
     (shown, omitted)
@@ -156,12 +163,12 @@ fn limit_changes(actions: impl Iterator<Item = Noted>, changes: impl Iterator<It
 
 /// Charts a query result or a recognized file.
 fn evidence_option(record: &Evidence, bytes: &[u8], zoom: Option<Window>) -> Option<String> {
-    if let What::Material { .. } = record.what {
+    if let EvidenceKind::Material { .. } = record.what {
         return TextFile::new(record, bytes)?.parse()?.chart();
     }
     let (query, mut reading) = parse_response(record, bytes)?;
     kafka::led_alone(&mut reading, query.ask.text());
-    let context = Asked {
+    let context = ChartParams {
         query,
         step_secs: step_of(query),
         unanswered: reading.unanswered,
@@ -175,7 +182,7 @@ fn evidence_option(record: &Evidence, bytes: &[u8], zoom: Option<Window>) -> Opt
 /// Charts an action's metric before and after it. `series` selects one series by its name in the
 /// comparison.
 async fn effect_option(
-    bodies: &dyn Bodies,
+    bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: ActionId,
@@ -212,7 +219,7 @@ async fn effect_option(
             series.map_or_else(String::new, |series| format!("{series}. ")),
             before.evidence,
             after.evidence,
-            moved(before, after).replace('`', "")
+            describe_change(before, after).replace('`', "")
         ),
     });
     option.ok_or(ApiError::Missing)
@@ -234,7 +241,7 @@ pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<Ser
 /// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
 /// is absent or redacted, or if `parse` returns `None`.
 pub(super) async fn parse_evidence<T: Send + 'static>(
-    bodies: &dyn Bodies,
+    bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: EvidenceId,
@@ -253,7 +260,7 @@ mod tests {
 
     #[test]
     fn actions_take_priority_and_omitted_changes_are_counted() {
-        let mark = |id: AnyId| Noted { id, at: Micros(0), until: None, series: String::new() };
+        let mark = |id: AnyId| Annotation { id, at: Micros(0), until: None, series: String::new() };
         let actions = (1..=3).map(|number| mark(ActionId(number).into()));
         let deploys = (1..=25).map(|number| mark(MomentId(number).into()));
         let (shown, omitted) = limit_changes(actions, deploys);

@@ -5,11 +5,11 @@ use crate::drawing::{ChartRenderer, Size};
 use crate::{CachedIncident, Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{SourceCard, TakeOverForm, Timed};
+use api::records::{SourceCard, TimelineImportForm, TimestampedEntries};
 use evidence::time::Micros;
 use futures::TryStreamExt;
 use ledger::actor::{Actor, Names};
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::{Charts, Document};
 use ledger::state::State;
@@ -67,12 +67,24 @@ impl Engine {
     }
 
     #[doc(hidden)]
-    pub async fn timed(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, filter: &str) -> Result<Timed, ApiError> {
+    pub async fn timed(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+        filter: &str,
+    ) -> Result<TimestampedEntries, ApiError> {
         self.list_entries(ledger, state, evidence, filter).await
     }
 
     #[doc(hidden)]
-    pub async fn take_over(&self, actor: &Actor, ledger: &LedgerId, command_id: &CommandId, form: &TakeOverForm) -> Result<Made, ApiError> {
+    pub async fn take_over(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        form: &TimelineImportForm,
+    ) -> Result<CommandResult, ApiError> {
         self.import_entries(actor, ledger, command_id, form).await
     }
 }

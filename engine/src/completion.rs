@@ -6,7 +6,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use ledger::id::{Slug, StreamKey};
 use ledger::may::{Act, may};
-use sources::{HelpAsk, HelpItem};
+use sources::{CompletionItem, CompletionRequest};
 
 impl Engine {
     /// Requires permission to query the stream's source. Returns `None` if the lookup fails.
@@ -15,8 +15,8 @@ impl Engine {
         session: &Session,
         slug: &Slug,
         stream: &StreamKey,
-        request: HelpAsk,
-    ) -> Result<Option<Vec<HelpItem>>, ApiError> {
+        request: CompletionRequest,
+    ) -> Result<Option<Vec<CompletionItem>>, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::GetHelp(stream))?;
         let source = state.stream(stream).and_then(|stream| stream.source.clone()).ok_or(ApiError::Missing)?;

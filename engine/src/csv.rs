@@ -9,7 +9,7 @@ use evidence::reading::{Cell, Data, Line, Series, Table};
 use evidence::time::Micros;
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, State, What};
+use ledger::state::{Evidence, EvidenceKind, State};
 use std::io::{self, Seek};
 use store::chunks::{read_chunk, stream_blocking};
 use tempfile::SpooledTempFile;
@@ -22,7 +22,7 @@ const SPOOL_BYTES: usize = 1024 * 1024;
 
 impl Engine {
     /// Streams the whole table of a piece of evidence; `Missing` if it has none.
-    pub(crate) async fn stream_csv(
+    pub async fn stream_csv(
         &self,
         ledger: &LedgerId,
         state: &State,
@@ -61,11 +61,11 @@ pub fn write_rows(rows: impl IntoIterator<Item = Vec<String>>) -> Result<Vec<u8>
 /// Passes the header and each row to `visit`; `None` if the evidence has no table.
 fn visit_rows(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Vec<String>)) -> Option<()> {
     match record.what {
-        What::Material { .. } => {
+        EvidenceKind::Material { .. } => {
             let file = TextFile::new(record, bytes)?;
             file.parse()?.visit_csv_rows(&file, &mut visit)?;
         }
-        What::Run(_) => match parse_response(record, bytes)?.1.data {
+        EvidenceKind::Run(_) => match parse_response(record, bytes)?.1.data {
             Data::Series { series } => format_series(&series).for_each(visit),
             Data::Table(table) => format_table(&table).into_iter().for_each(visit),
             Data::Lines { lines, .. } => {

@@ -5,7 +5,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
 use ledger::apply::Entry;
-use ledger::history::redactions;
+use ledger::history::redaction_count;
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::ratings::without_rating;
 use ledger::record::decode;
@@ -44,7 +44,7 @@ impl Engine {
         limit: u32,
     ) -> Result<Option<Vec<Entry>>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        if redactions(&state) != known_redactions {
+        if redaction_count(&state) != known_redactions {
             return Ok(None);
         }
         self.read_without_ratings(&ledger, after, limit).await.map(Some)

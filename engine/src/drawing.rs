@@ -3,7 +3,7 @@
 //!
 //! One lazily started thread renders charts in order. Recent results are cached.
 
-use ledger::text::escaped;
+use ledger::text::escape_html;
 use rquickjs::{CatchResultExt, Context, Function, Runtime};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, VecDeque};
@@ -213,7 +213,7 @@ pub fn add_title_and_caption(drawing: &str, title: &str, description: &str, sour
         for line in texts.iter().flat_map(|text| wrap_text(text, width / char_width)) {
             y += LINE_HEIGHT;
             let attributes = format!("font-size=\"12\" font-weight=\"{weight}\" font-family=\"sans-serif\" fill=\"var(--ink)\"");
-            markup.push_str(&format!("<text x=\"8\" y=\"{y}\" {attributes}>{}</text>", escaped(&line)));
+            markup.push_str(&format!("<text x=\"8\" y=\"{y}\" {attributes}>{}</text>", escape_html(&line)));
         }
         (markup, y)
     };

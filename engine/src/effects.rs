@@ -9,12 +9,12 @@ use api::error::ApiError;
 use api::records::EffectForm;
 use evidence::query::{Ask, SourceKind};
 use evidence::reading::{Data, Series};
-use evidence::reduce::{self, Spread, is_one, spread, spread_without_range};
+use evidence::reduce::{self, Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
-use ledger::event::{Effect, Measured};
+use ledger::event::{Effect, Measurement};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::record::MAX_BODY_BYTES;
-use ledger::rules::moved;
+use ledger::rules::describe_change;
 use ledger::state::{Evidence, State};
 use std::collections::BTreeMap;
 
@@ -54,7 +54,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         (before, after): (EvidenceId, EvidenceId),
-    ) -> Result<(Measured, Measured), ApiError> {
+    ) -> Result<(Measurement, Measurement), ApiError> {
         let (first, second) = (self.load_series(ledger, state, before).await?, self.load_series(ledger, state, after).await?);
         let measured = tokio::task::spawn_blocking(move || compare_windows((before, &first), (after, &second))).await.map_err(failed)?;
         check_fits(&measured)?;
@@ -81,7 +81,7 @@ impl Engine {
         let compare = move || {
             let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS { spread } else { spread_without_range };
             let (before, after) = compare_with(measure, (evidence, &within(&series, before)), (evidence, &within(&series, after)));
-            moved(&before, &after)
+            describe_change(&before, &after)
         };
         tokio::task::spawn_blocking(compare).await.map_err(failed)
     }
@@ -116,7 +116,7 @@ pub(super) fn series_namer(before: &[Series], after: &[Series]) -> impl Fn(&Seri
 
 /// Measures a metric in two windows. Multiple series are also measured individually, so that each
 /// is compared with itself.
-pub fn compare_windows(before: (EvidenceId, &[Series]), after: (EvidenceId, &[Series])) -> (Measured, Measured) {
+pub fn compare_windows(before: (EvidenceId, &[Series]), after: (EvidenceId, &[Series])) -> (Measurement, Measurement) {
     compare_with(spread, before, after)
 }
 
@@ -124,18 +124,20 @@ fn compare_with(
     measure: fn(&[Series]) -> Option<Spread>,
     before: (EvidenceId, &[Series]),
     after: (EvidenceId, &[Series]),
-) -> (Measured, Measured) {
-    let is_one = is_one(before.1, after.1);
+) -> (Measurement, Measurement) {
+    let is_single_series = is_single_series(before.1, after.1);
     let name_of = series_namer(before.1, after.1);
     let record = |(evidence, series): (EvidenceId, &[Series])| {
-        let each =
-            series.iter().filter(|_| !is_one).map(|one| (name_of(one), to_measurement(evidence, measure(std::slice::from_ref(one)))));
-        Measured { series: each.collect(), ..to_measurement(evidence, measure(series)) }
+        let each = series
+            .iter()
+            .filter(|_| !is_single_series)
+            .map(|one| (name_of(one), to_measurement(evidence, measure(std::slice::from_ref(one)))));
+        Measurement { series: each.collect(), ..to_measurement(evidence, measure(series)) }
     };
     (record(before), record(after))
 }
 
-fn check_fits(measured: &(Measured, Measured)) -> Result<(), ApiError> {
+fn check_fits(measured: &(Measurement, Measurement)) -> Result<(), ApiError> {
     if serde_json::to_vec(measured).map_err(failed)?.len() <= MAX_MEASUREMENT_BYTES {
         return Ok(());
     }
@@ -145,9 +147,9 @@ fn check_fits(measured: &(Measured, Measured)) -> Result<(), ApiError> {
     Err(refuse("comparing the metric", why, hint))
 }
 
-fn to_measurement(evidence: EvidenceId, spread: Option<Spread>) -> Measured {
+fn to_measurement(evidence: EvidenceId, spread: Option<Spread>) -> Measurement {
     let number = |pick: fn(Spread) -> f64| spread.map_or_else(String::new, |spread| pick(spread).to_string());
-    Measured {
+    Measurement {
         evidence,
         points: spread.map_or(0, |spread| spread.points),
         low: number(|spread| spread.low),
@@ -182,7 +184,7 @@ mod tests {
     use super::*;
     use evidence::number::Number;
     use evidence::reading::Point;
-    use evidence::reduce::LEAST_POINTS;
+    use evidence::reduce::MIN_POINTS;
     use evidence::time::Micros;
 
     /// Ten minutes of one metric for `count` pods, with typical Kubernetes labels.
@@ -198,7 +200,7 @@ mod tests {
         (0..count).map(|pod| Series::new(labels(pod), points(), 0)).collect()
     }
 
-    fn compare(before: &[Series], after: &[Series]) -> (Measured, Measured) {
+    fn compare(before: &[Series], after: &[Series]) -> (Measurement, Measurement) {
         compare_windows((EvidenceId(1), before), (EvidenceId(2), after))
     }
 
@@ -208,7 +210,7 @@ mod tests {
         assert!(compare(&all[..1], &all[..1]).0.series.is_empty(), "it needs no name");
         let (before, after) = compare(&all[..1], &all[1..]);
         assert_eq!(
-            moved(&before, &after),
+            describe_change(&before, &after),
             r#"no series has a number in both windows; no number after: `{pod="kafka-0"}`; no number before: `{pod="kafka-1"}`"#
         );
     }
@@ -223,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_window_with_too_few_points_is_refused() {
-        assert!(usize::try_from(MIN_WINDOW_SECS / STEP_SECS + 1).unwrap() >= LEAST_POINTS);
+        assert!(usize::try_from(MIN_WINDOW_SECS / STEP_SECS + 1).unwrap() >= MIN_POINTS);
         assert_eq!(parse_window_length("4"), Ok(240));
         assert!(parse_window_length("3").unwrap_err().to_string().contains("too few points"));
     }

@@ -10,24 +10,30 @@ use super::results::{parse_measurement, step_of};
 use crate::ids;
 use crate::zones::zone;
 use api::error::ApiError;
-use api::records::{TakeOverForm, Timed, TimedRow};
+use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 use edits::{Messages, is_newer};
 use evidence::entries::{Entries, Entry, Overview, Unread, of_lines, of_sentence, of_series, of_table, scan_entries, slack_channel};
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
 use ledger::actor::Actor;
-use ledger::command::{Command, MOST_MOMENTS, Made, MomentCommand, NewMoment};
-use ledger::event::{Occurred, Precision, Told, Weight};
+use ledger::command::{Command, CommandResult, MAX_MOMENTS, MomentCommand, NewMoment};
+use ledger::event::{CitationKind, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
-use ledger::state::{Evidence, Moment, Progress, State, What};
-use ledger::text::taken_over;
+use ledger::state::{Evidence, EvidenceKind, Moment, Progress, State};
+use ledger::text::quote_unknown_ids;
 use spans::{is_manually_corrected, update_span};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Engine {
     /// Lists the timestamped entries that contain `filter`, ignoring case.
-    pub async fn list_entries(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, filter: &str) -> Result<Timed, ApiError> {
+    pub async fn list_entries(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+        filter: &str,
+    ) -> Result<TimestampedEntries, ApiError> {
         let filter = filter.trim().to_lowercase();
         let search = move |record: &Evidence, bytes: &[u8]| {
             let mut matches = Matches::default();
@@ -36,14 +42,14 @@ impl Engine {
         };
         let (overview, matches) = self.parse_entries(ledger, state, evidence, &format!("read the times in {evidence}"), search).await?;
         let existing = TimelineIndex::new(state, false);
-        let row = |entry: &Entry| TimedRow {
+        let row = |entry: &Entry| TimestampedRow {
             index: entry.index,
             occurred: occurred(entry, self.clock.now()),
             text: entry.text.clone(),
             who: entry.who.clone(),
             there: existing.lines.get(&(evidence, entry.index)).map(|moment| moment.id),
         };
-        Ok(Timed {
+        Ok(TimestampedEntries {
             form: overview.form.to_owned(),
             zoned: overview.zoned,
             by_channel: matches.by_channel,
@@ -80,8 +86,8 @@ impl Engine {
         actor: &Actor,
         ledger: &LedgerId,
         command_id: &CommandId,
-        form: &TakeOverForm,
-    ) -> Result<Made, ApiError> {
+        form: &TimelineImportForm,
+    ) -> Result<CommandResult, ApiError> {
         let incident = self.load_incident(ledger).await?;
         let state = incident.lock().await.state.clone();
         // Authorize first, because errors below reveal the evidence's content.
@@ -92,7 +98,7 @@ impl Engine {
         let found = match self.parse_entries(ledger, &state, form.evidence, &operation, collect_entries).await {
             // An empty result is normal when a feed is refreshed.
             Err(ApiError::Refused { .. }) if form.all && is_complete_result(record) => {
-                return Ok(Made { seq: state.seq, hint: Some("Nothing new.".to_owned()), ..Made::default() });
+                return Ok(CommandResult { seq: state.seq, hint: Some("Nothing new.".to_owned()), ..CommandResult::default() });
             }
             found => found?,
         };
@@ -114,13 +120,13 @@ impl Engine {
         let state = self.state(ledger).await?;
         let is_wanted = |entry: &&Entry| form.all || chosen.contains(&entry.index);
         let (existing, messages) = (TimelineIndex::new(&state, form.all), Messages::new(&state, form.all));
-        let whole = matches!(record.what, What::Run(_))
+        let whole = matches!(record.what, EvidenceKind::Run(_))
             && found.entries.iter().all(|entry| is_wanted(&entry) || existing.lines.contains_key(&(form.evidence, entry.index)));
         let now = self.clock.now();
         // A span that includes the first sample may have started before the window.
         let second_point = match &record.what {
-            What::Run(run) => step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step))),
-            What::Material { .. } => None,
+            EvidenceKind::Run(run) => step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step))),
+            EvidenceKind::Material { .. } => None,
         };
         let (mut moments, mut ended, mut edited, mut known) = (Vec::new(), Vec::new(), Vec::new(), 0);
         for entry in found.entries.iter().filter(is_wanted) {
@@ -132,7 +138,7 @@ impl Engine {
                 if let Some(moment) = messages.find_original(&entry, &found) {
                     known += 1;
                     if is_newer(&entry, moment) && !state.fallen.contains_key(&moment.id.into()) {
-                        let text = taken_over(&entry.text, |id| state.has(id));
+                        let text = quote_unknown_ids(&entry.text, |id| state.has(id));
                         let revised = NewMoment { text, ..with_line(&state, moment, (form.evidence, entry.index)) };
                         let edit = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) });
                         if may(&state, actor, Act::Write(&edit)).is_ok() {
@@ -147,8 +153,8 @@ impl Engine {
                     stream: Some(form.stream.clone()).filter(|stream| !stream.0.is_empty()),
                     evidence: vec![(form.evidence, Some(entry.index))],
                     kind: form.kind,
-                    told: Told { who: entry.who, link, edited: entry.edited, zone, id: entry.id, whole, ..Told::default() },
-                    ..NewMoment::at(occurred, taken_over(&entry.text, |id| state.has(id)))
+                    told: Provenance { who: entry.who, link, edited: entry.edited, zone, id: entry.id, whole, ..Provenance::default() },
+                    ..NewMoment::at(occurred, quote_unknown_ids(&entry.text, |id| state.has(id)))
                 });
                 continue;
             };
@@ -162,8 +168,8 @@ impl Engine {
                 }
             }
         }
-        if moments.len() > MOST_MOMENTS {
-            let why = format!("{} of its entries are new, but at most {MOST_MOMENTS} can be imported at once", moments.len());
+        if moments.len() > MAX_MOMENTS {
+            let why = format!("{} of its entries are new, but at most {MAX_MOMENTS} can be imported at once", moments.len());
             return Err(invalid(&why, "Select the relevant entries on the evidence page."));
         }
         let mut summary = match (moments.is_empty(), found.zoned()) {
@@ -180,11 +186,11 @@ impl Engine {
             self.execute(actor, ledger, &ids::derive_command(command_id, &moment.to_string()), &revised).await?;
         }
         if moments.is_empty() {
-            return Ok(Made { seq: state.seq, hint: Some(summary), ..Made::default() });
+            return Ok(CommandResult { seq: state.seq, hint: Some(summary), ..CommandResult::default() });
         }
         let done = self.execute(actor, ledger, command_id, &Command::AddMoments { moments }).await?;
         let summary = if done.repeated { "These entries were already imported.".to_owned() } else { summary };
-        Ok(Made { hint: Some(summary), ..done.made })
+        Ok(CommandResult { hint: Some(summary), ..done.made })
     }
 }
 
@@ -203,7 +209,7 @@ impl Matches {
         self.by_channel |= !entry.place.is_empty();
         if [&entry.text, &entry.who].iter().any(|field| field.to_lowercase().contains(lowercase_text)) {
             self.total += 1;
-            if self.first.len() < MOST_MOMENTS {
+            if self.first.len() < MAX_MOMENTS {
                 self.first.push(entry);
             }
         }
@@ -212,7 +218,7 @@ impl Matches {
 
 /// Whether a source answered a query, and in full.
 fn is_complete_result(record: &Evidence) -> bool {
-    let What::Run(run) = &record.what else { return false };
+    let EvidenceKind::Run(run) = &record.what else { return false };
     let Progress::Answered(answered) = &run.progress else { return false };
     matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero | Outcome::NoData) && answered.summary.missing.is_empty()
 }
@@ -226,13 +232,13 @@ fn collect_entries(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Un
 /// Like [`collect_entries`], passing each entry to `visit` instead of keeping it.
 fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) -> Option<Result<Overview, Unread>> {
     let found = match &record.what {
-        What::Material { .. } => {
+        EvidenceKind::Material { .. } => {
             let (text, recorded) = (std::str::from_utf8(bytes).ok()?, record.recorded.at);
             let scanned = scan_entries(text, recorded, &mut visit);
             let Some(sentence) = scanned.is_err().then(|| of_sentence(text, recorded)).flatten() else { return Some(scanned) };
             sentence
         }
-        What::Run(_) => {
+        EvidenceKind::Run(_) => {
             let (query, reading) = parse_measurement(record, bytes)?;
             match reading.data {
                 Data::Lines { lines, .. } => of_lines(&lines),
@@ -323,7 +329,7 @@ fn identify(id: &str, text: &str) -> String {
 
 /// Copies a timeline entry, adding a citation of one line.
 fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)) -> NewMoment {
-    let supporting = moment.cites.iter().filter(|cite| cite.how == Weight::RestsOn && !state.fallen.contains_key(&cite.id));
+    let supporting = moment.cites.iter().filter(|cite| cite.how == CitationKind::RestsOn && !state.fallen.contains_key(&cite.id));
     let cited = supporting.filter_map(|cite| if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None });
     let evidence = cited.chain([(evidence, Some(line))]).collect();
     NewMoment { evidence, kind: moment.kind, ..NewMoment::at(moment.occurred, moment.text.clone()) }
@@ -332,7 +338,7 @@ fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)
 /// Returns the reason and a hint for the user.
 fn explain_no_entries(record: &Evidence) -> (String, String) {
     let (why, hint) = match &record.what {
-        What::Run(run) => match &run.progress {
+        EvidenceKind::Run(run) => match &run.progress {
             Progress::Pending => ("the query is still running", "Wait for its result."),
             Progress::Ended { why, .. } => (why.as_str(), "Run the query again."),
             Progress::Answered(answered) => match &answered.summary.reason {
@@ -340,7 +346,7 @@ fn explain_no_entries(record: &Evidence) -> (String, String) {
                 None => ("the result has no timestamps", "Query timestamped documents, or a series over a window."),
             },
         },
-        What::Material { .. } => ("it has no recognizable timestamps", "Add the timeline entries manually."),
+        EvidenceKind::Material { .. } => ("it has no recognizable timestamps", "Add the timeline entries manually."),
     };
     (why.to_owned(), hint.to_owned())
 }

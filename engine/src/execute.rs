@@ -5,9 +5,9 @@ use super::refusal::refuse;
 use super::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::actor::{Actor, Nature, Via};
-use ledger::command::{Command, Made, NewIncident, SystemCommand, WatchCommand};
-use ledger::decide::{decide, decide_system, made};
+use ledger::actor::{Actor, ActorKind, AuthMethod};
+use ledger::command::{Command, CommandResult, NewIncident, SystemCommand, WatchCommand};
+use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug, slug_of};
 use ledger::may::{Act, may};
@@ -23,7 +23,7 @@ const MAX_ATTEMPTS: u32 = 5;
 #[derive(Clone, Debug)]
 pub struct Executed {
     /// The created IDs and the new sequence number.
-    pub made: Made,
+    pub made: CommandResult,
     /// Whether a command with the same ID had already been executed.
     pub repeated: bool,
 }
@@ -44,7 +44,7 @@ impl Engine {
             let decision = decide(&folded.state, &permit, command, at)?;
             // A command that changes nothing produces no events.
             if decision.events.is_empty() || self.append(&incident, &mut folded, &actor.id, command_id, at, &decision.events).await? {
-                let mut made = made(&folded.state, &decision.events);
+                let mut made = summarize_events(&folded.state, &decision.events);
                 made.hint = decision.hint;
                 return Ok(Executed { made, repeated: false });
             }
@@ -160,7 +160,7 @@ impl Engine {
         }
     }
 
-    async fn load_previous_result(&self, ledger: &LedgerId, state: &State, (first, last): (u64, u64)) -> Result<Made, ApiError> {
+    async fn load_previous_result(&self, ledger: &LedgerId, state: &State, (first, last): (u64, u64)) -> Result<CommandResult, ApiError> {
         let count = u32::try_from(last.saturating_sub(first) + 1).unwrap_or(u32::MAX);
         let records = self.store.read_after(ledger, first.saturating_sub(1), count).await.map_err(failed)?;
         let events: Vec<Event> = records
@@ -170,13 +170,13 @@ impl Engine {
                 ledger::apply::Content::Redacted | ledger::apply::Content::Unreadable { .. } => None,
             })
             .collect();
-        Ok(made(state, &events))
+        Ok(summarize_events(state, &events))
     }
 }
 
 /// Inquest itself as an actor.
 pub(super) fn system_actor() -> Actor {
-    Actor { id: ActorId::from(crate::ids::SYSTEM), nature: Nature::System, via: Via::CommandLine }
+    Actor { id: ActorId::from(crate::ids::SYSTEM), nature: ActorKind::System, via: AuthMethod::CommandLine }
 }
 
 pub(super) fn check_command_id(command_id: &CommandId) -> Result<(), ApiError> {

@@ -5,15 +5,15 @@ use super::refusal::refuse;
 use super::runs::QueryRequest;
 use crate::ids;
 use api::error::ApiError;
-use api::records::{RunStarted, TakeOverForm};
+use api::records::{RunStarted, TimelineImportForm};
 use evidence::query::{Ask, Query};
 use evidence::time::Window;
 use ledger::actor::Actor;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::MomentKind;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::rules::feeds;
-use ledger::state::{State, What};
+use ledger::state::{EvidenceKind, State};
 use std::time::Duration;
 use tokio::sync::oneshot;
 
@@ -26,13 +26,14 @@ pub(super) struct PendingImport {
     command_id: CommandId,
     kind: MomentKind,
     stream: StreamKey,
-    reply: oneshot::Sender<Result<Made, ApiError>>,
+    reply: oneshot::Sender<Result<CommandResult, ApiError>>,
 }
 
 impl PendingImport {
     pub async fn run(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
         let Self { actor, command_id, kind, stream, reply } = self;
-        let form = TakeOverForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
+        let form =
+            TimelineImportForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
         let imported = engine.import_entries(&actor, ledger, &command_id, &form).await;
         if let Err(Err(error)) = reply.send(imported) {
             // The result is stored, so it can still be imported from its page.
@@ -50,9 +51,11 @@ impl Engine {
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
         first: EvidenceId,
-    ) -> Result<Made, ApiError> {
+    ) -> Result<CommandResult, ApiError> {
         let feed = feeds(state).into_iter().find(|feed| feed.first == first).ok_or(ApiError::Missing)?;
-        let Some(What::Run(run)) = state.evidence.get(&feed.evidence).map(|record| &record.what) else { return Err(ApiError::Missing) };
+        let Some(EvidenceKind::Run(run)) = state.evidence.get(&feed.evidence).map(|record| &record.what) else {
+            return Err(ApiError::Missing);
+        };
         let (reply, imported) = oneshot::channel();
         let then = PendingImport {
             actor: actor.clone(),
@@ -91,7 +94,7 @@ impl Engine {
             Ok(Err(_)) | Err(_) => {
                 let hint =
                     format!("Queued as {evidence}, which has no result yet. New entries will appear here; if it fails, its page says why.");
-                return Ok(Made { seq: state.seq, hint: Some(hint), ..Made::default() });
+                return Ok(CommandResult { seq: state.seq, hint: Some(hint), ..CommandResult::default() });
             }
         };
         let now = self.state(ledger).await?;

@@ -32,7 +32,7 @@ use super::clusters::find_other_clusters;
 use super::results::step_of;
 use super::selection::{format_label, query_of, series_of};
 use api::error::ApiError;
-use api::records::{Choice, LeadershipAsk, LeadershipPage, Sheet};
+use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection};
 use evidence::kafka::{
     Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest, origin_of, stalls, worst_per_broker,
 };
@@ -41,10 +41,10 @@ use evidence::query::{Ask, Query};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
-use ledger::state::{Evidence, State, What};
+use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 /// Pasted texts that are looked at for the output of a tool, newest first.
 const PASTES: usize = 20;
@@ -61,17 +61,17 @@ const ROWS: usize = 100;
 /// Builds the page and the data behind its charts and tables. The page reports the defaults it
 /// used.
 async fn page(
-    bodies: &dyn Bodies,
+    bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
-    ask: LeadershipAsk,
+    ask: LeadershipParams,
     now: Micros,
 ) -> Result<(LeadershipPage, Option<View>), ApiError> {
     let loader = Loader::new(bodies, ledger, state);
     let readings = loader.readings().await;
     let typed = ask.clone();
     let ((view, mut sentences), unread) = match loader.view(ask, &readings, now).await {
-        Err(refused @ ApiError::Refused { .. }) => (loader.view(LeadershipAsk::default(), &readings, now).await?, Some(refused)),
+        Err(refused @ ApiError::Refused { .. }) => (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused)),
         view => (view?, None),
     };
     let dumps = match &view {
@@ -85,14 +85,14 @@ async fn page(
     };
     let (signals, names) = (pick(is_signal), pick(is_names));
     let readings: Vec<Choice> = readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
-    let shown = |sheet: &Sheet| {
+    let shown = |sheet: &LeadershipSection| {
         let mut sheet = sheet.clone();
         if let Some(table) = &mut sheet.table {
             table.rows.truncate(ROWS);
         }
         sheet
     };
-    let sheets: Vec<Sheet> = view.iter().flat_map(|view| &view.sheets).map(shown).collect();
+    let sheets: Vec<LeadershipSection> = view.iter().flat_map(|view| &view.sheets).map(shown).collect();
     let cited = sheets.iter().flat_map(|sheet| &sheet.cites);
     let offered = readings.iter().map(|choice| &choice.id);
     let marked = sheets.iter().flat_map(|sheet| &sheet.marked).map(|(id, ..)| *id);
@@ -145,7 +145,7 @@ pub(super) struct Stalled {
 /// The stalls in a window, by the evidence that covers most brokers for longest and shows any.
 /// Evidence in `apart` is ignored.
 pub(super) async fn stalls_in(
-    bodies: &dyn Bodies,
+    bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     apart: &BTreeSet<EvidenceId>,
@@ -173,7 +173,7 @@ pub(super) async fn stalls_in(
 
 /// The evidence of an incident.
 struct Loader<'a> {
-    bodies: &'a dyn Bodies,
+    bodies: &'a dyn BlobStore,
     ledger: &'a LedgerId,
     state: &'a State,
     /// Evidence from clusters other than the selected reading's.
@@ -181,7 +181,7 @@ struct Loader<'a> {
 }
 
 impl<'a> Loader<'a> {
-    fn new(bodies: &'a dyn Bodies, ledger: &'a LedgerId, state: &'a State) -> Self {
+    fn new(bodies: &'a dyn BlobStore, ledger: &'a LedgerId, state: &'a State) -> Self {
         Self { bodies, ledger, state, apart: BTreeSet::new() }
     }
 
@@ -192,7 +192,7 @@ impl<'a> Loader<'a> {
 
     /// The page's content, or `None` without leader data, and notices about readings that could not
     /// be shown.
-    async fn view(&self, ask: LeadershipAsk, readings: &[EvidenceId], now: Micros) -> Result<(Option<View>, Vec<String>), ApiError> {
+    async fn view(&self, ask: LeadershipParams, readings: &[EvidenceId], now: Micros) -> Result<(Option<View>, Vec<String>), ApiError> {
         let selection = self.select_reading(chosen::parse_id(&ask.of)?, chosen::parse_time(&ask.at, now)?, readings).await?;
         let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
         let (mut chosen, loader) = self.choose(reading, ask, readings, now).await?;
@@ -214,7 +214,7 @@ impl<'a> Loader<'a> {
         let mut pastes = 0;
         for record in self.state.evidence.values().rev() {
             let is_one = match &record.what {
-                What::Run(run) => match query_of(record).filter(|(query, _)| origin_of(query.ask.text()).is_some()) {
+                EvidenceKind::Run(run) => match query_of(record).filter(|(query, _)| origin_of(query.ask.text()).is_some()) {
                     // A single series may be a total or one broker's count, and NaN padding may be
                     // all there is.
                     Some((_, series)) if series == 1 || run.query.ask.text().contains("NaN") => {
@@ -222,12 +222,12 @@ impl<'a> Loader<'a> {
                     }
                     query => query.is_some(),
                 },
-                What::Material { .. } if pastes < PASTES && is_text(record) => {
+                EvidenceKind::Material { .. } if pastes < PASTES && is_text(record) => {
                     pastes += 1;
                     let is_listing = |_: &Evidence, bytes: &[u8]| Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(());
                     parse_evidence(self.bodies, self.ledger, self.state, record.id, is_listing).await.is_ok()
                 }
-                What::Material { .. } => false,
+                EvidenceKind::Material { .. } => false,
             };
             if is_one && is_active(self.state, record.id) {
                 found.push(record.id);
@@ -245,7 +245,7 @@ impl<'a> Loader<'a> {
         }
         for id in ids.iter().filter(|id| !self.apart.contains(id)) {
             let ranges =
-                |record: &Arc<Evidence>| matches!(&record.what, What::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
+                |record: &Arc<Evidence>| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
             if !self.state.evidence.get(id).is_some_and(ranges) {
                 continue;
             }

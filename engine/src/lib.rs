@@ -66,7 +66,7 @@ use sources::Sources;
 use sources::clock::Clock;
 use std::sync::{Arc, OnceLock};
 use store::Ledgers;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 #[doc(hidden)]
 pub use crate::compat::root::*;
@@ -80,7 +80,7 @@ pub struct Parts {
     /// Ledgers and events.
     pub store: Arc<dyn Ledgers>,
     /// The blob store for raw responses and files.
-    pub bodies: Arc<dyn Bodies>,
+    pub bodies: Arc<dyn BlobStore>,
     pub auth: Auth,
     pub sources: Sources,
     pub clock: Clock,

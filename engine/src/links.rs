@@ -7,7 +7,7 @@ use crate::auth::AuthError;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{ActiveLink, JoinLink};
-use ledger::actor::{Actor, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::Command;
 use ledger::event::Role;
 use ledger::id::{LedgerId, Slug};
@@ -55,7 +55,7 @@ impl Engine {
             Err(error @ AuthError::BadName { .. }) => return Err(refuse(JOIN_FAILED, error.to_string(), "Enter another name.")),
             entered => entered.map_err(failed)?.ok_or_else(inactive_link)?,
         };
-        let actor = Actor { id: guest.actor, nature: Nature::Person, via: Via::Link { role: guest.role } };
+        let actor = Actor { id: guest.actor, nature: ActorKind::Person, via: AuthMethod::Link { role: guest.role } };
         self.execute(&actor, &guest.ledger, &crate::ids::command(), &Command::Join { role: guest.role }).await?;
         Ok((guest.cookie, link.slug))
     }

@@ -11,7 +11,7 @@ use moka::policy::EvictionPolicy;
 use serde::Serialize;
 use std::hash::Hash;
 use std::sync::Arc;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 use tokio::sync::Semaphore;
 
 /// Larger bodies have their own queue, so that they do not delay ordinary query results.
@@ -25,7 +25,7 @@ static LARGE_BODIES: Semaphore = Semaphore::const_new(1);
 
 /// Waits for a turn, loads a body and runs `parse` on a blocking thread.
 pub(super) async fn parse_body<T: Send + 'static>(
-    bodies: &dyn Bodies,
+    bodies: &dyn BlobStore,
     ledger: &LedgerId,
     raw: &BodyRef,
     parse: impl FnOnce(&[u8]) -> T + Send + 'static,

@@ -8,18 +8,18 @@ use super::clusters::find_other_clusters;
 use super::leadership::{Stalled, dumps_near, stalls_in};
 use super::selection::{format_label, invalid_parameter};
 use api::error::ApiError;
-use api::records::{Choice, QueueMapAsk, QueueMapPage};
+use api::records::{Choice, QueueMapPage, QueueMapParams};
 use clients::may_be_client_latency;
 use evidence::kafka::{Check, QueueMap, Stall, queue_map, stalls_sentence};
 use evidence::time::{Micros, Window};
 use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, LedgerId, QuestionId, StreamKey};
-use ledger::state::{Evidence, State, What};
+use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::view::chip::{Chips, chip};
 use loader::{Candidate, Loaded, Loader, Pair};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 const PAGE: &str = "queue map";
 /// The most results offered as client latency.
@@ -27,7 +27,7 @@ const MAX_CLIENT_CHOICES: usize = 40;
 
 /// Builds the page. Windows that `ask` leaves open are chosen here and reported in the page's own
 /// `ask`.
-pub(super) async fn page(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, ask: QueueMapAsk) -> Result<QueueMapPage, ApiError> {
+pub(super) async fn page(bodies: &dyn BlobStore, ledger: &LedgerId, state: &State, ask: QueueMapParams) -> Result<QueueMapPage, ApiError> {
     let loader = Loader { bodies, ledger, state };
     let candidates = loader.list_candidates();
     let mut page = build_empty_page(state, &candidates, ask);
@@ -52,7 +52,7 @@ pub(super) async fn page(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, 
     Ok(QueueMapPage { brokers: map.coverage.iter().map(|samples| samples.broker.clone()).collect(), map: Some(map), ..page })
 }
 
-fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapAsk) -> QueueMapPage {
+fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams) -> QueueMapPage {
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     QueueMapPage {
         ask,
@@ -129,7 +129,7 @@ fn choose_manual_stream(state: &State, checks: &[Check]) -> Option<StreamKey> {
     let needs_dumps = checks.iter().any(|check| check.ask.contains("thread dumps"));
     let for_dumps = state.streams.iter().find(|stream| needs_dumps && stream.name.to_lowercase().contains("dump"));
     let manual = || state.streams.iter().filter(|stream| stream.source.is_none());
-    let is_file = |record: &&Arc<Evidence>| matches!(&record.what, What::Material { material: Material::File { .. }, .. });
+    let is_file = |record: &&Arc<Evidence>| matches!(&record.what, EvidenceKind::Material { material: Material::File { .. }, .. });
     let with_file = || state.evidence.values().rev().filter(is_file).find_map(|record| manual().find(|stream| stream.key == record.stream));
     for_dumps.or_else(with_file).or_else(|| manual().next()).map(|stream| stream.key.clone())
 }

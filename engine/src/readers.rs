@@ -8,11 +8,11 @@ mod request_log;
 mod timestamped;
 
 use crate::csv::format_table;
-use api::records::Holds;
+use api::records::ResultContent;
 use evidence::reading::Table;
 use evidence::time::Micros;
 use ledger::event::Material;
-use ledger::state::{Evidence, What};
+use ledger::state::{Evidence, EvidenceKind};
 
 /// The first match wins, so specific formats come before general ones.
 const READERS: &[Reader] = &[partition_listing::read, request_log::read, timestamped::read];
@@ -25,7 +25,7 @@ pub(crate) trait ParsedFile {
     fn summarize(&self) -> String;
 
     /// The table or lines shown on the evidence page.
-    fn preview(&self) -> Holds;
+    fn preview(&self) -> ResultContent;
 
     /// Passes the header and every row to `visit`; `None` if there is no table. Readers of large
     /// formats can scan `file` again instead of keeping all rows.
@@ -49,7 +49,7 @@ pub(crate) struct TextFile<'a> {
 impl<'a> TextFile<'a> {
     /// Returns `None` for query results, evidence without a body, and content that is not UTF-8.
     pub fn new(record: &'a Evidence, bytes: &'a [u8]) -> Option<Self> {
-        let What::Material { title, material, raw: Some(_) } = &record.what else { return None };
+        let EvidenceKind::Material { title, material, raw: Some(_) } = &record.what else { return None };
         let name = if let Material::File { name } = material { name.as_str() } else { "" };
         Some(Self { text: std::str::from_utf8(bytes).ok()?, title, name, recorded_at: record.recorded.at })
     }
@@ -72,8 +72,8 @@ impl ParsedFile for TableReport {
         self.summary.clone()
     }
 
-    fn preview(&self) -> Holds {
-        Holds::Table { table: self.table.clone(), total: self.table.rows.len() as u64, chart: self.chart.is_some() }
+    fn preview(&self) -> ResultContent {
+        ResultContent::Table { table: self.table.clone(), total: self.table.rows.len() as u64, chart: self.chart.is_some() }
     }
 
     fn visit_csv_rows(&self, _file: &TextFile<'_>, visit: &mut dyn FnMut(Vec<String>)) -> Option<()> {
@@ -98,12 +98,12 @@ mod tests {
     #[test]
     fn a_partition_listing_has_a_row_per_broker_and_a_chart() {
         let text = "\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: a\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
-        assert!(matches!(file("", text).parse().unwrap().preview(), Holds::Table { total: 2, chart: true, .. }));
+        assert!(matches!(file("", text).parse().unwrap().preview(), ResultContent::Table { total: 2, chart: true, .. }));
     }
 
     #[test]
     fn an_empty_request_log_is_recognized_by_its_name() {
-        assert!(matches!(file("kafka-request.log", "\n").parse().unwrap().preview(), Holds::Table { chart: false, .. }));
+        assert!(matches!(file("kafka-request.log", "\n").parse().unwrap().preview(), ResultContent::Table { chart: false, .. }));
         assert!(file("server.log", "\n").parse().is_none());
     }
 
@@ -112,7 +112,7 @@ mod tests {
         let text = "2026-09-10T12:00:00Z blocked\n".repeat(250);
         let log = file("server.log", &text);
         let parsed = log.parse().unwrap();
-        assert!(matches!(parsed.preview(), Holds::Lines { lines, total: Total::Exact(250), .. } if lines.len() == 200));
+        assert!(matches!(parsed.preview(), ResultContent::Lines { lines, total: Total::Exact(250), .. } if lines.len() == 200));
         let mut rows = 0;
         parsed.visit_csv_rows(&log, &mut |_| rows += 1).unwrap();
         assert_eq!(rows, 251);

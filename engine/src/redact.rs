@@ -13,9 +13,9 @@ use super::execute::{check_command_id, too_large, write_conflict};
 use super::refusal::refuse;
 use super::{Engine, failed, raw_of};
 use api::error::ApiError;
-use api::records::{RedactForm, Redacted};
+use api::records::{RedactForm, RedactionScope};
 use ledger::actor::Actor;
-use ledger::event::{Event, Rewritten};
+use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, Record, body_sha256, redact, seal};
@@ -44,7 +44,7 @@ struct RedactionPlan {
 
 impl Engine {
     /// Reports the affected events and evidence without changing them.
-    pub(super) async fn preview_redaction(&self, actor: &Actor, ledger: &LedgerId, form: &RedactForm) -> Result<Redacted, ApiError> {
+    pub(super) async fn preview_redaction(&self, actor: &Actor, ledger: &LedgerId, form: &RedactForm) -> Result<RedactionScope, ApiError> {
         let state = self.state(ledger).await?;
         may(&state, actor, Act::Redact)?;
         check_form(form)?;
@@ -59,7 +59,7 @@ impl Engine {
         ledger: &LedgerId,
         command_id: &CommandId,
         form: &RedactForm,
-    ) -> Result<Redacted, ApiError> {
+    ) -> Result<RedactionScope, ApiError> {
         check_command_id(command_id)?;
         let why = form.why.trim();
         if why.is_empty() || why.chars().count() > MAX_REASON_CHARS {
@@ -88,13 +88,13 @@ impl Engine {
         may(&folded.state, actor, Act::Redact)?;
         if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
             drop(folded);
-            return self.confirm_purged().await.map(|()| Redacted::default());
+            return self.confirm_purged().await.map(|()| RedactionScope::default());
         }
         evidence.retain(|(_, body)| !is_redacted(&folded.state, body));
         evidence.extend(self.find_affected_evidence(ledger, &folded.state, form, &mut scanned).await?);
         let plan = self.plan_redaction(ledger, evidence, form).await?;
         let event = Event::TextRedacted {
-            rewritten: plan.records.iter().map(|record| Rewritten { seq: record.seq, digest: body_sha256(record) }).collect(),
+            rewritten: plan.records.iter().map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) }).collect(),
             bodies: plan.evidence.iter().map(|(_, body)| body.clone()).collect(),
             why: why.to_owned(),
         };
@@ -219,8 +219,11 @@ pub fn is_redacted(state: &State, body: &BodyId) -> bool {
     state.redactions.iter().any(|redaction| redaction.bodies.contains(body))
 }
 
-fn summarize(plan: &RedactionPlan) -> Redacted {
-    Redacted { events: plan.records.iter().map(|record| record.seq).collect(), evidence: plan.evidence.iter().map(|(id, _)| *id).collect() }
+fn summarize(plan: &RedactionPlan) -> RedactionScope {
+    RedactionScope {
+        events: plan.records.iter().map(|record| record.seq).collect(),
+        evidence: plan.evidence.iter().map(|(id, _)| *id).collect(),
+    }
 }
 
 #[cfg(test)]

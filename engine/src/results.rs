@@ -5,8 +5,8 @@ use super::readers::TextFile;
 use super::redact::is_redacted;
 use super::{Engine, failed};
 use api::error::ApiError;
-use api::records::{Holds, ResultView, SeriesRow};
-use charts::{has_chart, telling_names};
+use api::records::{ResultContent, ResultView, SeriesRow};
+use charts::{distinguishing_names, has_chart};
 use evidence::dsl::bucket_secs;
 use evidence::kafka::led_alone;
 use evidence::number::Number;
@@ -15,8 +15,8 @@ use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table};
 use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
-use ledger::state::{Evidence, Progress, State, What};
-use sources::read_answer;
+use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use sources::parse_response;
 use std::collections::BTreeSet;
 
 /// Rows in a preview. Downloads are complete.
@@ -33,7 +33,7 @@ impl Engine {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?.clone();
         let raw = raw_of(&record).cloned();
         if raw.as_ref().is_some_and(|raw| is_redacted(state, &raw.body)) {
-            let holds = Holds::TakenOut;
+            let holds = ResultContent::TakenOut;
             return Ok(ResultView {
                 evidence,
                 holds,
@@ -46,8 +46,8 @@ impl Engine {
             });
         }
         let shown = match &record.what {
-            What::Run(run) => self.sources.request_of(&run.source, &run.query),
-            What::Material { .. } => None,
+            EvidenceKind::Run(run) => self.sources.request_of(&run.source, &run.query),
+            EvidenceKind::Material { .. } => None,
         };
         let (curl, link_out) = shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
         let image_url = format!("/i/{slug}/{evidence}/raw");
@@ -66,10 +66,10 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
     let parsed = TextFile::new(record, bytes).and_then(|file| file.parse());
     let sentence = parsed.as_ref().map_or_else(String::new, |parsed| parsed.summarize());
     let holds = match &record.what {
-        What::Run(_) => preview_response(record, bytes),
-        What::Material { raw: None, .. } => Holds::Nothing,
-        What::Material { material: Material::Picture { .. }, .. } => Holds::Picture { address: image_url },
-        What::Material { .. } => parsed.map_or(Holds::Text, |parsed| parsed.preview()),
+        EvidenceKind::Run(_) => preview_response(record, bytes),
+        EvidenceKind::Material { raw: None, .. } => ResultContent::Nothing,
+        EvidenceKind::Material { material: Material::Picture { .. }, .. } => ResultContent::Picture { address: image_url },
+        EvidenceKind::Material { .. } => parsed.map_or(ResultContent::Text, |parsed| parsed.preview()),
     };
     let (raw_head, raw_bytes) = (text_head(bytes, RAW_PREVIEW_BYTES), bytes.len() as u64);
     ResultView { evidence: record.id, holds, sentence, raw_head, raw_bytes, curl: None, link_out: None, sha256: None }
@@ -78,20 +78,20 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
 /// The reference to the evidence's stored body, if it has one.
 pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
     match &evidence.what {
-        What::Run(run) => match &run.progress {
+        EvidenceKind::Run(run) => match &run.progress {
             Progress::Answered(answered) => answered.raw.as_ref(),
             Progress::Pending | Progress::Ended { .. } => None,
         },
-        What::Material { raw, .. } => raw.as_ref(),
+        EvidenceKind::Material { raw, .. } => raw.as_ref(),
     }
 }
 
 /// Parses a stored response; `None` unless the evidence is an answered query.
 pub(super) fn parse_response<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
-    let What::Run(run) = &record.what else { return None };
+    let EvidenceKind::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
-    Some((&run.query, read_answer(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
+    Some((&run.query, parse_response(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
 }
 
 /// Like [`parse_response`], without the context series that leadership queries add, such as sample
@@ -104,8 +104,8 @@ pub(super) fn parse_measurement<'a>(record: &'a Evidence, bytes: &[u8]) -> Optio
     Some((query, reading))
 }
 
-fn preview_response(record: &Evidence, bytes: &[u8]) -> Holds {
-    let Some((query, mut reading)) = parse_response(record, bytes) else { return Holds::Nothing };
+fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
+    let Some((query, mut reading)) = parse_response(record, bytes) else { return ResultContent::Nothing };
     let total = reading.data.counts().0;
     let rows: Vec<SeriesRow> = match &reading.data {
         Data::Series { series } => series.iter().take(MAX_PREVIEW_ROWS).map(|one| series_row(one, query)).collect(),
@@ -115,22 +115,22 @@ fn preview_response(record: &Evidence, bytes: &[u8]) -> Holds {
     led_alone(&mut reading, query.ask.text());
     let chart = has_chart(&reading.data);
     match reading.data {
-        Data::Nothing => Holds::Nothing,
+        Data::Nothing => ResultContent::Nothing,
         Data::Series { series } => {
             let (by_time, times) = pivot_by_time(&series);
-            Holds::Series { rows, total, chart, by_time, times }
+            ResultContent::Series { rows, total, chart, by_time, times }
         }
         Data::Table(mut table) => {
             let total = table.rows.len() as u64;
             keep_first_rows(&mut table.rows);
-            Holds::Table { table, total, chart }
+            ResultContent::Table { table, total, chart }
         }
-        Data::Total(_) => Holds::Nothing,
+        Data::Total(_) => ResultContent::Nothing,
         Data::Lines { total, mut lines } => {
             keep_first_rows(&mut lines);
-            Holds::Lines { lines, total, zoned: true }
+            ResultContent::Lines { lines, total, zoned: true }
         }
-        Data::Names { .. } | Data::Text { .. } => Holds::Text,
+        Data::Names { .. } | Data::Text { .. } => ResultContent::Text,
     }
 }
 
@@ -160,7 +160,7 @@ fn pivot_by_time(series: &[Series]) -> (Option<Table>, u64) {
     };
     let mut rows: Vec<Vec<Cell>> = times.iter().rev().step_by(times.len().div_ceil(MAX_PIVOT_ROWS)).map(row).collect();
     rows.reverse();
-    let names = telling_names(series).into_iter().map(|name| Column::new(name, ColumnRole::Value));
+    let names = distinguishing_names(series).into_iter().map(|name| Column::new(name, ColumnRole::Value));
     let columns = std::iter::once(Column::new("time", ColumnRole::Key)).chain(names).collect();
     (Some(Table { columns, rows, total: None }), times.len() as u64)
 }

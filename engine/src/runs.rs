@@ -7,17 +7,17 @@ use super::refusal::refuse;
 use super::{Engine, failed};
 use api::error::ApiError;
 use api::plan::{Step, plan};
-use api::records::{Offer, RunForm, RunStarted, Waiting};
+use api::records::{Offer, QueuedQuery, RunForm, RunStarted};
 use evidence::query::{Ask, Query, SourceKind};
 use evidence::time::Micros;
 use ledger::actor::Actor;
-use ledger::command::{Command, Expecting, SystemCommand};
+use ledger::command::{Command, Expectation, SystemCommand};
 use ledger::event::QueryEnd;
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::{Evidence, Progress, State, What};
-use sources::{AskRequest, Asked, NotSent, SourceCard};
+use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use sources::{QueryOutcome, QueryRejection, QueryRequest, SourceCard};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -54,11 +54,11 @@ impl Runs {
     }
 
     /// Lists a source's finished but unsaved runs as queue entries.
-    pub fn unsaved(&self, ledger: &LedgerId, slug: &Slug, source: &str) -> Vec<Waiting> {
+    pub fn unsaved(&self, ledger: &LedgerId, slug: &Slug, source: &str) -> Vec<QueuedQuery> {
         let open = self.open();
         let own = open.iter().filter(|((run_ledger, _), run)| run_ledger == ledger && run.source == source);
         let to_queue_entry = |((_, evidence), run): (&(LedgerId, EvidenceId), &OpenRun)| {
-            Some(Waiting {
+            Some(QueuedQuery {
                 slug: slug.clone(),
                 evidence: *evidence,
                 stream: run.stream.clone(),
@@ -78,7 +78,7 @@ pub(super) struct QueryRequest {
     pub question: Option<QuestionId>,
     pub rerun_of: Option<EvidenceId>,
     pub control_of: Option<EvidenceId>,
-    pub expects: Option<Expecting>,
+    pub expects: Option<Expectation>,
     /// Runs once the outcome is recorded.
     pub then: Option<PendingImport>,
 }
@@ -132,7 +132,7 @@ impl Engine {
         let created = made.ids.iter().find_map(|id| if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None });
         let evidence = created.ok_or_else(|| failed(std::io::Error::other("an accepted query made no evidence id")))?;
         if !repeated {
-            let request = AskRequest {
+            let request = QueryRequest {
                 source,
                 query: query.clone(),
                 ledger: ledger.clone(),
@@ -147,7 +147,7 @@ impl Engine {
 
     /// Checks a query against its source's policy. This parses the query, so it runs on a blocking
     /// thread.
-    pub(super) async fn find_refusal(&self, source: &str, query: &Query) -> Result<Option<NotSent>, ApiError> {
+    pub(super) async fn find_refusal(&self, source: &str, query: &Query) -> Result<Option<QueryRejection>, ApiError> {
         let (sources, source, query) = (self.sources.clone(), source.to_owned(), query.clone());
         tokio::task::spawn_blocking(move || sources.check(&source, &query).err()).await.map_err(failed)
     }
@@ -162,7 +162,7 @@ impl Engine {
         Ok(())
     }
 
-    fn start(&self, evidence: EvidenceId, request: AskRequest, then: Option<PendingImport>) {
+    fn start(&self, evidence: EvidenceId, request: QueryRequest, then: Option<PendingImport>) {
         let key = (request.ledger.clone(), evidence);
         let cancel = CancellationToken::new();
         let run = OpenRun { source: request.source.clone(), stream: request.stream.clone(), cancel: cancel.clone(), unsaved: None };
@@ -170,7 +170,7 @@ impl Engine {
         let engine = self.clone();
         self.0.runs.tasks.spawn(async move {
             let command = match engine.sources.ask(request, engine.bodies.as_ref(), cancel).await {
-                Asked::Answered(answer) => SystemCommand::RecordAnswer {
+                QueryOutcome::Answered(answer) => SystemCommand::RecordAnswer {
                     evidence,
                     summary: Box::new(answer.summary),
                     raw: answer.raw,
@@ -180,15 +180,15 @@ impl Engine {
                     source_build: answer.source_build,
                     replayed: answer.replayed,
                 },
-                Asked::Cancelled => {
+                QueryOutcome::Cancelled => {
                     SystemCommand::EndQuery { evidence, how: QueryEnd::Cancelled, why: "stopped before an answer came".to_owned() }
                 }
-                Asked::ServerStopped => SystemCommand::EndQuery {
+                QueryOutcome::ServerStopped => SystemCommand::EndQuery {
                     evidence,
                     how: QueryEnd::ServerStopped,
                     why: "the server was stopped before an answer came".to_owned(),
                 },
-                Asked::Refused(reason) => {
+                QueryOutcome::Refused(reason) => {
                     let why = [reason.what, reason.detail, reason.todo].join(". ");
                     SystemCommand::EndQuery { evidence, how: QueryEnd::Refused, why }
                 }
@@ -219,7 +219,7 @@ impl Engine {
     /// Ends the runs that a previous process left pending.
     pub(super) fn end_orphans(&self, ledger: &LedgerId, state: &State) {
         let open = self.0.runs.open();
-        let pending = |evidence: &&Arc<Evidence>| matches!(&evidence.what, What::Run(run) if run.progress == Progress::Pending);
+        let pending = |evidence: &&Arc<Evidence>| matches!(&evidence.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
         let keys = state.evidence.values().filter(pending).map(|evidence| (ledger.clone(), evidence.id));
         for key in keys.filter(|key| !open.contains_key(key)) {
             let why = "the server stopped while it waited or ran; run it again".to_owned();

@@ -6,11 +6,11 @@ use api::error::ApiError;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Outcome, Series};
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, Progress, What};
+use ledger::state::{Evidence, EvidenceKind, Progress};
 
 /// The query and series count of a PromQL run that returned data.
 pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
-    let What::Run(run) = &record.what else { return None };
+    let EvidenceKind::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
     let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero) && answered.raw.is_some();
@@ -27,8 +27,8 @@ pub(super) fn series_of(record: &Evidence, bytes: &[u8]) -> Option<(Query, Vec<S
 /// The label of a piece of evidence in a selection list.
 pub(super) fn format_label(record: &Evidence) -> String {
     match &record.what {
-        What::Material { title, .. } => format!("{}: {title}", record.id),
-        What::Run(run) => {
+        EvidenceKind::Material { title, .. } => format!("{}: {title}", record.id),
+        EvidenceKind::Run(run) => {
             let query = &run.query;
             let text = ledger::text::one_line(&format!("`{}`", query.ask.text()), 90);
             // Times first: long queries are cut, and often begin alike.

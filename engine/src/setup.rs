@@ -4,7 +4,7 @@ use crate::auth::{AuthError, NewPerson};
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids, system_ledger};
 use api::error::ApiError;
-use ledger::house::HouseEvent;
+use ledger::system::SystemEvent;
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 
@@ -38,7 +38,7 @@ impl Engine {
             AuthError::Store(_) | AuthError::Random(_) => failed(error),
             _ => refuse(ACTION, error.to_string(), "Correct it and try again."),
         })?;
-        system_ledger::append(self.store.as_ref(), now, &HouseEvent::PersonAdded { actor: actor.clone() }).await.map_err(failed)?;
+        system_ledger::append(self.store.as_ref(), now, &SystemEvent::PersonAdded { actor: actor.clone() }).await.map_err(failed)?;
         self.auth.session_for(&actor, now).await.map_err(failed)
     }
 }

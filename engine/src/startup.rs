@@ -4,17 +4,17 @@ use super::{Engine, failed};
 use crate::system_ledger::append;
 use api::error::ApiError;
 use ledger::apply::Content;
-use ledger::house::HouseEvent;
 use ledger::record::decode;
+use ledger::system::SystemEvent;
 use std::collections::HashSet;
-use store::bodies::{named_by, taken_out};
+use store::blobs::{redacted_blobs, referenced_blob};
 
 impl Engine {
     /// Records that the server came up, with the digest of its configuration.
     pub async fn record_start(&self, config_digest: &str) -> Result<(), ApiError> {
         let sources = self.sources.cards().into_iter().map(|card| card.name).collect();
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        let event = HouseEvent::ServerStarted { version, config_digest: config_digest.to_owned(), sources };
+        let event = SystemEvent::ServerStarted { version, config_digest: config_digest.to_owned(), sources };
         append(self.store.as_ref(), self.clock.now(), &event).await.map_err(failed)
     }
 
@@ -29,11 +29,11 @@ impl Engine {
                 after = last.seq;
                 for record in &records {
                     let Content::Event(event) = decode(record).event else { continue };
-                    if let Some(raw) = named_by(&event) {
+                    if let Some(raw) = referenced_blob(&event) {
                         known.insert((row.ledger.clone(), raw.body.clone()));
                     }
                     // A crash can leave a redacted body on disk.
-                    for redacted in taken_out(&event) {
+                    for redacted in redacted_blobs(&event) {
                         known.remove(&(row.ledger.clone(), redacted.clone()));
                     }
                 }

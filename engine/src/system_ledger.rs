@@ -2,9 +2,9 @@
 //! it.
 
 use evidence::time::Micros;
-use ledger::house::HouseEvent;
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::record::{Envelope, TooLarge, seal};
+use ledger::system::SystemEvent;
 use store::{Appended, LedgerKind, Ledgers, StoreError};
 
 #[doc(hidden)]
@@ -26,7 +26,7 @@ pub enum SystemLedgerError {
 }
 
 /// Appends an event, creating the ledger on first use. Nothing is appended on error.
-pub async fn append(store: &dyn Ledgers, now: Micros, event: &HouseEvent) -> Result<(), SystemLedgerError> {
+pub async fn append(store: &dyn Ledgers, now: Micros, event: &SystemEvent) -> Result<(), SystemLedgerError> {
     let ledger = LedgerId::from(ID);
     // Does nothing if the ledger exists.
     store.create_ledger(&ledger, LedgerKind::House, &Slug::from(SLUG), now).await?;

@@ -4,9 +4,9 @@ use crate::downloads::ByteStream;
 use crate::{Engine, failed, ids, is_redacted, raw_of};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::TakeOverForm;
+use api::records::TimelineImportForm;
 use evidence::capture_time;
-use evidence::time::{Micros, TimeError, parse_moment};
+use evidence::time::{Micros, TimeError, parse_timestamp};
 use futures::StreamExt;
 use ledger::actor::Actor;
 use ledger::command::Command;
@@ -54,7 +54,7 @@ pub enum UploadError {
 
 impl NewUpload {
     fn parse_capture_time(&self, now: Micros) -> Result<Option<Micros>, UploadError> {
-        (!self.taken_at.trim().is_empty()).then(|| parse_moment(&self.taken_at, now)).transpose().map_err(UploadError::CaptureTime)
+        (!self.taken_at.trim().is_empty()).then(|| parse_timestamp(&self.taken_at, now)).transpose().map_err(UploadError::CaptureTime)
     }
 
     fn to_command(&self, taken_at: Option<Micros>, raw: Option<BodyRef>) -> Command {
@@ -141,7 +141,7 @@ impl Engine {
 
     async fn import_upload(&self, actor: &Actor, ledger: &LedgerId, evidence: EvidenceId, upload: NewUpload) -> Option<String> {
         let NewUpload { command_id, stream, import_as, zone, .. } = upload;
-        let form = TakeOverForm { evidence, lines: String::new(), all: true, kind: import_as?, zone, channel: String::new(), stream };
+        let form = TimelineImportForm { evidence, lines: String::new(), all: true, kind: import_as?, zone, channel: String::new(), stream };
         Some(match self.import_entries(actor, ledger, &ids::derive_command(&command_id, "timeline"), &form).await {
             Ok(result) => result.hint.unwrap_or_default(),
             Err(error) => format!("Nothing went on the timeline: {error}"),

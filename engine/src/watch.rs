@@ -10,8 +10,8 @@ use evidence::time::{Micros, Window};
 use ledger::command::SystemCommand;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::{State, What};
-use sources::{AskRequest, Asked};
+use ledger::state::{EvidenceKind, State};
+use sources::{QueryOutcome, QueryRequest};
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -71,7 +71,7 @@ impl Watches {
 impl Engine {
     /// Refuses to watch a source that is marked as stressed.
     pub(super) fn check_watchable(&self, state: &State, evidence: EvidenceId) -> Result<(), ApiError> {
-        let Some(What::Run(run)) = state.evidence.get(&evidence).map(|found| &found.what) else { return Ok(()) };
+        let Some(EvidenceKind::Run(run)) = state.evidence.get(&evidence).map(|found| &found.what) else { return Ok(()) };
         if !self.sources.is_stressed(&run.source) {
             return Ok(());
         }
@@ -115,10 +115,10 @@ impl Engine {
         let every = state.watch.as_ref().map_or(60, |watch| watch.every_secs);
         let next = self.clock.now().plus_secs(i64::from(every));
         if let (Some(found), Some(watch)) = (state.evidence.get(&evidence), &state.watch)
-            && let What::Run(run) = &found.what
+            && let EvidenceKind::Run(run) = &found.what
             && !self.sources.is_stressed(&run.source)
         {
-            let request = AskRequest {
+            let request = QueryRequest {
                 source: run.source.clone(),
                 query: shift_to(&run.query, self.clock.now()),
                 ledger: ledger.clone(),
@@ -126,7 +126,7 @@ impl Engine {
                 stream: found.stream.clone(),
                 who: watch.pinned.by.clone(),
             };
-            if let Asked::Answered(answer) = self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await {
+            if let QueryOutcome::Answered(answer) = self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await {
                 if let Some(raw) = &answer.raw {
                     self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
                 }

@@ -21,7 +21,7 @@ use sources::clock::Clock;
 use sources::config::SourceConfig;
 use sources::recording::{Recording, RecordingError};
 use std::sync::{Arc, OnceLock};
-use store::bodies::KnownBody;
+use store::blobs::BlobIdentity;
 use store::{Appended, LedgerKind};
 
 /// The scripts; entries of one time are told in this order.
@@ -83,7 +83,7 @@ pub enum DemoError {
     Auth(#[from] engine::auth::AuthError),
     /// Its bodies cannot be kept.
     #[error(transparent)]
-    Body(#[from] store::bodies::BodyError),
+    Body(#[from] store::blobs::BlobError),
     /// Its events cannot be kept.
     #[error(transparent)]
     Store(#[from] store::StoreError),
@@ -206,7 +206,7 @@ async fn make(engine: &Engine) -> Result<(), DemoError> {
 }
 
 async fn keep(engine: &Engine, ledger: &LedgerId, told: ToldBody) -> Result<(), DemoError> {
-    let known = KnownBody { body: told.body, salt: told.salt };
+    let known = BlobIdentity { body: told.body, salt: told.salt };
     let mut writer = engine.bodies.begin_known(ledger, known, &told.media_type).await?;
     writer.write(&told.bytes).await?;
     writer.finish(false).await?;

@@ -11,7 +11,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use store::bodies::{Bodies, FileBodies};
+use store::blobs::{BlobStore, FileBlobStore};
 use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use tokio::net::TcpListener;
 
@@ -89,7 +89,7 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     let address = listener.local_addr().map_err(|source| ServeError::Listen { address: options.listen, source })?;
 
     let clock = Clock::system();
-    let bodies: Arc<dyn Bodies> = Arc::new(FileBodies::new(folder.bodies()));
+    let bodies: Arc<dyn BlobStore> = Arc::new(FileBlobStore::new(folder.bodies()));
     let mut sources = config.sources.clone();
     if options.demo {
         let recorded = crate::demo::sources();

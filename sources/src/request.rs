@@ -4,7 +4,7 @@ use super::fetch::Request;
 use crate::config::{Auth, Connection, Live, SourceConfig};
 use crate::drivers::driver_for;
 use evidence::query::Query;
-use evidence::request::{Payload, curl, link_out};
+use evidence::request::{Payload, build_source_link, curl};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestPreview {
@@ -33,7 +33,7 @@ pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestPrevie
     let curl = query.pieces().iter().map(line).collect::<Option<Vec<String>>>()?.join("\n");
     let page = source.ui_urls.first().map(|url| url.as_str().trim_end_matches('/'));
     let page = page.or(driver.has_web_ui().then_some(base));
-    Some(RequestPreview { curl, link_out: page.and_then(|page| link_out(source.kind, page, query)) })
+    Some(RequestPreview { curl, link_out: page.and_then(|page| build_source_link(source.kind, page, query)) })
 }
 
 /// The curl options for headers and credentials.

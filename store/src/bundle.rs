@@ -92,7 +92,7 @@ pub async fn bundle(
 }
 
 /// Loads everything of a bundle except the `bytes` of its bodies.
-pub(crate) async fn load_outline(
+pub async fn load_outline(
     store: &dyn Ledgers,
     bodies: &dyn BlobStore,
     ledger: &LedgerId,

@@ -13,7 +13,7 @@ const END_SESSIONS: &str = "delete from sessions where actor_id = $1";
 
 impl People {
     /// Replaces an account's password hash and ends its sessions.
-    pub(crate) async fn set_password_hash(&self, actor: &ActorId, hash: &str) -> Result<(), StoreError> {
+    pub async fn set_password_hash(&self, actor: &ActorId, hash: &str) -> Result<(), StoreError> {
         let update = query("update people set password_hash = $2 where actor_id = $1").bind(&actor.0).bind(hash);
         self.execute_atomically(vec![update, query(END_SESSIONS).bind(&actor.0)]).await.map_err(StoreError::database("change a password"))
     }

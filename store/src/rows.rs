@@ -46,7 +46,9 @@ pub(super) type SearchRow = (String, i64, String, String);
 /// Returns the item ID and text to index for a record.
 pub(super) fn to_search_doc(record: &Record) -> Option<(String, String)> {
     match decode::<Event>(record).event {
-        Content::Event(event) => ledger::docs::doc(&event).map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text)),
+        Content::Event(event) => {
+            ledger::search::extract_document(&event).map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text))
+        }
         Content::Redacted | Content::Unreadable { .. } => None,
     }
 }

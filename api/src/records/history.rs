@@ -1,7 +1,7 @@
 //! Viewing an incident's past state.
 
 use evidence::time::Micros;
-use ledger::history::fell_since;
+use ledger::history::retracted_since;
 use ledger::id::AnyId;
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ pub struct AsOf {
 impl AsOf {
     pub fn new(at: Micros, then: &State, now: &State) -> Self {
         let opened = now.incident.as_ref().map_or(at, |incident| incident.opened.at);
-        Self { at: at.max(opened), fell_since: fell_since(then, now) }
+        Self { at: at.max(opened), fell_since: retracted_since(then, now) }
     }
 }
 

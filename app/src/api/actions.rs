@@ -5,7 +5,7 @@
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Window;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -30,7 +30,7 @@ pub async fn propose_action(
     #[server(default)] before_mins: String,
     #[server(default)] settle_mins: String,
     #[server(default)] after_mins: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     let effect = match filled(metric) {
         None => None,
@@ -55,7 +55,7 @@ pub async fn expect_effect(
     #[server(default)] before_mins: String,
     #[server(default)] settle_mins: String,
     #[server(default)] after_mins: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     let direction = direction_word(&direction)?;
     let form = EffectForm { stream: stream.as_str().into(), metric, direction, before_mins, settle_mins, after_mins };
@@ -71,7 +71,7 @@ pub async fn decide_action(
     action: ActionId,
     approve: bool,
     #[server(default)] why: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::Action(ActionCommand::Decide { action, approve, why })).await
 }
 
@@ -85,7 +85,7 @@ pub async fn action_done(
     #[server(default)] by: String,
     #[server(default)] at: String,
     #[server(default)] how: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let now = now()?;
     let at = moment(&at, now)?.unwrap_or(now);
     act(slug, command_id, Command::Action(ActionCommand::Done { action: id(&action)?, text, by, at, how })).await
@@ -93,7 +93,7 @@ pub async fn action_done(
 
 /// Says anew when an action was done. The earlier time stays on record.
 #[server(prefix = "/rpc", endpoint = "correct-action")]
-pub async fn correct_action(slug: Slug, command_id: CommandId, action: ActionId, at: String) -> Result<Made, ApiError> {
+pub async fn correct_action(slug: Slug, command_id: CommandId, action: ActionId, at: String) -> Result<CommandResult, ApiError> {
     let none = || invalid("correct the time", "none is given");
     let at = moment(&at, now()?)?.ok_or_else(none)?;
     act(slug, command_id, Command::Action(ActionCommand::Correct { action, at })).await
@@ -101,7 +101,7 @@ pub async fn correct_action(slug: Slug, command_id: CommandId, action: ActionId,
 
 /// Says that an action was done as recorded.
 #[server(prefix = "/rpc", endpoint = "confirm-action")]
-pub async fn confirm_action(slug: Slug, command_id: CommandId, action: ActionId) -> Result<Made, ApiError> {
+pub async fn confirm_action(slug: Slug, command_id: CommandId, action: ActionId) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::Action(ActionCommand::Confirm { action })).await
 }
 
@@ -113,7 +113,7 @@ pub async fn measure_effect(
     action: ActionId,
     before: EvidenceId,
     after: EvidenceId,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     backend.measure(&session, &slug, command_id, action, (before, after)).await
 }

@@ -1,18 +1,18 @@
 //! What every server function does first, and what forms are read with; on the server only.
 
-use api::backend::{Backend, Session, cookie_named};
+use api::backend::{Backend, Session, find_cookie};
 use api::error::ApiError;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
-use evidence::moments::{PastedMoment, read_moments};
-use evidence::time::{Micros, Window, Zone, parse_moment, parse_window, read_offset, read_zone};
-use ledger::command::{Command, Expecting, Made, NewMoment, NewRefuter};
-use ledger::event::{Direction, Observed, Occurred, Precision, Told};
+use evidence::time::{Micros, Window, Zone, parse_timestamp, parse_window, read_offset, read_zone};
+use evidence::timeline::{PastedEntry, parse_entries};
+use ledger::command::{Command, CommandResult, Expectation, NewMoment, NewRefuter};
+use ledger::event::{Direction, Observed, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug, StreamKey};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
-use ledger::text::taken_over;
+use ledger::text::quote_unknown_ids;
 use leptos::prelude::*;
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -38,7 +38,7 @@ pub(super) fn now() -> Result<Micros, ApiError> {
     use_context::<Arc<dyn Backend>>().map(|backend| backend.now()).ok_or_else(unwired)
 }
 
-pub(super) async fn act(slug: Slug, command_id: CommandId, command: Command) -> Result<Made, ApiError> {
+pub(super) async fn act(slug: Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     backend.execute(&session, &slug, command_id, command).await
 }
@@ -98,7 +98,7 @@ fn moment_until(text: &str, now: Micros, latest: Micros) -> Result<Option<Micros
         return chosen_zone(now).ok_or_else(none)?.read(local, latest).map(Some).map_err(|error| wrong(error.to_string()));
     }
     let utc = text.strip_suffix("UTC").unwrap_or(text);
-    Zone::utc().read(utc, latest).or_else(|_| parse_moment(text, now)).map(Some).map_err(|error| wrong(error.to_string()))
+    Zone::utc().read(utc, latest).or_else(|_| parse_timestamp(text, now)).map(Some).map_err(|error| wrong(error.to_string()))
 }
 
 /// The zone that the reader sees beside UTC.
@@ -224,8 +224,8 @@ pub(super) fn refuters(
 }
 
 /// What is expected, and from which hypothesis that follows.
-pub(super) fn expecting(text: &str, hypothesis: &str) -> Result<Expecting, ApiError> {
-    Ok(Expecting { text: text.to_owned(), hypothesis: id(hypothesis)? })
+pub(super) fn expecting(text: &str, hypothesis: &str) -> Result<Expectation, ApiError> {
+    Ok(Expectation { text: text.to_owned(), hypothesis: id(hypothesis)? })
 }
 
 /// `12-40` or `12`.
@@ -261,15 +261,15 @@ pub(super) fn pasted_moments(text: &str, day: &str, zone: &str, state: &State) -
         .map_err(|_| invalid("read the day of the first line", &format!("\"{}\" is none; write 2026-09-10", day.trim())))?;
     let why = format!("\"{}\" is none; write +02:00 or Europe/Berlin, or leave it empty for UTC", zone.trim());
     let backend = use_context::<Arc<dyn Backend>>().ok_or_else(unwired)?;
-    let around = parse_moment(&format!("{} 12:00Z", day.trim()), Micros(0)).unwrap_or_else(|_| backend.now());
+    let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0)).unwrap_or_else(|_| backend.now());
     let clock = read_zone(zone, |name| backend.zone(name, around)).ok_or_else(|| invalid("read the zone of the lines", &why))?;
     let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
-    let read = read_moments(text, first, &clock, backend.now()).map_err(|bad| {
+    let read = parse_entries(text, first, &clock, backend.now()).map_err(|bad| {
         let lines: Vec<String> = bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
         let more = if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
         invalid("read the lines", &format!("{}{more}", lines.join("; ")))
     })?;
-    let moment = |read: PastedMoment| {
+    let moment = |read: PastedEntry| {
         let precision = match (read.about, read.seconds) {
             (true, _) => Precision::About,
             (false, true) => Precision::Second,
@@ -277,7 +277,10 @@ pub(super) fn pasted_moments(text: &str, day: &str, zone: &str, state: &State) -
         };
         let occurred = Occurred { at: read.at, until: read.until, open: false, precision };
         let zone = if read.zoned { String::new() } else { zone.clone() };
-        NewMoment { told: Told { zone, ..Told::default() }, ..NewMoment::at(occurred, taken_over(&read.text, |id| state.has(id))) }
+        NewMoment {
+            told: Provenance { zone, ..Provenance::default() },
+            ..NewMoment::at(occurred, quote_unknown_ids(&read.text, |id| state.has(id)))
+        }
     };
     Ok((read.into_iter().map(moment).collect(), clock.name))
 }
@@ -288,7 +291,7 @@ pub(super) fn invalid(what: &str, why: &str) -> ApiError {
 }
 
 pub(super) fn cookie() -> Option<String> {
-    use_context::<Parts>().and_then(|parts| cookie_named(&parts.headers, COOKIE).map(str::to_owned))
+    use_context::<Parts>().and_then(|parts| find_cookie(&parts.headers, COOKIE).map(str::to_owned))
 }
 
 /// The cookie ends with the browser; the server ends the session after twelve hours without use.
@@ -330,7 +333,7 @@ mod tests {
 
     #[test]
     fn a_time_of_day_that_is_still_to_come_is_not_taken_for_yesterday() {
-        let at = |text| parse_moment(text, Micros(0)).unwrap();
+        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
         let now = at("2026-09-10T13:20:00Z");
         assert_eq!(moment("13:18", now), Ok(Some(at("2026-09-10T13:18:00Z"))));
         let refused = moment("15:18", now).unwrap_err();
@@ -344,7 +347,7 @@ mod tests {
 
     #[test]
     fn a_corrected_time_without_a_day_stays_on_the_day_on_record() {
-        let at = |text| parse_moment(text, Micros(0)).unwrap();
+        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
         let now = at("2026-12-17T12:00:00Z");
         let known = Occurred { until: Some(at("2026-09-12T15:49:00Z")), ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute) };
         let (from, to) = on_own_days(known, "18:25", "15:55");
@@ -357,7 +360,7 @@ mod tests {
 
     #[test]
     fn a_time_is_read_as_the_pages_write_it() {
-        let at = |text| parse_moment(text, Micros(0)).unwrap();
+        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
         let read = |text| moment(text, at("2026-12-17T12:00:00Z"));
         for text in [
             "10 Sep 18:20",
@@ -373,7 +376,7 @@ mod tests {
 
     #[test]
     fn what_a_browser_calls_now_is_not_still_to_come() {
-        let now = parse_moment("2026-09-10T13:20:00Z", Micros(0)).unwrap();
+        let now = parse_timestamp("2026-09-10T13:20:00Z", Micros(0)).unwrap();
         assert_eq!(moment("2026-09-10T13:20:04Z", now), Ok(Some(now)));
     }
 

@@ -3,7 +3,7 @@
 #![expect(clippy::too_many_arguments, reason = "one argument a form field")]
 
 use api::error::ApiError;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::{Observed, Rating, Relation};
 use ledger::id::{CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -15,7 +15,7 @@ use ledger::command::Command;
 
 /// Notes a hunch.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
-pub async fn note_hunch(slug: Slug, command_id: CommandId, text: String) -> Result<Made, ApiError> {
+pub async fn note_hunch(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::NoteHunch { text }).await
 }
 
@@ -32,7 +32,7 @@ pub async fn propose_hypothesis(
     #[server(default)] component: String,
     #[server(default)] from: String,
     #[server(default)] to: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     // Without any the ledger refuses, and says what a refuter is.
     let refuters = refuters(&asked, observation, stream, component, (&from, &to))?;
     act(slug, command_id, Command::ProposeHypothesis { hunch: id(&hunch)?, text, refuters }).await
@@ -50,7 +50,7 @@ pub async fn add_refuter(
     #[server(default)] component: String,
     #[server(default)] from: String,
     #[server(default)] to: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let refuters = refuters(&asked, observation, stream, component, (&from, &to))?;
     act(slug, command_id, Command::AddRefuters { hypothesis, refuters }).await
 }
@@ -64,7 +64,7 @@ pub async fn look_for(
     observed: Observed,
     #[server(default)] evidence: String,
     #[server(default)] text: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::LookFor { question, observed, evidence: evidence_ids(&evidence)?, text }).await
 }
 
@@ -76,13 +76,18 @@ pub async fn relate_hypothesis(
     hypothesis: HypothesisId,
     relation: Relation,
     other: HypothesisId,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::RelateHypothesis { hypothesis, relation, other }).await
 }
 
 /// Demotes a hypothesis to a trigger.
 #[server(prefix = "/rpc", endpoint = "demote-hypothesis")]
-pub async fn demote_hypothesis(slug: Slug, command_id: CommandId, hypothesis: HypothesisId, why: String) -> Result<Made, ApiError> {
+pub async fn demote_hypothesis(
+    slug: Slug,
+    command_id: CommandId,
+    hypothesis: HypothesisId,
+    why: String,
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::DemoteHypothesis { hypothesis, why }).await
 }
 
@@ -94,7 +99,7 @@ pub async fn propose_cause(
     hypothesis: HypothesisId,
     rival: HypothesisId,
     text: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ProposeCause { hypothesis, rival, text }).await
 }
 
@@ -106,7 +111,7 @@ pub async fn rate_evidence(
     hypothesis: HypothesisId,
     evidence: EvidenceId,
     rating: Rating,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::RateEvidence { hypothesis, evidence, rating }).await
 }
 
@@ -118,6 +123,6 @@ pub async fn expect_answer(
     question: QuestionId,
     hypothesis: HypothesisId,
     #[server(default)] answer: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ExpectAnswer { question, hypothesis, answer }).await
 }

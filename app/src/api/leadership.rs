@@ -4,7 +4,7 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::{LeadershipAsk, LeadershipPage, Page, RunStarted};
+use api::records::{LeadershipPage, LeadershipParams, Page, RunStarted};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -14,7 +14,7 @@ use server_fn::codec::GetUrl;
 #[server(name = ReadLeadership, prefix = "/rpc", endpoint = "leadership", input = GetUrl, output = Text)]
 pub async fn leadership(
     slug: Slug,
-    #[server(default)] ask: LeadershipAsk,
+    #[server(default)] ask: LeadershipParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<LeadershipPage>, ApiError> {
     let (backend, session) = super::door::door().await?;
@@ -37,5 +37,7 @@ pub async fn take_leadership(
     #[server(default)] to: String,
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::door::door().await?;
-    backend.take_leadership(&session, &slug, command_id, api::records::TakeForm { stream, what, topics, group, only, from, to }).await
+    backend
+        .take_leadership(&session, &slug, command_id, api::records::LeadershipQueryForm { stream, what, topics, group, only, from, to })
+        .await
 }

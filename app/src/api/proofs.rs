@@ -1,7 +1,7 @@
 //! Writes that concern what proves a claim: controls that can't be run, predictions, contradictions. Forms as in [`write`](super::write).
 
 use api::error::ApiError;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::Score;
 use ledger::id::{CommandId, ContradictionId, EvidenceId, PredictionId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -13,7 +13,7 @@ use ledger::command::{Command, NewPrediction};
 
 /// Says that no control can be run, because no known event of the kind exists.
 #[server(prefix = "/rpc", endpoint = "excuse-absence")]
-pub async fn excuse_absence(slug: Slug, command_id: CommandId, evidence: EvidenceId, why: String) -> Result<Made, ApiError> {
+pub async fn excuse_absence(slug: Slug, command_id: CommandId, evidence: EvidenceId, why: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ExcuseAbsence { evidence, why }).await
 }
 
@@ -26,7 +26,7 @@ pub async fn seal_prediction(
     text: String,
     #[server(default)] hypothesis: String,
     about: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     // Without a text the ledger refuses, and says what is missing.
     let expects = expecting(&text, &hypothesis)?;
     act(slug, command_id, Command::SealPrediction(NewPrediction { stream, expects, concerns: None, about })).await
@@ -41,13 +41,13 @@ pub async fn score_prediction(
     score: Score,
     #[server(default)] evidence: String,
     #[server(default)] why: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ScorePrediction { prediction, score, evidence: evidence_ids(&evidence)?, why }).await
 }
 
 /// Notes that readings can't all hold.
 #[server(prefix = "/rpc", endpoint = "note-contradiction")]
-pub async fn note_contradiction(slug: Slug, command_id: CommandId, text: String, sides: String) -> Result<Made, ApiError> {
+pub async fn note_contradiction(slug: Slug, command_id: CommandId, text: String, sides: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::NoteContradiction { text, sides: any_ids(&sides)? }).await
 }
 
@@ -58,6 +58,6 @@ pub async fn explain_contradiction(
     command_id: CommandId,
     contradiction: ContradictionId,
     text: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ExplainContradiction { contradiction, text }).await
 }

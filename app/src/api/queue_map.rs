@@ -4,7 +4,7 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::{MapTaken, Page, QueueMapAsk, QueueMapPage};
+use api::records::{Page, QueueMapPage, QueueMapParams, QueueMapSubmission};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -14,7 +14,7 @@ use server_fn::codec::GetUrl;
 #[server(name = ReadQueueMap, prefix = "/rpc", endpoint = "queue-map", input = GetUrl, output = Text)]
 pub async fn queue_map(
     slug: Slug,
-    #[server(default)] ask: QueueMapAsk,
+    #[server(default)] ask: QueueMapParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<QueueMapPage>, ApiError> {
     let (backend, session) = super::door::door().await?;
@@ -35,8 +35,8 @@ pub async fn take_queue_map(
     #[server(default)] healthy_to: String,
     #[server(default)] only: String,
     #[server(default)] requests: Vec<String>,
-) -> Result<MapTaken, ApiError> {
+) -> Result<QueueMapSubmission, ApiError> {
     let (backend, session) = super::door::door().await?;
-    let form = api::records::TakeMapForm { stream, from, to, healthy_from, healthy_to, only, requests };
+    let form = api::records::QueueMapQueryForm { stream, from, to, healthy_from, healthy_to, only, requests };
     backend.take_queue_map(&session, &slug, command_id, form).await
 }

@@ -2,21 +2,21 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, PasteRead, ResultView};
+use api::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, ParsedPaste, ResultView};
 use evidence::time::Micros;
 use ledger::event::Profile;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
 use ledger::post_mortem::Difference;
 use ledger::ratings::Ratings;
+use ledger::view::item::ItemPage;
 use ledger::view::post_mortem::{BriefPage, PostMortemPage};
 use ledger::view::room::WarRoom;
 use ledger::view::stream::{PagedStream, StreamPage};
-use ledger::view::thing::ThingPage;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::{for_profile, since};
+use ledger::post_mortem::{diff, for_profile};
 #[cfg(feature = "ssr")]
 use ledger::view::{paging::PageRequest, stream::paginate_stream};
 
@@ -116,7 +116,7 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
     let published = room.state.published.iter().find(|one| one.version == version).ok_or(ApiError::Missing)?;
     let then = backend.state_after(&session, &slug, published.upto).await?;
     let document = |state| Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, &room.state));
-    Ok(since(&document(&then).ok_or(ApiError::Missing)?, &document(&room.state).ok_or(ApiError::Missing)?))
+    Ok(diff(&document(&then).ok_or(ApiError::Missing)?, &document(&room.state).ok_or(ApiError::Missing)?))
 }
 
 /// The brief for whoever coordinates next.
@@ -144,10 +144,10 @@ pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
 
 /// The permanent page of an id; `Missing` if there is no such thing.
 #[server(name = ReadThing, prefix = "/rpc", endpoint = "thing", input = GetUrl, output = Text)]
-pub async fn thing(slug: Slug, id: AnyId, #[server(default)] at: Option<Micros>) -> Result<Page<ThingPage>, ApiError> {
+pub async fn thing(slug: Slug, id: AnyId, #[server(default)] at: Option<Micros>) -> Result<Page<ItemPage>, ApiError> {
     let (backend, session) = super::door::door().await?;
     let room = backend.enter(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| ledger::view::thing::thing_page(state, &room.names, &room.frame.me.actor.id, id);
+    let page_of = |state: &ledger::state::State| ledger::view::item::item_page(state, &room.names, &room.frame.me.actor.id, id);
     let view = page_of(&room.state).or_else(|| page_of(&room.now)).ok_or(ApiError::Missing)?;
     Ok(Page { frame: room.frame, view })
 }
@@ -175,7 +175,7 @@ pub async fn demo_people() -> Result<Vec<DemoPerson>, ApiError> {
 
 /// Reads a pasted text. POST, since it can be long; it writes nothing and asks nothing.
 #[server(prefix = "/rpc", endpoint = "read-paste", output = Text)]
-pub async fn read_paste(slug: Option<Slug>, text: String) -> Result<PasteRead, ApiError> {
+pub async fn read_paste(slug: Option<Slug>, text: String) -> Result<ParsedPaste, ApiError> {
     let (backend, session) = super::door::door().await?;
     backend.read_paste(&session, slug.as_ref(), &text).await
 }

@@ -1,7 +1,7 @@
 //! Taking something out of the record. Forms as in [`write`](super::write).
 
 use api::error::ApiError;
-use api::records::Redacted;
+use api::records::RedactionScope;
 use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
@@ -12,7 +12,11 @@ use api::records::RedactForm;
 
 /// Says what holds a text. POST, since an address is written into logs; it writes nothing.
 #[server(prefix = "/rpc", endpoint = "look-for-text")]
-pub async fn look_for_text(slug: Slug, #[server(default)] text: String, #[server(default)] evidence: String) -> Result<Redacted, ApiError> {
+pub async fn look_for_text(
+    slug: Slug,
+    #[server(default)] text: String,
+    #[server(default)] evidence: String,
+) -> Result<RedactionScope, ApiError> {
     let (backend, session) = door().await?;
     backend.redaction(&session, &slug, RedactForm { text, evidence: id(&evidence)?, why: String::new() }).await
 }
@@ -25,7 +29,7 @@ pub async fn redact(
     #[server(default)] text: String,
     #[server(default)] evidence: String,
     why: String,
-) -> Result<Redacted, ApiError> {
+) -> Result<RedactionScope, ApiError> {
     let (backend, session) = door().await?;
     backend.redact(&session, &slug, command_id, RedactForm { text, evidence: id(&evidence)?, why }).await
 }

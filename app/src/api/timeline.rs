@@ -4,19 +4,19 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::{Page, Timed};
+use api::records::{Page, TimestampedEntries};
 use evidence::time::Micros;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::{Milestone, MomentKind, Precision};
 use ledger::id::{CommandId, EvidenceId, MomentId, Slug, StreamKey};
-use ledger::view::timeline::{TimelineAsk, TimelinePage};
+use ledger::view::timeline::{TimelinePage, TimelineParams};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use super::door::{act, door, evidence_lines, filled, on_own_days, pasted_moments, typed_moment};
 #[cfg(feature = "ssr")]
-use api::records::TakeOverForm;
+use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, MomentCommand, NewMoment};
 
@@ -24,7 +24,7 @@ use ledger::command::{Command, MomentCommand, NewMoment};
 #[server(name = ReadTimeline, prefix = "/rpc", endpoint = "timeline", input = GetUrl, output = Text)]
 pub async fn timeline(
     slug: Slug,
-    #[server(default)] ask: TimelineAsk,
+    #[server(default)] ask: TimelineParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TimelinePage>, ApiError> {
     let (backend, session) = door().await?;
@@ -46,7 +46,7 @@ pub async fn correct_moment(
     #[server(default)] evidence: String,
     #[server(default)] kind: Option<MomentKind>,
     #[server(default)] stream: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     let room = backend.enter(&session, &slug, None).await?;
     let known = room.state.moments.get(&moment);
@@ -66,7 +66,7 @@ pub async fn name_milestone(
     command_id: CommandId,
     #[server(default)] moment: Option<MomentId>,
     milestone: Milestone,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::Moment(MomentCommand::Name { milestone, moment })).await
 }
 
@@ -82,7 +82,7 @@ pub async fn add_moments(
     #[server(default)] stream: String,
     #[server(default)] evidence: String,
     #[server(default)] kind: MomentKind,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     let room = backend.enter(&session, &slug, None).await?;
     let (stream, evidence) = (filled(stream).map(StreamKey), evidence_lines(&evidence)?);
@@ -92,12 +92,12 @@ pub async fn add_moments(
     let read_as = if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
     let told = format!("{}{read_as}.", NewMoment::added(&moments));
     let made = backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
-    Ok(Made { hint: Some(told), ..made })
+    Ok(CommandResult { hint: Some(told), ..made })
 }
 
 /// What of an evidence has a time, and these words in it.
 #[server(name = ReadTimed, prefix = "/rpc", endpoint = "timed", input = GetUrl, output = Text)]
-pub async fn timed(slug: Slug, evidence: EvidenceId, #[server(default)] words: String) -> Result<Timed, ApiError> {
+pub async fn timed(slug: Slug, evidence: EvidenceId, #[server(default)] words: String) -> Result<TimestampedEntries, ApiError> {
     let (backend, session) = door().await?;
     backend.timed(&session, &slug, evidence, &words).await
 }
@@ -113,14 +113,14 @@ pub async fn take_over(
     #[server(default)] zone: String,
     #[server(default)] channel: String,
     stream: StreamKey,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
-    backend.take_over(&session, &slug, command_id, TakeOverForm { evidence, lines, all: false, kind, zone, channel, stream }).await
+    backend.take_over(&session, &slug, command_id, TimelineImportForm { evidence, lines, all: false, kind, zone, channel, stream }).await
 }
 
 /// Asks a query again that feeds the timeline, up to now, and puts there what is new. `evidence` is its first record.
 #[server(prefix = "/rpc", endpoint = "feed-timeline")]
-pub async fn feed_timeline(slug: Slug, command_id: CommandId, evidence: EvidenceId) -> Result<Made, ApiError> {
+pub async fn feed_timeline(slug: Slug, command_id: CommandId, evidence: EvidenceId) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     backend.feed_timeline(&session, &slug, command_id, evidence).await
 }

@@ -6,7 +6,7 @@
 
 use api::error::ApiError;
 use api::records::{JoinLink, RunStarted};
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::{Amendment, IncidentState, Milestone, MomentKind, Precision, QuestionEnd, Role};
 use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, ParagraphId, QuestionId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -23,7 +23,7 @@ use api::records::RunForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, NewIncident, NewMoment, NewStream};
 #[cfg(feature = "ssr")]
-use ledger::event::{Material, Told};
+use ledger::event::{Material, Provenance};
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 
@@ -73,62 +73,62 @@ pub async fn describe_incident(
     title: String,
     onset: String,
     description: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let onset = moment(&onset, now()?)?;
     act(slug, command_id, Command::DescribeIncident { title: filled(title), onset, description: filled(description) }).await
 }
 
 /// Gives coordinating to another who takes part.
 #[server(prefix = "/rpc", endpoint = "hand-over")]
-pub async fn hand_over(slug: Slug, command_id: CommandId, to: String) -> Result<Made, ApiError> {
+pub async fn hand_over(slug: Slug, command_id: CommandId, to: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::HandOver { to: ActorId(to) }).await
 }
 
 /// Ends that one person does all; an empty name leaves the streams to whoever takes them.
 #[server(prefix = "/rpc", endpoint = "end-solo")]
-pub async fn end_solo(slug: Slug, command_id: CommandId, #[server(default)] streams_to: String) -> Result<Made, ApiError> {
+pub async fn end_solo(slug: Slug, command_id: CommandId, #[server(default)] streams_to: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::EndSolo { streams_to: filled(streams_to).map(ActorId) }).await
 }
 
 /// Moves the incident in its course.
 #[server(prefix = "/rpc", endpoint = "change-state")]
-pub async fn change_state(slug: Slug, command_id: CommandId, state: IncidentState, why: String) -> Result<Made, ApiError> {
+pub async fn change_state(slug: Slug, command_id: CommandId, state: IncidentState, why: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ChangeState { state, why }).await
 }
 
 /// Raises or lowers severity.
 #[server(prefix = "/rpc", endpoint = "change-severity")]
-pub async fn change_severity(slug: Slug, command_id: CommandId, severity: u8, why: String) -> Result<Made, ApiError> {
+pub async fn change_severity(slug: Slug, command_id: CommandId, severity: u8, why: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ChangeSeverity { severity, why }).await
 }
 
 /// Closes the incident.
 #[server(prefix = "/rpc", endpoint = "close-incident")]
-pub async fn close_incident(slug: Slug, command_id: CommandId, why: String) -> Result<Made, ApiError> {
+pub async fn close_incident(slug: Slug, command_id: CommandId, why: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::CloseIncident { why }).await
 }
 
 /// Opens it again.
 #[server(prefix = "/rpc", endpoint = "reopen-incident")]
-pub async fn reopen_incident(slug: Slug, command_id: CommandId, why: String) -> Result<Made, ApiError> {
+pub async fn reopen_incident(slug: Slug, command_id: CommandId, why: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ReopenIncident { why }).await
 }
 
 /// Opens a stream. An empty source makes one of people, repositories or files.
 #[server(prefix = "/rpc", endpoint = "open-stream")]
-pub async fn open_stream(slug: Slug, command_id: CommandId, name: String, source: String) -> Result<Made, ApiError> {
+pub async fn open_stream(slug: Slug, command_id: CommandId, name: String, source: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::OpenStream(NewStream { name, source: filled(source), owner: None })).await
 }
 
 /// Takes a stream, gives it to somebody, or (an empty owner) to nobody.
 #[server(prefix = "/rpc", endpoint = "own-stream")]
-pub async fn own_stream(slug: Slug, command_id: CommandId, stream: StreamKey, owner: String) -> Result<Made, ApiError> {
+pub async fn own_stream(slug: Slug, command_id: CommandId, stream: StreamKey, owner: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::OwnStream { stream, owner: filled(owner).map(ActorId) }).await
 }
 
 /// Starts the next pass.
 #[server(prefix = "/rpc", endpoint = "start-pass")]
-pub async fn start_pass(slug: Slug, command_id: CommandId, title: String) -> Result<Made, ApiError> {
+pub async fn start_pass(slug: Slug, command_id: CommandId, title: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::StartPass { title }).await
 }
 
@@ -143,26 +143,31 @@ pub async fn ask_question(
     #[server(default)] to: String,
     #[server(default)] component: String,
     #[server(default)] metric: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let window = window(&from, &to, now()?)?;
     act(slug, command_id, Command::AskQuestion { stream, text, window, component: filled(component), metric: filled(metric) }).await
 }
 
 /// The stream's owner has it on screen.
 #[server(prefix = "/rpc", endpoint = "see-question")]
-pub async fn see_question(slug: Slug, command_id: CommandId, question: QuestionId) -> Result<Made, ApiError> {
+pub async fn see_question(slug: Slug, command_id: CommandId, question: QuestionId) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::SeeQuestion { question }).await
 }
 
 /// Works on a question.
 #[server(prefix = "/rpc", endpoint = "take-question")]
-pub async fn take_question(slug: Slug, command_id: CommandId, question: QuestionId) -> Result<Made, ApiError> {
+pub async fn take_question(slug: Slug, command_id: CommandId, question: QuestionId) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::TakeQuestion { question }).await
 }
 
 /// Sends a question to another stream.
 #[server(prefix = "/rpc", endpoint = "reassign-question")]
-pub async fn reassign_question(slug: Slug, command_id: CommandId, question: QuestionId, stream: StreamKey) -> Result<Made, ApiError> {
+pub async fn reassign_question(
+    slug: Slug,
+    command_id: CommandId,
+    question: QuestionId,
+    stream: StreamKey,
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::ReassignQuestion { question, stream }).await
 }
 
@@ -174,7 +179,7 @@ pub async fn answer_question(
     question: QuestionId,
     evidence: String,
     text: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::AnswerQuestion { question, evidence: evidence_ids(&evidence)?, text }).await
 }
 
@@ -186,7 +191,7 @@ pub async fn close_question(
     question: QuestionId,
     how: QuestionEnd,
     why: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::CloseQuestion { question, how, why }).await
 }
 
@@ -235,7 +240,7 @@ pub async fn record_finding(
     #[server(default)] question: String,
     #[server(default)] severity: String,
     #[server(default)] observed: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let observed = observed_word(&observed)?;
     let (evidence, severity) = (evidence_ids(&evidence)?, rank(&severity)?);
     act(slug, command_id, Command::RecordFinding { stream, text, evidence, question: id(&question)?, severity, observed }).await
@@ -250,7 +255,7 @@ pub async fn complete_finding(
     reasoning: String,
     ruled_out: String,
     could_not_check: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let command = Command::CompleteFinding {
         finding,
         reasoning: filled(reasoning),
@@ -262,7 +267,13 @@ pub async fn complete_finding(
 
 /// Amends a finding's text: a slip, or a sharper reading.
 #[server(prefix = "/rpc", endpoint = "amend-finding")]
-pub async fn amend_finding(slug: Slug, command_id: CommandId, finding: FindingId, text: String, why: Amendment) -> Result<Made, ApiError> {
+pub async fn amend_finding(
+    slug: Slug,
+    command_id: CommandId,
+    finding: FindingId,
+    text: String,
+    why: Amendment,
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::AmendFinding { finding, text, why }).await
 }
 
@@ -275,38 +286,38 @@ pub async fn retract_claim(
     killed_by: String,
     why: String,
     #[server(default)] believed: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::RetractClaim { claim, killed_by: evidence_ids(&killed_by)?, why, believed }).await
 }
 
 /// Stands by what rests on fallen claims; ids, parted by spaces or commas.
 #[server(prefix = "/rpc", endpoint = "affirm-claims")]
-pub async fn affirm_claims(slug: Slug, command_id: CommandId, claims: String, why: String) -> Result<Made, ApiError> {
+pub async fn affirm_claims(slug: Slug, command_id: CommandId, claims: String, why: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::AffirmClaims { claims: any_ids(&claims)?, why }).await
 }
 
 /// Writes the impact.
 #[server(prefix = "/rpc", endpoint = "write-impact")]
-pub async fn write_impact(slug: Slug, command_id: CommandId, text: String) -> Result<Made, ApiError> {
+pub async fn write_impact(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::WriteImpact { text }).await
 }
 
 /// Writes where we stand.
 #[server(prefix = "/rpc", endpoint = "write-stand")]
-pub async fn write_stand(slug: Slug, command_id: CommandId, text: String) -> Result<Made, ApiError> {
+pub async fn write_stand(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::WriteStand { text }).await
 }
 
 /// Says when the next update is due: a time, `now+30m`, or empty for none.
 #[server(prefix = "/rpc", endpoint = "set-update-due")]
-pub async fn set_update_due(slug: Slug, command_id: CommandId, at: String) -> Result<Made, ApiError> {
+pub async fn set_update_due(slug: Slug, command_id: CommandId, at: String) -> Result<CommandResult, ApiError> {
     let at = due_at(&at, now()?)?;
     act(slug, command_id, Command::SetUpdateDue { at }).await
 }
 
 /// Adds a paragraph to the current pass.
 #[server(prefix = "/rpc", endpoint = "write-paragraph")]
-pub async fn write_paragraph(slug: Slug, command_id: CommandId, text: String) -> Result<Made, ApiError> {
+pub async fn write_paragraph(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
     act(slug, command_id, Command::WriteParagraph { text }).await
 }
 
@@ -318,7 +329,7 @@ pub async fn revise_paragraph(
     paragraph: ParagraphId,
     bases: String,
     text: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let bases = bases.split(',').filter_map(|base| base.trim().parse().ok()).collect();
     act(slug, command_id, Command::ReviseParagraph { paragraph, bases, text }).await
 }
@@ -337,9 +348,9 @@ pub async fn add_moment(
     #[server(default)] kind: MomentKind,
     #[server(default)] milestone: Option<Milestone>,
     #[server(default)] series: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (moment, stream) = (typed_moment(&at, &until, precision, text, &evidence)?, filled(stream).map(StreamKey));
-    let moments = vec![NewMoment { stream, kind, milestone, told: Told { series, ..Told::default() }, ..moment }];
+    let moments = vec![NewMoment { stream, kind, milestone, told: Provenance { series, ..Provenance::default() }, ..moment }];
     act(slug, command_id, Command::AddMoments { moments }).await
 }
 
@@ -360,7 +371,7 @@ pub async fn add_material(
     #[server(default)] said_at: String,
     #[server(default)] first_hand: Option<String>,
     #[server(default)] question: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let clock = now()?;
     let material = match is.as_str() {
         "code" => Material::Code { repository, commit, path, lines: parse_lines(&lines)? },
@@ -379,7 +390,7 @@ pub async fn add_paste(
     title: String,
     text: String,
     #[server(default)] question: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = door().await?;
     let command = Command::AddEvidence { stream, title, material: Material::Paste, raw: None, question: id(&question)? };
     backend.add_bytes(&session, &slug, command_id, command, "text/plain", text.as_bytes()).await
@@ -395,7 +406,7 @@ pub async fn add_dated_paste(
     text: String,
     #[server(default)] question: String,
     #[server(default)] taken_at: String,
-) -> Result<Made, ApiError> {
+) -> Result<CommandResult, ApiError> {
     let title = evidence::capture_time::append(title, moment(&taken_at, now()?)?);
     add_paste(slug, command_id, stream, title, text, question).await
 }

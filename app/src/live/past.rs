@@ -7,7 +7,7 @@ use super::wire::{fetch_json, page_build};
 use super::{Live, RoomState};
 use evidence::time::Micros;
 use ledger::apply::{Entry, Touched};
-use ledger::history::{History, redactions};
+use ledger::history::{History, redaction_count};
 use ledger::id::ActorId;
 use ledger::view::changes::{Changes, changes};
 use leptos::prelude::*;
@@ -176,8 +176,9 @@ impl Live {
         spawn_local(async move {
             loop {
                 // Without a state the log's redactions are not known: the state comes first and calls again.
-                let room =
-                    self.room.with_untracked(|room| room.as_ref().map(|room| (room.slug.clone(), room.state.seq, redactions(&room.state))));
+                let room = self
+                    .room
+                    .with_untracked(|room| room.as_ref().map(|room| (room.slug.clone(), room.state.seq, redaction_count(&room.state))));
                 let Some((slug, of, epoch)) = room else {
                     past.log.set(Log::Asleep);
                     return;

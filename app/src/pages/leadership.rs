@@ -16,10 +16,10 @@ use crate::ui::form::CommandForm;
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::sending::Sending;
 use api::error::ApiError;
-use api::records::{Choice, LeadershipAsk, LeadershipPage, Missed, NOTHING, Page, RunStarted, Sheet, SheetChart};
+use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection, MissingMinute, NOTHING, Page, RunStarted, SectionChart};
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
-use ledger::state::{Progress, State, What};
+use ledger::state::{EvidenceKind, Progress, State};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
@@ -42,8 +42,8 @@ pub fn LeadershipPageView() -> impl IntoView {
     in_frame(page, || Tab::Leadership, body)
 }
 
-fn ask_of(field: impl Fn(&str) -> String) -> LeadershipAsk {
-    LeadershipAsk {
+fn ask_of(field: impl Fn(&str) -> String) -> LeadershipParams {
+    LeadershipParams {
         of: field("of"),
         // The time of the address is that of looking back.
         at: field("minute"),
@@ -58,7 +58,7 @@ fn ask_of(field: impl Fn(&str) -> String) -> LeadershipAsk {
     }
 }
 
-fn body(context: PageContext, (ask, first): (LeadershipAsk, LeadershipPage)) -> AnyView {
+fn body(context: PageContext, (ask, first): (LeadershipParams, LeadershipPage)) -> AnyView {
     let slug = context.slug();
     let page = RwSignal::new(first);
     let own = slug.clone();
@@ -117,7 +117,7 @@ fn choices(page: RwSignal<LeadershipPage>) -> impl IntoView {
 fn missed(page: RwSignal<LeadershipPage>, slug: Slug, desk: Desk) -> impl IntoView {
     let missed = part(page, |page| page.missed);
     move || {
-        let Missed { of, asked, shown, other } = missed.get()?;
+        let MissingMinute { of, asked, shown, other } = missed.get()?;
         let other = other.map(|other| {
             let address = format!("/i/{slug}/leadership?of={other}&minute={}", asked.rfc3339());
             view! { " " <a href=address>{format!("Show {} by {other}", asked.short())}</a> }
@@ -133,7 +133,7 @@ fn missed(page: RwSignal<LeadershipPage>, slug: Slug, desk: Desk) -> impl IntoVi
 }
 
 fn choice_form(page: RwSignal<LeadershipPage>) -> AnyView {
-    let ask = |field: fn(&LeadershipAsk) -> &String| part(page, move |page| field(&page.ask).clone());
+    let ask = |field: fn(&LeadershipParams) -> &String| part(page, move |page| field(&page.ask).clone());
     let (readings, signals) = (part(page, |page| page.readings.clone()), part(page, |page| page.signals.clone()));
     let names = part(page, |page| page.names.clone());
     let more = page.with_untracked(|LeadershipPage { ask, .. }| !ask.with.is_empty() || !ask.topics.is_empty() || !ask.groups.is_empty());
@@ -213,7 +213,7 @@ struct Rights {
 }
 
 #[component]
-fn SheetView(sheet: Sheet, slug: Slug, rights: Rights, desk: Desk) -> impl IntoView {
+fn SheetView(sheet: LeadershipSection, slug: Slug, rights: Rights, desk: Desk) -> impl IntoView {
     let Rights { writes, own } = rights;
     let small = sheet.charts.len() > 1;
     let charts = sheet.charts.iter().map(|chart| chart_view(chart, &slug, small)).collect_view();
@@ -276,7 +276,7 @@ fn SheetView(sheet: Sheet, slug: Slug, rights: Rights, desk: Desk) -> impl IntoV
     }
 }
 
-fn chart_view(chart: &SheetChart, slug: &Slug, small: bool) -> AnyView {
+fn chart_view(chart: &SectionChart, slug: &Slug, small: bool) -> AnyView {
     let address = format!("/i/{slug}/leadership/chart");
     let view = view! { <Chart address query=chart.query.clone() sentence=chart.said.clone() small dated=true/> };
     let file = format!("/i/{slug}/leadership/chart.svg?file=true&{}", chart.query);
@@ -338,7 +338,7 @@ fn ClashForm(text: String, sides: String) -> impl IntoView {
 
 /// `None` while the query is queued or running.
 fn describe_result(state: &State, id: EvidenceId) -> Option<String> {
-    let What::Run(run) = &state.evidence.get(&id)?.what else { return None };
+    let EvidenceKind::Run(run) = &state.evidence.get(&id)?.what else { return None };
     match &run.progress {
         Progress::Pending => None,
         Progress::Answered(answered) => Some(answered.summary.headline.phrase()),

@@ -11,7 +11,7 @@ use crate::ui::frame::page_error;
 use crate::ui::sending::Sending;
 use crate::ui::time::provide_clock;
 use api::error::ApiError;
-use api::records::{Incidents, PasteRead, SourceCard};
+use api::records::{Incidents, ParsedPaste, SourceCard};
 use leptos::either::Either;
 use leptos::html;
 use leptos::prelude::*;
@@ -161,7 +161,7 @@ fn FromAlert(fields: Fields, edits: RwSignal<u64>) -> impl IntoView {
         let Some(pasted) = text.get_untracked().map(|area| area.value()) else { return };
         spawn_local(async move {
             let words = match read::read_paste(None, pasted).await {
-                Ok(PasteRead::Alert { title, onset, labels, source, query, .. }) => {
+                Ok(ParsedPaste::Alert { title, onset, labels, source, query, .. }) => {
                     set(fields.title.get_untracked().map(|input| move |text: &str| input.set_value(text)), &title);
                     set(
                         fields.onset.get_untracked().map(|input| move |text: &str| input.set_value(text)),

@@ -10,7 +10,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::sending::Sending;
 use api::error::ApiError;
-use api::records::{MapTaken, NOTHING, Page, QueueMapAsk, QueueMapPage};
+use api::records::{NOTHING, Page, QueueMapPage, QueueMapParams, QueueMapSubmission};
 use evidence::kafka::{EXPORTER_RULES, MORE_REQUESTS, REQUESTS};
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::prelude::*;
@@ -24,7 +24,7 @@ pub fn QueueMapPageView() -> impl IntoView {
     let query = use_query_map();
     let ask = Memo::new(move |_| {
         let field = |name: &str| query.with(|query| query.get(name).unwrap_or_default());
-        QueueMapAsk {
+        QueueMapParams {
             of: field("of"),
             healthy: field("healthy"),
             broker: field("broker"),
@@ -42,7 +42,7 @@ pub fn QueueMapPageView() -> impl IntoView {
     in_frame(page, || Tab::QueueMap, body)
 }
 
-fn body(context: PageContext, (ask, first): (QueueMapAsk, QueueMapPage)) -> AnyView {
+fn body(context: PageContext, (ask, first): (QueueMapParams, QueueMapPage)) -> AnyView {
     let slug = context.slug();
     let page = RwSignal::new(first);
     follow_evidence(page, context, move |at| queue_map(slug.clone(), ask.clone(), at));
@@ -117,7 +117,7 @@ fn choices(page: RwSignal<QueueMapPage>) -> impl IntoView {
 }
 
 fn choice_form(page: RwSignal<QueueMapPage>) -> AnyView {
-    let ask = |field: fn(&QueueMapAsk) -> &String| part(page, move |page| field(&page.ask).clone());
+    let ask = |field: fn(&QueueMapParams) -> &String| part(page, move |page| field(&page.ask).clone());
     let (readings, clients) = (part(page, |page| page.readings.clone()), part(page, |page| page.clients.clone()));
     let healthy = move || {
         let assumed = page.with(|page| page.assumed).map(|id| (String::new(), format!("{id}, assumed")));
@@ -186,7 +186,7 @@ fn take_form(streams: ViewFn) -> AnyView {
 }
 
 /// The query string that shows a new reading. `None` if a window was refused, so that the reason stays on screen.
-fn build_map_query(taken: &MapTaken) -> Option<String> {
+fn build_map_query(taken: &QueueMapSubmission) -> Option<String> {
     match (taken.of?, taken.healthy) {
         (incident, Some(healthy)) => Some(format!("of={incident}&healthy={healthy}")),
         (incident, None) => (taken.said.len() == 1).then(|| format!("of={incident}")),

@@ -20,10 +20,10 @@ use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
 use api::error::ApiError;
-use api::records::{Page, PasteRead};
+use api::records::{Page, ParsedPaste};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
-use ledger::view::parts::Sign;
+use ledger::view::parts::ResultKind;
 use ledger::view::stream::{Chain, PagedStream, StreamPage, paginate_stream};
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
@@ -55,7 +55,7 @@ pub fn StreamPageView() -> impl IntoView {
 struct Loaded {
     stream: PagedStream,
     /// What the address brought along to be read.
-    paste: Option<PasteRead>,
+    paste: Option<ParsedPaste>,
     /// The answers of the cells that are shown.
     answers: AnswerMap,
 }
@@ -74,7 +74,8 @@ async fn load(
         None => None,
     };
     let shown = view.page.tries.iter().take(CELLS).map(|chain| &chain.latest);
-    let answered = shown.filter(|row| !matches!(row.shown.sign, Sign::Pending | Sign::Ended { .. })).filter_map(|row| row.id).collect();
+    let answered =
+        shown.filter(|row| !matches!(row.shown.sign, ResultKind::Pending | ResultKind::Ended { .. })).filter_map(|row| row.id).collect();
     let answers = read_answers(&slug, answered).await;
     Ok(Page { frame, view: Loaded { stream: view, paste, answers } })
 }
@@ -178,7 +179,7 @@ fn runner(
     page: Memo<StreamPage>,
     question: Memo<Option<QuestionId>>,
     query: Memo<ParamsMap>,
-    paste: Option<&PasteRead>,
+    paste: Option<&ParsedPaste>,
 ) -> AnyView {
     let kind = source.with_untracked(|source| source.kind);
     let pasted = paste.and_then(query_in).filter(|found| source.with_untracked(|source| is_for(*found, source)));

@@ -20,8 +20,8 @@ use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::{AnyId, Slug, StreamKey};
 use ledger::view::chip::Chips;
-use ledger::view::parts::Sign;
-use ledger::view::thing::ThingPage;
+use ledger::view::item::ItemPage;
+use ledger::view::parts::ResultKind;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_params_map, use_query_map};
 
@@ -36,19 +36,19 @@ pub fn ThingPageView() -> impl IntoView {
     in_frame(page, move || Tab::Other(id.get()), thing)
 }
 
-async fn load(slug: Slug, id: String, at: Option<Micros>) -> Result<Page<(ThingPage, AnswerMap, MoveMap)>, ApiError> {
+async fn load(slug: Slug, id: String, at: Option<Micros>) -> Result<Page<(ItemPage, AnswerMap, MoveMap)>, ApiError> {
     let id: AnyId = id.parse().map_err(|_| ApiError::Missing)?;
     let Page { frame, view } = read::thing(slug.clone(), id, at).await?;
     let answered = match &view {
-        ThingPage::Evidence(page) if !matches!(page.shown.sign, Sign::Pending | Sign::Ended { .. }) => vec![page.id],
+        ItemPage::Evidence(page) if !matches!(page.shown.sign, ResultKind::Pending | ResultKind::Ended { .. }) => vec![page.id],
         _ => Vec::new(),
     };
     let answers = read_answers(&slug, answered).await;
-    let moves = if let ThingPage::Action(page) = &view { read_moves(&slug, page).await } else { MoveMap::new() };
+    let moves = if let ItemPage::Action(page) = &view { read_moves(&slug, page).await } else { MoveMap::new() };
     Ok(Page { frame, view: (view, answers, moves) })
 }
 
-fn thing(context: PageContext, (first, answers, moves): (ThingPage, AnswerMap, MoveMap)) -> AnyView {
+fn thing(context: PageContext, (first, answers, moves): (ItemPage, AnswerMap, MoveMap)) -> AnyView {
     let id = id_of(&first);
     let stream = stream_of(&first);
     let recorded = recorded_at(&first);
@@ -56,17 +56,17 @@ fn thing(context: PageContext, (first, answers, moves): (ThingPage, AnswerMap, M
     let absent = Signal::derive(move || past.at.get().is_some_and(|at| at < recorded));
     let not_yet = view! { <NotYet what=id.to_string() absent/> };
     let me = context.me();
-    let page = live_view(first.clone(), move |room| ledger::view::thing::thing_page(&room.state, &room.names, &me, id));
+    let page = live_view(first.clone(), move |room| ledger::view::item::item_page(&room.state, &room.names, &me, id));
     let chips = Signal::from(Memo::new(move |_| page.with(|page| chips_of(page).clone())));
     let desk = Desk::new(context, stream, chips);
     provide_context(desk);
     provide_context(Answers(StoredValue::new(answers)));
     provide_context(Moves(StoredValue::new(moves)));
-    if let ThingPage::Evidence(first) = first {
+    if let ItemPage::Evidence(first) = first {
         // The kind of a thing never changes: only the part that is computed anew has to be looked at.
         let record = Memo::new(move |_| {
             page.with(|page| match page {
-                ThingPage::Evidence(record) => (**record).clone(),
+                ItemPage::Evidence(record) => (**record).clone(),
                 _ => (*first).clone(),
             })
         });
@@ -75,7 +75,7 @@ fn thing(context: PageContext, (first, answers, moves): (ThingPage, AnswerMap, M
     // Noting a time on a chart beside an action changes who cites that reading: no reason to make the page, and its form, anew.
     let shown = Memo::new(move |_| {
         let mut page = page.get();
-        if let ThingPage::Action(page) = &mut page {
+        if let ItemPage::Action(page) = &mut page {
             page.chips = Chips::default();
         }
         page
@@ -84,7 +84,7 @@ fn thing(context: PageContext, (first, answers, moves): (ThingPage, AnswerMap, M
     let forms = if let AnyId::QuestionId(id) = id {
         let row = Memo::new(move |_| {
             page.with(|page| match page {
-                ThingPage::Question(page) => Some(page.row.clone()),
+                ItemPage::Question(page) => Some(page.row.clone()),
                 _ => None,
             })
         });
@@ -96,17 +96,17 @@ fn thing(context: PageContext, (first, answers, moves): (ThingPage, AnswerMap, M
         {not_yet}
         <main id="main" class="page thing" tabindex="-1">
             {move || match shown.get() {
-                ThingPage::Evidence(_) => ().into_any(),
-                ThingPage::Question(page) => question_page(*page, desk),
-                ThingPage::Finding(page) => finding_page(*page, desk),
-                ThingPage::Hypothesis(page) => hypothesis_page(*page, desk),
-                ThingPage::Retraction(page) => retraction_page(*page, desk),
-                ThingPage::Paragraph(page) => paragraph_page(*page, desk),
-                ThingPage::Moment(page) => moment_page(*page, desk),
-                ThingPage::Action(page) => action_page(*page, desk),
-                ThingPage::Prediction(page) => prediction_page(*page, desk),
-                ThingPage::Contradiction(page) => contradiction_page(*page, desk),
-                ThingPage::FollowUp(page) => follow_up_page(*page, chips, !desk.reads_only.get()),
+                ItemPage::Evidence(_) => ().into_any(),
+                ItemPage::Question(page) => question_page(*page, desk),
+                ItemPage::Finding(page) => finding_page(*page, desk),
+                ItemPage::Hypothesis(page) => hypothesis_page(*page, desk),
+                ItemPage::Retraction(page) => retraction_page(*page, desk),
+                ItemPage::Paragraph(page) => paragraph_page(*page, desk),
+                ItemPage::Moment(page) => moment_page(*page, desk),
+                ItemPage::Action(page) => action_page(*page, desk),
+                ItemPage::Prediction(page) => prediction_page(*page, desk),
+                ItemPage::Contradiction(page) => contradiction_page(*page, desk),
+                ItemPage::FollowUp(page) => follow_up_page(*page, chips, !desk.reads_only.get()),
             }}
             {forms}
         </main>
@@ -114,68 +114,66 @@ fn thing(context: PageContext, (first, answers, moves): (ThingPage, AnswerMap, M
     .into_any()
 }
 
-fn id_of(page: &ThingPage) -> AnyId {
+fn id_of(page: &ItemPage) -> AnyId {
     match page {
-        ThingPage::Evidence(page) => page.id.into(),
-        ThingPage::Question(page) => page.row.id.into(),
-        ThingPage::Finding(page) => page.finding.id.into(),
-        ThingPage::Hypothesis(page) => page.row.id.into(),
-        ThingPage::Retraction(page) => page.row.id.into(),
-        ThingPage::Paragraph(page) => page.entry.id,
-        ThingPage::Moment(page) => page.moment.id.into(),
-        ThingPage::Action(page) => page.row.id.into(),
-        ThingPage::Prediction(page) => page.row.id.into(),
-        ThingPage::Contradiction(page) => page.row.id.into(),
-        ThingPage::FollowUp(page) => page.row.id.into(),
+        ItemPage::Evidence(page) => page.id.into(),
+        ItemPage::Question(page) => page.row.id.into(),
+        ItemPage::Finding(page) => page.finding.id.into(),
+        ItemPage::Hypothesis(page) => page.row.id.into(),
+        ItemPage::Retraction(page) => page.row.id.into(),
+        ItemPage::Paragraph(page) => page.entry.id,
+        ItemPage::Moment(page) => page.moment.id.into(),
+        ItemPage::Action(page) => page.row.id.into(),
+        ItemPage::Prediction(page) => page.row.id.into(),
+        ItemPage::Contradiction(page) => page.row.id.into(),
+        ItemPage::FollowUp(page) => page.row.id.into(),
     }
 }
 
-fn recorded_at(page: &ThingPage) -> Micros {
+fn recorded_at(page: &ItemPage) -> Micros {
     match page {
-        ThingPage::Evidence(page) => page.recorded.at,
-        ThingPage::Question(page) => page.row.asked.at,
-        ThingPage::Finding(page) => page.finding.at,
-        ThingPage::Hypothesis(page) => page.row.noted,
-        ThingPage::Retraction(page) => page.row.at,
-        ThingPage::Paragraph(page) => page.entry.at,
-        ThingPage::Moment(page) => page.moment.recorded.at,
-        ThingPage::Action(page) => page.row.proposed.at,
-        ThingPage::Prediction(page) => page.row.sealed,
-        ThingPage::Contradiction(page) => page.row.noted,
-        ThingPage::FollowUp(page) => page.row.recorded.at,
+        ItemPage::Evidence(page) => page.recorded.at,
+        ItemPage::Question(page) => page.row.asked.at,
+        ItemPage::Finding(page) => page.finding.at,
+        ItemPage::Hypothesis(page) => page.row.noted,
+        ItemPage::Retraction(page) => page.row.at,
+        ItemPage::Paragraph(page) => page.entry.at,
+        ItemPage::Moment(page) => page.moment.recorded.at,
+        ItemPage::Action(page) => page.row.proposed.at,
+        ItemPage::Prediction(page) => page.row.sealed,
+        ItemPage::Contradiction(page) => page.row.noted,
+        ItemPage::FollowUp(page) => page.row.recorded.at,
     }
 }
 
 /// The stream a thing belongs to; empty for what belongs to none.
-fn stream_of(page: &ThingPage) -> StreamKey {
+fn stream_of(page: &ItemPage) -> StreamKey {
     let none = || StreamKey(String::new());
     match page {
-        ThingPage::Evidence(page) => page.stream.key.clone(),
-        ThingPage::Question(page) => page.row.stream.key.clone(),
-        ThingPage::Finding(page) => page.finding.stream.key.clone(),
-        ThingPage::Moment(page) => page.moment.stream.as_ref().map_or_else(none, |stream| stream.key.clone()),
-        ThingPage::Retraction(page) => page.row.stream.as_ref().map_or_else(none, |stream| stream.key.clone()),
-        ThingPage::Prediction(page) => page.row.stream.key.clone(),
-        ThingPage::Paragraph(_)
-        | ThingPage::Hypothesis(_)
-        | ThingPage::Contradiction(_)
-        | ThingPage::Action(_)
-        | ThingPage::FollowUp(_) => none(),
+        ItemPage::Evidence(page) => page.stream.key.clone(),
+        ItemPage::Question(page) => page.row.stream.key.clone(),
+        ItemPage::Finding(page) => page.finding.stream.key.clone(),
+        ItemPage::Moment(page) => page.moment.stream.as_ref().map_or_else(none, |stream| stream.key.clone()),
+        ItemPage::Retraction(page) => page.row.stream.as_ref().map_or_else(none, |stream| stream.key.clone()),
+        ItemPage::Prediction(page) => page.row.stream.key.clone(),
+        ItemPage::Paragraph(_) | ItemPage::Hypothesis(_) | ItemPage::Contradiction(_) | ItemPage::Action(_) | ItemPage::FollowUp(_) => {
+            none()
+        }
     }
 }
 
-fn chips_of(page: &ThingPage) -> &Chips {
+fn chips_of(page: &ItemPage) -> &Chips {
     match page {
-        ThingPage::Evidence(page) => &page.chips,
-        ThingPage::Question(page) => &page.chips,
-        ThingPage::Finding(page) => &page.chips,
-        ThingPage::Hypothesis(page) => &page.chips,
-        ThingPage::Retraction(page) => &page.chips,
-        ThingPage::Paragraph(page) => &page.chips,
-        ThingPage::Moment(page) => &page.chips,
-        ThingPage::Action(page) => &page.chips,
-        ThingPage::Prediction(page) => &page.chips,
-        ThingPage::Contradiction(page) => &page.chips,
-        ThingPage::FollowUp(page) => &page.chips,
+        ItemPage::Evidence(page) => &page.chips,
+        ItemPage::Question(page) => &page.chips,
+        ItemPage::Finding(page) => &page.chips,
+        ItemPage::Hypothesis(page) => &page.chips,
+        ItemPage::Retraction(page) => &page.chips,
+        ItemPage::Paragraph(page) => &page.chips,
+        ItemPage::Moment(page) => &page.chips,
+        ItemPage::Action(page) => &page.chips,
+        ItemPage::Prediction(page) => &page.chips,
+        ItemPage::Contradiction(page) => &page.chips,
+        ItemPage::FollowUp(page) => &page.chips,
     }
 }

@@ -12,10 +12,10 @@ use crate::panels::timeline_rows::{CLOSEST_SECS, PinForms, rows};
 use crate::panels::timeline_side::{Feeds, Gaps};
 use crate::ui::asof::{fetched_time, with_time};
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
-use evidence::time::{Micros, Window, parse_moment};
+use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::{Slug, StreamKey};
-use ledger::timeline::{Axis, Item, LEGEND, Lanes, items, lanes_within};
-use ledger::view::timeline::{TimelineAsk, TimelinePage, WIDTH, drawn, onset, page_of};
+use ledger::timeline::{Axis, Item, LEGEND, Lanes, items, lane_width};
+use ledger::view::timeline::{TimelinePage, TimelineParams, WIDTH, draw_window, onset, page_of};
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
@@ -66,8 +66,8 @@ pub fn TimelinePageView() -> impl IntoView {
 }
 
 /// What an address asks for.
-fn ask_of(query: &ParamsMap) -> TimelineAsk {
-    TimelineAsk::read(|name| query.get(name))
+fn ask_of(query: &ParamsMap) -> TimelineParams {
+    TimelineParams::read(|name| query.get(name))
 }
 
 /// The shortest and the longest window, in microseconds: from a minute to thirty years.
@@ -137,7 +137,7 @@ fn body(context: PageContext, first: TimelinePage, made_here: bool) -> AnyView {
         match all.get() {
             Some(all) => {
                 let began = began.get();
-                context.frame.with_value(|frame| drawn(&all, (&frame.slug, frame.zone.as_ref()), asked, began, width))
+                context.frame.with_value(|frame| draw_window(&all, (&frame.slug, frame.zone.as_ref()), asked, began, width))
             }
             // What the server drew stays until there is more.
             None => before.cloned().unwrap_or_else(|| first.with_value(|first| first.window.map(|window| (window, first.drawing.clone())))),
@@ -197,7 +197,7 @@ fn body(context: PageContext, first: TimelinePage, made_here: bool) -> AnyView {
 }
 
 /// Rows and address follow the window once it stays.
-fn settle(ask: RwSignal<TimelineAsk>, settled: RwSignal<TimelineAsk>, live: Live, slug: StoredValue<Slug>) {
+fn settle(ask: RwSignal<TimelineParams>, settled: RwSignal<TimelineParams>, live: Live, slug: StoredValue<Slug>) {
     let (navigate, here) = (use_navigate(), use_slug());
     let waiting = StoredValue::new(None::<TimeoutHandle>);
     let stop = move || {
@@ -232,7 +232,7 @@ fn settle(ask: RwSignal<TimelineAsk>, settled: RwSignal<TimelineAsk>, live: Live
 
 /// The drawing, which takes keys while it has the focus.
 #[component]
-fn Drawing(ask: RwSignal<TimelineAsk>, drawing: Memo<Option<(Window, String)>>, width: RwSignal<f64>) -> impl IntoView {
+fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>>, width: RwSignal<f64>) -> impl IntoView {
     let window = Memo::new(move |_| drawing.with(|drawing| drawing.as_ref().map(|(window, _)| *window)));
     let turn_about = move |about: Option<Micros>, by: f64, scale: f64| {
         if let Some(window) = window.get_untracked() {
@@ -262,8 +262,9 @@ fn Drawing(ask: RwSignal<TimelineAsk>, drawing: Memo<Option<(Window, String)>>, 
         let link = target.and_then(|target| target.closest("a").ok().flatten()).and_then(|link| link.get_attribute("href"));
         let bare = !event.ctrl_key() && !event.meta_key() && !event.shift_key();
         if let Some(query) = link.as_deref().and_then(|link| link.split_once("/timeline?")).map(|(_, query)| query).filter(|_| bare) {
-            let value =
-                |name: &str| query.split('&').find_map(|pair| pair.strip_prefix(name)).and_then(|text| parse_moment(text, Micros(0)).ok());
+            let value = |name: &str| {
+                query.split('&').find_map(|pair| pair.strip_prefix(name)).and_then(|text| parse_timestamp(text, Micros(0)).ok())
+            };
             if let (Some(from), Some(to)) = (value("from="), value("to=")) {
                 event.prevent_default();
                 event.stop_propagation();
@@ -285,7 +286,7 @@ fn Drawing(ask: RwSignal<TimelineAsk>, drawing: Memo<Option<(Window, String)>>, 
     // All of the window is on the screen, however small that is.
     let fit = move || {
         let wide = place.get_untracked().map_or(0, |place| place.client_width());
-        let fits = lanes_within(f64::from(wide));
+        let fits = lane_width(f64::from(wide));
         if wide > 0 && (fits - width.get_untracked()).abs() > SLACK {
             width.set(fits);
         }
@@ -299,7 +300,7 @@ fn Drawing(ask: RwSignal<TimelineAsk>, drawing: Memo<Option<(Window, String)>>, 
     // Paper is narrower than the window: made smaller, the words of the drawing could not be read.
     let listeners = [
         window_event_listener_untyped("resize", move |_| fit()),
-        window_event_listener_untyped("beforeprint", move |_| width.set(lanes_within(PAPER))),
+        window_event_listener_untyped("beforeprint", move |_| width.set(lane_width(PAPER))),
         window_event_listener_untyped("afterprint", move |_| fit()),
     ];
     on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));
@@ -336,19 +337,19 @@ fn Drawing(ask: RwSignal<TimelineAsk>, drawing: Memo<Option<(Window, String)>>, 
 }
 
 /// What the lanes and the axis are, and windows that are often wanted: links, so that each has an address.
-fn choices(slug: &Slug, ask: TimelineAsk, (whole, days): (Option<Window>, Vec<(Micros, u32)>)) -> AnyView {
+fn choices(slug: &Slug, ask: TimelineParams, (whole, days): (Option<Window>, Vec<(Micros, u32)>)) -> AnyView {
     if whole.is_none() {
         return ().into_any();
     }
-    let link = |words: String, to: TimelineAsk, here: bool| {
+    let link = |words: String, to: TimelineParams, here: bool| {
         view! { <a href=to.address(slug) aria-current=here.then_some("true")>{words}</a> " " }.into_any()
     };
     let axes = [("occurred at", Axis::Occurred), ("recorded at", Axis::Recorded)]
-        .map(|(words, axis)| link(words.to_owned(), TimelineAsk { axis, from: None, to: None, ..ask }, ask.axis == axis));
+        .map(|(words, axis)| link(words.to_owned(), TimelineParams { axis, from: None, to: None, ..ask }, ask.axis == axis));
     let lanes = [("stream", Lanes::Stream), ("broker", Lanes::Broker), ("kind", Lanes::Kind), ("person", Lanes::Person)]
-        .map(|(words, lanes)| link(words.to_owned(), TimelineAsk { lanes, ..ask }, ask.lanes == lanes));
+        .map(|(words, lanes)| link(words.to_owned(), TimelineParams { lanes, ..ask }, ask.lanes == lanes));
     let day = |(start, count): (Micros, u32)| {
-        let to = TimelineAsk { from: Some(start), to: Some(start.plus_secs(86_400)), ..ask };
+        let to = TimelineParams { from: Some(start), to: Some(start.plus_secs(86_400)), ..ask };
         link(format!("{} ({count})", start.day()), to, ask.from == to.from && ask.to == to.to)
     };
     view! {
@@ -356,9 +357,9 @@ fn choices(slug: &Slug, ask: TimelineAsk, (whole, days): (Option<Window>, Vec<(M
             <span class="seg" role="group" aria-label="Order by">{axes}</span>
             <span class="seg" role="group" aria-label="Lanes">{lanes}</span>
             <span class="seg" role="group" aria-label="Window">
-                {link("the incident".to_owned(), TimelineAsk { from: None, to: None, ..ask }, ask.from.is_none() && ask.to.is_none())}
+                {link("the incident".to_owned(), TimelineParams { from: None, to: None, ..ask }, ask.from.is_none() && ask.to.is_none())}
                 {whole.map(|whole| {
-                    let to = TimelineAsk { from: Some(whole.start), to: Some(whole.end), ..ask };
+                    let to = TimelineParams { from: Some(whole.start), to: Some(whole.end), ..ask };
                     link("all".to_owned(), to, ask.from == to.from && ask.to == to.to)
                 })}
                 {days.into_iter().map(day).collect_view()}

@@ -6,8 +6,8 @@ use crate::live::{Live, Log, Move};
 use crate::ui::asof::{asked_time, follow_address, with_time};
 use crate::ui::chip::chip_list;
 use crate::ui::frame::PageContext;
-use evidence::time::{Micros, parse_moment};
-use ledger::history::fell_since;
+use evidence::time::{Micros, parse_timestamp};
+use ledger::history::retracted_since;
 use ledger::id::AnyId;
 use ledger::view::chip::Chips;
 use leptos::ev::{Event, KeyboardEvent, MouseEvent, SubmitEvent};
@@ -152,7 +152,7 @@ fn ExactTime(live: Live) -> impl IntoView {
         let typed = event.target().and_then(|form| form.dyn_into::<leptos::web_sys::Element>().ok());
         let field = typed.and_then(|form| form.query_selector("input").ok().flatten());
         let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) else { return };
-        match parse_moment(&field.value(), Micros(glue::now_us())) {
+        match parse_timestamp(&field.value(), Micros(glue::now_us())) {
             Ok(time) => {
                 wrong.set(None);
                 live.travel(Move::To(time));
@@ -210,7 +210,7 @@ pub fn AsOfBanner(
     let first = page.frame.with_value(|frame| frame.as_of.as_ref().map(|as_of| as_of.fell_since.clone()).unwrap_or_default());
     let fell = Memo::new(move |before: Option<&Vec<AnyId>>| {
         let computed = past.is_on().then(|| {
-            live.shown(|then| live.room.with(|now| then.zip(now.as_ref()).map(|(then, now)| fell_since(&then.state, &now.state))))
+            live.shown(|then| live.room.with(|now| then.zip(now.as_ref()).map(|(then, now)| retracted_since(&then.state, &now.state))))
         });
         computed.flatten().or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
     });

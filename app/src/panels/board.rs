@@ -12,7 +12,7 @@ use crate::ui::chip::{Chip, chip_list, id_class};
 use crate::ui::frame::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::time::{Form, TimeOf};
-use ledger::view::chip::{Chips, Standing};
+use ledger::view::chip::{Chips, ItemStatus};
 use ledger::view::contradiction::ContradictionRow;
 use ledger::view::finding::FindingRow;
 use ledger::view::hypothesis::HypothesisRow;
@@ -164,7 +164,7 @@ fn Open(row: ContradictionRow, chips: Signal<Chips>) -> impl IntoView {
 
 #[component]
 fn Finding(page: PageContext, row: FindingRow, chips: Signal<Chips>) -> impl IntoView {
-    let fallen = row.standing == Standing::Fallen;
+    let fallen = row.standing == ItemStatus::Fallen;
     let text = row.text;
     let said = if fallen {
         Either::Left(view! {

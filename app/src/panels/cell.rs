@@ -17,7 +17,7 @@ use crate::ui::time::{Form, TimeOf};
 use evidence::query::Query;
 use ledger::id::{EvidenceId, QuestionId};
 use ledger::view::chip::Chips;
-use ledger::view::parts::{Shown, Sign};
+use ledger::view::parts::{ResultDisplay, ResultKind};
 use ledger::view::question::QuestionRow;
 use ledger::view::stream::{Chain, Place, TryRow};
 use leptos::prelude::*;
@@ -78,7 +78,7 @@ fn outcome_view(row: &TryRow, desk: Desk) -> impl IntoView + use<> {
 }
 
 /// What came back, in sign and words, with something before the sign and something after it.
-pub fn result_view(shown: Shown, place: Place, before: impl IntoView, after: impl IntoView, chips: Signal<Chips>) -> impl IntoView {
+pub fn result_view(shown: ResultDisplay, place: Place, before: impl IntoView, after: impl IntoView, chips: Signal<Chips>) -> impl IntoView {
     let place = (place.of > 1).then(|| format!("{} of {} tries", ordinal(place.number), place.of));
     let reason = shown.reason.clone().map(|reason| view! { <p>{reason.detail} " " {reason.todo}</p> });
     let zero = shown.absence.map(|absence| absence_view(absence, chips));
@@ -105,8 +105,8 @@ fn Body(
     #[prop(into)] open: Signal<Vec<QuestionRow>>,
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let pending = Memo::new(move |_| row.with(|row| row.shown.sign == Sign::Pending));
-    let ended = Memo::new(move |_| row.with(|row| matches!(row.shown.sign, Sign::Ended { .. })));
+    let pending = Memo::new(move |_| row.with(|row| row.shown.sign == ResultKind::Pending));
+    let ended = Memo::new(move |_| row.with(|row| matches!(row.shown.sign, ResultKind::Ended { .. })));
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let may_record = move || !pending.get() && !ended.get() && !desk.reads_only.get();

@@ -6,9 +6,9 @@ use crate::live::{Live, Log};
 use crate::ui::chip::Chip;
 use crate::ui::prose::InlineProse;
 use crate::ui::time::{Form, TimeOf};
-use evidence::time::{Micros, TimeError, parse_moment};
+use evidence::time::{Micros, TimeError, parse_timestamp};
 use ledger::id::ActorId;
-use ledger::view::changes::{ChangeRow, Changes, Moved};
+use ledger::view::changes::{ChangeRow, Changes, StateChange};
 use ledger::view::chip::Chips;
 use leptos::ev::Event;
 use leptos::prelude::*;
@@ -59,7 +59,7 @@ pub fn ChangeList(
 }
 
 fn typed(text: &str) -> Result<Option<Micros>, TimeError> {
-    if text.trim().is_empty() { Ok(None) } else { parse_moment(text, Micros(glue::now_us())).map(Some) }
+    if text.trim().is_empty() { Ok(None) } else { parse_timestamp(text, Micros(glue::now_us())).map(Some) }
 }
 
 fn list_view(changes: Changes, chips: Signal<Chips>) -> AnyView {
@@ -81,7 +81,7 @@ fn list_view(changes: Changes, chips: Signal<Chips>) -> AnyView {
     .into_any()
 }
 
-fn moved_view(moved: Moved, chips: Signal<Chips>) -> impl IntoView {
+fn moved_view(moved: StateChange, chips: Signal<Chips>) -> impl IntoView {
     let before = moved.before.map(|before| view! { {state_view(before)} " then " });
     view! {
         <li>

@@ -15,7 +15,7 @@ use crate::ui::time::{Form, TimeOf, use_clock};
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 use futures::future::join_all;
-use ledger::event::{Direction, Measured};
+use ledger::event::{Direction, Measurement};
 use ledger::id::{ActionId, EvidenceId, Slug};
 use ledger::rules;
 use ledger::text::Prose;
@@ -120,10 +120,10 @@ pub fn effect_view(row: EffectRow, (action, title): (ActionId, String), desk: De
 const CHARTS: usize = 12;
 
 /// Of several series a small chart for each that moved, with its own noise.
-fn series_charts(slug: &Slug, action: ActionId, before: &Measured, after: &Measured) -> Option<AnyView> {
-    let moves = rules::moves(before, after);
+fn series_charts(slug: &Slug, action: ActionId, before: &Measurement, after: &Measurement) -> Option<AnyView> {
+    let moves = rules::compare_series(before, after);
     let moved = moves.iter().filter(|one| one.beyond.is_some() && !one.name.is_empty());
-    let chart = |one: &rules::Move<'_>| {
+    let chart = |one: &rules::SeriesChange<'_>| {
         let name = one.name.to_owned();
         let query = format!("series={}", Url::escape(&name));
         view! {
@@ -145,8 +145,8 @@ fn series_charts(slug: &Slug, action: ActionId, before: &Measured, after: &Measu
 }
 
 /// Both windows in numbers, series by series.
-fn measured_table(before: &Measured, after: &Measured, chips: Signal<Chips>) -> impl IntoView + use<> {
-    let row = |name: &'static str, measured: &Measured| {
+fn measured_table(before: &Measurement, after: &Measurement, chips: Signal<Chips>) -> impl IntoView + use<> {
+    let row = |name: &'static str, measured: &Measurement| {
         view! {
             <tr>
                 <th scope="row">{name} " " <Chip id=measured.evidence chips/></th>
@@ -157,7 +157,7 @@ fn measured_table(before: &Measured, after: &Measured, chips: Signal<Chips>) -> 
             </tr>
         }
     };
-    let group = |one: &rules::Move<'_>| {
+    let group = |one: &rules::SeriesChange<'_>| {
         let name =
             (!one.name.is_empty()).then(|| view! { <tr><th scope="rowgroup" colspan="5" class="mono-s">{one.name.to_owned()}</th></tr> });
         // Of one series the sentence above says it.
@@ -165,8 +165,8 @@ fn measured_table(before: &Measured, after: &Measured, chips: Signal<Chips>) -> 
             name.is_some().then(|| view! { <tr><th scope="row">"difference"</th> <td colspan="4">{one.difference()}</td></tr> });
         view! { <tbody>{name} {row("before", one.before)} {row("after", one.after)} {difference}</tbody> }
     };
-    let text = Prose(format!("Measured: {}.", rules::moved(before, after)));
-    let moves = rules::moves(before, after);
+    let text = Prose(format!("Measured: {}.", rules::describe_change(before, after)));
+    let moves = rules::compare_series(before, after);
     let table = (!moves.is_empty()).then(|| {
         view! {
             <div class="scroll" tabindex="0" role="group" aria-label="Before and after, scroll sideways on a small screen">

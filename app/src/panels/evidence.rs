@@ -27,7 +27,7 @@ use ledger::event::Material;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
-use ledger::view::parts::{Shown, Sign};
+use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::either::Either;
 use leptos::prelude::*;
 
@@ -75,9 +75,9 @@ fn Rest(record: Memo<EvidencePage>) -> impl IntoView {
     let question = Memo::new(move |_| record.with(|record| record.question.as_ref().map(|(id, _)| *id)));
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
-    let has_answer = Memo::new(move |_| !matches!(sign.get(), Sign::Pending | Sign::Ended { .. }));
+    let has_answer = Memo::new(move |_| !matches!(sign.get(), ResultKind::Pending | ResultKind::Ended { .. }));
     let waiting = move || {
-        let (_, source) = query.get().filter(|_| sign.get() == Sign::Pending)?;
+        let (_, source) = query.get().filter(|_| sign.get() == ResultKind::Pending)?;
         let since = record.with_untracked(|record| record.recorded.at);
         let may_cancel = Signal::derive(move || desk.asks() || record.with(|record| record.recorded.by.is_me));
         Some(view! { <Pending evidence=id source since may_cancel/> })
@@ -99,7 +99,7 @@ fn Rest(record: Memo<EvidencePage>) -> impl IntoView {
     let record_line =
         move || (has_answer.get() && !desk.reads_only.get()).then(|| view! { <FindingLine evidence=id question open cited ranks/> });
     let again = move || {
-        let (query, _) = query.get().filter(|_| desk.asks() && sign.get() != Sign::Pending)?;
+        let (query, _) = query.get().filter(|_| desk.asks() && sign.get() != ResultKind::Pending)?;
         Some(view! { <RunAgain id query question=question.get_untracked()/> })
     };
     let watch = move || {
@@ -281,8 +281,8 @@ fn again_view(record: &EvidencePage, chips: Signal<Chips>) -> Option<impl IntoVi
 }
 
 /// How a re-run differs, in words.
-fn difference(first: &Shown, again: &Shown) -> String {
-    if again.sign == Sign::Pending {
+fn difference(first: &ResultDisplay, again: &ResultDisplay) -> String {
+    if again.sign == ResultKind::Pending {
         return "no answer yet".to_owned();
     }
     if first.sign != again.sign {
@@ -327,8 +327,8 @@ mod tests {
     use super::*;
     use evidence::reading::Headline;
 
-    fn shown(sign: Sign, text: &str) -> Shown {
-        Shown {
+    fn shown(sign: ResultKind, text: &str) -> ResultDisplay {
+        ResultDisplay {
             sign,
             headline: Headline::new(text, "ms"),
             sentence: String::new(),
@@ -342,17 +342,17 @@ mod tests {
 
     #[test]
     fn another_number_is_named_before_and_now() {
-        assert_eq!(difference(&shown(Sign::Value, "344"), &shown(Sign::Value, "354")), "344 ms before, 354 ms now");
+        assert_eq!(difference(&shown(ResultKind::Value, "344"), &shown(ResultKind::Value, "354")), "344 ms before, 354 ms now");
     }
 
     #[test]
     fn no_data_is_a_different_outcome_than_a_value() {
-        assert_eq!(difference(&shown(Sign::Value, "344"), &shown(Sign::NoData, "")), "a different outcome");
+        assert_eq!(difference(&shown(ResultKind::Value, "344"), &shown(ResultKind::NoData, "")), "a different outcome");
     }
 
     #[test]
     fn the_same_number_with_shards_missing_is_not_the_same() {
-        let again = Shown { missing: vec!["2 of 5 shards did not answer".into()], ..shown(Sign::Value, "344") };
-        assert_eq!(difference(&shown(Sign::Value, "344"), &again), "the same number, but less complete");
+        let again = ResultDisplay { missing: vec!["2 of 5 shards did not answer".into()], ..shown(ResultKind::Value, "344") };
+        assert_eq!(difference(&shown(ResultKind::Value, "344"), &again), "the same number, but less complete");
     }
 }

@@ -10,7 +10,7 @@ use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
 use ledger::id::AnyId;
 use ledger::view::chip::Chips;
-use ledger::view::parts::{Beside, Marked};
+use ledger::view::parts::{RetractionSummary, RetractionWarning};
 use leptos::prelude::*;
 
 /// Retracts a claim. It stays where it is, struck, with the retraction beside it.
@@ -76,7 +76,7 @@ pub fn AffirmForm(
 }
 
 /// The retraction beside what it retracts.
-pub fn beside_view(fallen: Beside, chips: Signal<Chips>) -> impl IntoView {
+pub fn beside_view(fallen: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
     let killed_by = chip_list(fallen.killed_by, chips);
     let believed =
         (!fallen.believed.0.is_empty()).then(|| view! { <p class="meta">"Believed because:"</p> <Prose text=fallen.believed chips/> });
@@ -98,7 +98,7 @@ pub fn beside_view(fallen: Beside, chips: Signal<Chips>) -> impl IntoView {
 }
 
 /// What a thing rests on that fell; with a form to stand by it for whoever may write.
-pub fn marked_view(id: impl Into<AnyId>, marked: Marked, chips: Signal<Chips>) -> impl IntoView {
+pub fn marked_view(id: impl Into<AnyId>, marked: RetractionWarning, chips: Signal<Chips>) -> impl IntoView {
     let id = id.into();
     let lost = lost_words(&marked);
     let falls = marked
@@ -123,7 +123,7 @@ pub fn marked_view(id: impl Into<AnyId>, marked: Marked, chips: Signal<Chips>) -
 }
 
 /// `Lost one of 3 supports.`, where something else still carries it.
-pub fn lost_words(marked: &Marked) -> Option<String> {
+pub fn lost_words(marked: &RetractionWarning) -> Option<String> {
     let lost = match marked.lost {
         1 => "one".to_owned(),
         lost => lost.to_string(),

@@ -10,9 +10,11 @@ use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::time::{Form, TimeOf};
 use ledger::event::{Observed, Relation};
 use ledger::id::{HypothesisId, StreamKey};
-use ledger::rules::{HypothesisState, Look};
+use ledger::rules::{HypothesisState, TestOutcome};
 use ledger::view::chip::Chips;
-use ledger::view::hypothesis::{HypothesesPage, HypothesisPage, HypothesisRow, LookRow, NextQuestion, NextWhy, RefuterRow};
+use ledger::view::hypothesis::{
+    HypothesesPage, HypothesisPage, HypothesisRow, NextQuestion, NextQuestionReason, RefuterCheckRow, RefuterRow,
+};
 use leptos::prelude::*;
 
 /// The state of a hypothesis: colour, and the words that say the same.
@@ -49,8 +51,8 @@ pub fn Next(
 /// A question and why it comes next; phrasing content.
 pub fn next_view(next: NextQuestion, chips: Signal<Chips>) -> impl IntoView {
     let why = match next.why {
-        NextWhy::Splits { pairs, of } => format!("{pairs} of {of} pairs of live hypotheses expect different answers to it."),
-        NextWhy::OldestRefuter { hypothesis } => {
+        NextQuestionReason::Splits { pairs, of } => format!("{pairs} of {of} pairs of live hypotheses expect different answers to it."),
+        NextQuestionReason::OldestRefuter { hypothesis } => {
             format!("No expectations differ yet; it is the oldest refuter that nobody has looked for, of {hypothesis}.")
         }
     };
@@ -182,14 +184,14 @@ fn refuter_view(refuter: RefuterRow, chips: Signal<Chips>) -> impl IntoView {
     }
 }
 
-fn look_view(look: LookRow, chips: Signal<Chips>) -> impl IntoView {
+fn look_view(look: RefuterCheckRow, chips: Signal<Chips>) -> impl IntoView {
     let (class, words) = match (look.look, look.observed) {
-        (Look::Seen, _) => ("st st-stop", "observed"),
-        (Look::NotSeen, _) => ("st st-good", "looked for, and does not refute it"),
-        (Look::Unproven, _) => ("st st-warn", "not observed, but nothing shows that the query would have found it"),
-        (Look::Undecided, _) => ("st st-unk", "can't tell"),
-        (Look::Fallen, Observed::Yes) => ("st st-unk", "was said to be observed; its evidence fell"),
-        (Look::Fallen, _) => ("st st-unk", "was looked for; its evidence fell"),
+        (TestOutcome::Seen, _) => ("st st-stop", "observed"),
+        (TestOutcome::NotSeen, _) => ("st st-good", "looked for, and does not refute it"),
+        (TestOutcome::Unproven, _) => ("st st-warn", "not observed, but nothing shows that the query would have found it"),
+        (TestOutcome::Undecided, _) => ("st st-unk", "can't tell"),
+        (TestOutcome::Fallen, Observed::Yes) => ("st st-unk", "was said to be observed; its evidence fell"),
+        (TestOutcome::Fallen, _) => ("st st-unk", "was looked for; its evidence fell"),
     };
     let evidence = chip_list(look.evidence, chips);
     view! { <span class="look"><span class=class>{words}</span> " " {evidence} <span class="meta"><TimeOf at=look.at form=Form::Short/></span></span> }

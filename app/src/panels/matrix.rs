@@ -14,7 +14,7 @@ use crate::ui::prose::InlineProse;
 use crate::ui::sending::Sending;
 use api::error::ApiError;
 use ledger::apply::Touched;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::Rating;
 use ledger::id::{EvidenceId, HypothesisId};
 use ledger::ratings::Ratings;
@@ -136,7 +136,7 @@ pub fn MatrixTable(
 }
 
 /// The matrix, computed again when hypotheses, evidence or what one may see of the ratings change.
-fn follow(context: PageContext, first: Matrix, rate: Sending<Made>) -> Memo<Matrix> {
+fn follow(context: PageContext, first: Matrix, rate: Sending<CommandResult>) -> Memo<Matrix> {
     let live = use_context::<Live>();
     let (slug, me) = (context.slug(), context.me());
     let ratings = RwSignal::new(None::<Ratings>);

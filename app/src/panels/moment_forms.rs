@@ -13,7 +13,7 @@ use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
 use evidence::time::Micros;
 use ledger::event::{Milestone, Precision};
-use ledger::rules::Turn;
+use ledger::rules::MilestoneTime;
 use ledger::view::chip::Chips;
 use ledger::view::moment::{MomentPage, MomentView};
 use ledger::view::parts::EvidenceLine;
@@ -114,8 +114,8 @@ pub fn NameIt(
 }
 
 /// The milestones of the incident: when, how long after the onset, and which is missing.
-pub fn turns_view(turns: &[Turn], chips: Signal<Chips>) -> AnyView {
-    let row = |turn: &Turn| {
+pub fn turns_view(turns: &[MilestoneTime], chips: Signal<Chips>) -> AnyView {
+    let row = |turn: &MilestoneTime| {
         let when = match (turn.at, turn.moment) {
             (Some(at), Some(id)) => view! { {at.short()} " " <Chip id chips/> }.into_any(),
             (Some(at), None) => view! { {at.short()} " " <span class="quiet">"set on the incident itself"</span> }.into_any(),

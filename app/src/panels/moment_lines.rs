@@ -7,8 +7,8 @@ use crate::ui::form::CommandForm;
 use crate::ui::frame::PageContext;
 use crate::ui::sending::Sending;
 use crate::ui::time::{BesideUtc, own_zone, use_wall_clock};
-use evidence::moments::read_moments;
 use evidence::time::{Micros, Window, Zone, read_zone};
+use evidence::timeline::parse_entries;
 use leptos::ev::Event;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
@@ -69,7 +69,7 @@ fn span_of(field: &Element, own: Option<&Zone>, now: Micros) -> Option<Window> {
     // Whoever has a zone of their own says first whether it is that.
     let zone = if own.is_some() { zone? } else { zone.unwrap_or_default() };
     let clock = read_zone(&zone, |name| own.filter(|own| own.name == name).cloned())?;
-    let moments = read_moments(&value("text"), value("day").parse().ok(), &clock, now).ok()?;
+    let moments = parse_entries(&value("text"), value("day").parse().ok(), &clock, now).ok()?;
     let times = || moments.iter().map(|moment| moment.at);
     Window::new(times().min()?, times().max()?)
 }

@@ -12,7 +12,7 @@ use crate::ui::prose::InlineProse;
 use crate::ui::sending::Sending;
 use crate::ui::time::{own_zone, use_wall_clock};
 use evidence::time::Micros;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::event::{Milestone, MomentKind, Precision};
 use ledger::id::StreamKey;
 use ledger::view::chip::Chips;
@@ -150,7 +150,7 @@ fn open_dialog(dialog: Option<HtmlDialogElement>) {
 }
 
 #[component]
-fn AddDialog(page: PageContext, add: Sending<Made>, cited: Option<String>, dialog: NodeRef<html::Dialog>) -> impl IntoView {
+fn AddDialog(page: PageContext, add: Sending<CommandResult>, cited: Option<String>, dialog: NodeRef<html::Dialog>) -> impl IntoView {
     let close = move || {
         if let Some(dialog) = dialog.get_untracked() {
             dialog.close();
@@ -187,7 +187,7 @@ fn AddDialog(page: PageContext, add: Sending<Made>, cited: Option<String>, dialo
 }
 
 #[component]
-fn AddForm(page: PageContext, add: Sending<Made>, cited: Option<String>) -> impl IntoView {
+fn AddForm(page: PageContext, add: Sending<CommandResult>, cited: Option<String>) -> impl IntoView {
     let options = stream_options(page.streams);
     let milestones = Milestone::ALL.map(|milestone| view! { <option value=milestone.word()>{milestone.word()}</option> });
     let clock = use_wall_clock();

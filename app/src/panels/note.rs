@@ -19,9 +19,9 @@ use ledger::event::Role;
 use ledger::id::{AnyId, ParagraphId};
 use ledger::post_mortem::PassDraft;
 use ledger::text::Prose as Text;
-use ledger::view::chip::{Chips, Standing};
-use ledger::view::note::{NoteEntry, NoteView, PassView, Voice};
-use ledger::view::parts::{Beside, Marked};
+use ledger::view::chip::{Chips, ItemStatus};
+use ledger::view::note::{Author, NoteEntry, NoteView, PassView};
+use ledger::view::parts::{RetractionSummary, RetractionWarning};
 use ledger::view::room::WarRoom;
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -143,13 +143,13 @@ fn Entry(page: PageContext, pass: Memo<PassView>, row: Row, chips: Signal<Chips>
     let said = move || {
         entry.get().map(|entry| {
             let standing = match (&entry.fallen, &entry.marked) {
-                (Some(_), _) => Standing::Fallen,
-                (None, Some(_)) => Standing::CitesFallen,
-                (None, None) => Standing::Stands,
+                (Some(_), _) => ItemStatus::Fallen,
+                (None, Some(_)) => ItemStatus::CitesFallen,
+                (None, None) => ItemStatus::Stands,
             };
             let voice = match &entry.voice {
-                Voice::Stream(stream) => stream.name.clone(),
-                Voice::Person(person) => person.name.clone(),
+                Author::Stream(stream) => stream.name.clone(),
+                Author::Person(person) => person.name.clone(),
             };
             let text = entry.text.clone();
             let fallen = entry.fallen.is_some();
@@ -248,7 +248,7 @@ fn Revise(
 #[component]
 pub fn FallenBeside(
     /// The retraction.
-    beside: Beside,
+    beside: RetractionSummary,
     /// What ids open into.
     chips: Signal<Chips>,
 ) -> impl IntoView {
@@ -274,7 +274,7 @@ pub fn MarkedBeside(
     /// What is marked.
     id: AnyId,
     /// The falls below it.
-    marked: Marked,
+    marked: RetractionWarning,
     /// What ids open into.
     chips: Signal<Chips>,
     /// Whether the one who looks may stand by it.

@@ -7,7 +7,7 @@ use crate::api::write::AddMaterial;
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandForm, form_error};
 use crate::ui::sending::Sending;
-use api::records::{PasteRead, SourceCard};
+use api::records::{ParsedPaste, SourceCard};
 use evidence::query::Query;
 use ledger::id::Slug;
 use leptos::prelude::*;
@@ -19,7 +19,7 @@ const MAX_TITLE_CHARS: usize = 160;
 
 /// What the page's address brought along to be read: read by the server, so that the form works before the browser's code is there.
 #[derive(Clone)]
-pub struct Pasted(pub Option<PasteRead>);
+pub struct Pasted(pub Option<ParsedPaste>);
 
 /// The line, and what was read.
 #[component]
@@ -77,10 +77,10 @@ pub fn PasteLine(
 }
 
 /// The query of a pasted text, and the source it is for; that of an alert is one too.
-pub fn query_in(read: &PasteRead) -> Option<(&Query, Option<&str>)> {
+pub fn query_in(read: &ParsedPaste) -> Option<(&Query, Option<&str>)> {
     match read {
-        PasteRead::Query { query, source, .. } => Some((query.as_ref(), source.as_deref())),
-        PasteRead::Alert { query: Some(query), source, .. } => Some((query.as_ref(), source.as_deref())),
+        ParsedPaste::Query { query, source, .. } => Some((query.as_ref(), source.as_deref())),
+        ParsedPaste::Alert { query: Some(query), source, .. } => Some((query.as_ref(), source.as_deref())),
         _ => None,
     }
 }
@@ -90,12 +90,12 @@ pub fn is_for((query, source): (&Query, Option<&str>), card: &SourceCard) -> boo
     source.is_none_or(|source| source == card.name) && query.ask.source_kind() == card.kind
 }
 
-fn answer_view(answer: PasteRead, card: &SourceCard, desk: Desk) -> AnyView {
+fn answer_view(answer: ParsedPaste, card: &SourceCard, desk: Desk) -> AnyView {
     if let Some((query, source)) = query_in(&answer).filter(|found| !is_for(*found, card)) {
         let slug = use_context::<Slug>().map_or_else(String::new, |slug| slug.0);
         let (stream, notes) = match &answer {
-            PasteRead::Query { stream, notes, .. } => (stream.clone(), notes.clone()),
-            PasteRead::Alert { stream, .. } => (stream.clone(), Vec::new()),
+            ParsedPaste::Query { stream, notes, .. } => (stream.clone(), notes.clone()),
+            ParsedPaste::Alert { stream, .. } => (stream.clone(), Vec::new()),
             _ => (None, Vec::new()),
         };
         return match (stream.filter(|stream| desk.stream.with_value(|own| own != stream)), source) {
@@ -118,20 +118,20 @@ fn answer_view(answer: PasteRead, card: &SourceCard, desk: Desk) -> AnyView {
         };
     }
     match answer {
-        PasteRead::Query { notes, .. } => {
+        ParsedPaste::Query { notes, .. } => {
             let notes = if notes.is_empty() { vec!["Read, and put into the form. Enter runs it.".to_owned()] } else { notes };
             render_notes(notes)
         }
-        PasteRead::Link { url, why } => view! { <KeepLink url why/> }.into_any(),
-        PasteRead::Alert { title, query: Some(_), .. } => view! {
+        ParsedPaste::Link { url, why } => view! { <KeepLink url why/> }.into_any(),
+        ParsedPaste::Alert { title, query: Some(_), .. } => view! {
             <p class="meta">{format!("The query of the alert \"{title}\" is in the form. Enter runs it.")}</p>
         }
         .into_any(),
-        PasteRead::Alert { title, .. } => view! {
+        ParsedPaste::Alert { title, .. } => view! {
             <p class="meta">{format!("This is an alert (\"{title}\"). A new incident can be opened from it; no query can be read in it.")}</p>
         }
         .into_any(),
-        PasteRead::Text => view! {
+        ParsedPaste::Text => view! {
             <p class="meta">"This is not a supported URL or curl command. Type the query below, or keep the text as evidence."</p>
         }
         .into_any(),

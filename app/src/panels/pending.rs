@@ -7,7 +7,7 @@ use crate::format::countdown;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
 use crate::ui::time::use_clock;
-use api::records::Waiting;
+use api::records::QueuedQuery;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
 use leptos::prelude::*;
@@ -55,7 +55,7 @@ pub fn Pending(
 }
 
 /// Where a query stands in the line of its source.
-fn place_words(line: &[Waiting], slug: &Slug, evidence: EvidenceId) -> String {
+fn place_words(line: &[QueuedQuery], slug: &Slug, evidence: EvidenceId) -> String {
     let Some(own) = line.iter().find(|waiting| waiting.slug == *slug && waiting.evidence == evidence) else {
         return "In line".to_owned();
     };
@@ -72,9 +72,9 @@ mod tests {
     use super::*;
     use ledger::id::StreamKey;
 
-    fn waiting(number: u32, place: u32) -> Waiting {
+    fn waiting(number: u32, place: u32) -> QueuedQuery {
         let (slug, evidence, stream) = ("lock-convoy".into(), EvidenceId(number), StreamKey("metrics".into()));
-        Waiting { slug, evidence, stream, since: Micros(0), place, unsaved: false }
+        QueuedQuery { slug, evidence, stream, since: Micros(0), place, unsaved: false }
     }
 
     #[test]
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn an_answer_that_could_not_be_saved_is_not_running() {
-        let line = [Waiting { unsaved: true, ..waiting(40, 0) }];
+        let line = [QueuedQuery { unsaved: true, ..waiting(40, 0) }];
         assert!(place_words(&line, &"lock-convoy".into(), EvidenceId(40)).contains("can't save"));
     }
 

@@ -10,7 +10,7 @@ use crate::ui::sending::Sending;
 use api::error::ApiError;
 use api::records::{Choice, Page};
 use evidence::time::{Micros, Window};
-use ledger::state::{Progress, State, What};
+use ledger::state::{EvidenceKind, Progress, State};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
@@ -78,7 +78,7 @@ where
     let live = use_context::<Live>().unwrap_or_default();
     let made_of = context.frame.with_value(|frame| frame.seq);
     let answered = |state: &State| {
-        let is_there = |what: &What| !matches!(what, What::Run(run) if matches!(run.progress, Progress::Pending));
+        let is_there = |what: &EvidenceKind| !matches!(what, EvidenceKind::Run(run) if matches!(run.progress, Progress::Pending));
         state.evidence.values().filter(|record| is_there(&record.what)).count()
     };
     let seen = Memo::new(move |_| live.shown(|room| room.map(|room| (answered(&room.state), room.state.fallen.len(), live.past.at.get()))));

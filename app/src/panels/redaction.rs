@@ -5,12 +5,12 @@ use crate::ui::error::FormError;
 use crate::ui::form::{CommandForm, Telling};
 use crate::ui::frame::PageContext;
 use crate::ui::sending::Sending;
-use api::records::Redacted;
+use api::records::RedactionScope;
 use ledger::id::Slug;
 use leptos::html;
 use leptos::prelude::*;
 
-impl Telling for Redacted {}
+impl Telling for RedactionScope {}
 
 /// The form, and what was taken out before.
 #[component]
@@ -57,7 +57,7 @@ pub fn RedactionForm(
     }
 }
 
-fn found_view(found: Result<Redacted, api::error::ApiError>, words: &'static str) -> AnyView {
+fn found_view(found: Result<RedactionScope, api::error::ApiError>, words: &'static str) -> AnyView {
     match found {
         Err(error) => view! { <FormError error/> }.into_any(),
         Ok(found) => {

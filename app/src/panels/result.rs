@@ -12,10 +12,10 @@ use crate::ui::field::CopyField;
 use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
 use api::error::ApiError;
-use api::records::{Holds, ResultView, SeriesRow};
+use api::records::{ResultContent, ResultView, SeriesRow};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use futures::future::join_all;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::id::{AnyId, EvidenceId, Slug};
 use leptos::html;
 use leptos::prelude::*;
@@ -80,7 +80,7 @@ fn result_view(
     let evidence = result.evidence;
     let is_read_here = !result.sentence.is_empty();
     let sentence = if is_read_here { result.sentence } else { sentence };
-    let is_text = result.holds == Holds::Text;
+    let is_text = result.holds == ResultContent::Text;
     let raw_head = result.raw_head;
     let note = Sending::to::<AddMoment>();
     let noted = Signal::derive(move || note.version.get());
@@ -91,11 +91,11 @@ fn result_view(
         }
     };
     let holds = match result.holds {
-        Holds::Nothing => ().into_any(),
-        Holds::TakenOut => {
+        ResultContent::Nothing => ().into_any(),
+        ResultContent::TakenOut => {
             view! { <p class="hold flat">"The bytes were taken out of the record. Query, window, times and the number as it was read stay."</p> }.into_any()
         }
-        Holds::Series { rows, total, chart, by_time, times } => {
+        ResultContent::Series { rows, total, chart, by_time, times } => {
             let over_time = chart && rows.iter().any(|row| row.points > 1);
             let open = !chart && rows.len() <= OPEN_ROWS;
             let by_time = by_time.map(|table| {
@@ -120,7 +120,7 @@ fn result_view(
         }
         .into_any()
         }
-        Holds::Table { table, total, chart } => {
+        ResultContent::Table { table, total, chart } => {
             let over_time = chart && table.is_over_time();
             let open = !chart && table.rows.len() <= OPEN_ROWS;
             view! {
@@ -136,12 +136,12 @@ fn result_view(
         }
         .into_any()
         }
-        Holds::Lines { lines, total, zoned } => {
+        ResultContent::Lines { lines, total, zoned } => {
             let sentence = is_read_here.then(|| view! { <p class="meta">{sentence}</p> });
             view! { {sentence} <LinesView evidence lines total zoned cite/> }.into_any()
         }
-        Holds::Text => view! { <pre class="raw" tabindex="0" role="group" aria-label="Text">{raw_head.clone()}</pre> }.into_any(),
-        Holds::Picture { address } => view! { <p><img src=address alt=sentence loading="lazy"/></p> }.into_any(),
+        ResultContent::Text => view! { <pre class="raw" tabindex="0" role="group" aria-label="Text">{raw_head.clone()}</pre> }.into_any(),
+        ResultContent::Picture { address } => view! { <p><img src=address alt=sentence loading="lazy"/></p> }.into_any(),
     };
     // A text is its own raw form: shown once is enough.
     let raw = (result.raw_bytes > 0).then(|| raw_view(slug, evidence, result.raw_bytes, (!is_text).then_some(raw_head), result.sha256));
@@ -240,7 +240,7 @@ pub fn values_file(slug: &Slug, of: EvidenceId, words: &'static str) -> impl Int
 }
 
 /// Notes what a chart shows at a time: a moment that cites the evidence, and stands on its chart. It belongs into the figure of the chart.
-pub fn note_form(evidence: EvidenceId, note: Sending<Made>) -> Option<AnyView> {
+pub fn note_form(evidence: EvidenceId, note: Sending<CommandResult>) -> Option<AnyView> {
     let reads_only = use_context::<Desk>()?.reads_only;
     let form = move || {
         (!reads_only.get()).then(|| {

@@ -18,9 +18,9 @@ use api::records::{RunStarted, SourceCard};
 use evidence::query::SourceKind;
 use evidence::time::{Micros, Window};
 use ledger::id::{QuestionId, Slug};
+use ledger::view::describe_result;
 use ledger::view::header::Me;
-use ledger::view::parts::Sign;
-use ledger::view::shown;
+use ledger::view::parts::ResultKind;
 use ledger::view::stream::StreamCard;
 use leptos::html;
 use leptos::prelude::*;
@@ -171,8 +171,8 @@ pub fn Runner(
     let live = use_context::<Live>().unwrap_or_default();
     let in_line = move || match run.value.get() {
         Some(Ok(RunStarted::InLine { evidence, .. })) => {
-            let answer = live.shown(|room| room.and_then(|room| Some(shown(&room.state, room.state.evidence.get(&evidence)?))));
-            match answer.filter(|shown| shown.sign != Sign::Pending) {
+            let answer = live.shown(|room| room.and_then(|room| Some(describe_result(&room.state, room.state.evidence.get(&evidence)?))));
+            match answer.filter(|shown| shown.sign != ResultKind::Pending) {
                 Some(shown) => view! { {evidence.to_string()} ": " <OutcomeBadge shown/> }.into_any(),
                 None => format!("Queued as {evidence}.").into_any(),
             }

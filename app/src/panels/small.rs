@@ -9,13 +9,13 @@ use crate::ui::sending::Sending;
 use crate::ui::time::{Form, TimeOf};
 use ledger::id::{AnyId, FindingId};
 use ledger::view::chip::Chips;
-use ledger::view::finding::MendedView;
+use ledger::view::finding::FixView;
 use ledger::view::note::CommentView;
-use ledger::view::parts::{StreamLink, Streams};
+use ledger::view::parts::{CorroborationView, StreamLink};
 use leptos::prelude::*;
 
 /// How many independent sources support a claim, and which streams contradict it.
-pub fn streams_view(found: Streams) -> impl IntoView {
+pub fn streams_view(found: CorroborationView) -> impl IntoView {
     let links = |links: &[StreamLink]| {
         links.iter().enumerate().map(|(place, link)| view! { {(place > 0).then_some(", ")} {stream_link(link)} }).collect_view()
     };
@@ -32,7 +32,7 @@ pub fn streams_view(found: Streams) -> impl IntoView {
 }
 
 /// What was done to fix a finding, and whether that addresses it.
-pub fn mended_view(finding: FindingId, mended: Option<MendedView>, chips: Signal<Chips>) -> AnyView {
+pub fn mended_view(finding: FindingId, mended: Option<FixView>, chips: Signal<Chips>) -> AnyView {
     let desk = use_context::<Desk>();
     let writes = desk.is_some_and(|desk| !desk.reads_only.get_untracked());
     let Some(mended) = mended else {

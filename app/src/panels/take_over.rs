@@ -9,7 +9,7 @@ use crate::ui::field::use_hydrated;
 use crate::ui::form::{CommandForm, times_carried_out};
 use crate::ui::sending::Sending;
 use api::error::ApiError;
-use api::records::{Timed, TimedRow};
+use api::records::{TimestampedEntries, TimestampedRow};
 use ledger::id::{EvidenceId, Slug};
 use leptos::html;
 use leptos::prelude::*;
@@ -78,7 +78,7 @@ struct Picked {
 
 /// `turn` counts the lists that were read: each has commands of its own.
 #[component]
-fn Choice(evidence: EvidenceId, found: Timed, picked: Picked, turn: usize) -> impl IntoView {
+fn Choice(evidence: EvidenceId, found: TimestampedEntries, picked: Picked, turn: usize) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let take = Sending::to::<TakeOver>();
     let Picked { lines: chosen, zone, channel } = picked;
@@ -145,7 +145,7 @@ fn Choice(evidence: EvidenceId, found: Timed, picked: Picked, turn: usize) -> im
     }
 }
 
-fn row_view(evidence: EvidenceId, row: TimedRow, chosen: RwSignal<BTreeSet<u32>>, desk: Desk) -> impl IntoView {
+fn row_view(evidence: EvidenceId, row: TimestampedRow, chosen: RwSignal<BTreeSet<u32>>, desk: Desk) -> impl IntoView {
     let index = row.index;
     let tick = match row.there {
         Some(moment) => view! { <Chip id=moment chips=desk.chips/> }.into_any(),

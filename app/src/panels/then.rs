@@ -5,8 +5,8 @@ use crate::live::Live;
 use crate::ui::time::BesideUtc;
 use evidence::time::Window;
 use ledger::id::Slug;
-use ledger::timeline::{Lanes, items, lanes_within};
-use ledger::view::timeline::{TimelineAsk, drawn};
+use ledger::timeline::{Lanes, items, lane_width};
+use ledger::view::timeline::{TimelineParams, draw_window};
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::HtmlDetailsElement;
@@ -20,7 +20,7 @@ pub fn WhatHappened(
     let slug = StoredValue::new(expect_context::<Slug>());
     let live = use_context::<Live>().unwrap_or_default();
     let beside_utc = use_context::<BesideUtc>();
-    let ask = TimelineAsk { from: Some(window.start), to: Some(window.end), lanes: Lanes::Kind, ..TimelineAsk::default() };
+    let ask = TimelineParams { from: Some(window.start), to: Some(window.end), lanes: Lanes::Kind, ..TimelineParams::default() };
     let open = RwSignal::new(false);
     let place = NodeRef::<html::Div>::new();
     // None: it is closed, or the state has not come yet. Empty: nothing happened then.
@@ -28,14 +28,14 @@ pub fn WhatHappened(
         if !open.get() {
             return None;
         }
-        let width = lanes_within(f64::from(place.get_untracked()?.client_width()));
+        let width = lane_width(f64::from(place.get_untracked()?.client_width()));
         live.shown(|room| {
             let room = room.filter(|room| slug.with_value(|slug| room.slug == *slug))?;
             let mut items = items(&room.state, &room.names, ask.lanes, ask.axis);
             // Lanes in which nothing happened then would only take space.
             items.retain(|item| item.at <= window.end && item.until.unwrap_or(item.at) >= window.start);
             let zone = beside_utc.and_then(|beside| beside.0.get_value());
-            let drawn = slug.with_value(|slug| drawn(&items, (slug, zone.as_ref()), ask, None, width));
+            let drawn = slug.with_value(|slug| draw_window(&items, (slug, zone.as_ref()), ask, None, width));
             Some(drawn.map(|(_, drawing)| drawing).unwrap_or_default())
         })
     });

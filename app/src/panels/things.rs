@@ -12,12 +12,12 @@ use crate::ui::chip::Chip;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::prose::Prose;
 use crate::ui::time::{Form, TimeOf};
-use ledger::event::{MomentKind, Told};
+use ledger::event::{MomentKind, Provenance};
 use ledger::id::{AnyId, Slug};
 use ledger::view::chip::Chips;
 use ledger::view::finding::{Dependent, FindingPage, RetractionPage};
 use ledger::view::moment::MomentPage;
-use ledger::view::note::{ParagraphPage, VersionView, Voice};
+use ledger::view::note::{Author, ParagraphPage, VersionView};
 use ledger::view::parts::StreamLink;
 use ledger::view::question::{AnswerView, QuestionPage, QuestionState};
 use ledger::view::stream::Chain;
@@ -175,8 +175,8 @@ pub fn paragraph_page(page: ParagraphPage, desk: Desk) -> AnyView {
     let chips = desk.chips;
     let slug = use_context::<Slug>().map_or_else(String::new, |slug| slug.0);
     let author = match &page.entry.voice {
-        Voice::Person(person) => person.name.clone(),
-        Voice::Stream(stream) => stream.name.clone(),
+        Author::Person(person) => person.name.clone(),
+        Author::Stream(stream) => stream.name.clone(),
     };
     let conflict = (!page.entry.conflict.is_empty()).then(|| {
         view! { <p class="hold warn">"This paragraph has more than one text. Both are kept; settle it in the note."</p> }
@@ -251,7 +251,7 @@ pub fn moment_page(page: MomentPage, desk: Desk) -> AnyView {
 }
 
 /// Where a moment comes from: who wrote its words first, where they stand there, when they were changed, or on which series it was noted.
-fn told_view(told: &Told) -> Option<AnyView> {
+fn told_view(told: &Provenance) -> Option<AnyView> {
     let who = (!told.who.is_empty()).then(|| format!("Written by {}. ", told.who));
     let link = (!told.link.is_empty())
         .then(|| view! { <a href=told.link.clone() rel="external noopener noreferrer">"Where it was written"</a> " " });

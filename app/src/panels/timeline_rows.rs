@@ -10,16 +10,16 @@ use crate::ui::time::by_own_clock;
 use evidence::time::Zone;
 use ledger::event::Precision;
 use ledger::id::{AnyId, Slug};
-use ledger::timeline::Said;
+use ledger::timeline::Revision;
 use ledger::view::chip::Chips;
-use ledger::view::timeline::{TimelineAsk, TimelinePage, TimelineRow};
+use ledger::view::timeline::{TimelinePage, TimelineParams, TimelineRow};
 use leptos::prelude::*;
 
 /// The shortest window that is zoomed to, in seconds.
 pub const CLOSEST_SECS: u32 = 60;
 
 /// The entries of the window as a table, and where to get all of them.
-pub fn rows(page: &TimelinePage, (slug, ask): (&Slug, TimelineAsk), chips: Signal<Chips>, writes: bool) -> AnyView {
+pub fn rows(page: &TimelinePage, (slug, ask): (&Slug, TimelineParams), chips: Signal<Chips>, writes: bool) -> AnyView {
     if page.rows.is_empty() {
         return page.window.map(|_| view! { <p class="meta">"No entries in this window."</p> }).into_any();
     }
@@ -61,8 +61,8 @@ fn Row(row: TimelineRow, chips: Signal<Chips>, writes: bool) -> impl IntoView {
     } else {
         view! { <InlineProse text=row.text chips/> }.into_any()
     };
-    let since = (row.said == Said::Before).then(|| view! { <span class="quiet">" corrected since"</span> });
-    let recorded = format!("{}{}", row.recorded.short(), if row.said == Said::Anew { ", corrected" } else { "" });
+    let since = (row.said == Revision::Before).then(|| view! { <span class="quiet">" corrected since"</span> });
+    let recorded = format!("{}{}", row.recorded.short(), if row.said == Revision::Anew { ", corrected" } else { "" });
     let who = (!row.told.who.is_empty()).then(|| format!(", {}:", row.told.who));
     let is_moment = matches!(row.id, AnyId::MomentId(_));
     // No sharper than it is known.

@@ -10,7 +10,7 @@ use crate::ui::sending::Sending;
 use ledger::id::{EvidenceId, Slug};
 use ledger::rules::Feed;
 use ledger::timeline::Axis;
-use ledger::view::timeline::{Gap, TimelineAsk, TimelinePage};
+use ledger::view::timeline::{Gap, TimelinePage, TimelineParams};
 use leptos::prelude::*;
 
 /// Queries that feed the timeline; whoever may ask their source asks them again up to now.
@@ -67,7 +67,7 @@ pub fn Gaps(
     /// What the timeline shows.
     page: Memo<TimelinePage>,
     /// What that was asked for.
-    ask: RwSignal<TimelineAsk>,
+    ask: RwSignal<TimelineParams>,
     /// Who looks.
     desk: Desk,
 ) -> impl IntoView {
@@ -77,7 +77,7 @@ pub fn Gaps(
     let is_none = Memo::new(move |_| page.with(|page| page.gaps.is_empty()));
     let line = move |Gap { window: gap, during, asked }: Gap| {
         let long = span(gap.secs().saturating_mul(1_000_000));
-        let to = move || slug.with_value(|slug| TimelineAsk { from: Some(gap.start), to: Some(gap.end), ..ask.get() }.address(slug));
+        let to = move || slug.with_value(|slug| TimelineParams { from: Some(gap.start), to: Some(gap.end), ..ask.get() }.address(slug));
         let question = format!("What happened from {}?", gap.text());
         let name = format!("ask-gap-{}", gap.start.secs());
         let file = match asked {

@@ -1,7 +1,7 @@
 //! The time of a page in its address: `?at=2026-09-10T13:00:00Z`. Links within the incident carry it on.
 
 use crate::live::{Live, Move};
-use evidence::time::{Micros, parse_moment};
+use evidence::time::{Micros, parse_timestamp};
 use ledger::id::Slug;
 use leptos::ev::{focusin, mouseover};
 use leptos::prelude::*;
@@ -29,7 +29,7 @@ pub fn fetched_time(query: Memo<ParamsMap>) -> Option<Micros> {
 /// An absolute time. One that is relative to now would be another with each look.
 fn read_time(text: &str) -> Option<Micros> {
     let is_relative = text.trim_start().starts_with(['n', '-']);
-    if is_relative { None } else { parse_moment(text, Micros(0)).ok() }
+    if is_relative { None } else { parse_timestamp(text, Micros(0)).ok() }
 }
 
 /// An address within an incident, at a time or without one; none for any other address.

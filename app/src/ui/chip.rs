@@ -3,7 +3,7 @@
 use super::outcome::OutcomeBadge;
 use super::time::{Form, TimeOf};
 use ledger::id::{AnyId, Slug};
-use ledger::view::chip::{Chip as Preview, Chips, Standing};
+use ledger::view::chip::{Chip as Preview, Chips, ItemStatus};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Event, HtmlElement, KeyboardEvent};
@@ -45,15 +45,15 @@ pub fn Chip(
         line.map_or_else(|| format!("{base}{id}"), |line| format!("{base}{id}#line-{line}"))
     };
     let text = line.map_or_else(|| id.to_string(), |line| format!("{id}:{line}"));
-    let standing = move || preview.read().as_ref().map_or(Standing::Stands, |preview| preview.standing);
+    let standing = move || preview.read().as_ref().map_or(ItemStatus::Stands, |preview| preview.standing);
     let class = move || id_class(id, standing());
     let said = move || match standing() {
-        Standing::Fallen => Some(" retracted"),
-        Standing::Refuted => Some(" refuted"),
-        Standing::CitesFallen => Some(" cites a fallen claim"),
-        Standing::Amended => Some(" amended"),
-        Standing::Pending => Some(" pending"),
-        Standing::Stands => None,
+        ItemStatus::Fallen => Some(" retracted"),
+        ItemStatus::Refuted => Some(" refuted"),
+        ItemStatus::CitesFallen => Some(" cites a fallen claim"),
+        ItemStatus::Amended => Some(" amended"),
+        ItemStatus::Pending => Some(" pending"),
+        ItemStatus::Stands => None,
     };
     let show = move |event: &Event| open.set(Some(PreviewPlace { chip: key.get_value(), to_left: stands_right(event) }));
     let hide = move || {
@@ -90,12 +90,12 @@ pub fn chip_list(ids: impl IntoIterator<Item = impl Into<AnyId>>, chips: Signal<
 }
 
 /// The classes of an id: its kind in the frame, and a dagger after what fell.
-pub fn id_class(id: AnyId, standing: Standing) -> String {
+pub fn id_class(id: AnyId, standing: ItemStatus) -> String {
     let state = match standing {
-        Standing::Fallen => " is-fallen",
-        Standing::Refuted => " is-refuted",
-        Standing::CitesFallen => " is-marked",
-        Standing::Stands | Standing::Amended | Standing::Pending => "",
+        ItemStatus::Fallen => " is-fallen",
+        ItemStatus::Refuted => " is-refuted",
+        ItemStatus::CitesFallen => " is-marked",
+        ItemStatus::Stands | ItemStatus::Amended | ItemStatus::Pending => "",
     };
     format!("id id-{}{state}", id.letter().to_ascii_lowercase())
 }
@@ -103,18 +103,18 @@ pub fn id_class(id: AnyId, standing: Standing) -> String {
 /// Phrasing content only: a chip stands inside paragraphs.
 fn preview_view(preview: Preview, place: PreviewPlace) -> impl IntoView {
     let class = match (preview.standing, place.to_left) {
-        (Standing::Fallen, false) => "pv fell",
-        (Standing::Fallen, true) => "pv fell to-left",
+        (ItemStatus::Fallen, false) => "pv fell",
+        (ItemStatus::Fallen, true) => "pv fell to-left",
         (_, false) => "pv",
         (_, true) => "pv to-left",
     };
     let stands = match preview.standing {
-        Standing::Stands => "stands",
-        Standing::Fallen => "fallen",
-        Standing::Refuted => "refuted",
-        Standing::CitesFallen => "cites a fallen claim",
-        Standing::Amended => "amended",
-        Standing::Pending => "pending",
+        ItemStatus::Stands => "stands",
+        ItemStatus::Fallen => "fallen",
+        ItemStatus::Refuted => "refuted",
+        ItemStatus::CitesFallen => "cites a fallen claim",
+        ItemStatus::Amended => "amended",
+        ItemStatus::Pending => "pending",
     };
     let stream = preview.stream.map(|stream| format!(", {}", stream.name));
     let cited = match preview.cited_by {

@@ -6,8 +6,8 @@ use super::said::{Said, button_words};
 use super::sending::Sending;
 use crate::glue::{keep_typed, mark_quoted};
 use api::error::ApiError;
-use api::records::{JoinLink, MapTaken, RunStarted, UploadToken};
-use ledger::command::Made;
+use api::records::{JoinLink, QueueMapSubmission, RunStarted, UploadToken};
+use ledger::command::CommandResult;
 use ledger::id::{AnyId, CommandId, Slug};
 use leptos::ev::SubmitEvent;
 use leptos::html;
@@ -47,7 +47,7 @@ pub trait Telling {
     }
 }
 
-impl Telling for Made {
+impl Telling for CommandResult {
     fn told(&self) -> Told {
         self.hint.clone().map_or_else(|| Told::Made(self.ids.first().copied()), Told::Hint)
     }
@@ -60,7 +60,7 @@ impl Telling for () {
 }
 
 impl Telling for RunStarted {}
-impl Telling for MapTaken {}
+impl Telling for QueueMapSubmission {}
 impl Telling for JoinLink {}
 impl Telling for UploadToken {}
 impl Telling for Slug {}

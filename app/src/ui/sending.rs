@@ -6,7 +6,7 @@
 use crate::api::codec::from_json;
 use crate::live::{Live, Past};
 use api::error::ApiError;
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::id::AnyId;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
@@ -117,7 +117,7 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
     }
 }
 
-impl Sending<Made> {
+impl Sending<CommandResult> {
     /// What the last sending put on record, by its first id; none if it was refused.
     pub fn made(self) -> Option<AnyId> {
         self.value.with(|value| value.as_ref()?.as_ref().ok()?.ids.first().copied())

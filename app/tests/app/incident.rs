@@ -5,7 +5,7 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark, Series};
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, fold};
-use ledger::event::{Cite, Event, Material, MomentKind, QueryEnd, Role, Weight};
+use ledger::event::{CitationKind, Cite, Event, Material, MomentKind, QueryEnd, Role};
 use ledger::id::{ActorId, EvidenceId, FindingId, MomentId, ParagraphId, QuestionId, RetractionId, StreamKey};
 use ledger::state::State;
 use std::collections::BTreeMap;
@@ -151,7 +151,7 @@ impl Teller {
                 finding: FindingId(number),
                 stream: "metrics".into(),
                 text: text.into(),
-                cites: vec![Cite { id: EvidenceId(evidence).into(), line: None, how: Weight::RestsOn }],
+                cites: vec![Cite { id: EvidenceId(evidence).into(), line: None, how: CitationKind::RestsOn }],
                 severity: None,
                 pass: 1,
             };
@@ -169,7 +169,7 @@ impl Teller {
             paragraph: ParagraphId(1),
             pass: 1,
             text: "The queue is no cause F-2.".into(),
-            cites: vec![Cite { id: FindingId(2).into(), line: None, how: Weight::RestsOn }],
+            cites: vec![Cite { id: FindingId(2).into(), line: None, how: CitationKind::RestsOn }],
         };
         self.tell("cora", paragraph);
         let moment = Event::MomentAdded {
@@ -179,7 +179,7 @@ impl Teller {
             cites: Vec::new(),
             stream: Some(StreamKey("metrics".into())),
             kind: MomentKind::Moment,
-            told: ledger::event::Told::default(),
+            told: ledger::event::Provenance::default(),
         };
         self.tell("ana", moment);
     }

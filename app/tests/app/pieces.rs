@@ -13,8 +13,8 @@ use ledger::event::QueryEnd;
 use ledger::id::{AnyId, EvidenceId, FindingId, ParagraphId, Slug};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::text::Prose as Text;
-use ledger::view::chip::{Chip as Preview, Chips, Standing};
-use ledger::view::parts::{Shown, Sign};
+use ledger::view::chip::{Chip as Preview, Chips, ItemStatus};
+use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
 
 /// What a piece renders, without the comments that mark places for the browser's code.
@@ -27,55 +27,64 @@ fn html<V: IntoView>(view: impl FnOnce() -> V) -> String {
     html.replace("<!>", "").replace("<!---->", "")
 }
 
-fn shown(sign: Sign) -> Shown {
+fn shown(sign: ResultKind) -> ResultDisplay {
     let headline = Headline { text: "0.75".into(), unit: "ratio".into() };
-    Shown { sign, headline, sentence: String::new(), reason: None, missing: Vec::new(), truncated: None, warnings: 0, absence: None }
+    ResultDisplay {
+        sign,
+        headline,
+        sentence: String::new(),
+        reason: None,
+        missing: Vec::new(),
+        truncated: None,
+        warnings: 0,
+        absence: None,
+    }
 }
 
-fn chips(id: &str, standing: Standing) -> Signal<Chips> {
+fn chips(id: &str, standing: ItemStatus) -> Signal<Chips> {
     let id: AnyId = id.parse().unwrap();
     let preview =
         Preview { id, kind: "finding".into(), stream: None, at: Micros(0), text: "It is fine.".into(), shown: None, standing, cited_by: 0 };
     Signal::stored(Chips::from([(id, preview)]))
 }
 
-fn badge(shown: Shown) -> String {
+fn badge(shown: ResultDisplay) -> String {
     html(move || view! { <OutcomeBadge shown/> })
 }
 
 #[test]
 fn a_value_is_a_bare_numeral_with_its_unit() {
-    assert_eq!(badge(shown(Sign::Value)), "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>");
+    assert_eq!(badge(shown(ResultKind::Value)), "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>");
 }
 
 #[test]
 fn an_unproven_zero_reads_0_with_a_question_mark() {
-    let html = badge(shown(Sign::UnprovenZero));
+    let html = badge(shown(ResultKind::UnprovenZero));
     assert!(html.contains("<span class=\"z\">0?</span>") && html.contains("absence unproven"), "{html}");
 }
 
 #[test]
 fn no_data_never_reads_as_a_number() {
-    let html = badge(shown(Sign::NoData));
+    let html = badge(shown(ResultKind::NoData));
     assert!(html.contains("oc-none") && html.contains("no data") && !html.contains('0'), "{html}");
 }
 
 #[test]
 fn could_not_ask_says_why() {
     let reason = Reason { code: "refused".into(), what: "nobody answers".into(), detail: String::new(), todo: String::new() };
-    let html = badge(Shown { reason: Some(reason), ..shown(Sign::CouldNotAsk) });
+    let html = badge(ResultDisplay { reason: Some(reason), ..shown(ResultKind::CouldNotAsk) });
     assert!(html.contains("oc-cant") && html.contains("could not ask: nobody answers"), "{html}");
 }
 
 #[test]
 fn a_run_without_an_answer_says_how_it_ended() {
-    let html = badge(shown(Sign::Ended { how: QueryEnd::Cancelled, why: String::new() }));
+    let html = badge(shown(ResultKind::Ended { how: QueryEnd::Cancelled, why: String::new() }));
     assert!(html.contains("no answer: cancelled"), "{html}");
 }
 
 #[test]
 fn what_is_missing_stands_beside_any_outcome() {
-    let html = badge(Shown { missing: vec!["2 of 5 shards did not answer".into()], ..shown(Sign::Value) });
+    let html = badge(ResultDisplay { missing: vec!["2 of 5 shards did not answer".into()], ..shown(ResultKind::Value) });
     assert!(html.contains("oc-part") && html.contains("partial: 2 of 5 shards did not answer"), "{html}");
 }
 
@@ -93,13 +102,13 @@ fn a_chip_of_one_line_leads_to_that_line() {
 
 #[test]
 fn a_fallen_claim_is_struck_and_named_so() {
-    let html = html(|| view! { <Chip id=FindingId(7) chips=chips("F-7", Standing::Fallen)/> });
+    let html = html(|| view! { <Chip id=FindingId(7) chips=chips("F-7", ItemStatus::Fallen)/> });
     assert!(html.contains("id id-f is-fallen") && html.contains("<span class=\"vh\"> retracted</span>"), "{html}");
 }
 
 #[test]
 fn what_cites_a_fallen_claim_has_the_double_dagger() {
-    let html = html(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", Standing::CitesFallen)/> });
+    let html = html(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", ItemStatus::CitesFallen)/> });
     assert!(html.contains("id id-n is-marked") && html.contains(" cites a fallen claim"), "{html}");
 }
 

@@ -1,12 +1,12 @@
 //! The pages served from a fixed incident: what a reader gets before the browser's code has loaded.
 
 use super::incident::{NOW, WINDOW, state};
-use api::backend::{Backend, Room, Session};
+use api::backend::{Backend, IncidentSnapshot, Session};
 use api::error::ApiError;
 use api::records::{
-    AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Holds, Incidents, JoinLink, LeadershipAsk, LeadershipPage, LogEnd, MapTaken, Me,
-    PasteRead, QueueMapAsk, QueueMapPage, RedactForm, Redacted, ResultView, RunForm, RunStarted, SeriesRow, SourceCard, TakeForm,
-    TakeMapForm, TakeOverForm, Timed, UploadToken,
+    AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd,
+    Me, ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultContent,
+    ResultView, RunForm, RunStarted, SeriesRow, SourceCard, TimelineImportForm, TimestampedEntries, UploadToken,
 };
 use app::App;
 use app::shell::shell;
@@ -16,8 +16,8 @@ use axum::http::{Request, StatusCode};
 use evidence::query::{Ask, Query, SourceKind};
 use evidence::reading::{Line, Total};
 use evidence::time::{Micros, Window, Zone};
-use ledger::actor::{Actor, Name, Names, Nature, Via};
-use ledger::command::{Command, Made};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::command::{Command, CommandResult};
 use ledger::event::{Effect, Role};
 use ledger::id::{ActionId, ActorId, CommandId, EvidenceId, Slug, StreamKey};
 use ledger::ratings::Ratings;
@@ -65,7 +65,7 @@ pub fn page(reader: &str, address: &str) -> String {
 }
 
 fn me(reader: &str) -> Me {
-    let actor = Actor { id: ActorId(reader.into()), nature: Nature::Person, via: Via::Account { admin: false } };
+    let actor = Actor { id: ActorId(reader.into()), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
     Me { actor, name: Name { name: reader.into(), by_link: false, agent: false } }
 }
 
@@ -97,15 +97,15 @@ impl Backend for Fixed {
         None
     }
 
-    async fn timed(&self, _: &Session, _: &Slug, _: EvidenceId, _: &str) -> Result<Timed, ApiError> {
+    async fn timed(&self, _: &Session, _: &Slug, _: EvidenceId, _: &str) -> Result<TimestampedEntries, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn take_over(&self, _: &Session, _: &Slug, _: CommandId, _: TakeOverForm) -> Result<Made, ApiError> {
+    async fn take_over(&self, _: &Session, _: &Slug, _: CommandId, _: TimelineImportForm) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn feed_timeline(&self, _: &Session, _: &Slug, _: CommandId, _: EvidenceId) -> Result<Made, ApiError> {
+    async fn feed_timeline(&self, _: &Session, _: &Slug, _: CommandId, _: EvidenceId) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -113,7 +113,7 @@ impl Backend for Fixed {
         Err(ApiError::Missing)
     }
 
-    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<Room, ApiError> {
+    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<IncidentSnapshot, ApiError> {
         let me = session.me.clone().ok_or(ApiError::SignIn)?;
         let state = state();
         let names = Names(
@@ -135,7 +135,7 @@ impl Backend for Fixed {
             demo: Vec::new(),
         };
         let state = Arc::new(state);
-        Ok(Room { frame, state: state.clone(), now: state, names: Arc::new(names) })
+        Ok(IncidentSnapshot { frame, state: state.clone(), now: state, names: Arc::new(names) })
     }
 
     async fn state_after(&self, _: &Session, _: &Slug, _: u64) -> Result<ledger::state::State, ApiError> {
@@ -146,27 +146,27 @@ impl Backend for Fixed {
         Err(ApiError::Missing)
     }
 
-    async fn redaction(&self, _: &Session, _: &Slug, _: RedactForm) -> Result<Redacted, ApiError> {
+    async fn redaction(&self, _: &Session, _: &Slug, _: RedactForm) -> Result<RedactionScope, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn redact(&self, _: &Session, _: &Slug, _: CommandId, _: RedactForm) -> Result<Redacted, ApiError> {
+    async fn redact(&self, _: &Session, _: &Slug, _: CommandId, _: RedactForm) -> Result<RedactionScope, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn leadership(&self, _: &Session, _: &Slug, _: &ledger::state::State, _: LeadershipAsk) -> Result<LeadershipPage, ApiError> {
+    async fn leadership(&self, _: &Session, _: &Slug, _: &ledger::state::State, _: LeadershipParams) -> Result<LeadershipPage, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn take_leadership(&self, _: &Session, _: &Slug, _: CommandId, _: TakeForm) -> Result<RunStarted, ApiError> {
+    async fn take_leadership(&self, _: &Session, _: &Slug, _: CommandId, _: LeadershipQueryForm) -> Result<RunStarted, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn queue_map(&self, _: &Session, _: &Slug, _: &ledger::state::State, _: QueueMapAsk) -> Result<QueueMapPage, ApiError> {
+    async fn queue_map(&self, _: &Session, _: &Slug, _: &ledger::state::State, _: QueueMapParams) -> Result<QueueMapPage, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn take_queue_map(&self, _: &Session, _: &Slug, _: CommandId, _: TakeMapForm) -> Result<MapTaken, ApiError> {
+    async fn take_queue_map(&self, _: &Session, _: &Slug, _: CommandId, _: QueueMapQueryForm) -> Result<QueueMapSubmission, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -176,10 +176,10 @@ impl Backend for Fixed {
 
     async fn result(&self, _: &Session, _: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
         let holds = match evidence.0 {
-            1 => Holds::Series { rows: vec![row()], total: 1, chart: true, by_time: None, times: 0 },
-            5 => Holds::Lines { lines: vec![line()], total: Total::AtLeast(10_000), zoned: true },
+            1 => ResultContent::Series { rows: vec![row()], total: 1, chart: true, by_time: None, times: 0 },
+            5 => ResultContent::Lines { lines: vec![line()], total: Total::AtLeast(10_000), zoned: true },
             4 => return Err(ApiError::Failed { reference: "4711".into() }),
-            _ => Holds::Nothing,
+            _ => ResultContent::Nothing,
         };
         let curl = Some("curl -G $PROMETHEUS/api/v1/query_range".to_owned());
         Ok(ResultView {
@@ -198,7 +198,14 @@ impl Backend for Fixed {
         Err(ApiError::Missing)
     }
 
-    async fn measure(&self, _: &Session, _: &Slug, _: CommandId, _: ActionId, _: (EvidenceId, EvidenceId)) -> Result<Made, ApiError> {
+    async fn measure(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: ActionId,
+        _: (EvidenceId, EvidenceId),
+    ) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -206,9 +213,9 @@ impl Backend for Fixed {
         Err(ApiError::Missing)
     }
 
-    async fn read_paste(&self, _: &Session, _: Option<&Slug>, _: &str) -> Result<PasteRead, ApiError> {
+    async fn read_paste(&self, _: &Session, _: Option<&Slug>, _: &str) -> Result<ParsedPaste, ApiError> {
         let query = Query { ask: Ask::PromqlRange { text: "pasted_query".into(), step_secs: 60, piece_secs: None }, window: WINDOW };
-        Ok(PasteRead::Query {
+        Ok(ParsedPaste::Query {
             source: None,
             stream: Some("metrics".into()),
             query: Box::new(query),
@@ -220,7 +227,7 @@ impl Backend for Fixed {
         Err(ApiError::Missing)
     }
 
-    async fn execute(&self, _: &Session, _: &Slug, _: CommandId, _: Command) -> Result<Made, ApiError> {
+    async fn execute(&self, _: &Session, _: &Slug, _: CommandId, _: Command) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -232,7 +239,7 @@ impl Backend for Fixed {
         Err(ApiError::Missing)
     }
 
-    async fn add_bytes(&self, _: &Session, _: &Slug, _: CommandId, _: Command, _: &str, _: &[u8]) -> Result<Made, ApiError> {
+    async fn add_bytes(&self, _: &Session, _: &Slug, _: CommandId, _: Command, _: &str, _: &[u8]) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 

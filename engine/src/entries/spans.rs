@@ -24,7 +24,7 @@ pub(super) fn is_manually_corrected(moment: &Moment) -> bool {
 mod tests {
     use super::*;
     use evidence::time::Micros;
-    use ledger::event::{Cite, MomentKind, Precision, Told, Weight};
+    use ledger::event::{CitationKind, Cite, MomentKind, Precision, Provenance};
     use ledger::id::{EvidenceId, MomentId};
     use ledger::state::Stamp;
 
@@ -42,7 +42,7 @@ mod tests {
             cites: Vec::new(),
             stream: None,
             kind: MomentKind::Alert,
-            told: Told::default(),
+            told: Provenance::default(),
             recorded: Stamp { seq: 1, at: Micros(0), by: "max".into() },
             earlier: Vec::new(),
             corrected: None,
@@ -63,7 +63,7 @@ mod tests {
 
     #[test]
     fn a_span_can_be_extended_repeatedly() {
-        let line = |evidence| Cite { id: EvidenceId(evidence).into(), line: Some(1), how: Weight::RestsOn };
+        let line = |evidence| Cite { id: EvidenceId(evidence).into(), line: Some(1), how: CitationKind::RestsOn };
         let known = moment(until(Some(30)));
         let earlier = vec![(known.recorded.clone(), until(Some(20)), known.text.clone())];
         let updated = Moment { cites: vec![line(1), line(2)], earlier, corrected: Some(known.recorded.clone()), ..known };
@@ -73,7 +73,7 @@ mod tests {
     #[test]
     fn a_manually_corrected_end_is_kept() {
         let known = moment(until(Some(30)));
-        let line = |line| Cite { id: EvidenceId(1).into(), line, how: Weight::RestsOn };
+        let line = |line| Cite { id: EvidenceId(1).into(), line, how: CitationKind::RestsOn };
         let earlier = vec![(known.recorded.clone(), until(None), known.text.clone())];
         // The correction cites evidence, but no line.
         let cites = vec![line(Some(1)), line(None)];

@@ -5,17 +5,22 @@ use super::chosen::{Chosen, parse_id};
 use super::ranked::RankedRow;
 use super::{Loader, is_close};
 use api::error::ApiError;
-use api::records::LeadershipAsk;
-use charts::{Asked, Mark, RankingRow, chart_json, distribution_json, ranking_json};
+use api::records::LeadershipParams;
+use charts::{ChartParams, Mark, RankingRow, chart_json, distribution_json, ranking_json};
 use evidence::kafka::{Totals, scrapes, scrapes_sentence};
 use evidence::reading::Data;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
 use ledger::state::State;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 /// The page's ranking chart, for use in documents.
-pub(crate) async fn ranking_option(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, ask: LeadershipAsk) -> Result<String, ApiError> {
+pub(crate) async fn ranking_option(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    ask: LeadershipParams,
+) -> Result<String, ApiError> {
     let loader = Loader::new(bodies, ledger, state);
     let id = parse_id(&ask.of)?.ok_or(ApiError::Missing)?;
     let reading = loader.load_reading(id).await.ok_or(ApiError::Missing)?;
@@ -38,7 +43,7 @@ impl Chosen {
                 let (_, query, series) = self.scrapes.as_ref()?;
                 let took = series.iter().filter(|one| one.label("__name__") == Some("scrape_duration_seconds")).cloned().collect();
                 let said = scrapes_sentence(&scrapes(series, query));
-                let asked = Asked { query, step_secs: step_of(query), unanswered: None, near: None, unit: "s", description: &said };
+                let asked = ChartParams { query, step_secs: step_of(query), unanswered: None, near: None, unit: "s", description: &said };
                 chart_json(&Data::Series { series: took }, &asked)
             }
             _ => None,

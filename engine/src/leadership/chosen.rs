@@ -12,11 +12,11 @@ use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::query_text;
 use super::{HISTORY, Loader, Stalled, is_active, is_close, stalls_in};
 use api::error::ApiError;
-use api::records::{LeadershipAsk, Missed, NOTHING};
+use api::records::{LeadershipParams, MissingMinute, NOTHING};
 use evidence::kafka::{KnownBrokers, Stall, Totals};
 use evidence::query::Query;
 use evidence::reading::Series;
-use evidence::time::{Micros, Window, parse_moment};
+use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::EvidenceId;
 
 /// Without a history, stalls are searched this far around the selected time.
@@ -33,7 +33,7 @@ fn is_other_set(one: u64, other: u64) -> bool {
 
 /// The selected evidence, parsed.
 pub(super) struct Chosen {
-    pub ask: LeadershipAsk,
+    pub ask: LeadershipParams,
     /// The state that it was chosen from.
     seq: u64,
     pub of: Snapshot,
@@ -54,7 +54,7 @@ pub(super) struct Chosen {
     /// The evidence that lists the selected consumer group's topics.
     pub group: Option<EvidenceId>,
     /// Set if the requested time is not the one shown.
-    pub missed: Option<Missed>,
+    pub missed: Option<MissingMinute>,
     /// Limitations of the comparison.
     pub remarks: Vec<String>,
     /// The closest time at which the total is known.
@@ -82,7 +82,7 @@ impl Loader<'_> {
     pub(super) async fn choose(
         &self,
         reading: LeadershipReading,
-        mut ask: LeadershipAsk,
+        mut ask: LeadershipParams,
         readings: &[EvidenceId],
         now: Micros,
     ) -> Result<(Chosen, Self), ApiError> {
@@ -179,12 +179,12 @@ impl Loader<'_> {
     }
 
     /// Explains that the time shown differs from the one requested.
-    fn missed(&self, of: EvidenceId, (asked, shown): (Micros, Micros), readings: &[EvidenceId]) -> Missed {
+    fn missed(&self, of: EvidenceId, (asked, shown): (Micros, Micros), readings: &[EvidenceId]) -> MissingMinute {
         let has_it = |id: &&EvidenceId| {
             let window = self.state.evidence.get(*id).and_then(|record| query_of(record)).map(|(query, _)| query.window);
             **id != of && window.is_some_and(|window| window.start < asked && asked < window.end)
         };
-        Missed { of, asked, shown, other: readings.iter().find(has_it).copied() }
+        MissingMinute { of, asked, shown, other: readings.iter().find(has_it).copied() }
     }
 
     /// Caveats about the partition counts.
@@ -206,7 +206,7 @@ impl Loader<'_> {
     }
 
     /// Loads the ranking signals at a time. `loader` is limited to the reading's cluster.
-    async fn signals(&self, loader: &Self, ask: &LeadershipAsk, at: Micros) -> Result<Signals, ApiError> {
+    async fn signals(&self, loader: &Self, ask: &LeadershipParams, at: Micros) -> Result<Signals, ApiError> {
         let by_default = match loader.closest_signal(at, ranks, 3).await {
             Some(signal) if is_close(signal.at, at) => Some(signal),
             // Few brokers answer during an incident, and those that do still count.
@@ -242,7 +242,7 @@ impl Loader<'_> {
         &self,
         reading: &LeadershipReading,
         topics: &Topics,
-        ask: &LeadershipAsk,
+        ask: &LeadershipParams,
         known: &KnownBrokers,
         now: Micros,
     ) -> Result<Option<Snapshot>, ApiError> {
@@ -322,7 +322,7 @@ pub(super) fn parse_id(text: &str) -> Result<Option<EvidenceId>, ApiError> {
 pub(super) fn parse_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
     match text.trim() {
         "" => Ok(None),
-        text => parse_moment(text, now).map(Some).map_err(|error| invalid_parameter("the time", &error.to_string())),
+        text => parse_timestamp(text, now).map(Some).map_err(|error| invalid_parameter("the time", &error.to_string())),
     }
 }
 

@@ -5,7 +5,7 @@ use super::fallback::are_paired;
 use super::kinds::{Provenance, counts_all};
 use super::reading::Snapshot;
 use super::{CLOSE_SECS, Loader};
-use api::records::Sheet;
+use api::records::LeadershipSection;
 use evidence::kafka::{Difference, Totals, called};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::EvidenceId;
@@ -86,7 +86,7 @@ impl Loader<'_> {
 }
 
 /// `None` if all readings agree.
-pub(super) fn build_sheet(selected: &Snapshot, disagreements: &[Disagreement]) -> Option<Sheet> {
+pub(super) fn build_sheet(selected: &Snapshot, disagreements: &[Disagreement]) -> Option<LeadershipSection> {
     let summary = disagreements.iter().max_by_key(|one| one.differences.len())?.describe(selected);
     let columns = vec![
         Column::new("broker", ColumnRole::Key),
@@ -99,7 +99,7 @@ pub(super) fn build_sheet(selected: &Snapshot, disagreements: &[Disagreement]) -
     };
     let rows: Vec<_> = disagreements.iter().flat_map(|one| one.differences.iter().map(|difference| row(one.other, difference))).collect();
     let listing = disagreements.iter().find_map(|one| one.listing);
-    Some(Sheet {
+    Some(LeadershipSection {
         title: DISAGREE.to_owned(),
         about: "kafka_exporter reports cached metadata; each broker reports its own state.".to_owned(),
         said: summary.clone(),
@@ -107,6 +107,6 @@ pub(super) fn build_sheet(selected: &Snapshot, disagreements: &[Disagreement]) -
         table: (!rows.is_empty()).then_some(Table { columns, rows, total: None }),
         cites: std::iter::once(selected.id).chain(disagreements.iter().map(|one| one.other)).collect(),
         clash: Some(summary),
-        ..Sheet::default()
+        ..LeadershipSection::default()
     })
 }

@@ -7,10 +7,10 @@ use evidence::kafka::called;
 use evidence::time::Micros;
 use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, LedgerId};
-use ledger::state::{Evidence, State, What};
+use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 /// Dumps that were filed further away than this are of another stall. Many are filed hours after
 /// they were taken.
@@ -20,7 +20,13 @@ const THREAD: &str = "java.lang.Thread.State:";
 
 /// The thread dumps among pasted texts and files that were recorded around a time, oldest first; of
 /// one broker only, if one is given.
-pub(crate) async fn dumps_near(bodies: &dyn Bodies, ledger: &LedgerId, state: &State, at: Micros, broker: Option<&str>) -> Vec<EvidenceId> {
+pub(crate) async fn dumps_near(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    at: Micros,
+    broker: Option<&str>,
+) -> Vec<EvidenceId> {
     let may_be = |record: &&Arc<Evidence>| {
         let is_near = record.recorded.at.0.abs_diff(at.0) <= NEAR_SECS * 1_000_000;
         is_near
@@ -45,7 +51,7 @@ fn is_dump(_: &Evidence, bytes: &[u8]) -> Option<()> {
 /// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker
 /// A`, `broker-a-1.txt`.
 fn names_broker(record: &Evidence, broker: &str) -> bool {
-    let What::Material { title, material, .. } = &record.what else { return false };
+    let EvidenceKind::Material { title, material, .. } = &record.what else { return false };
     let file = if let Material::File { name } = material { name.as_str() } else { "" };
     let words = |text: &str| {
         let words: Vec<&str> = text.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty()).collect();

@@ -12,7 +12,7 @@ use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::state::{Progress, Run, State, What};
+use ledger::state::{EvidenceKind, Progress, Run, State};
 
 /// The reading to show, if any, and why it is not the one that the user expects.
 pub(super) struct Selection {
@@ -108,5 +108,5 @@ fn describe_failure(state: &State, id: EvidenceId) -> Option<String> {
 }
 
 fn find_run(state: &State, id: EvidenceId) -> Option<&Run> {
-    if let What::Run(run) = &state.evidence.get(&id)?.what { Some(run) } else { None }
+    if let EvidenceKind::Run(run) = &state.evidence.get(&id)?.what { Some(run) } else { None }
 }

@@ -10,7 +10,7 @@ use super::{Loader, PASTES};
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, What};
+use ledger::state::{Evidence, EvidenceKind};
 use std::sync::Arc;
 
 /// Marks a consumer group in the topic filter. Topic names cannot contain a colon.
@@ -40,7 +40,7 @@ impl Loader<'_> {
 
 fn groups_of(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions> {
     match record.what {
-        What::Material { .. } => std::str::from_utf8(bytes).ok().map(subscriptions),
-        What::Run(_) => series_of(record, bytes).map(|(_, series)| subscriptions_in(&series)),
+        EvidenceKind::Material { .. } => std::str::from_utf8(bytes).ok().map(subscriptions),
+        EvidenceKind::Run(_) => series_of(record, bytes).map(|(_, series)| subscriptions_in(&series)),
     }
 }

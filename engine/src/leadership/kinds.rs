@@ -5,11 +5,11 @@ use evidence::kafka::{Missing, Origin, RequestQueryKind, Signal, asks_for_moves,
 use evidence::promql;
 use evidence::query::Ask;
 use ledger::event::Material;
-use ledger::state::{Evidence, What};
+use ledger::state::{Evidence, EvidenceKind};
 
 /// Whether evidence is a text that can be looked at for the output of a tool.
 pub(super) fn is_text(record: &Evidence) -> bool {
-    matches!(&record.what, What::Material { material: Material::Paste | Material::File { .. }, raw: Some(_), .. })
+    matches!(&record.what, EvidenceKind::Material { material: Material::Paste | Material::File { .. }, raw: Some(_), .. })
 }
 
 /// Whether the evidence may list a consumer group's topics.
@@ -31,7 +31,7 @@ pub(super) fn counts_all(record: &Evidence) -> Option<Provenance> {
     if is_text(record) {
         return Some(Provenance::Tool);
     }
-    let What::Run(run) = &record.what else { return None };
+    let EvidenceKind::Run(run) = &record.what else { return None };
     let text = run.query.ask.text();
     let narrows = names_lag(text) || ["topic", "partition"].iter().any(|label| promql::chooses_by(text, label));
     origin_of(text).filter(|_| !narrows).map(|(origin, _)| Provenance::Metric(origin))

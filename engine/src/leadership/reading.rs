@@ -6,7 +6,7 @@ use evidence::capture_time;
 use evidence::kafka::{Distribution, KnownBrokers, Led, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, What};
+use ledger::state::{Evidence, EvidenceKind};
 use regex::{Regex, RegexBuilder};
 use std::collections::BTreeSet;
 
@@ -45,7 +45,7 @@ enum Content {
 impl LeadershipReading {
     pub fn read(record: &Evidence, bytes: &[u8]) -> Option<Self> {
         let id = record.id;
-        if let What::Material { title, .. } = &record.what {
+        if let EvidenceKind::Material { title, .. } = &record.what {
             let (listing, taken_at) = (Listing::parse(&String::from_utf8_lossy(bytes))?, capture_time::parse(title));
             let description =
                 format!("from output of {}{}", listing.tool(), if taken_at.is_some() { "" } else { ", dated when it was added" });

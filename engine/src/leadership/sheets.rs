@@ -7,7 +7,7 @@ use super::history::History;
 use super::ranked::{Ranked, RankedRow};
 use super::reading::Snapshot;
 use super::{Loader, Replicas, Stalled};
-use api::records::{Sheet, SheetChart};
+use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{Broker, Condition, Distribution, Judgement, Totals, moved, scrapes, scrapes_sentence, stalls_sentence, steps};
 use evidence::number::Number;
 use evidence::query::Ask;
@@ -17,7 +17,7 @@ use ledger::id::EvidenceId;
 
 impl Loader<'_> {
     /// The page's sections in order, with untruncated tables.
-    pub(super) async fn sheets(&self, chosen: &Chosen) -> Vec<Sheet> {
+    pub(super) async fn sheets(&self, chosen: &Chosen) -> Vec<LeadershipSection> {
         let replicas = Replicas {
             leaderless: self.leaderless(chosen.of.at).await,
             lacking: self.lacking(chosen.of.distribution.counts(), &chosen.known, chosen.of.at).await,
@@ -63,10 +63,10 @@ impl Loader<'_> {
 }
 
 /// Leader counts over time, as one small chart per broker on a shared scale.
-fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
+fn history_sheet(chosen: &Chosen, history: &History) -> LeadershipSection {
     let chart = |name: &str, said: &str| {
         let query = chosen.address(&[("part", "broker"), ("broker", name)]);
-        SheetChart { title: name.to_owned(), query, said: said.to_owned() }
+        SectionChart { title: name.to_owned(), query, said: said.to_owned() }
     };
     let mut remarks = Vec::new();
     let is_wider = !chosen.ask.topics.trim().is_empty() && !history.names_topics;
@@ -105,7 +105,7 @@ fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
     if chosen.unmarked > 0 {
         remarks.push(format!("Also happened, not marked: {}. See the timeline.", chosen.unmarked));
     }
-    Sheet {
+    LeadershipSection {
         title: if is_wider { "Leaders per broker over time, all topics" } else { "Leaders per broker over time" }.to_owned(),
         about: format!("Partitions led, {}, {}.", history.window.text(), history.words),
         charts: history.brokers.iter().map(|broker| chart(&broker.name, &broker.said)).collect(),
@@ -115,12 +115,12 @@ fn history_sheet(chosen: &Chosen, history: &History) -> Sheet {
         marked: chosen.marks.clone(),
         pin: Some(history.id),
         cites,
-        ..Sheet::default()
+        ..LeadershipSection::default()
     }
 }
 
 /// Leader counts per rack or node.
-fn group_sheet(chosen: &Chosen) -> Option<Sheet> {
+fn group_sheet(chosen: &Chosen) -> Option<LeadershipSection> {
     let totals = chosen.of.distribution.totals()?;
     let (table, heaviest) = (totals.group_table()?, totals.heaviest_group());
     let about = format!("Partitions led, {} UTC, {}.", chosen.of.at.day_time(), chosen.of.description);
@@ -128,22 +128,36 @@ fn group_sheet(chosen: &Chosen) -> Option<Sheet> {
         || "No rack or node has a count.".to_owned(),
         |(name, led, ratio)| format!("{name} leads {led} partitions, {ratio} of an even share. All of them need a new leader if it fails."),
     );
-    Some(Sheet { title: "By rack or node".to_owned(), about, said, table: Some(table), cites: vec![chosen.of.id], ..Sheet::default() })
+    Some(LeadershipSection {
+        title: "By rack or node".to_owned(),
+        about,
+        said,
+        table: Some(table),
+        cites: vec![chosen.of.id],
+        ..LeadershipSection::default()
+    })
 }
 
 /// Scrape health during the history. Leadership is unknown where scrapes failed.
-fn scrapes_sheet(chosen: &Chosen) -> Option<Sheet> {
+fn scrapes_sheet(chosen: &Chosen) -> Option<LeadershipSection> {
     let (id, query, series) = chosen.scrapes.as_ref()?;
     let said = scrapes_sentence(&scrapes(series, query));
-    let charts = vec![SheetChart { title: String::new(), query: chosen.address(&[("part", "scrapes")]), said: said.clone() }];
+    let charts = vec![SectionChart { title: String::new(), query: chosen.address(&[("part", "scrapes")]), said: said.clone() }];
     let about = format!("How long Prometheus took to scrape it, {}.", query.window.text());
-    Some(Sheet { title: "Was the source of these numbers reached?".to_owned(), about, charts, said, cites: vec![*id], ..Sheet::default() })
+    Some(LeadershipSection {
+        title: "Was the source of these numbers reached?".to_owned(),
+        about,
+        charts,
+        said,
+        cites: vec![*id],
+        ..LeadershipSection::default()
+    })
 }
 
 /// The leader counts at the selected time, beside the signals if there are any.
-fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> Sheet {
+fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> LeadershipSection {
     let Snapshot { id, at, description, distribution, .. } = &chosen.of;
-    let mut sheet = Sheet {
+    let mut sheet = LeadershipSection {
         title: "Leaders per broker".to_owned(),
         about: format!("Partitions led per broker, {} UTC, {description}.", at.day_time()),
         said: distribution.describe(),
@@ -151,7 +165,7 @@ fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> Sheet {
         cites: std::iter::once(*id).chain(chosen.group).collect(),
         // A range reading is pinned from its history, which is what a document shows of it.
         pin: (chosen.history.as_ref().map(|history| history.id) != Some(*id)).then_some(*id),
-        ..Sheet::default()
+        ..LeadershipSection::default()
     };
     add_total_notes(&mut sheet, distribution, replicas);
     let (mut table, names): (Table, Vec<String>) = match &chosen.ranking {
@@ -162,12 +176,12 @@ fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> Sheet {
         None => (distribution.table(), distribution.counts().brokers.iter().map(Broker::short_name).collect()),
     };
     sheet.cites.extend(add_lacking(&mut table, &names, replicas));
-    let chart = SheetChart { title: String::new(), query: chosen.address(&[("part", "ranking")]), said: sheet.said.clone() };
-    Sheet { table: Some(table), charts: vec![chart], ..sheet }
+    let chart = SectionChart { title: String::new(), query: chosen.address(&[("part", "ranking")]), said: sheet.said.clone() };
+    LeadershipSection { table: Some(table), charts: vec![chart], ..sheet }
 }
 
 /// Says how the total was checked, and whether it includes partitions without a leader.
-fn add_total_notes(sheet: &mut Sheet, distribution: &Distribution, replicas: &Replicas) {
+fn add_total_notes(sheet: &mut LeadershipSection, distribution: &Distribution, replicas: &Replicas) {
     if distribution.totals().is_some() {
         let check = if distribution.coverage().matches_controller { "matches" } else { "was not checked against" };
         sheet.notes.push(format!("The total {check} the controller's partition count."));
@@ -182,7 +196,7 @@ fn add_total_notes(sheet: &mut Sheet, distribution: &Distribution, replicas: &Re
     }
 }
 
-fn add_ranking(sheet: &mut Sheet, chosen: &Chosen, ranked: &Ranked) {
+fn add_ranking(sheet: &mut LeadershipSection, chosen: &Chosen, ranked: &Ranked) {
     let signals = || std::iter::once((ranked.id, &ranked.signal)).chain(ranked.beside.iter().map(|(id, signal)| (*id, signal)));
     sheet.title = ranked.title(chosen.of.at);
     sheet.said = format!("{} {}", sheet.said, ranked.sentence);
@@ -230,7 +244,7 @@ fn add_lacking(table: &mut Table, brokers: &[String], replicas: &Replicas) -> Op
 }
 
 /// Leadership changes between two snapshots.
-fn change_sheet(one: &Snapshot, other: &Snapshot) -> Sheet {
+fn change_sheet(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
     let (from, to) = if one.at <= other.at { (one, other) } else { (other, one) };
     let (before, after) = (from.distribution.counts(), to.distribution.counts());
     let mut cites = vec![from.id];
@@ -276,5 +290,12 @@ fn change_sheet(one: &Snapshot, other: &Snapshot) -> Sheet {
             (format!("{sums} {counts}"), Table { columns, rows: rows.collect(), total: None })
         }
     };
-    Sheet { title: "What changed between two minutes".to_owned(), about, said, table: Some(table), cites, ..Sheet::default() }
+    LeadershipSection {
+        title: "What changed between two minutes".to_owned(),
+        about,
+        said,
+        table: Some(table),
+        cites,
+        ..LeadershipSection::default()
+    }
 }

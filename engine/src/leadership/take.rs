@@ -8,7 +8,7 @@ use crate::ids;
 use crate::refusal::refuse;
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan};
-use api::records::{RunStarted, TakeForm};
+use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
 use evidence::time::Window;
@@ -25,7 +25,7 @@ impl Engine {
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
-        form: TakeForm,
+        form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
@@ -49,7 +49,7 @@ impl Engine {
 
     /// Makes the form's times absolute once, so that all queries of a reading share them. The step
     /// is `None` for an instant.
-    fn resolve_window(&self, form: &TakeForm, wanted: Wanted, source: &str) -> Result<(Window, Option<u32>), ApiError> {
+    fn resolve_window(&self, form: &LeadershipQueryForm, wanted: Wanted, source: &str) -> Result<(Window, Option<u32>), ApiError> {
         let step = match wanted {
             _ if form.from.trim().is_empty() => INSTANT,
             // Shorter than the query looks back, so that no change falls between two steps.

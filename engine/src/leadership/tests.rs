@@ -2,14 +2,14 @@
 //! incident, or counted apart in the recorded output of Kafka's tools.
 
 use super::*;
-use api::records::{Missed, NOTHING};
+use api::records::{MissingMinute, NOTHING};
 use evidence::reading::Cell;
-use ledger::event::{BodyRef, Material, MomentKind, Occurred, Precision, Told};
+use ledger::event::{BodyRef, Material, MomentKind, Occurred, Precision, Provenance};
 use ledger::id::{ActionId, ActorId, MomentId, StreamKey};
 use ledger::state::{Action, Answered, Done, Moment, Progress, Run, Stamp};
 use serde_json::{Value, json};
-use sources::read_answer;
-use store::bodies::FileBodies;
+use sources::parse_response;
+use store::blobs::FileBlobStore;
 use tempfile::TempDir;
 
 /// 10 September 2026, 13:00 UTC; readings over time have a sample every five minutes from then on.
@@ -20,7 +20,7 @@ const AFTER: &str = include_str!("../../../tests/samples/kafka/cli/topics-descri
 
 struct Room {
     state: State,
-    bodies: FileBodies,
+    bodies: FileBlobStore,
     ledger: LedgerId,
     /// Goes with the room.
     _folder: TempDir,
@@ -29,7 +29,7 @@ struct Room {
 impl Room {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let bodies = FileBodies::new(folder.path().to_owned());
+        let bodies = FileBlobStore::new(folder.path().to_owned());
         Self { state: State::default(), bodies, ledger: LedgerId("0199-test".to_owned()), _folder: folder }
     }
 
@@ -55,7 +55,7 @@ impl Room {
     async fn answer(&mut self, query: Query, answer: Value) -> EvidenceId {
         let bytes = serde_json::to_vec(&answer).unwrap();
         let raw = Some(self.body("application/json", &bytes).await);
-        let summary = read_answer(&query, 200, "application/json", &bytes, usize::MAX).summary();
+        let summary = parse_response(&query, 200, "application/json", &bytes, usize::MAX).summary();
         let end = query.window.end;
         let answered =
             Answered { summary, raw, executed_at: end, took_us: 1, status: Some(200), source_build: None, replayed: None, late: false };
@@ -156,7 +156,7 @@ async fn a_minute_without_a_reading_leads_to_the_evidence_that_has_one() {
     let at = |mins: i64| LeadershipAsk { of: of.to_string(), at: START.plus_secs(60 * mins).rfc3339(), ..LeadershipAsk::default() };
     assert_eq!(room.view(at(5)).await.0.missed, None);
     let (asked, shown) = (START.plus_secs(7_200), START.plus_secs(600));
-    assert_eq!(room.view(at(120)).await.0.missed, Some(Missed { of, asked, shown, other: Some(longer) }));
+    assert_eq!(room.view(at(120)).await.0.missed, Some(MissingMinute { of, asked, shown, other: Some(longer) }));
 }
 
 #[tokio::test]
@@ -426,7 +426,7 @@ async fn many_changes_hide_no_action_and_are_counted() {
             cites: Vec::new(),
             stream: None,
             kind: MomentKind::Change,
-            told: Told::default(),
+            told: Provenance::default(),
             recorded: stamp(START),
             earlier: Vec::new(),
             corrected: None,

@@ -5,7 +5,7 @@ use super::super::csv::{format_table, write_rows};
 use super::chosen::Chosen;
 use super::{Loader, page};
 use api::error::ApiError;
-use api::records::{LeadershipAsk, LeadershipPage, Sheet};
+use api::records::{LeadershipPage, LeadershipParams, LeadershipSection};
 use evidence::time::Micros;
 use ledger::id::LedgerId;
 use ledger::state::State;
@@ -19,7 +19,7 @@ const MAX_CACHED_VIEWS: usize = 8;
 pub struct View {
     pub(super) chosen: Chosen,
     /// Their tables are not truncated.
-    pub(super) sheets: Vec<Sheet>,
+    pub(super) sheets: Vec<LeadershipSection>,
 }
 
 impl View {
@@ -46,7 +46,7 @@ impl View {
 }
 
 /// A ledger, its sequence number and the page's parameters.
-type Key = (LedgerId, u64, LeadershipAsk);
+type Key = (LedgerId, u64, LeadershipParams);
 /// Empty until the view is built. Concurrent requests wait for it.
 type Place = Arc<OnceCell<Arc<View>>>;
 
@@ -105,7 +105,12 @@ impl Views {
 
 impl Engine {
     /// The leadership page of a state.
-    pub(crate) async fn leadership_page(&self, ledger: &LedgerId, state: &State, ask: LeadershipAsk) -> Result<LeadershipPage, ApiError> {
+    pub(crate) async fn leadership_page(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        ask: LeadershipParams,
+    ) -> Result<LeadershipPage, ApiError> {
         let begun = self.0.leadership.generation();
         let (page, view) = page(self.bodies.as_ref(), ledger, state, ask, self.clock.now()).await?;
         if let Some(view) = view {
@@ -121,7 +126,7 @@ impl Engine {
         ledger: &LedgerId,
         now: &Arc<State>,
         seq: Option<u64>,
-        ask: LeadershipAsk,
+        ask: LeadershipParams,
     ) -> Result<Arc<View>, ApiError> {
         let seq = seq.unwrap_or(now.seq);
         if seq > now.seq {
@@ -139,7 +144,7 @@ impl Engine {
 }
 
 /// The query of an address: a part of the page, the state, and everything that was chosen.
-pub(super) fn query_text(ask: &LeadershipAsk, seq: u64, part: &[(&str, &str)]) -> String {
+pub(super) fn query_text(ask: &LeadershipParams, seq: u64, part: &[(&str, &str)]) -> String {
     let fields = [
         ("of", &ask.of),
         ("at", &ask.at),
@@ -165,7 +170,7 @@ mod tests {
     #[test]
     fn a_view_is_cached_until_a_redaction() {
         let views = Views::default();
-        let place = || views.place((LedgerId("0199-test".to_owned()), 7, LeadershipAsk::default()));
+        let place = || views.place((LedgerId("0199-test".to_owned()), 7, LeadershipParams::default()));
         let first = place();
         let same = Arc::ptr_eq(&first, &place());
         views.clear();

@@ -7,19 +7,19 @@ use crate::effects::within;
 use crate::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of};
 use api::error::ApiError;
-use api::records::QueueMapAsk;
+use api::records::QueueMapParams;
 use evidence::kafka::{ClientLatency, RequestQueryKind};
 use evidence::query::Ask;
 use evidence::reading::{Cell, ColumnRole, Data, Point, Series, Table};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, Progress, What};
+use ledger::state::{Evidence, EvidenceKind, Progress};
 use std::collections::BTreeMap;
 
 impl Loader<'_> {
     pub(super) async fn load_client_latency(
         &self,
-        ask: &QueueMapAsk,
+        ask: &QueueMapParams,
         incident: Window,
         healthy: Option<Window>,
     ) -> Result<Option<ClientLatency>, ApiError> {
@@ -42,7 +42,7 @@ impl Loader<'_> {
 }
 
 pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
-    let What::Run(run) = &record.what else { return false };
+    let EvidenceKind::Run(run) = &record.what else { return false };
     match &run.query.ask {
         Ask::PromqlRange { .. } => query_of(record).is_some() && RequestQueryKind::classify(&run.query).is_none(),
         Ask::QueryDsl { text, .. } => text.contains("date_histogram") && matches!(run.progress, Progress::Answered(_)),

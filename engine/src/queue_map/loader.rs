@@ -6,20 +6,20 @@ use crate::clusters::find_other_clusters;
 use crate::results::parse_measurement;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
-use api::records::{NOTHING, QueueMapAsk};
+use api::records::{NOTHING, QueueMapParams};
 use evidence::kafka::{RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
 use evidence::query::Ask;
 use evidence::reading::{Data, Outcome};
 use evidence::time::Window;
 use ledger::event::Milestone;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::rules::turns;
-use ledger::state::{Evidence, Progress, State, What};
+use ledger::rules::milestone_times;
+use ledger::state::{Evidence, EvidenceKind, Progress, State};
 use std::cmp::Reverse;
-use store::bodies::Bodies;
+use store::blobs::BlobStore;
 
 pub(super) struct Loader<'a> {
-    pub(super) bodies: &'a dyn Bodies,
+    pub(super) bodies: &'a dyn BlobStore,
     pub(super) ledger: &'a LedgerId,
     pub(super) state: &'a State,
 }
@@ -34,7 +34,7 @@ pub(super) struct Candidate {
 
 impl Candidate {
     pub(super) fn new(record: &Evidence) -> Option<Self> {
-        let What::Run(run) = &record.what else { return None };
+        let EvidenceKind::Run(run) = &record.what else { return None };
         let Progress::Answered(answered) = &run.progress else { return None };
         let kind = RequestQueryKind::classify(&run.query)?;
         let is_complete = kind == RequestQueryKind::Complete;
@@ -74,7 +74,7 @@ impl Loader<'_> {
 
     /// A status message if the named evidence is a query that is still running or has failed.
     pub(super) fn describe_unavailable(&self, id: &str) -> Option<String> {
-        let What::Run(run) = &self.state.evidence.get(&id.parse::<EvidenceId>().ok()?)?.what else { return None };
+        let EvidenceKind::Run(run) = &self.state.evidence.get(&id.parse::<EvidenceId>().ok()?)?.what else { return None };
         match &run.progress {
             Progress::Pending => Some(format!("Waiting for {id}. The map will appear here.")),
             Progress::Answered(answered) => {
@@ -86,12 +86,12 @@ impl Loader<'_> {
 
     /// Whether a window ends before the recorded onset or starts after the recorded resolution.
     fn is_outside_incident(&self, window: Window) -> bool {
-        let at = |wanted: Milestone| turns(self.state).into_iter().find(|turn| turn.milestone == wanted)?.at;
+        let at = |wanted: Milestone| milestone_times(self.state).into_iter().find(|turn| turn.milestone == wanted)?.at;
         at(Milestone::Onset).is_some_and(|onset| window.end <= onset) || at(Milestone::Resolved).is_some_and(|end| end <= window.start)
     }
 
     /// Loads the windows named in the URL, choosing any that it leaves out.
-    pub(super) async fn load_pair(&self, ask: &QueueMapAsk, mut candidates: Vec<Candidate>) -> Result<Option<Pair>, ApiError> {
+    pub(super) async fn load_pair(&self, ask: &QueueMapParams, mut candidates: Vec<Candidate>) -> Result<Option<Pair>, ApiError> {
         let mut incident = self.load_named(&ask.of, "the incident window").await?;
         if incident.is_none() {
             candidates.sort_by_key(|one| (!one.is_complete, self.is_outside_incident(one.window)));

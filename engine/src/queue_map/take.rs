@@ -7,7 +7,7 @@ use crate::metric_lookup::{QUERY_METRICS, promql_run};
 use crate::refusal::refuse;
 use crate::runs::{QueryRequest, source_of};
 use api::error::ApiError;
-use api::records::{MapTaken, RunStarted, TakeMapForm};
+use api::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};
 use evidence::kafka::{REQUESTS, RequestSelection};
 use evidence::query::Query;
 use evidence::time::Window;
@@ -25,8 +25,8 @@ impl Engine {
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
-        form: TakeMapForm,
-    ) -> Result<MapTaken, ApiError> {
+        form: QueueMapQueryForm,
+    ) -> Result<QueueMapSubmission, ApiError> {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
         let (incident, healthy) = self.parse_map_windows(&form, &source)?;
@@ -39,7 +39,7 @@ impl Engine {
                 QueryRequest { stream, source, query, question: None, rerun_of: None, control_of: None, expects: None, then: None };
             async move { self.enqueue(actor, (ledger, state), &command_id, request).await }
         };
-        let mut taken = MapTaken::default();
+        let mut taken = QueueMapSubmission::default();
         let started = enqueue("incident", selection.build_query(incident, max_points)).await?;
         taken.of = report("incident", started, &mut taken.said);
         if let Some(healthy) = healthy {
@@ -55,7 +55,7 @@ impl Engine {
         Ok(taken)
     }
 
-    fn parse_map_windows(&self, form: &TakeMapForm, source: &str) -> Result<(Window, Option<Window>), ApiError> {
+    fn parse_map_windows(&self, form: &QueueMapQueryForm, source: &str) -> Result<(Window, Option<Window>), ApiError> {
         let parse = |from: &str, to: &str| {
             let run = promql_run(form.stream.clone(), "up".to_owned(), from.to_owned(), to.to_owned(), String::new());
             self.resolve_query(&run, source).map(|query| query.window)
@@ -70,7 +70,7 @@ impl Engine {
         Ok((parse(&form.from, &form.to)?, healthy))
     }
 
-    async fn select_request_metrics(&self, form: &TakeMapForm, scope: LookupScope<'_>) -> Result<RequestSelection, ApiError> {
+    async fn select_request_metrics(&self, form: &QueueMapQueryForm, scope: LookupScope<'_>) -> Result<RequestSelection, ApiError> {
         let LookupScope { source, matchers, .. } = scope;
         let names = self.list_metric_names(scope).await?;
         let requests = if form.requests.is_empty() { REQUESTS.to_vec() } else { form.requests.iter().map(String::as_str).collect() };

@@ -4,9 +4,9 @@ use super::*;
 use evidence::query::{Ask, Query};
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::{Event, Material};
-use sources::read_answer;
+use sources::parse_response;
 use std::collections::BTreeMap;
-use store::bodies::FileBodies;
+use store::blobs::FileBlobStore;
 use tempfile::TempDir;
 
 /// 10 September 2026, 00:00 UTC.
@@ -18,14 +18,14 @@ const STALLED_MS: f64 = 900.0;
 struct Room {
     state: State,
     ledger: LedgerId,
-    bodies: FileBodies,
+    bodies: FileBlobStore,
     _folder: TempDir,
 }
 
 impl Room {
     fn new(onset: Option<Micros>) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let bodies = FileBodies::new(folder.path().to_owned());
+        let bodies = FileBlobStore::new(folder.path().to_owned());
         let mut room = Self { state: State::default(), ledger: LedgerId("0199-test".to_owned()), bodies, _folder: folder };
         let (title, description, labels) = ("Requests wait".to_owned(), String::new(), BTreeMap::new());
         room.tell(Event::IncidentOpened { title, severity: 1, onset, description, labels, solo: true });
@@ -68,7 +68,7 @@ impl Room {
         let (raw, _) = writer.finish(false).await.unwrap();
         self.tell(Event::QueryAnswered {
             evidence,
-            summary: Box::new(read_answer(&query, 200, "application/json", body.as_bytes(), usize::MAX).summary()),
+            summary: Box::new(parse_response(&query, 200, "application/json", body.as_bytes(), usize::MAX).summary()),
             raw: Some(raw),
             executed_at: DAY,
             took_us: 1,

@@ -3,7 +3,7 @@
 use super::{ParsedFile, TextFile};
 use crate::csv::{format_line, line_header};
 use crate::results::MAX_PREVIEW_ROWS;
-use api::records::Holds;
+use api::records::ResultContent;
 use evidence::entries::{Entry, Overview, scan_entries};
 use evidence::reading::{Line, Total};
 
@@ -28,8 +28,12 @@ impl ParsedFile for TimestampedFile {
         self.overview.describe()
     }
 
-    fn preview(&self) -> Holds {
-        Holds::Lines { lines: self.first_lines.clone(), total: Total::Exact(self.overview.count as u64), zoned: self.overview.zoned }
+    fn preview(&self) -> ResultContent {
+        ResultContent::Lines {
+            lines: self.first_lines.clone(),
+            total: Total::Exact(self.overview.count as u64),
+            zoned: self.overview.zoned,
+        }
     }
 
     fn visit_csv_rows(&self, file: &TextFile<'_>, visit: &mut dyn FnMut(Vec<String>)) -> Option<()> {

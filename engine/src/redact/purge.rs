@@ -27,7 +27,7 @@ pub(crate) struct PurgeStatus {
 
 impl Engine {
     /// Retries delayed purges forever, starting with any that the previous process left behind.
-    pub(crate) async fn keep_purging(self) {
+    pub async fn keep_purging(self) {
         self.purge(ATTEMPTS).await;
         loop {
             tokio::time::sleep(RETRY_INTERVAL).await;

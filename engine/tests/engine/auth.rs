@@ -3,7 +3,7 @@
 use crate::support::{START, empty_ledger};
 use engine::auth::{Auth, AuthError, NewPerson, SignIn};
 use evidence::time::Micros;
-use ledger::actor::{Actor, Name, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
 use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use std::fs;
@@ -61,7 +61,7 @@ async fn the_right_password_opens_a_session_of_the_account() {
     let (fixture, actor) = Fixture::with_ada().await;
     let cookie = fixture.sign_in(" ada ", PASSWORD).await.unwrap();
     let visitor = fixture.auth.session(&cookie, START).await.unwrap().unwrap();
-    assert_eq!(visitor.actor, Actor { id: actor, nature: Nature::Person, via: Via::Account { admin: false } });
+    assert_eq!(visitor.actor, Actor { id: actor, nature: ActorKind::Person, via: AuthMethod::Account { admin: false } });
     assert_eq!(visitor.name, Name { name: "Ada".to_owned(), by_link: false, agent: false });
     assert_eq!(visitor.only, None);
 }
@@ -84,7 +84,7 @@ async fn a_session_carries_the_agent_and_admin_flags() {
     fixture.auth.add_person(NewPerson { name: "Robot", admin: true, agent: true }, PASSWORD, START).await.unwrap();
     let cookie = fixture.sign_in("Robot", PASSWORD).await.unwrap();
     let actor = fixture.auth.session(&cookie, START).await.unwrap().unwrap().actor;
-    assert_eq!((actor.nature, actor.via), (Nature::Agent, Via::Account { admin: true }));
+    assert_eq!((actor.nature, actor.via), (ActorKind::Agent, AuthMethod::Account { admin: true }));
 }
 
 #[tokio::test]
@@ -150,7 +150,7 @@ async fn a_guest_joins_by_link_under_their_own_name() {
     let entered = fixture.auth.enter_by_link(&secret, " Grace ", START).await.unwrap().unwrap();
     assert_eq!((&entered.ledger, entered.role), (&ledger, Role::Investigator));
     let visitor = fixture.auth.session(&entered.cookie, START).await.unwrap().unwrap();
-    assert_eq!(visitor.actor, Actor { id: entered.actor, nature: Nature::Person, via: Via::Link { role: Role::Investigator } });
+    assert_eq!(visitor.actor, Actor { id: entered.actor, nature: ActorKind::Person, via: AuthMethod::Link { role: Role::Investigator } });
     assert_eq!(visitor.name, Name { name: "Grace".to_owned(), by_link: true, agent: false });
     assert_eq!(visitor.only, Some(Slug::from("lock-convoy")));
 }
@@ -205,7 +205,7 @@ async fn an_upload_token_acts_as_its_issuer_on_one_stream() {
     let (ledger, stream) = (fixture.ledger().await, StreamKey::from("broker-logs"));
     let (token, _) = fixture.auth.create_upload_token(&ledger, &stream, &ada, later(HOUR)).await.unwrap();
     let upload = fixture.auth.find_upload_token(&token, START).await.unwrap().unwrap();
-    assert_eq!(upload.actor, Actor { id: ada, nature: Nature::Person, via: Via::Upload { stream: stream.clone() } });
+    assert_eq!(upload.actor, Actor { id: ada, nature: ActorKind::Person, via: AuthMethod::Upload { stream: stream.clone() } });
     assert_eq!((upload.ledger, upload.stream), (ledger, stream));
 }
 

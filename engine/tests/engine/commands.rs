@@ -2,19 +2,19 @@
 
 use api::backend::{Backend, Session};
 use api::error::ApiError;
-use api::records::{LeadershipAsk, Me, RedactForm, RunForm, RunStarted, TakeOverForm};
+use api::records::{LeadershipParams, Me, RedactForm, RunForm, RunStarted, TimelineImportForm};
 use engine::auth::{Auth, NewPerson};
 use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, ids, raw_of};
 use futures::StreamExt;
-use ledger::actor::{Actor, Name, Nature, Via};
-use ledger::command::{Command, Made, NewIncident, NewStream, WatchCommand};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
+use ledger::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
 use ledger::event::{Material, MomentKind, QueryEnd};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
-use ledger::state::{Progress, What};
+use ledger::state::{EvidenceKind, Progress};
 use sources::clock::Clock;
 use sources::config::Config;
-use sources::{HelpAsk, Sources};
+use sources::{CompletionRequest, Sources};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor, SqliteConnection};
 use std::fs::{self, File, OpenOptions};
@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command as Program;
 use std::sync::Arc;
 use std::time::Duration;
-use store::bodies::FileBodies;
+use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
@@ -49,7 +49,7 @@ impl Fixture {
         let folder = tempfile::tempdir().unwrap();
         let data = DataFolder::create(folder.path()).unwrap();
         let engine = start_engine(&data).await;
-        let actor = Actor { id: ActorId::from("ada"), nature: Nature::Person, via: Via::Account { admin: false } };
+        let actor = Actor { id: ActorId::from("ada"), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
         let stream = NewStream { name: "metrics".into(), source: Some("metrics".into()), owner: Some(actor.id.clone()) };
         let incident = NewIncident {
             title: "Consumers lag".into(),
@@ -71,9 +71,9 @@ impl Fixture {
         &self.ada.me.as_ref().unwrap().actor
     }
 
-    async fn add_member(&self, name: &str, nature: Nature) -> ActorId {
-        let actor = Actor { id: name.into(), nature, via: Via::Account { admin: false } };
-        let person = NewPerson { name, admin: false, agent: actor.nature == Nature::Agent };
+    async fn add_member(&self, name: &str, nature: ActorKind) -> ActorId {
+        let actor = Actor { id: name.into(), nature, via: AuthMethod::Account { admin: false } };
+        let person = NewPerson { name, admin: false, agent: actor.nature == ActorKind::Agent };
         self.engine.auth.add_without_password(&actor.id, person, self.engine.clock.now()).await.unwrap();
         let state = self.engine.state(&self.ledger).await.unwrap();
         let role = may(&state, &actor, Act::ReadIncident).unwrap().role();
@@ -110,7 +110,7 @@ impl Fixture {
             loop {
                 let state = engine.state(&self.ledger).await.unwrap();
                 match &state.evidence.get(&evidence).unwrap().what {
-                    What::Run(run) if run.progress != Progress::Pending => return run.progress.clone(),
+                    EvidenceKind::Run(run) if run.progress != Progress::Pending => return run.progress.clone(),
                     _ => events.changed().await.unwrap(),
                 }
             }
@@ -160,9 +160,10 @@ impl Fixture {
         (file, bytes)
     }
 
-    async fn import_all(&self, command: &str, evidence: EvidenceId) -> Result<Made, ApiError> {
+    async fn import_all(&self, command: &str, evidence: EvidenceId) -> Result<CommandResult, ApiError> {
         let (kind, stream) = (MomentKind::Moment, StreamKey::from("metrics"));
-        let form = TakeOverForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
+        let form =
+            TimelineImportForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
         Backend::take_over(&self.engine, &self.ada, &self.slug, command.into(), form).await
     }
 }
@@ -184,7 +185,7 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()),
         store: Arc::new(store),
-        bodies: Arc::new(FileBodies::new(data.bodies())),
+        bodies: Arc::new(FileBlobStore::new(data.bodies())),
         sources: Sources::new(&config.sources, clock.clone()).unwrap(),
         clock,
         build: String::new(),
@@ -196,10 +197,10 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
 #[tokio::test]
 async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     let fixture = Fixture::new().await;
-    let to_agent = Command::HandOver { to: fixture.add_member("robot", Nature::Agent).await };
+    let to_agent = Command::HandOver { to: fixture.add_member("robot", ActorKind::Agent).await };
     let error = fixture.engine.execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent).await.unwrap_err();
     assert!(error.to_string().contains("an agent does not coordinate"), "{error}");
-    let to_person = Command::HandOver { to: fixture.add_member("grace", Nature::Person).await };
+    let to_person = Command::HandOver { to: fixture.add_member("grace", ActorKind::Person).await };
     fixture.engine.execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person).await.unwrap();
 }
 
@@ -227,7 +228,7 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
             engine.download_raw(&session, slug, evidence).await.err(),
             engine.download_bundle(&session, slug).await.err(),
             engine.read_log(&session, slug, 0, 0, 10).await.err(),
-            engine.list_completions(&session, slug, &stream, HelpAsk::MetricNames).await.err(),
+            engine.list_completions(&session, slug, &stream, CompletionRequest::MetricNames).await.err(),
         ];
         assert!(errors.iter().all(|error| error.as_ref() == Some(&expected)), "{errors:?}");
         let upload = NewUpload {
@@ -249,7 +250,7 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
 #[tokio::test]
 async fn a_subscription_delivers_nothing_after_sign_out() {
     let fixture = Fixture::new().await;
-    let grace = fixture.add_member("grace", Nature::Person).await;
+    let grace = fixture.add_member("grace", ActorKind::Person).await;
     let cookie = fixture.engine.auth.session_for(&grace, fixture.engine.clock.now()).await.unwrap();
     let subscription = fixture.engine.subscribe(Some(cookie.as_str()), &fixture.slug).await.unwrap();
     let last = subscription.read_after(0).await.unwrap().last().unwrap().0;
@@ -319,7 +320,7 @@ async fn a_leadership_chart_of_a_future_state_is_missing() {
     let fixture = Fixture::new().await;
     fixture.paste("first-paste", LEADERS).await;
     let state = fixture.engine.state(&fixture.ledger).await.unwrap();
-    let view = async |seq| fixture.engine.leadership_view(&fixture.ledger, &state, Some(seq), LeadershipAsk::default()).await;
+    let view = async |seq| fixture.engine.leadership_view(&fixture.ledger, &state, Some(seq), LeadershipParams::default()).await;
     assert!(view(state.seq).await.is_ok());
     assert_eq!(view(state.seq + 1).await.err(), Some(ApiError::Missing));
 }
@@ -329,7 +330,7 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let fixture = Fixture::new().await;
     let evidence = fixture.paste("first-paste", LEADERS).await;
     let state = fixture.engine.state(&fixture.ledger).await.unwrap();
-    let view = async || fixture.engine.leadership_view(&fixture.ledger, &state, None, LeadershipAsk::default()).await;
+    let view = async || fixture.engine.leadership_view(&fixture.ledger, &state, None, LeadershipParams::default()).await;
     assert!(view().await.is_ok());
     // Corrupt the hash of the redaction event.
     let mut database = fixture.database().await;

@@ -3,13 +3,13 @@
 use super::fixture::{START, parse};
 use super::stub::{Stub, answer, json};
 use api::error::ApiError;
-use api::records::{RunForm, TakeOverForm};
+use api::records::{RunForm, TimelineImportForm};
 use axum::http::StatusCode;
 use engine::auth::Auth;
 use engine::ids;
 use engine::{Engine, Parts};
-use evidence::time::{Micros, parse_moment};
-use ledger::actor::{Actor, Nature, Via};
+use evidence::time::{Micros, parse_timestamp};
+use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{Command, NewIncident, NewStream};
 use ledger::event::{Material, MomentKind};
 use ledger::id::{AnyId, EvidenceId, LedgerId, MomentId};
@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use store::bodies::FileBodies;
+use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
 
@@ -46,14 +46,14 @@ impl Incident {
         let engine = Engine::new(Parts {
             auth: Auth::new(store.people()),
             store: Arc::new(store),
-            bodies: Arc::new(FileBodies::new(folder.bodies())),
+            bodies: Arc::new(FileBlobStore::new(folder.bodies())),
             sources: Sources::new(&config.sources, clock.clone()).unwrap(),
             clock,
             build: String::new(),
             public_url: String::new(),
             demo: false,
         });
-        let ada = Actor { id: "ada".into(), nature: Nature::Person, via: Via::Account { admin: false } };
+        let ada = Actor { id: "ada".into(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
         let command = Command::OpenIncident(NewIncident {
             title: "Under test".to_owned(),
             severity: 2,
@@ -127,7 +127,7 @@ impl Incident {
 
     /// Returns the message shown to the user.
     async fn import_all(&self, actor: &Actor, evidence: EvidenceId, zone: &str) -> String {
-        let form = TakeOverForm {
+        let form = TimelineImportForm {
             evidence,
             lines: String::new(),
             all: true,
@@ -161,7 +161,7 @@ async fn search_engine(lines: Arc<Mutex<Vec<(i64, &'static str)>>>) -> Stub {
         if lines.is_empty() {
             return answer(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "no node is there");
         }
-        let from = parse_moment(from.split('"').next().unwrap(), START).unwrap();
+        let from = parse_timestamp(from.split('"').next().unwrap(), START).unwrap();
         let time = |mins: i64| START.plus_secs(60 * (mins - 60));
         let found: Vec<String> = lines
             .iter()
@@ -295,7 +295,7 @@ fn webhook(status: &str, ends: &str, brokers: &[&str]) -> String {
 async fn an_alert_has_one_entry_per_broker_and_ends_when_resolved() {
     let incident = Incident::open("http://127.0.0.1:9").await;
     // Alertmanager authenticates with an upload token.
-    let token = Actor { via: Via::Upload { stream: "logs".into() }, ..incident.ada.clone() };
+    let token = Actor { via: AuthMethod::Upload { stream: "logs".into() }, ..incident.ada.clone() };
     let never = "0001-01-01T00:00:00Z";
     for post in
         [webhook("firing", never, &["1"]), webhook("firing", never, &["1", "2"]), webhook("resolved", "2026-09-10T12:50:00Z", &["1"])]

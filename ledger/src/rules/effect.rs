@@ -2,7 +2,7 @@
 
 use crate::event::{Direction, Measurement};
 use crate::state::Action;
-use evidence::reduce::LEAST_POINTS;
+use evidence::reduce::MIN_POINTS;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -130,7 +130,7 @@ pub struct SeriesChange<'a> {
 
 impl SeriesChange<'_> {
     fn has_enough_points(&self) -> bool {
-        [self.before, self.after].iter().all(|item| usize::try_from(item.points).is_ok_and(|points| points >= LEAST_POINTS))
+        [self.before, self.after].iter().all(|item| usize::try_from(item.points).is_ok_and(|points| points >= MIN_POINTS))
     }
 
     /// Formats the difference of the medians with its 95% interval. Adds the ratio unless the

@@ -9,7 +9,7 @@ use crate::state::{Question, State};
 use crate::text::{Prose, citations};
 use crate::timeline::{Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg};
 use crate::view::chip::{Chips, chip_of};
-use evidence::time::{Micros, Window, Zone, parse_moment};
+use evidence::time::{Micros, Window, Zone, parse_timestamp};
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
@@ -39,7 +39,7 @@ impl TimelineParams {
     /// Parses URL parameters, ignoring invalid values.
     pub fn read(value: impl Fn(&str) -> Option<String>) -> Self {
         // URLs hold absolute times. Relative ones resolve against the epoch and are discarded.
-        let moment = |name: &str| value(name).and_then(|text| parse_moment(&text, Micros(0)).ok()).filter(|at| at.0 > 0);
+        let moment = |name: &str| value(name).and_then(|text| parse_timestamp(&text, Micros(0)).ok()).filter(|at| at.0 > 0);
         Self {
             from: moment("from"),
             to: moment("to"),

@@ -8,7 +8,7 @@ use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, Url};
 use std::path::PathBuf;
 use std::time::Duration;
-use store::bodies::DEFAULT_LIMIT_BYTES;
+use store::blobs::DEFAULT_LIMIT_BYTES;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// For a whole file over a slow line.

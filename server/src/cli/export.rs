@@ -5,7 +5,7 @@ use super::problem::Problem;
 use crate::http::export::{Format, document, written};
 use clap::Args;
 use engine::draw_all;
-use engine::drawing::Drawings;
+use engine::drawing::ChartRenderer;
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::apply::fold;
 use ledger::event::Profile;
@@ -16,7 +16,7 @@ use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
 use std::sync::Arc;
-use store::bodies::{Bodies, FileBodies};
+use store::blobs::{BlobStore, FileBlobStore};
 use store::bundle::{load_outline, read_all, stream_bundle};
 use store::{DataFolder, Ledgers, SqliteStore};
 
@@ -83,7 +83,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
     };
     let mut chunks = match arguments.format {
         Format::Json => {
-            let bodies = Arc::new(FileBodies::new(folder.bodies()));
+            let bodies = Arc::new(FileBlobStore::new(folder.bodies()));
             let records = read_all(&store, &ledger).await.map_err(|error| Problem::of_data(&what, &error))?;
             let open = fold(records.iter().map(decode)).incident.is_none_or(|incident| incident.closed.is_none());
             let outline = load_outline(&store, bodies.as_ref(), &ledger, &slug, open).await;
@@ -101,7 +101,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
             let unread = || Problem::because(&what, "its opening cannot be read", "Run `inquest verify`.");
             let document = document(&state, arguments.profile.into()).ok_or_else(unread)?;
             let charts = if format.has_charts() {
-                draw_all(&Drawings::default(), &FileBodies::new(folder.bodies()), &ledger, &state, &document).await
+                draw_all(&ChartRenderer::default(), &FileBlobStore::new(folder.bodies()), &ledger, &state, &document).await
             } else {
                 Charts::new()
             };

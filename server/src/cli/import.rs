@@ -7,7 +7,7 @@ use clap::Args;
 use ledger::id::Slug;
 use sources::clock::Clock;
 use std::path::PathBuf;
-use store::bodies::FileBodies;
+use store::blobs::FileBlobStore;
 use store::bundle::{self, BundleError};
 use store::{DataFolder, Ledgers, SqliteStore};
 
@@ -45,7 +45,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
     }
     let folder = DataFolder::create(&arguments.data).map_err(|error| Problem::of_data(&what, &error))?;
     let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
-    let bodies = FileBodies::new(folder.bodies());
+    let bodies = FileBlobStore::new(folder.bodies());
     let taken = bundle::import(&store, &bodies, &bundle, &slug, Clock::system().now()).await;
     store.close().await;
     let events = taken.map_err(|error| {

@@ -5,9 +5,9 @@ use super::problem::Problem;
 use super::read::read_input;
 use clap::{Args, Subcommand};
 use engine::auth::{Auth, AuthError, NewPerson};
-use engine::system_ledger::note;
-use ledger::house::HouseEvent;
+use engine::system_ledger::append;
 use ledger::id::ActorId;
+use ledger::system::SystemEvent;
 use sources::clock::Clock;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -158,7 +158,7 @@ async fn add_account(add: Add) -> Result<(), Problem> {
     let now = Clock::system().now();
     let added = Auth::new(store.people()).add_person(new, &password, now).await;
     let noted = match &added {
-        Ok(actor) => note(&store, now, &HouseEvent::PersonAdded { actor: actor.clone() }).await,
+        Ok(actor) => append(&store, now, &SystemEvent::PersonAdded { actor: actor.clone() }).await,
         Err(_) => Ok(()),
     };
     store.close().await;

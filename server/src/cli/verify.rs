@@ -9,8 +9,8 @@ use ledger::id::{BodyId, LedgerId, Slug};
 use ledger::record::{Chain, Record, decode};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use store::bodies::{Bodies, BodyError, FileBodies, named_by, taken_out};
-use store::bundle::{Bundle, wrongs};
+use store::blobs::{BlobError, BlobStore, FileBlobStore, redacted_blobs, referenced_blob};
+use store::bundle::{Bundle, find_problems};
 use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 
 /// Records read at a time: a ledger need not be in memory as a whole.
@@ -63,7 +63,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
         let next = if known.is_empty() { "It holds none yet.".to_owned() } else { format!("Those in it are: {}.", known.join(", ")) };
         return Err(Problem::because(what, format!("{} holds no such incident", data.display()), next));
     };
-    let findings = check_ledger(&store, &FileBodies::new(folder.bodies()), &ledger).await.map_err(failed)?;
+    let findings = check_ledger(&store, &FileBlobStore::new(folder.bodies()), &ledger).await.map_err(failed)?;
     store.close().await;
     let head = &findings.chain.head;
     println!(
@@ -101,7 +101,7 @@ fn verify_bundle(file: &Path) -> Result<u8, Problem> {
     let redacted = bundle.records.iter().filter(|record| record.body.is_none()).count();
     println!("{}: {} events, {redacted} of them without their content, {} bodies", bundle.slug, bundle.records.len(), bundle.bodies.len());
     println!("head: event {}, hash {}", bundle.head.seq, bundle.head.hash);
-    let wrong = wrongs(&bundle);
+    let wrong = find_problems(&bundle);
     for line in &wrong {
         println!("not whole: {line}");
     }
@@ -114,7 +114,7 @@ fn verify_bundle(file: &Path) -> Result<u8, Problem> {
 }
 
 /// Checks one ledger. A chain that breaks is followed no further.
-async fn check_ledger(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerId) -> Result<Findings, StoreError> {
+async fn check_ledger(store: &dyn Ledgers, bodies: &dyn BlobStore, ledger: &LedgerId) -> Result<Findings, StoreError> {
     let mut findings = Findings::default();
     loop {
         let records = store.read_after(ledger, findings.chain.head.seq, PAGE).await?;
@@ -134,7 +134,7 @@ async fn check_ledger(store: &dyn Ledgers, bodies: &dyn Bodies, ledger: &LedgerI
                 match bodies.check(ledger, &raw).await {
                     Ok(()) => {}
                     // A later event may say that it was taken out.
-                    Err(error @ BodyError::Missing { .. }) => findings.missing.push((raw.body, format!("event {}: {error}", record.seq))),
+                    Err(error @ BlobError::Missing { .. }) => findings.missing.push((raw.body, format!("event {}: {error}", record.seq))),
                     Err(error) => findings.wrong.push(format!("event {}: {error}", record.seq)),
                 }
             }
@@ -147,8 +147,8 @@ impl Findings {
     fn look_at(&mut self, record: &Record) -> Option<BodyRef> {
         match decode::<Event>(record).event {
             Content::Event(event) => {
-                self.gone.extend(taken_out(&event).iter().cloned());
-                named_by(&event).cloned()
+                self.gone.extend(redacted_blobs(&event).iter().cloned());
+                referenced_blob(&event).cloned()
             }
             Content::Redacted => {
                 self.redacted += 1;

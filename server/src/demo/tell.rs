@@ -4,23 +4,23 @@
 //! evidence, and the answers are those of the recording. A demo has no secrets that guessing could give away.
 
 use super::story::{Entry, Place};
-use engine::{compared, series_of};
+use engine::{compare_windows, series_of};
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::Micros;
-use ledger::actor::{Actor, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::apply;
 use ledger::command::{ActionCommand, Command, SystemCommand};
-use ledger::decide::{decide, decide_system, made};
+use ledger::decide::{decide, decide_system, summarize_events};
 use ledger::event::{BodyRef, Event, Replayed};
 use ledger::id::{ActorId, AnyId, BodyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, GENESIS, Record, TooLarge, decode, seal};
 use ledger::refusal::Refusal;
-use ledger::state::{State, What};
+use ledger::state::{EvidenceKind, State};
 use sha2::{Digest, Sha256};
 use sources::Sources;
-use sources::read_answer;
+use sources::parse_response;
 use sources::recording::Recording;
 
 /// A story as a ledger.
@@ -117,13 +117,13 @@ impl Telling<'_> {
     fn entry(&mut self, entry: Entry) -> Result<(), Untold> {
         let place = entry.place;
         let at = self.told.state.at.max(entry.at);
-        let actor = Actor { id: entry.actor.clone(), nature: Nature::Person, via: Via::Account { admin: false } };
+        let actor = Actor { id: entry.actor.clone(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
         let command = self.complete(&entry)?;
         let refused = |refusal| Untold::Refused { place, refusal: Box::new(refusal) };
         let permit = may(&self.told.state, &actor, Act::Write(&command)).map_err(refused)?;
         let events = decide(&self.told.state, &permit, &command, at).map_err(refused)?.events;
         self.write(place, &actor.id, at, &events)?;
-        let makes = made(&self.told.state, &events).ids.first().copied();
+        let makes = summarize_events(&self.told.state, &events).ids.first().copied();
         if makes != entry.makes {
             return Err(Untold::OtherId { place, says: entry.makes, makes });
         }
@@ -160,7 +160,7 @@ impl Telling<'_> {
             }
             Command::Action(ActionCommand::Measure { before, after, .. }) => {
                 let (first, second) = (self.numbers(place, before.evidence)?, self.numbers(place, after.evidence)?);
-                (*before, *after) = compared((before.evidence, &first), (after.evidence, &second));
+                (*before, *after) = compare_windows((before.evidence, &first), (after.evidence, &second));
             }
             _ => {}
         }
@@ -169,12 +169,12 @@ impl Telling<'_> {
 
     /// The series of a run, as the server reads them.
     fn numbers(&self, place: Place, evidence: EvidenceId) -> Result<Vec<Series>, Untold> {
-        let Some(What::Run(run)) = self.told.state.evidence.get(&evidence).map(|found| &found.what) else {
+        let Some(EvidenceKind::Run(run)) = self.told.state.evidence.get(&evidence).map(|found| &found.what) else {
             return Ok(Vec::new());
         };
         let recorded = self.recording.find(&run.source, &run.query).ok_or(Untold::NotRecorded { place })?;
         let max_series = sources::config::Policy::default().max_series;
-        let reading = read_answer(&run.query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
+        let reading = parse_response(&run.query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
         Ok(series_of(reading.data))
     }
 
@@ -185,7 +185,7 @@ impl Telling<'_> {
         let known = recording.sources().iter().find(|known| known.name == source);
         let source_build = known.map_or_else(String::new, |known| known.build.clone());
         let max_series = sources::config::Policy::default().max_series;
-        let reading = read_answer(query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
+        let reading = parse_response(query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
         let answer = SystemCommand::RecordAnswer {
             evidence,
             summary: Box::new(reading.summary()),

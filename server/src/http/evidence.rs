@@ -3,20 +3,20 @@
 use super::AppState;
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::LeadershipAsk;
+use api::records::LeadershipParams;
 use axum::Extension;
 use axum::body::{Body, Bytes};
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use charts::{as_small, on_clock};
+use charts::{as_small, with_time_range};
 use engine::drawing::{Size, add_title_and_caption, to_standalone_svg, to_themed_svg};
 use evidence::time::{Micros, Window};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
 use ledger::refusal::RefusalKind;
-use ledger::rules::{effect_title, effect_words};
-use ledger::state::What;
+use ledger::rules::{describe_effect, effect_title};
+use ledger::state::EvidenceKind;
 use ledger::text::one_line;
 use ledger::view::evidence::chart_title;
 use serde::Deserialize;
@@ -90,7 +90,7 @@ async fn build_option(
     let zoom = window_from_millis(params.from, params.to);
     let option = match id {
         AnyId::ActionId(id) if !params.series.is_empty() => {
-            on_clock(state.engine.series_chart(ledger, incident, id, &params.series).await?, zoom)
+            with_time_range(state.engine.series_chart(ledger, incident, id, &params.series).await?, zoom)
         }
         _ => state.engine.chart(ledger, incident, id, params.alone, zoom).await?,
     };
@@ -155,7 +155,7 @@ pub async fn drawing(
 fn title_of(incident: &ledger::state::State, id: AnyId) -> Option<String> {
     match id {
         AnyId::EvidenceId(id) => chart_title(incident, id),
-        AnyId::ActionId(id) => incident.actions.get(&id).map(|action| one_line(&effect_title(&action.text, &effect_words(action)), 200)),
+        AnyId::ActionId(id) => incident.actions.get(&id).map(|action| one_line(&effect_title(&action.text, &describe_effect(action)), 200)),
         _ => None,
     }
 }
@@ -164,8 +164,8 @@ fn title_of(incident: &ledger::state::State, id: AnyId) -> Option<String> {
 fn describe_source(incident: &ledger::state::State, id: AnyId) -> String {
     let record = if let AnyId::EvidenceId(id) = id { incident.evidence.get(&id) } else { None };
     match record.map(|record| &record.what) {
-        Some(What::Run(run)) => format!(", queried from {}", run.source),
-        Some(What::Material { .. }) | None => String::new(),
+        Some(EvidenceKind::Run(run)) => format!(", queried from {}", run.source),
+        Some(EvidenceKind::Material { .. }) | None => String::new(),
     }
 }
 
@@ -187,7 +187,7 @@ pub struct LeadershipParams {
     from: Option<i64>,
     to: Option<i64>,
     #[serde(flatten)]
-    ask: LeadershipAsk,
+    ask: LeadershipParams,
 }
 
 /// The ECharts option of a chart of the leadership page.
@@ -228,7 +228,7 @@ async fn leadership_option(
 ) -> Result<(String, (String, String)), ApiError> {
     let (ledger, incident, _) = state.engine.authorize_read(session, slug).await?;
     let view = state.engine.leadership_view(&ledger, &incident, params.seq, params.ask.clone()).await?;
-    let option = on_clock(view.chart(&params.part, &params.broker)?, window_from_millis(params.from, params.to));
+    let option = with_time_range(view.chart(&params.part, &params.broker)?, window_from_millis(params.from, params.to));
     Ok((option, view.caption(&params.part, &params.broker)))
 }
 

@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 use engine::drawing::{add_caption, to_standalone_svg};
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::{Charts, Document, Imprint, chart_file, drawings_of, for_profile, html, markdown, post_mortem};
+use ledger::post_mortem::{Charts, Document, ExportOptions, chart_file, drawings_of, for_profile, html, markdown, post_mortem};
 use ledger::state::State as Incident;
 use serde::Deserialize;
 
@@ -67,7 +67,7 @@ pub fn document(state: &Incident, profile: Profile) -> Option<Document> {
 /// and `head` is the last event's hash in hex.
 pub fn render(format: Format, document: &Document, exporter: &str, head: &str, charts: &Charts) -> Option<Vec<u8>> {
     let lint: Vec<String> = document.lint.iter().map(ledger::post_mortem::Lint::words).collect();
-    let imprint = Imprint { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
+    let imprint = ExportOptions { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
     match format {
         Format::Md => Some(markdown(document, imprint).into_bytes()),
         Format::Html => Some(html(document, STYLE, imprint).into_bytes()),

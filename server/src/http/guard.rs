@@ -1,7 +1,7 @@
 //! Session and CSRF middleware.
 
 use super::{AppState, evidence::error_response};
-use api::backend::{Session, cookie_named};
+use api::backend::{Session, find_cookie};
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
@@ -22,7 +22,7 @@ pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, ne
             .into_response();
     }
     let session = match state.engine.authenticate(session_token(request.headers())).await {
-        Ok(session) => Session { zone: cookie_named(request.headers(), ZONE_COOKIE).map(str::to_owned), ..session },
+        Ok(session) => Session { zone: find_cookie(request.headers(), ZONE_COOKIE).map(str::to_owned), ..session },
         Err(error) => return error_response(&error),
     };
     let path = request.uri().path();
@@ -49,7 +49,7 @@ fn is_page(path: &str) -> bool {
 }
 
 pub(super) fn session_token(headers: &HeaderMap) -> Option<&str> {
-    cookie_named(headers, SESSION_COOKIE)
+    find_cookie(headers, SESSION_COOKIE)
 }
 
 pub(super) fn bearer_token(headers: &HeaderMap) -> Option<&str> {

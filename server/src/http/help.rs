@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use ledger::id::{Slug, StreamKey};
 use serde::Deserialize;
-use sources::HelpAsk;
+use sources::CompletionRequest;
 
 #[derive(Deserialize)]
 pub struct CompletionParams {
@@ -28,11 +28,11 @@ pub async fn help(
 ) -> Response {
     let metric = params.metric;
     let request = match kind.as_str() {
-        "metric-names" => HelpAsk::MetricNames,
-        "label-names" => HelpAsk::LabelNames { metric },
-        "label-values" => HelpAsk::LabelValues { label: params.label, metric, series: String::new() },
-        "metadata" => HelpAsk::Metadata,
-        "fields" => HelpAsk::Fields,
+        "metric-names" => CompletionRequest::MetricNames,
+        "label-names" => CompletionRequest::LabelNames { metric },
+        "label-values" => CompletionRequest::LabelValues { label: params.label, metric, series: String::new() },
+        "metadata" => CompletionRequest::Metadata,
+        "fields" => CompletionRequest::Fields,
         _ => return error_response(&ApiError::Missing),
     };
     match state.engine.list_completions(&session, &slug, &stream, request).await {

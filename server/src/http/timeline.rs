@@ -10,8 +10,8 @@ use axum::response::Response;
 use engine::csv::{escape_formula, write_rows};
 use engine::drawing::add_caption;
 use ledger::id::Slug;
-use ledger::timeline::Said;
-use ledger::view::timeline::{TimelineAsk, TimelineRow, drawn_alone, entries};
+use ledger::timeline::Revision;
+use ledger::view::timeline::{TimelineParams, TimelineRow, draw_standalone, entries};
 use std::collections::BTreeMap;
 
 /// The same query parameters as the timeline page.
@@ -26,7 +26,7 @@ pub async fn as_csv(
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
-        let rows = entries(&incident, &names, TimelineAsk::read(|name| query.get(name).cloned()));
+        let rows = entries(&incident, &names, TimelineParams::read(|name| query.get(name).cloned()));
         let header =
             ["id", "kind", "occurred", "until", "precision", "text", "evidence", "recorded", "first written by", "retracted", "corrected"];
         write_rows(std::iter::once(header.map(str::to_owned).to_vec()).chain(rows.iter().map(format_row)))
@@ -53,9 +53,9 @@ fn format_row(row: &TimelineRow) -> Vec<String> {
         escape_formula(&row.told.who),
         if row.fallen { "yes" } else { "" }.to_owned(),
         match row.said {
-            Said::Once => "",
-            Said::Before => "since",
-            Said::Anew => "yes",
+            Revision::Once => "",
+            Revision::Before => "since",
+            Revision::Anew => "yes",
         }
         .to_owned(),
     ]
@@ -71,7 +71,7 @@ pub async fn as_svg(
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
         let (window, drawing) =
-            drawn_alone(&incident, &names, TimelineAsk::read(|name| query.get(name).cloned())).ok_or(ApiError::Missing)?;
+            draw_standalone(&incident, &names, TimelineParams::read(|name| query.get(name).cloned())).ok_or(ApiError::Missing)?;
         let description = format!("Times are UTC, {} to {}.", window.start.day_time(), window.end.day_time());
         Ok::<_, ApiError>(add_caption(&drawing, &description, &format!("Timeline of {slug}, Inquest")))
     };

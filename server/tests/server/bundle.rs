@@ -7,8 +7,8 @@ use ledger::post_mortem::post_mortem;
 use ledger::record::decode;
 use ledger::state::State;
 use server::demo;
-use store::bodies::{Bodies, FileBodies, KnownBody};
-use store::bundle::{Bundle, BundleError, bundle, import, read_all, wrongs};
+use store::blobs::{BlobIdentity, BlobStore, FileBlobStore};
+use store::bundle::{Bundle, BundleError, bundle, find_problems, import, read_all};
 use store::{DataFolder, LedgerKind, Ledgers, SqliteStore};
 use tempfile::TempDir;
 
@@ -16,7 +16,7 @@ const NOW: Micros = Micros(1_789_200_000_000_000);
 
 struct Place {
     store: SqliteStore,
-    bodies: FileBodies,
+    bodies: FileBlobStore,
     _folder: TempDir,
 }
 
@@ -24,7 +24,7 @@ impl Place {
     async fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = DataFolder::create(folder.path()).unwrap();
-        Self { store: SqliteStore::open(&data).await.unwrap(), bodies: FileBodies::new(data.bodies()), _folder: folder }
+        Self { store: SqliteStore::open(&data).await.unwrap(), bodies: FileBlobStore::new(data.bodies()), _folder: folder }
     }
 
     /// With the demo incident.
@@ -33,7 +33,7 @@ impl Place {
         let told = demo::told().unwrap();
         let ledger = told.records[0].ledger.clone();
         for body in &told.bodies {
-            let known = KnownBody { body: body.body.clone(), salt: body.salt };
+            let known = BlobIdentity { body: body.body.clone(), salt: body.salt };
             let mut writer = place.bodies.begin_known(&ledger, known, &body.media_type).await.unwrap();
             writer.write(&body.bytes).await.unwrap();
             writer.finish(false).await.unwrap();
@@ -63,7 +63,7 @@ async fn an_imported_incident_has_the_same_state_the_same_hashes_and_the_same_po
     let (there, here) = (Place::with_demo().await, Place::new().await);
     let made = there.bundled(false).await;
     let read: Bundle = serde_json::from_str(&serde_json::to_string(&made).unwrap()).unwrap();
-    assert_eq!(wrongs(&read), Vec::<String>::new());
+    assert_eq!(find_problems(&read), Vec::<String>::new());
     let events = import(&here.store, &here.bodies, &read, &slug(), NOW).await.unwrap();
     assert_eq!(events, made.head.seq);
     let (before, after) = (there.state(&slug()).await, here.state(&slug()).await);
@@ -88,7 +88,7 @@ async fn ratings_stay_blind_while_the_incident_is_open_and_the_chain_holds_all_t
     let made = Place::with_demo().await.bundled(true).await;
     let ratings: Vec<_> = made.records.iter().filter(|record| record.kind == "evidence.rated").collect();
     assert!(!ratings.is_empty() && ratings.iter().all(|record| record.body.is_none() && record.nonce.is_none()));
-    assert_eq!(wrongs(&made), Vec::<String>::new());
+    assert_eq!(find_problems(&made), Vec::<String>::new());
 }
 
 #[tokio::test]
@@ -97,7 +97,7 @@ async fn a_flipped_byte_is_found_and_named_wherever_it_is() {
     let spoilt = |spoil: &dyn Fn(&mut Bundle)| {
         let mut copy = made.clone();
         spoil(&mut copy);
-        wrongs(&copy)
+        find_problems(&copy)
     };
     let event = spoilt(&|bundle| bundle.records[9].body.as_mut().unwrap()[3] ^= 1);
     assert!(event[0].contains("event 10"), "{event:?}");

@@ -19,7 +19,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex};
-use store::bodies::{Bodies, FileBodies};
+use store::blobs::{BlobStore, FileBlobStore};
 use store::{DataFolder, Ledgers, SqliteStore};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
@@ -188,7 +188,7 @@ impl Place {
         let place = Self::new();
         let store = place.open().await;
         let ledger = empty_ledger(&store, "lock-convoy").await;
-        let mut writer = FileBodies::new(place.data.join("bodies")).begin(&ledger, "text/plain").await.unwrap();
+        let mut writer = FileBlobStore::new(place.data.join("bodies")).begin(&ledger, "text/plain").await.unwrap();
         writer.write(b"\"data-plane-kafka-request-handler-3\" BLOCKED").await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         let opened = Event::IncidentOpened {

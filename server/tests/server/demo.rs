@@ -7,19 +7,19 @@ use engine::{Engine, Parts};
 use evidence::query::{Ask, Query};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, Name, Names, Nature, Via};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::apply::Content;
-use ledger::event::{Cite, Event, QuestionEnd, Score, Weight};
+use ledger::event::{CitationKind, Cite, Event, QuestionEnd, Score};
 use ledger::id::{ActionId, AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, Slug, StreamKey};
 use ledger::record::{decode, verify};
 use ledger::rules::{Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of};
-use ledger::state::{Answered, Evidence, Finding, Progress, Run, State, What};
+use ledger::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::view::action::{ActionPage, action_page};
 use server::demo::{self, Told};
 use sources::clock::Clock;
-use sources::{AskRequest, Asked, Sources, read_answer};
+use sources::{QueryOutcome, QueryRequest, Sources, parse_response};
 use std::sync::{Arc, LazyLock};
-use store::bodies::FileBodies;
+use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tokio_util::sync::CancellationToken;
 
@@ -39,11 +39,11 @@ fn events() -> impl Iterator<Item = (u64, Micros, Event)> {
 /// All answered runs.
 fn runs() -> impl Iterator<Item = (&'static Evidence, &'static Run, &'static Answered)> {
     state().evidence.values().filter_map(|evidence| match &evidence.what {
-        What::Run(run) => match &run.progress {
+        EvidenceKind::Run(run) => match &run.progress {
             Progress::Answered(answered) => Some((evidence.as_ref(), run.as_ref(), answered.as_ref())),
             Progress::Pending | Progress::Ended { .. } => None,
         },
-        What::Material { .. } => None,
+        EvidenceKind::Material { .. } => None,
     })
 }
 
@@ -62,7 +62,7 @@ fn headline(words: &[&str]) -> &'static str {
 fn reading(evidence: &Evidence, run: &Run, answered: &Answered) -> Reading {
     let raw = answered.raw.as_ref().unwrap();
     let body = TOLD.bodies.iter().find(|body| body.body == raw.body).unwrap_or_else(|| panic!("{} has its body", evidence.id));
-    read_answer(&run.query, answered.status.unwrap(), &body.media_type, &body.bytes, usize::MAX)
+    parse_response(&run.query, answered.status.unwrap(), &body.media_type, &body.bytes, usize::MAX)
 }
 
 /// The values of the one series of the one query with these words.
@@ -110,7 +110,7 @@ fn nothing_rests_on_evidence_that_was_executed_later() {
             _ => &[],
         };
         let killers = if let Event::ClaimRetracted { killed_by, .. } = &event { killed_by.clone() } else { Vec::new() };
-        let cited = cites.iter().filter(|cite| cite.how == Weight::RestsOn).filter_map(|cite| match cite.id {
+        let cited = cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).filter_map(|cite| match cite.id {
             AnyId::EvidenceId(id) => Some(id),
             _ => None,
         });
@@ -226,7 +226,7 @@ async fn the_page_of_the_experiment_says_how_throughput_and_latency_moved() {
     let root = tempfile::tempdir().unwrap();
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
-    let actor = Actor { id: "demo-metrics".into(), nature: Nature::Person, via: Via::Account { admin: false } };
+    let actor = Actor { id: "demo-metrics".into(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
     let name = Name { name: "Metrics".into(), by_link: false, agent: false };
     let session = Session { me: Some(Me { actor, name }), only: None, zone: None };
     let page = experiment();
@@ -415,7 +415,7 @@ async fn a_query_that_is_not_recorded_says_so_and_names_the_nearest() {
     let folder = tempfile::tempdir().unwrap();
     let sources = Sources::new(&demo::sources(), Clock::system()).unwrap();
     let end = Micros::from_secs(1_789_047_000);
-    let request = AskRequest {
+    let request = QueryRequest {
         source: "prometheus-main".to_owned(),
         query: Query {
             ask: Ask::PromqlInstant { text: "count(kafka_topic_partition_leader == 9)".to_owned() },
@@ -426,8 +426,8 @@ async fn a_query_that_is_not_recorded_says_so_and_names_the_nearest() {
         stream: StreamKey::from("metrics"),
         who: "demo-metrics".into(),
     };
-    let asked = sources.ask(request, &FileBodies::new(folder.path().to_owned()), CancellationToken::new()).await;
-    let Asked::Answered(answer) = asked else { panic!("{asked:?}") };
+    let asked = sources.ask(request, &FileBlobStore::new(folder.path().to_owned()), CancellationToken::new()).await;
+    let QueryOutcome::Answered(answer) = asked else { panic!("{asked:?}") };
     let reason = answer.summary.reason.unwrap();
     assert_eq!(
         (reason.code.as_str(), reason.detail.contains("count(kafka_topic_partition_leader == 1)")),
@@ -443,7 +443,7 @@ async fn engine(folder: &DataFolder) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()),
         store: Arc::new(store),
-        bodies: Arc::new(FileBodies::new(folder.bodies())),
+        bodies: Arc::new(FileBlobStore::new(folder.bodies())),
         sources: Sources::new(&demo::sources(), clock.clone()).unwrap(),
         clock,
         build: String::new(),
@@ -468,7 +468,7 @@ async fn every_body_that_the_incident_names_is_kept() {
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
     for (_, _, event) in events() {
-        if let Some(raw) = store::bodies::named_by(&event) {
+        if let Some(raw) = store::blobs::referenced_blob(&event) {
             engine.bodies.check(&demo::ledger(), raw).await.unwrap();
         }
     }

@@ -81,7 +81,7 @@ impl SourceDriver for PrometheusDriver {
             Ask::PromqlRange { .. } => parse(Endpoint::QueryRange, response),
             _ => parse(Endpoint::Query, response),
         };
-        prometheus::advise(&mut reading, query);
+        prometheus::apply_query_context(&mut reading, query);
         reading
     }
 
@@ -99,7 +99,7 @@ impl SourceDriver for PrometheusDriver {
     }
 
     fn parse_version(&self, body: &[u8]) -> Option<String> {
-        prometheus::build(body)
+        prometheus::read_version(body)
     }
 
     fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason> {

@@ -51,7 +51,7 @@ impl SourceDriver for SearchDriver {
     }
 
     fn parse_version(&self, body: &[u8]) -> Option<String> {
-        search::build(body)
+        search::read_version(body)
     }
 
     fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason> {

@@ -5,7 +5,7 @@ use crate::records::records_after;
 use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
 use futures::future::{BoxFuture, join_all};
-use ledger::event::{Event, Rewritten};
+use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId, ParagraphId, Slug};
 use ledger::record::{Envelope, GENESIS, Record, body_sha256, redact, seal, verify};
 use sqlx::postgres::PgConnectOptions;
@@ -351,7 +351,7 @@ async fn write_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
 /// Returns the redaction event and the rewritten record.
 fn redaction(head: Head, ledger: &LedgerId, records: &[Record]) -> (Vec<Record>, Record) {
     let rewritten = redact(&records[0], "hunter2-hunter2").unwrap().unwrap();
-    let announced = Rewritten { seq: 1, digest: body_sha256(&rewritten) };
+    let announced = RewrittenEvent { seq: 1, digest: body_sha256(&rewritten) };
     let event = Event::TextRedacted { rewritten: vec![announced], bodies: Vec::new(), why: "It contained a password.".into() };
     (seal_events(head, ledger, "redaction", &[event]), rewritten)
 }

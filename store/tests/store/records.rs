@@ -2,9 +2,9 @@
 
 use crate::support::START;
 use evidence::time::Micros;
-use ledger::house::HouseEvent;
 use ledger::id::{ActorId, CommandId, LedgerId};
 use ledger::record::{Envelope, Record, seal};
+use ledger::system::SystemEvent;
 use store::Head;
 
 /// Builds `count` records that continue from `head`.
@@ -21,7 +21,7 @@ pub fn records_after(head: Head, ledger: &LedgerId, command: &str, count: u64) -
             actor: ActorId::from("actor"),
             command: CommandId::from(command),
         };
-        let event = HouseEvent::PersonAdded { actor: ActorId(format!("{command} {seq} ö\u{0}")) };
+        let event = SystemEvent::PersonAdded { actor: ActorId(format!("{command} {seq} ö\u{0}")) };
         let record = seal(envelope, &event, [u8::try_from(seq % 251).unwrap(); 32]).unwrap();
         prev_hash = record.hash;
         record

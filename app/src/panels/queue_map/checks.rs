@@ -8,7 +8,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::sending::Sending;
 use api::records::QueueMapPage;
 use evidence::kafka::{Check, Separating};
-use ledger::command::Made;
+use ledger::command::CommandResult;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 
@@ -17,7 +17,7 @@ pub(super) fn checks_view(page: &QueueMapPage, separating: &Separating, desk: De
     let explanations = separating.explanations.iter().map(|explanation| format!("If {explanation}"));
     let heads = std::iter::once("Ask".to_owned()).chain(explanations).chain([String::from("File it")]);
     let heads = heads.map(|head| view! { <th scope="col">{head}</th> }).collect_view();
-    let sends: Vec<Sending<Made>> = separating.checks.iter().map(|_| Sending::to::<AskQuestion>()).collect();
+    let sends: Vec<Sending<CommandResult>> = separating.checks.iter().map(|_| Sending::to::<AskQuestion>()).collect();
     let is_open = |check: &Check| page.asked(&check.ask).is_none() && page.on_record(&check.ask).is_empty();
     let open = separating.checks.iter().zip(&sends).enumerate().filter(|(_, (check, _))| is_open(check));
     let open: Vec<_> = open.map(|(place, (_, send))| (place, send.value)).collect();
@@ -79,7 +79,7 @@ pub(super) fn checks_view(page: &QueueMapPage, separating: &Separating, desk: De
 fn FileIt(
     ask: String,
     stream: StreamKey,
-    send: Sending<Made>,
+    send: Sending<CommandResult>,
     /// The question that has the key.
     next: Memo<Option<usize>>,
     place: usize,

@@ -3,12 +3,12 @@
 use super::body::{field, query, quoted, text};
 use super::header::{Options, moment};
 use super::{Attached, Entry, Pictures, Place, Teller};
-use engine::compared;
+use engine::compare_windows;
 use evidence::query::Ask;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;
 use ledger::command::{
-    ActionCommand, Command, Expecting, FollowUpCommand, MomentCommand, NewIncident, NewMoment, NewPrediction, NewRefuter, NewStream,
+    ActionCommand, Command, Expectation, FollowUpCommand, MomentCommand, NewIncident, NewMoment, NewPrediction, NewRefuter, NewStream,
 };
 use ledger::event::{Amendment, Direction, Effect, IncidentState, Material, MomentKind, Occurred, Precision, QuestionEnd, Role};
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
@@ -312,7 +312,7 @@ impl Words<'_> {
             _ => {
                 // The numbers are read from the answers when the story is told.
                 let [before, after] = self.options.evidence("on")?[..] else { return Err("two windows are compared".to_owned()) };
-                let (before, after) = compared((before, &[]), (after, &[]));
+                let (before, after) = compare_windows((before, &[]), (after, &[]));
                 ActionCommand::Measure { action: id()?, before, after }
             }
         }))
@@ -342,7 +342,7 @@ impl Words<'_> {
         Ok(match act {
             "predict" => {
                 let [about, expected] = ["about", "expected"].map(|name| field(self.below, &["about", "expected"], name));
-                let expects = Expecting { text: expected.unwrap_or_default(), hypothesis: self.options.optional("of")? };
+                let expects = Expectation { text: expected.unwrap_or_default(), hypothesis: self.options.optional("of")? };
                 Command::SealPrediction(NewPrediction { stream: self.stream()?, expects, concerns: None, about: about.unwrap_or_default() })
             }
             "score" => Command::ScorePrediction {

@@ -1,7 +1,7 @@
 //! The line an entry begins with: a time, an act, and options by name.
 
 use super::Teller;
-use evidence::time::{Micros, parse_moment};
+use evidence::time::{Micros, parse_timestamp};
 use ledger::id::{ActorId, EvidenceId, StreamKey};
 use std::str::FromStr;
 
@@ -22,7 +22,7 @@ pub(super) fn teller(line: &str) -> Result<Teller, String> {
 /// Reads an absolute time: no story depends on when it is told.
 pub(super) fn moment(word: &str) -> Result<Micros, String> {
     let is_absolute = word.starts_with(|first: char| first.is_ascii_digit()) && word.ends_with('Z');
-    let read = is_absolute.then(|| parse_moment(word, Micros(0)).ok()).flatten();
+    let read = is_absolute.then(|| parse_timestamp(word, Micros(0)).ok()).flatten();
     read.ok_or_else(|| format!("\"{word}\" is no time; write it like 2026-09-10T13:30:00Z"))
 }
 
