@@ -1,1 +1,2 @@
-//! Tests of the whole. Each folder beside this file is one test program: `rules` holds the house rules.
+//! End-to-end tests. Each folder beside this file is one test program; `rules` checks the project
+//! rules.

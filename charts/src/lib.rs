@@ -100,7 +100,7 @@ pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {
     {
         lines::dash(&mut option);
         let window = params.query.window;
-        if !promql::leaves_out(params.query.ask.text()) {
+        if !promql::filters_result(params.query.ask.text()) {
             let end = params.unanswered.map_or(window.end, |left| left.start);
             overlays::hatch_gaps(&mut option, series, Window { end, ..window }, params.step_secs);
         }

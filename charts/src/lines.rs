@@ -35,7 +35,7 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
     let omissions = Omissions { not_finite, omitted: series.len() - drawn.len(), noun: "series", ..Omissions::default() };
     let width = width_per_line(drawn);
     let thinned = downsampling_secs(drawn, near).map_or_else(String::new, |secs| format!(", lowest and highest of each {secs} s drawn"));
-    let filter_note = if promql::leaves_out(query.ask.text()) { ", no line where nothing matched or nothing was read" } else { "" };
+    let filter_note = if promql::filters_result(query.ask.text()) { ", no line where nothing matched or nothing was read" } else { "" };
     let caption = format!("{}{filter_note}{thinned}", describe_window(window, step_secs));
     let bottom = bottom_axis(&caption, &omissions).type_(AxisType::Time).min(window.start.millis()).max(window.end.millis());
     let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(unit).scale(is_nearly_flat(drawn)));

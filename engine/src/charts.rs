@@ -167,7 +167,7 @@ fn evidence_option(record: &Evidence, bytes: &[u8], zoom: Option<Window>) -> Opt
         return TextFile::new(record, bytes)?.parse()?.chart();
     }
     let (query, mut reading) = parse_response(record, bytes)?;
-    kafka::led_alone(&mut reading, query.ask.text());
+    kafka::reduce_to_measurement(&mut reading, query.ask.text());
     let context = ChartParams {
         query,
         step_secs: step_of(query),
@@ -212,7 +212,7 @@ async fn effect_option(
         expected: (verdict_of(action) != Some(Verdict::StatedAfterwards)).then_some(effect.direction),
         unit: &first.unit,
         step_secs: first.step_secs,
-        leaves_out: promql::leaves_out(effect.ask.text()),
+        leaves_out: promql::filters_result(effect.ask.text()),
         description: &format!(
             "{} {}Before ({}) and after ({}): {}.",
             action.text,

@@ -47,7 +47,7 @@ impl Engine {
     pub(super) async fn check_one_cluster(&self, scope: LookupScope<'_>, metrics: &[String]) -> Result<(), ApiError> {
         let (source, selector) = (scope.source, format!("up{{{}}}", scope.matchers));
         for label in CLUSTER_LABELS {
-            if metrics.is_empty() || promql::chooses_by(&selector, label) {
+            if metrics.is_empty() || promql::has_matcher_on(&selector, label) {
                 continue;
             }
             let clusters = self.sources.list_label_values(scope.looking_back(LOOK_BACK_SECS), label, metrics).await;

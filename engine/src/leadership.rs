@@ -46,16 +46,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::blobs::BlobStore;
 
-/// Pasted texts that are looked at for the output of a tool, newest first.
-const PASTES: usize = 20;
-/// Signals that are tried until one names brokers.
-const TRIED: usize = 8;
+/// How many of the newest pasted texts are checked for tool output.
+const MAX_PASTES: usize = 20;
+/// How many signals are tried in search of one with broker labels.
+const MAX_SIGNALS_TRIED: usize = 8;
 /// Readings this close together count as simultaneous: numbers of different times are not
 /// compared.
 const CLOSE_SECS: i64 = 300;
-/// Fewer times than this are no history.
+/// The fewest timestamps that make a history.
 const HISTORY: usize = 3;
-/// Rows of a table that the page shows; its file has all.
+/// Tables are truncated on the page, but not in CSV downloads.
 const ROWS: usize = 100;
 
 /// Builds the page and the data behind its charts and tables. The page reports the defaults it
@@ -116,7 +116,7 @@ async fn page(
 struct Replicas {
     /// Leaderless partitions.
     leaderless: Option<(EvidenceId, Number)>,
-    /// Partitions without all their followers, by the broker that leads them.
+    /// Under-replicated partitions per leader.
     lacking: Option<Lacking>,
 }
 
@@ -142,7 +142,7 @@ pub(super) struct Stalled {
     pub stalls: Vec<Stall>,
 }
 
-/// The stalls in a window, by the evidence that covers most brokers for longest and shows any.
+/// Finds the stalls in a window, preferring the evidence that covers the most brokers for longest.
 /// Evidence in `apart` is ignored.
 pub(super) async fn stalls_in(
     bodies: &dyn BlobStore,
@@ -159,7 +159,7 @@ pub(super) async fn stalls_in(
     };
     let candidates: BTreeSet<(u64, EvidenceId)> = state.evidence.values().filter_map(score).collect();
     let mut without_stalls = None;
-    for (_, id) in candidates.into_iter().rev().take(TRIED) {
+    for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
         let Ok((query, series)) = parse_evidence(bodies, ledger, state, id, series_of).await else { continue };
         let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
         let stalled = Stalled { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
@@ -185,7 +185,7 @@ impl<'a> Loader<'a> {
         Self { bodies, ledger, state, apart: BTreeSet::new() }
     }
 
-    /// The evidence that goes with a reading.
+    /// Returns a loader limited to the reading's cluster.
     fn beside(&self, id: EvidenceId) -> Self {
         Self { apart: find_other_clusters(self.state, id), ..*self }
     }
@@ -222,7 +222,7 @@ impl<'a> Loader<'a> {
                     }
                     query => query.is_some(),
                 },
-                EvidenceKind::Material { .. } if pastes < PASTES && is_text(record) => {
+                EvidenceKind::Material { .. } if pastes < MAX_PASTES && is_text(record) => {
                     pastes += 1;
                     let is_listing = |_: &Evidence, bytes: &[u8]| Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(());
                     parse_evidence(self.bodies, self.ledger, self.state, record.id, is_listing).await.is_ok()
@@ -277,7 +277,7 @@ impl<'a> Loader<'a> {
         Some(Lacking { id: read.id, missing, rows: join(leadership, &read.values, known).0 })
     }
 
-    /// The evidence of a kind, that whose window is closest to a time first.
+    /// Lists matching evidence by the distance of its window from `at`.
     fn closest(&self, at: Micros, wanted: fn(&Evidence) -> bool) -> Vec<EvidenceId> {
         let distance = |window: Window| {
             let to = |other: Micros| other.0.saturating_sub(at.0).saturating_abs();
@@ -295,7 +295,7 @@ impl<'a> Loader<'a> {
 
     /// The closest evidence of a kind with values for at least `brokers` brokers.
     async fn closest_signal(&self, at: Micros, wanted: fn(&Evidence) -> bool, brokers: usize) -> Option<PerBroker> {
-        for id in self.closest(at, wanted).into_iter().take(TRIED) {
+        for id in self.closest(at, wanted).into_iter().take(MAX_SIGNALS_TRIED) {
             if let Some(read) = self.per_broker(id, at).await.filter(|read| read.values.len() >= brokers) {
                 return Some(read);
             }

@@ -10,7 +10,7 @@ use super::selection::{format_label, invalid_parameter};
 use api::error::ApiError;
 use api::records::{Choice, QueueMapPage, QueueMapParams};
 use clients::may_be_client_latency;
-use evidence::kafka::{Check, QueueMap, Stall, queue_map, stalls_sentence};
+use evidence::kafka::{Check, QueueMap, Stall, describe_stalls, queue_map};
 use evidence::time::{Micros, Window};
 use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, LedgerId, QuestionId, StreamKey};
@@ -115,7 +115,7 @@ async fn describe_other_stalls(loader: &Loader<'_>, incident: &Loaded) -> Option
     let always = Window { start: Micros(0), end: Micros(i64::MAX) };
     let Stalled { id, stalls, .. } = stalls_in(bodies, ledger, state, &find_other_clusters(state, incident.id), always).await?;
     let others: Vec<Stall> = stalls.into_iter().filter(|stall| !stall.window.overlaps(incident.window)).collect();
-    (!others.is_empty()).then(|| (id, stalls_sentence(&others)))
+    (!others.is_empty()).then(|| (id, describe_stalls(&others)))
 }
 
 fn find_filed_questions(state: &State, checks: &[Check]) -> Vec<(String, QuestionId)> {

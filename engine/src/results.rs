@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
 use evidence::dsl::bucket_secs;
-use evidence::kafka::led_alone;
+use evidence::kafka::reduce_to_measurement;
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Reading, Series, Table};
@@ -99,7 +99,7 @@ pub(super) fn parse_response<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(
 pub(super) fn parse_measurement<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
     let (query, mut reading) = parse_response(record, bytes)?;
     if evidence::kafka::has_context(query.ask.text()) {
-        evidence::kafka::led_alone(&mut reading, query.ask.text());
+        evidence::kafka::reduce_to_measurement(&mut reading, query.ask.text());
     }
     Some((query, reading))
 }
@@ -112,7 +112,7 @@ fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
         _ => Vec::new(),
     };
     // The rest describes the chart, which may show only part of the result.
-    led_alone(&mut reading, query.ask.text());
+    reduce_to_measurement(&mut reading, query.ask.text());
     let chart = has_chart(&reading.data);
     match reading.data {
         Data::Nothing => ResultContent::Nothing,

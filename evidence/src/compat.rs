@@ -1,7 +1,60 @@
-//! Released names of items that have since been renamed. Do not use them in new code.
+//! Released items that have since been renamed or replaced. Do not use them in new code.
 
 use crate::reading::{Data, Headline, Outcome, Reading};
 use crate::time::{LocalError, Micros, Zone};
+
+#[cfg(feature = "readers")]
+pub(crate) mod kafka {
+    pub use crate::kafka::ranking::rank;
+    use crate::kafka::{Coverage, Distribution, Leadership, ReplicaHealth, Totals};
+    pub use crate::kafka::{
+        describe_requests as requests_sentence, describe_scrapes as scrapes_sentence, describe_stalls as stalls_sentence,
+        is_moves_query as asks_for_moves, is_scrapes_query as asks_for_scrapes, reduce_to_measurement as led_alone,
+    };
+    use crate::reading::Table;
+
+    /// These ignore coverage; use [`Distribution::totals`] instead.
+    #[doc(hidden)]
+    impl Leadership {
+        pub fn led(&self) -> u64 {
+            self.assume_complete().totals().map_or(0, Totals::led)
+        }
+
+        pub fn balanced(&self) -> Option<f64> {
+            self.assume_complete().totals().map(Totals::even_share)
+        }
+
+        pub fn ratio(&self, led: u64) -> Option<String> {
+            Some(format!("{:.2}", self.assume_complete().totals()?.ratio(led)?))
+        }
+
+        pub fn heaviest_group(&self) -> Option<(String, u64, String)> {
+            self.assume_complete().totals()?.heaviest_group()
+        }
+
+        pub fn groups(&self) -> Option<Table> {
+            self.assume_complete().totals()?.group_table()
+        }
+
+        pub fn table(&self) -> Table {
+            Distribution::from_counts(self.clone()).table()
+        }
+
+        pub fn sentence(&self) -> String {
+            Distribution::from_counts(self.clone()).describe()
+        }
+
+        fn assume_complete(&self) -> Distribution {
+            Distribution::new(self.clone(), Coverage::default(), ReplicaHealth::default())
+        }
+    }
+
+    /// Selects the request metrics without a time range. Superseded by [`crate::kafka::RequestSelection`].
+    pub fn request_metrics_query(names: &[String], requests: &[&str], series: &str) -> Option<String> {
+        let selection = crate::kafka::RequestSelection::new(names, requests, series)?;
+        Some(format!("{{__name__=~\"{}\",{}}}", selection.names.join("|"), selection.matchers))
+    }
+}
 
 pub mod moments {
     pub use crate::timeline::{BadLine, PastedEntry as PastedMoment, parse_entries as read_moments};
@@ -10,6 +63,11 @@ pub mod moments {
 #[cfg(feature = "readers")]
 pub(crate) mod prometheus {
     pub use crate::prometheus::{apply_query_context as advise, read_version as build};
+}
+
+#[cfg(feature = "readers")]
+pub(crate) mod promql {
+    pub use crate::promql::{filters_result as leaves_out, has_matcher_on as chooses_by};
 }
 
 pub(crate) mod reduce {

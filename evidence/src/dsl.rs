@@ -1,11 +1,11 @@
-//! The requests sent to Elasticsearch and OpenSearch, and the checks made before.
+//! Validates and builds Elasticsearch and OpenSearch requests.
 
 use crate::query::Ask;
 use crate::time::{Window, parse_duration};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Map, Value, json};
 
-/// What stays as it is in the name of an index within a path.
+/// The characters to percent-encode in an index name.
 const INDEX: AsciiSet = NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b',').remove(b'*').remove(b':');
 
 /// Why a query cannot be sent.
@@ -18,17 +18,16 @@ pub enum DslError {
         line: usize,
         /// Column, from 1.
         column: usize,
-        /// What is wrong.
         message: String,
     },
-    /// The text is JSON, but no object.
+    /// The text is JSON, but not an object.
     #[error("the body of a search is an object, such as {{\"query\": {{\"match_all\": {{}}}}}}")]
     NotAnObject,
-    /// No index, or one that cannot be.
+    /// The index name is missing or invalid.
     #[error("\"{0}\" names no index; write a name, a list such as a,b or a pattern such as kafka-*")]
     Index(String),
     /// The query is for another kind of source.
-    #[error("{0} is not asked of a search engine; choose a source of the other kind")]
+    #[error("{0} cannot be sent to a search engine; choose a source of the other kind")]
     WrongLanguage(&'static str),
 }
 
@@ -40,13 +39,15 @@ pub fn check(text: &str) -> Result<(), DslError> {
     parse(text).map(|_| ())
 }
 
-/// The path and body of the request that is really sent for a query.
+/// Builds the request path and body for a query.
 ///
-/// The window becomes a range filter on the time field, both ends included, in RFC 3339; the query itself is not touched. A query
-/// string is sorted by time, oldest first. `track_total_hits` is never added: a total stays the floor that the source gives.
+/// The window becomes an inclusive RFC 3339 range filter on the time field; the query itself is
+/// unchanged. Query string results are sorted oldest first. `track_total_hits` is never added, so
+/// the total may be a lower bound.
 ///
 /// # Errors
-/// [`DslError`] for text that is no JSON object, a name that is no index, and PromQL.
+/// [`DslError`] if the text is not a JSON object, the index name is invalid, or the query is
+/// PromQL.
 pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslError> {
     match ask {
         Ask::QueryDsl { index, text, time_field } => {
@@ -86,8 +87,8 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
     }
 }
 
-/// The seconds from one bucket to the next in the date histogram of a body; none without one, and where buckets differ in length as
-/// months do.
+/// The date histogram's bucket width. `None` if there is no histogram or the width varies, as with
+/// months.
 pub fn bucket_secs(text: &str) -> Option<u32> {
     fn interval(part: &Value) -> Option<&str> {
         match part {
@@ -123,7 +124,7 @@ fn time_range(time_field: &str, window: Window) -> Option<Value> {
 
 fn search_path(index: &str) -> Result<String, DslError> {
     let index = index.trim();
-    // A leading underscore is an API of the source, not an index; dots alone would climb in the path.
+    // A leading underscore selects an API, and a name made of dots would traverse the path.
     let is_name = !index.is_empty()
         && (index == "_all" || !index.starts_with('_'))
         && index.chars().any(|char| char != '.')

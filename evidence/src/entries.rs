@@ -1,7 +1,7 @@
-//! What happened when, as other tools write it down: chat exports, tables, logs, and stretches of a series.
+//! Extracts timestamped entries from chat exports, tables, logs and series.
 //!
-//! What is hard here is the clock. A time that names no zone is read as UTC and says so ([`Entry::local`]); whoever takes it over says
-//! which clock it was.
+//! A timestamp without a zone is parsed as UTC and flagged ([`Entry::local`]). The user supplies
+//! the zone on import.
 
 mod json;
 mod links;
@@ -20,13 +20,14 @@ use crate::search::message_of;
 use crate::time::Micros;
 use stamp::Days;
 
-/// The longest text of an entry, in characters; the evidence keeps the whole.
-const TEXT: usize = 1_000;
+/// Entry text is truncated to this length; the evidence keeps the full text.
+const MAX_TEXT_CHARS: usize = 1_000;
 
-/// The label of a series that says in words what changed while it was there: queries of ours write it.
+/// The label in which generated queries describe the change that a series represents.
 pub(crate) const CHANGE_LABEL: &str = "change";
 
-/// Where a line of a log comes from, the most telling first, by its names in ECS, OpenTelemetry and Fluent Bit.
+/// ECS, OpenTelemetry and Fluent Bit fields that identify a log line's origin, in order of
+/// preference.
 const ORIGINS: [&str; 12] = [
     "kubernetes.pod.name",
     "kubernetes.pod_name",
@@ -42,19 +43,19 @@ const ORIGINS: [&str; 12] = [
     "container",
 ];
 
-/// Why nothing in a text has a time.
+/// Why no entries could be extracted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unread {
     /// No time was found.
-    #[error("nothing in it has a time that can be read")]
+    #[error("it contains no recognisable timestamps")]
     Untimed,
-    /// Its days can be read in two ways.
-    #[error("{0} may be of either of two months, and no other day in it tells which")]
+    /// The order of day and month is ambiguous.
+    #[error("the order of day and month in {0} is ambiguous")]
     Unsure(String),
 }
 
 impl Unread {
-    /// What to do about it.
+    /// How the user can fix the input.
     pub fn todo(&self) -> &'static str {
         match self {
             Self::Untimed => "Write times like 2026-09-10 13:18, 10.09.2026 13:18, Sep 10 13:18:05 or 1789046280 and add it again.",
@@ -63,10 +64,10 @@ impl Unread {
     }
 }
 
-/// What is written down.
+/// The entries of one text or query result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entries {
-    /// What the text is, in words: `CSV`, `log`, `chat export or list`.
+    /// The format's display name: `CSV`, `log`, `chat export or list`.
     pub form: &'static str,
     /// In the order of the text.
     pub entries: Vec<Entry>,
@@ -75,17 +76,17 @@ pub struct Entries {
 }
 
 impl Entries {
-    /// Every time names its zone or counts seconds.
+    /// Whether every timestamp has a zone or is a Unix time.
     pub fn zoned(&self) -> bool {
         !self.entries.iter().any(|entry| entry.local)
     }
 
-    /// As documents are shown: each line can be cited.
+    /// Converts the entries to lines that can be cited.
     pub fn lines(&self) -> Vec<Line> {
         self.entries.iter().map(Entry::to_line).collect()
     }
 
-    /// One sentence: how many, from when to when, and by which clock.
+    /// States the number of entries, their time span and their zone.
     pub fn sentence(&self) -> String {
         self.summarize().describe()
     }
@@ -99,32 +100,32 @@ impl Entries {
     }
 }
 
-/// Something that happened.
+/// A timestamped message, log line, row or interval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Entry {
-    /// Its place in the text, from 1.
+    /// One-based position in the text.
     pub index: u32,
     /// When it happened, or when it began.
     pub at: Micros,
-    /// Its times name no zone: they are read as UTC, and may be of another clock.
+    /// The timestamps have no zone. They were parsed as UTC but may be local time.
     pub local: bool,
-    /// How sharp that is, in seconds: a second, a minute or a day.
+    /// The timestamp's precision: a second, a minute or a day.
     pub within_secs: u32,
-    /// When it ended, if that is said.
+    /// The end time, if given.
     pub until: Option<Micros>,
-    /// It had not ended when that was written.
+    /// It was still ongoing when recorded.
     pub open: bool,
-    /// What happened.
     pub text: String,
-    /// Whoever wrote it; may be empty.
+    /// The author; may be empty.
     pub who: String,
-    /// Where it stands at its tool; may be empty.
+    /// The URL in the originating tool; may be empty.
     pub link: String,
-    /// Where it stands below the address of its channel, which exports of Slack don't hold; else empty. See [`Entry::link_in`].
+    /// The path relative to the channel URL, which Slack exports omit. Empty for other formats. See
+    /// [`Entry::link_in`].
     pub place: String,
-    /// When it was last changed there.
+    /// When it was last edited in the originating tool.
     pub edited: Option<Micros>,
-    /// What its tool knows it by while its words change: the fingerprint of an alert. May be empty.
+    /// An ID that survives edits, such as an alert's fingerprint; may be empty.
     pub id: String,
 }
 
@@ -144,10 +145,10 @@ type Reader = fn(&str, Days, &mut dyn FnMut(Entry)) -> Option<usize>;
 /// The formats, in the order in which they are tried.
 const READERS: [(&str, Reader); 3] = [("chat export or list", json::read), ("CSV", table::read), ("log", log::read)];
 
-/// Reads a text that was recorded then: a day without a year was the last one before.
+/// Parses a text. A date without a year resolves to its last occurrence before `recorded`.
 ///
 /// # Errors
-/// It is nothing in which things have times, or its days can be read in two ways.
+/// [`Unread`] if the text has no timestamps or its dates are ambiguous.
 pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
     let mut entries = Vec::new();
     let Overview { form, left_out, .. } = scan_entries(text, recorded, |entry| entries.push(entry))?;
@@ -172,15 +173,16 @@ pub fn scan_entries(text: &str, recorded: Micros, mut visit: impl FnMut(Entry)) 
     read.ok_or_else(|| days.unsure(text).map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned())))
 }
 
-/// A sentence: it happened at the time it begins with, else when it came. None if it begins with a day that can be read in two ways.
+/// Converts a sentence to an entry at its leading timestamp, or else at `recorded`. `None` if it
+/// starts with an ambiguous date.
 pub fn of_sentence(text: &str, recorded: Micros) -> Option<Entries> {
     let text = text.trim();
     let days = Days::of(text, recorded);
     let is_unsure = days.unsure(text).is_some_and(|day| text.starts_with(day));
-    let is_sentence = !text.is_empty() && text.len() <= TEXT && text.lines().count() == 1 && !is_unsure;
+    let is_sentence = !text.is_empty() && text.len() <= MAX_TEXT_CHARS && text.lines().count() == 1 && !is_unsure;
     let timed = days.leading(text).and_then(|(stamp, rest)| {
-        let said = short(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
-        (!said.is_empty()).then(|| Entry { index: 1, text: said, ..stamp.entry() })
+        let content = short(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
+        (!content.is_empty()).then(|| Entry { index: 1, text: content, ..stamp.entry() })
     });
     let entry = timed.unwrap_or_else(|| Entry { index: 1, at: recorded, text: short(text), ..Entry::default() });
     is_sentence.then(|| Entries { form: "sentence", entries: vec![entry], left_out: 0 })
@@ -222,8 +224,8 @@ pub fn of_table(table: &Table) -> Entries {
     Entries { form: "rows", ..of_lines(&(1..).zip(&table.rows).map(row).collect::<Vec<_>>()) }
 }
 
-/// The stretches in which a series has a value other than zero: when an alert fired, when a condition held. One that reaches `now`, where the
-/// window ended when it was asked for, is open. A gap of more than a step and a half ends a stretch.
+/// Converts each non-zero interval of a series, such as a firing alert, to an entry. An interval
+/// that reaches `now` is open. A gap of more than 1.5 steps ends an interval.
 pub fn of_series(series: &[Series], step_secs: u32, now: Option<Micros>) -> Entries {
     let longest = i64::from(step_secs).saturating_mul(1_500_000);
     let mut entries: Vec<Entry> = Vec::new();
@@ -239,7 +241,7 @@ pub fn of_series(series: &[Series], step_secs: u32, now: Option<Micros>) -> Entr
         stretches.extend(current);
         entries.extend(stretches.into_iter().map(|(at, last)| {
             let open = now.is_some_and(|now| now.0.saturating_sub(last.0) < i64::from(step_secs).saturating_mul(1_000_000));
-            Entry { at, until: (!open && last > at).then_some(last), open, text: short(&said(one)), ..Entry::default() }
+            Entry { at, until: (!open && last > at).then_some(last), open, text: short(&describe_series(one)), ..Entry::default() }
         }));
     }
     entries.sort_by_key(|entry| entry.at);
@@ -253,8 +255,9 @@ fn holds(value: &Number) -> bool {
     value.value().is_finite() && value.value() != 0.0
 }
 
-/// An alert by its name and what it is about, a change by its words; any other series by its labels.
-fn said(series: &Series) -> String {
+/// Describes an alert by name and subject, a change by its description, and any other series by its
+/// labels.
+fn describe_series(series: &Series) -> String {
     let value = |name: &str| series.labels.iter().find(|(label, _)| label == name).map(|(_, value)| value.as_str());
     let Some(alert) = value("alertname") else { return value(CHANGE_LABEL).map_or_else(|| series.name(), str::to_owned) };
     let about = about(series.labels.iter().map(|(name, value)| (name.as_str(), value.as_str())));
@@ -262,21 +265,21 @@ fn said(series: &Series) -> String {
     if about.is_empty() { format!("Alert {alert} {state}") } else { format!("Alert {alert} {state}: {about}") }
 }
 
-/// What an alert is about: its labels without its name and state, `broker A, severity page`.
+/// Formats an alert's labels, except its name and state: `broker A, severity page`.
 fn about<'a>(labels: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let about = labels.filter(|(name, _)| !matches!(*name, "__name__" | "alertname" | "alertstate"));
     about.map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
 }
 
-/// An address of the web; anything else is none.
+/// Returns the text if it is a web URL, otherwise an empty string.
 fn address(text: &str) -> String {
     if text.starts_with("https://") || text.starts_with("http://") { text.to_owned() } else { String::new() }
 }
 
-/// On one line, and cut.
+/// Collapses the text to one line and truncates it.
 fn short(text: &str) -> String {
-    let words = text.split_whitespace().take(TEXT).collect::<Vec<_>>().join(" ");
-    match words.char_indices().nth(TEXT) {
+    let words = text.split_whitespace().take(MAX_TEXT_CHARS).collect::<Vec<_>>().join(" ");
+    match words.char_indices().nth(MAX_TEXT_CHARS) {
         Some((cut, _)) => format!("{}\u{2026}", words.get(..cut).unwrap_or_default().trim_end()),
         None => words,
     }

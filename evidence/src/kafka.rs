@@ -1,16 +1,14 @@
-//! Kafka: what its own tools print, and who leads how much, whoever says it.
+//! Parses Kafka tool output and metrics, and analyses leadership and the request path.
 //!
-//! Columns come and go between versions, and no column may be read as a number without a look: a partition without a leader says
-//! `none`, `-1`, or nothing. A broker that did not report is not one that leads nothing.
+//! Columns vary between versions and are not always numeric: a missing leader is printed as `none`,
+//! `-1` or nothing. A broker that did not report must not be counted as leading zero partitions.
 //!
-//! Without the feature `readers` only the queue map remains, whose page a browser draws.
+//! Without the `readers` feature, only the queue map remains, which the browser renders.
 
 #[cfg(feature = "readers")]
 mod ask;
 #[cfg(feature = "readers")]
 mod brokers;
-#[cfg(feature = "readers")]
-mod compat;
 #[cfg(feature = "readers")]
 mod conditions;
 #[cfg(feature = "readers")]
@@ -31,7 +29,7 @@ mod metrics;
 mod per_broker;
 mod queue_map;
 #[cfg(feature = "readers")]
-mod ranking;
+pub(crate) mod ranking;
 #[cfg(feature = "readers")]
 mod replicas;
 #[cfg(feature = "readers")]
@@ -52,12 +50,12 @@ mod stalls;
 mod topics;
 
 #[cfg(feature = "readers")]
-pub use ask::{Only, Wanted, asks_for_moves, build_queries, query_for};
+#[doc(hidden)]
+pub use crate::compat::kafka::*;
+#[cfg(feature = "readers")]
+pub use ask::{Only, Wanted, build_queries, is_moves_query, query_for};
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
-#[cfg(feature = "readers")]
-#[doc(hidden)]
-pub use compat::{rank, request_metrics_query};
 #[cfg(feature = "readers")]
 pub use conditions::{Condition, Conditions};
 #[cfg(feature = "readers")]
@@ -73,7 +71,7 @@ pub use listing::Listing;
 #[cfg(feature = "readers")]
 pub use metrics::{Led, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
-pub use per_broker::led_alone;
+pub use per_broker::reduce_to_measurement;
 pub use queue_map::{
     Agreement, BrokerSamples, Check, ClientLatency, Conclusion, EXPORTER_RULES, MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap,
     REQUESTS, RequestMetrics, RequestRow, SampleShortfall, ScrapeTimes, Separating, SlowStage, Spread, Stage, StageCell, State, Tag,
@@ -86,30 +84,31 @@ pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]
 pub use replicas::{Missing, largest};
 #[cfg(feature = "readers")]
-pub use request_log::{LoggedRequest, logged_requests, requests_sentence, stages_table};
+pub use request_log::{LoggedRequest, describe_requests, logged_requests, stages_table};
 #[cfg(feature = "readers")]
 pub use roles::has_context;
 #[cfg(feature = "readers")]
 pub use rpk::rpk_leadership;
 #[cfg(feature = "readers")]
-pub use scrapes::{Target, asks_for_scrapes, scrapes, scrapes_sentence};
+pub use scrapes::{Target, describe_scrapes, is_scrapes_query, scrapes};
 #[cfg(feature = "readers")]
 pub use signal::{Signal, worst_per_broker};
 #[cfg(feature = "readers")]
-pub use stalls::{Stall, stalls, stalls_sentence};
+pub use stalls::{Stall, describe_stalls, stalls};
 #[cfg(feature = "readers")]
 pub use topics::{Partition, partitions};
 
-/// Labels that name a broker, most telling first.
+/// Labels that identify a broker, in order of preference.
 const BROKER_LABELS: [&str; 9] = ["pod", "kubernetes_pod_name", "broker", "broker_id", "node_id", "id", "instance", "host", "server"];
 
 /// The greatest idle share of network processors. It is measured, so it can be a little above 1.
-const MOST_PROCESSOR_IDLE: f64 = 1.02;
-/// The greatest idle share of request handlers: on a broker that is a controller too Kafka adds up two pools, so 2 happens.
-const MOST_HANDLER_IDLE: f64 = 2.5;
+const MAX_PROCESSOR_IDLE: f64 = 1.02;
+/// The maximum idle ratio of request handlers. A combined broker/controller sums two pools, so it
+/// can reach 2.
+const MAX_HANDLER_IDLE: f64 = 2.5;
 
-/// The factor that turns the idle times of one answer into shares, of which none is above `most`: Kafka exports 0 to 1, some exporters 0 to
-/// 100.
+/// The factor that converts idle values to ratios of at most `most`. Kafka exports 0 to 1, some
+/// exporters 0 to 100.
 fn share_unit(idle: impl Iterator<Item = f64>, most: f64) -> f64 {
     let highest = idle.fold(0.0, f64::max);
     if highest > most && highest <= 100.0 * most { 0.01 } else { 1.0 }

@@ -3,8 +3,10 @@
 mod numbers;
 mod parse;
 
-pub use numbers::{leaves_out, unit_of};
+pub use numbers::{filters_result, unit_of};
 
+#[doc(hidden)]
+pub use crate::compat::promql::*;
 use crate::query::Ask;
 use crate::time::{Micros, Window};
 use parse::parse;
@@ -20,7 +22,6 @@ const COMPONENT_LABELS: [&str; 4] = ["pod", "broker", "instance", "node"];
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not valid PromQL: {message}")]
 pub struct SyntaxError {
-    /// What is wrong.
     pub message: String,
     /// The byte offset of the error, if known.
     pub position: Option<usize>,
@@ -90,7 +91,7 @@ pub fn component(text: &str) -> Option<String> {
 }
 
 /// Whether any selector has a matcher on `label`.
-pub fn chooses_by(text: &str, label: &str) -> bool {
+pub fn has_matcher_on(text: &str, label: &str) -> bool {
     let chooses = |selector: &VectorSelector| selector.matchers.matchers.iter().any(|matcher| matcher.name == label);
     parse(text).is_ok_and(|expr| selectors(&expr).iter().any(chooses))
 }

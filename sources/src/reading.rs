@@ -1,7 +1,7 @@
 //! Response parsing. Large responses take seconds, so call this on a blocking thread.
 
 use crate::drivers::{HttpResponse, driver_for};
-use evidence::kafka::led_alone;
+use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Data, Reading, Summary};
 
@@ -20,7 +20,7 @@ pub fn parse_response(query: &Query, status: u16, media_type: &str, body: &[u8],
 pub(super) fn summarize(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Summary {
     let mut reading = parse_untruncated(query, status, media_type, body);
     let (series, items) = reading.data.counts();
-    led_alone(&mut reading, query.ask.text());
+    reduce_to_measurement(&mut reading, query.ask.text());
     note_truncation(&mut reading, max_series);
     Summary { series, items, ..reading.summary() }
 }

@@ -1,4 +1,4 @@
-//! A small incident that holds every kind of evidence, told as events.
+//! The events of a small incident with every kind of evidence.
 
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
@@ -17,7 +17,8 @@ pub const WINDOW: Window = Window { start: Micros(1_789_045_200_000_000), end: M
 /// The query of E-1.
 pub const IDLE: &str = r#"min by (pod, listener) (kafka_network_processor_idle_percent{pod="broker-a"})"#;
 
-/// The streams: metrics is owned by `ana` and asks Prometheus, logs is free and asks a search engine, room asks nobody.
+/// The streams: `metrics` (Prometheus, owned by `ana`), `logs` (search, unowned) and `room` (no
+/// source).
 pub fn state() -> State {
     let mut teller = Teller::default();
     teller.open();
@@ -144,7 +145,7 @@ impl Teller {
         self.tell("ana", not_sent);
     }
 
-    /// F-1 stands, F-2 fell by R-1, N-1 cites F-2, M-1.
+    /// F-1 is active, R-1 retracts F-2, N-1 cites F-2, and M-1 is a timeline entry.
     fn claims(&mut self) {
         for (number, text, evidence) in [(1, "Exactly one listener is starved.", 1), (2, "The request queue is fine.", 2)] {
             let finding = Event::FindingRecorded {

@@ -17,7 +17,7 @@ use ledger::view::chip::{Chip as Preview, Chips, ItemStatus};
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
 
-/// What a piece renders, without the comments that mark places for the browser's code.
+/// Renders a component without hydration markers.
 fn html<V: IntoView>(view: impl FnOnce() -> V) -> String {
     let owner = Owner::new();
     let html = owner.with(|| {

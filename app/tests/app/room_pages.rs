@@ -1,4 +1,4 @@
-//! The war room and the pages around it, as the server renders them: whole, and with forms that work before any script.
+//! Server-side rendering of the war room and related pages, whose forms work without JavaScript.
 
 use crate::site::page;
 

@@ -41,7 +41,7 @@ static PAGES: LazyLock<Router> = LazyLock::new(|| {
     router.leptos_routes_with_context(&options, pages, context, document).with_state(options)
 });
 
-/// What a page answers a reader: its status and its HTML without the comments that mark places for the browser's code.
+/// Returns a page's status and its HTML without hydration markers.
 pub fn get(reader: &str, address: &str) -> (StatusCode, String) {
     // One runtime for all tests, as a server has one for all readers.
     static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| Runtime::new().unwrap());

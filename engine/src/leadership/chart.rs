@@ -1,4 +1,4 @@
-//! The charts of the leadership page, each with an address of its own.
+//! The charts of the leadership page. Each has its own URL.
 
 use super::super::results::step_of;
 use super::chosen::{Chosen, parse_id};
@@ -7,7 +7,7 @@ use super::{Loader, is_close};
 use api::error::ApiError;
 use api::records::LeadershipParams;
 use charts::{ChartParams, Mark, RankingRow, chart_json, distribution_json, ranking_json};
-use evidence::kafka::{Totals, scrapes, scrapes_sentence};
+use evidence::kafka::{Totals, describe_scrapes, scrapes};
 use evidence::reading::Data;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
@@ -42,8 +42,9 @@ impl Chosen {
             "scrapes" => {
                 let (_, query, series) = self.scrapes.as_ref()?;
                 let took = series.iter().filter(|one| one.label("__name__") == Some("scrape_duration_seconds")).cloned().collect();
-                let said = scrapes_sentence(&scrapes(series, query));
-                let asked = ChartParams { query, step_secs: step_of(query), unanswered: None, near: None, unit: "s", description: &said };
+                let summary = describe_scrapes(&scrapes(series, query));
+                let asked =
+                    ChartParams { query, step_secs: step_of(query), unanswered: None, near: None, unit: "s", description: &summary };
                 chart_json(&Data::Series { series: took }, &asked)
             }
             _ => None,

@@ -22,11 +22,11 @@ use ledger::id::EvidenceId;
 /// Without a history, stalls are searched this far around the selected time.
 const AROUND_SECS: i64 = 3_600;
 
-/// Readings with findings that are looked at for another set of partitions.
-const SETS: usize = 4;
+/// How many readings with findings are checked for a different partition set.
+const MAX_COMPARED_SETS: usize = 4;
 
-/// Whether two totals are of different partitions: by more than a tenth. Less is made by partitions
-/// that had no leader for a while.
+/// Whether two totals differ by more than a tenth. Temporarily leaderless partitions can explain a
+/// smaller difference.
 fn is_other_set(one: u64, other: u64) -> bool {
     one.abs_diff(other) > one.max(other) / 10
 }
@@ -34,7 +34,7 @@ fn is_other_set(one: u64, other: u64) -> bool {
 /// The selected evidence, parsed.
 pub(super) struct Chosen {
     pub ask: LeadershipParams,
-    /// The state that it was chosen from.
+    /// The ledger sequence number at the time of selection.
     seq: u64,
     pub of: Snapshot,
     pub known: KnownBrokers,
@@ -47,7 +47,7 @@ pub(super) struct Chosen {
     pub marks: Vec<Marked>,
     /// The number of omitted annotations.
     pub unmarked: usize,
-    /// When the source of the history was reached, as far as that is on record.
+    /// Scrape health during the history, if recorded.
     pub scrapes: Option<(EvidenceId, Query, Vec<Series>)>,
     /// Broker stalls, if any evidence shows them.
     pub stalled: Option<Stalled>,
@@ -69,8 +69,8 @@ impl Chosen {
         self.stalled.as_ref().map_or(&[], |stalled| &stalled.stalls)
     }
 
-    /// The query of the address of one of the page's charts or tables. It names the state, so that
-    /// nothing later is in them.
+    /// The query string for a chart or table. It includes the sequence number, which excludes later
+    /// events.
     pub fn address(&self, part: &[(&str, &str)]) -> String {
         query_text(&self.ask, self.seq, part)
     }
@@ -104,7 +104,7 @@ impl Loader<'_> {
             None => KnownBrokers::default(),
         };
         let mut of = reading.snapshot(at, &known);
-        remarks.extend(loader.counted_apart(readings, &of, &topics).await);
+        remarks.extend(loader.describe_other_partition_sets(readings, &of, &topics).await);
         let nearest_complete = reading.nearest_complete(at, &known);
         let unmatched = of.distribution.assign_groups(&ask.groups);
         if !unmatched.is_empty() {
@@ -219,7 +219,7 @@ impl Loader<'_> {
             Pick::Nothing => None,
             Pick::One(id) if usual == Some(id) => by_default,
             Pick::One(id) => match self.per_broker(id, at).await {
-                // The form still names the one of the minute before.
+                // The form still holds the signal of the previously selected time.
                 Some(read) if !is_close(read.at, at) => by_default.or(Some(read)),
                 read => read,
             },
@@ -262,12 +262,12 @@ impl Loader<'_> {
 
     /// Findings based on a different set of partitions, which may validly rank the brokers
     /// differently.
-    async fn counted_apart(&self, readings: &[EvidenceId], of: &Snapshot, topics: &Topics) -> Vec<String> {
+    async fn describe_other_partition_sets(&self, readings: &[EvidenceId], of: &Snapshot, topics: &Topics) -> Vec<String> {
         let mut remarks = Vec::new();
         let Some(here) = of.distribution.totals().map(Totals::led) else { return remarks };
         let others = readings.iter().filter(|id| **id != of.id && !self.apart.contains(id));
         let found = others.filter_map(|id| Some((id, *findings_on(self.state, &[*id]).first()?)));
-        for (id, finding) in found.take(SETS) {
+        for (id, finding) in found.take(MAX_COMPARED_SETS) {
             let Some(reading) = self.load_reading(*id).await.map(|reading| reading.filter_topics(topics)) else { continue };
             let Some(at) = reading.nearest(of.at) else { continue };
             let there = reading.distribution(at, &KnownBrokers::default()).totals().map(Totals::led);
@@ -300,10 +300,10 @@ struct Signals {
     beside: Option<EvidenceId>,
 }
 
-/// A choice of evidence that the page may do without.
+/// An optional evidence selection.
 #[derive(Clone, Copy)]
 enum Pick {
-    /// The page chooses.
+    /// Use the default.
     Any,
     Nothing,
     One(EvidenceId),

@@ -1,7 +1,7 @@
-//! Thread dumps on record: they show what request handlers wait for.
+//! Finds recorded thread dumps, which show what request handlers wait for.
 
 use super::super::charts::parse_evidence;
-use super::PASTES;
+use super::MAX_PASTES;
 use super::kinds::is_text;
 use evidence::kafka::called;
 use evidence::time::Micros;
@@ -12,14 +12,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::blobs::BlobStore;
 
-/// Dumps that were filed further away than this are of another stall. Many are filed hours after
-/// they were taken.
+/// A dump added further away than this belongs to another stall. Many are added hours after
+/// capture.
 const NEAR_SECS: u64 = 12 * 3_600;
 /// Appears below every thread name in a JVM thread dump.
 const THREAD: &str = "java.lang.Thread.State:";
 
-/// The thread dumps among pasted texts and files that were recorded around a time, oldest first; of
-/// one broker only, if one is given.
+/// Lists the thread dumps recorded around a time, oldest first, optionally for one broker.
 pub(crate) async fn dumps_near(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
@@ -27,7 +26,7 @@ pub(crate) async fn dumps_near(
     at: Micros,
     broker: Option<&str>,
 ) -> Vec<EvidenceId> {
-    let may_be = |record: &&Arc<Evidence>| {
+    let is_candidate = |record: &&Arc<Evidence>| {
         let is_near = record.recorded.at.0.abs_diff(at.0) <= NEAR_SECS * 1_000_000;
         is_near
             && is_text(record)
@@ -35,7 +34,7 @@ pub(crate) async fn dumps_near(
             && broker.is_none_or(|broker| names_broker(record, broker))
     };
     let mut found = Vec::new();
-    for record in state.evidence.values().rev().filter(may_be).take(PASTES) {
+    for record in state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
         if parse_evidence(bodies, ledger, state, record.id, is_dump).await.is_ok() {
             found.push(record.id);
         }

@@ -1,12 +1,11 @@
-//! The topics that a consumer group reads, by its description on record: pasted output of a tool,
-//! or a reading of its lag.
+//! Finds a consumer group's topics in recorded tool output or lag metrics.
 
 use super::super::charts::parse_evidence;
 use super::super::selection::series_of;
 use super::chosen::invalid_parameter;
 use super::kinds::names_groups;
 use super::reading::Topics;
-use super::{Loader, PASTES};
+use super::{Loader, MAX_PASTES};
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
@@ -23,8 +22,8 @@ impl Loader<'_> {
         let Some(group) = text.trim().strip_prefix(PREFIX).map(str::trim) else {
             return Topics::parse(text).map(|topics| (topics, None)).map_err(|why| invalid_parameter("the topics", &why));
         };
-        let may_tell = |record: &&Arc<Evidence>| names_groups(record) && !self.state.fallen.contains_key(&record.id.into());
-        for record in self.state.evidence.values().rev().filter(may_tell).take(PASTES) {
+        let is_candidate = |record: &&Arc<Evidence>| names_groups(record) && !self.state.fallen.contains_key(&record.id.into());
+        for record in self.state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
             let groups = parse_evidence(self.bodies, self.ledger, self.state, record.id, groups_of).await;
             if let Some(topics) = groups.ok().and_then(|mut groups| groups.remove(group)) {
                 return Ok((Topics::Named(topics), Some(record.id)));

@@ -2,23 +2,22 @@
 
 use super::reading::LeadershipReading;
 use charts::{BrokerChart, Mark, broker_json};
-use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Totals, stalls_sentence};
+use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Totals, describe_stalls};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 
-/// Shifts of leadership that are named and marked, the largest.
-const SHIFTS: usize = 6;
+/// Only the largest leadership shifts are listed and annotated.
+const MAX_SHIFTS: usize = 6;
 
 /// One broker over time.
 pub(super) struct OverTime {
     pub name: String,
     /// The leader count at each time; `None` where the broker did not report.
     led: Vec<Option<u64>>,
-    /// When it stalled.
     stalls: Vec<Stall>,
-    /// All of it in a sentence.
-    pub said: String,
+    /// A one-sentence summary.
+    pub summary: String,
 }
 
 /// Leader counts per broker over time.
@@ -30,7 +29,7 @@ pub(super) struct History {
     pub brokers: Vec<OverTime>,
     /// Whether the evidence names topics, so that a set of them can be chosen.
     pub names_topics: bool,
-    /// When many partitions changed their leader: the first reading that shows it.
+    /// The first sample time after each large leadership change.
     pub shifts: Vec<Micros>,
     /// Parts of the queried window without data for any broker.
     pub silent: Vec<Window>,
@@ -51,9 +50,9 @@ impl History {
         let over_time = |broker: &Broker| {
             let led: Vec<Option<u64>> = states.iter().map(|state| led_of(state, &broker.id)).collect();
             let stalls: Vec<Stall> = stalls.iter().filter(|stall| stall.is_of(broker, known)).cloned().collect();
-            let stalled = if stalls.is_empty() { String::new() } else { format!(" {}", stalls_sentence(&stalls)) };
+            let stalled = if stalls.is_empty() { String::new() } else { format!(" {}", describe_stalls(&stalls)) };
             let name = broker.short_name();
-            OverTime { said: format!("{}{stalled}", sentence(&name, &led)), name, led, stalls }
+            OverTime { summary: format!("{}{stalled}", sentence(&name, &led)), name, led, stalls }
         };
         let brokers: Vec<OverTime> = all.iter().map(over_time).collect();
         let most = brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
@@ -75,11 +74,11 @@ impl History {
             silent: &self.silent,
             stalls: &broker.stalls,
             marks,
-            description: &broker.said,
+            description: &broker.summary,
         })
     }
 
-    /// A row a time, a column a broker.
+    /// One row per timestamp and one column per broker.
     pub fn table(&self) -> Table {
         let mut columns = vec![Column::new("UTC", ColumnRole::Key)];
         columns.extend(self.brokers.iter().map(|broker| Column::new(broker.name.as_str(), ColumnRole::Count)));
@@ -92,17 +91,15 @@ impl History {
     }
 }
 
-/// The stretches of a window without any reading: between two that are more than a step apart,
-/// before the first, and after the last.
+/// Finds the periods without samples: gaps longer than a step, and both ends of the window.
 fn silent(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
     let ends = [&[window.start][..], times, &[window.end]].concat();
     let stretches = ends.windows(2).filter_map(|two| Some(Window { start: *two.first()?, end: *two.last()? }));
     stretches.filter(|stretch| 2 * (stretch.end.0 - stretch.start.0) > 3 * i64::from(step_secs) * 1_000_000).collect()
 }
 
-/// The times at which the counts changed by at least one led partition in a hundred, the largest
-/// changes. Only brokers that reported both before and after tell: a missed report moves no
-/// partition.
+/// Finds the largest changes that moved at least 1% of the partitions. Only brokers that reported
+/// both before and after count, so a missed scrape is not a shift.
 fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
     let mut found = Vec::new();
     for (place, at) in times.iter().enumerate().skip(1) {
@@ -117,7 +114,7 @@ fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
     // One election shows on the brokers one scrape after another.
     found.dedup_by(|later, earlier| later.1 < earlier.1.plus_secs(60));
     found.sort_unstable_by_key(|(changed, _)| std::cmp::Reverse(*changed));
-    found.truncate(SHIFTS);
+    found.truncate(MAX_SHIFTS);
     let mut times: Vec<Micros> = found.into_iter().map(|(_, at)| at).collect();
     times.sort_unstable();
     times

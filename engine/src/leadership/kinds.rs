@@ -1,13 +1,13 @@
 //! Classifies evidence by its use on the leadership page.
 
 use super::super::selection::query_of;
-use evidence::kafka::{Missing, Origin, RequestQueryKind, Signal, asks_for_moves, asks_for_scrapes, has_context, origin_of};
+use evidence::kafka::{Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query, origin_of};
 use evidence::promql;
 use evidence::query::Ask;
 use ledger::event::Material;
 use ledger::state::{Evidence, EvidenceKind};
 
-/// Whether evidence is a text that can be looked at for the output of a tool.
+/// Whether the evidence is text that may contain tool output.
 pub(super) fn is_text(record: &Evidence) -> bool {
     matches!(&record.what, EvidenceKind::Material { material: Material::Paste | Material::File { .. }, raw: Some(_), .. })
 }
@@ -33,7 +33,7 @@ pub(super) fn counts_all(record: &Evidence) -> Option<Provenance> {
     }
     let EvidenceKind::Run(run) = &record.what else { return None };
     let text = run.query.ask.text();
-    let narrows = names_lag(text) || ["topic", "partition"].iter().any(|label| promql::chooses_by(text, label));
+    let narrows = names_lag(text) || ["topic", "partition"].iter().any(|label| promql::has_matcher_on(text, label));
     origin_of(text).filter(|_| !narrows).map(|(origin, _)| Provenance::Metric(origin))
 }
 
@@ -48,12 +48,12 @@ pub(super) fn is_names(record: &Evidence) -> bool {
 
 /// Whether the evidence shows when the leadership exporter was scraped.
 pub(super) fn is_scrapes(record: &Evidence) -> bool {
-    query_of(record).is_some_and(|(query, _)| asks_for_scrapes(query.ask.text()))
+    query_of(record).is_some_and(|(query, _)| is_scrapes_query(query.ask.text()))
 }
 
 /// Whether the evidence records leadership moves or reassignments.
 pub(super) fn is_moves(record: &Evidence) -> bool {
-    query_of(record).is_some_and(|(query, _)| asks_for_moves(query.ask.text()))
+    query_of(record).is_some_and(|(query, _)| is_moves_query(query.ask.text()))
 }
 
 /// Whether the evidence has several series of a metric other than leader counts.
@@ -67,9 +67,9 @@ pub(super) fn ranks(record: &Evidence) -> bool {
     is_signal(record) && is_stall(record, |signal| !matches!(signal, Signal::Other(_)))
 }
 
-/// Whether the state of a broker shows in it: idle processors, of any number of brokers. The length
-/// of the queue is left to be chosen: on pods that are controllers too it reads zero whatever it
-/// is.
+/// Whether the evidence is a default for assessing brokers: network processor idle time. Queue
+/// length must be selected explicitly, because it always reads zero on combined broker/controller
+/// pods.
 pub(super) fn judges(record: &Evidence) -> bool {
     is_stall(record, |signal| *signal == Signal::ProcessorIdle)
 }

@@ -11,32 +11,31 @@ use ledger::state::Moment;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Marks of a chart.
-const MARKS: usize = 20;
+const MAX_MARKS: usize = 20;
 
 /// An annotated item, its time, and a label if the item's own text is not enough.
 pub(super) type Marked = (AnyId, Micros, String);
 
 impl Loader<'_> {
-    /// Lists the annotations of a window in time order, and how many were omitted. Priority:
-    /// actions are marked first, then turns, changes and pinned moments, then moves of leadership.
+    /// Lists the annotations of a window in time order, and how many were omitted. Actions have
+    /// priority, then turning points, changes and pinned entries, then leadership moves.
     pub(super) async fn marks(&self, window: Window) -> (Vec<Marked>, usize) {
         let within = |at: Micros| window.start <= at && at <= window.end;
         let done = self.state.actions.values().filter_map(|action| Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new())));
         let moments = self.state.moments.values().filter(|moment| !self.state.fallen.contains_key(&moment.id.into()));
-        let (telling, others): (Vec<_>, Vec<_>) = moments
+        let (important, others): (Vec<_>, Vec<_>) = moments
             .filter(|moment| within(moment.occurred.at))
             .partition(|moment| moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into()));
         let mut marks: Vec<Marked> = done.filter(|(_, at, _)| within(*at)).collect();
         let words = |moment: &Moment| (AnyId::from(moment.id), moment.occurred.at, String::new());
-        marks.extend(telling.iter().map(|moment| words(moment)));
+        marks.extend(important.iter().map(|moment| words(moment)));
         marks.extend(self.moves(window).await.unwrap_or_default());
         let all = marks.len() + others.len();
         // Mark all or none, because a subset would be arbitrary.
-        if telling.len() + others.len() <= MARKS {
+        if important.len() + others.len() <= MAX_MARKS {
             marks.extend(others.iter().map(|moment| words(moment)));
         }
-        marks.truncate(MARKS);
+        marks.truncate(MAX_MARKS);
         marks.sort_by_key(|(_, at, _)| *at);
         let left_out = all - marks.len();
         (marks, left_out)
@@ -46,12 +45,12 @@ impl Loader<'_> {
     async fn moves(&self, window: Window) -> Option<Vec<Marked>> {
         let id = *self.closest(window.start, is_moves).first()?;
         let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());
-        let said: BTreeSet<Micros> = self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
+        let imported_times: BTreeSet<Micros> = self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
         let (query, series) = self.series(id).await?;
         let entries = of_series(&series, step_of(&query)?, None).entries.into_iter();
         Some(
             entries
-                .filter(|entry| window.start <= entry.at && entry.at <= window.end && !said.contains(&entry.at))
+                .filter(|entry| window.start <= entry.at && entry.at <= window.end && !imported_times.contains(&entry.at))
                 .map(|entry| (AnyId::from(id), entry.at, entry.text))
                 .collect(),
         )

@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_set_of_topics_is_all_names_or_an_expression_that_fits_the_whole_name() {
+    fn a_topic_filter_matches_whole_names() {
         assert!(has("", "core.events"));
         assert!(has("audit, core.events", "core.events") && !has("audit, core", "core.events"));
         assert!(has("/core\\..*/", "core.events") && !has("/core/", "core.events"));

@@ -1,4 +1,4 @@
-//! The sheets of the leadership page.
+//! The sections of the leadership page.
 
 use super::super::selection::query_of;
 use super::chosen::Chosen;
@@ -8,7 +8,7 @@ use super::ranked::{Ranked, RankedRow};
 use super::reading::Snapshot;
 use super::{Loader, Replicas, Stalled};
 use api::records::{LeadershipSection, SectionChart};
-use evidence::kafka::{Broker, Condition, Distribution, Judgement, Totals, moved, scrapes, scrapes_sentence, stalls_sentence, steps};
+use evidence::kafka::{Broker, Condition, Distribution, Judgement, Totals, describe_scrapes, describe_stalls, moved, scrapes, steps};
 use evidence::number::Number;
 use evidence::query::Ask;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
@@ -82,7 +82,7 @@ fn history_sheet(chosen: &Chosen, history: &History) -> LeadershipSection {
         cites.push(*id);
         let step = duration_text(*step_secs);
         remarks.extend(Judgement::rule(signal).map(|rule| format!("Shaded: {rule}, by {id}, a sample every {step}.")));
-        said = format!("{} ", stalls_sentence(stalls));
+        said = format!("{} ", describe_stalls(stalls));
     }
     let shifts: Vec<String> = history.shifts.iter().map(|at| at.short()).collect();
     said.push_str(&match shifts.as_slice() {
@@ -108,7 +108,7 @@ fn history_sheet(chosen: &Chosen, history: &History) -> LeadershipSection {
     LeadershipSection {
         title: if is_wider { "Leaders per broker over time, all topics" } else { "Leaders per broker over time" }.to_owned(),
         about: format!("Partitions led, {}, {}.", history.window.text(), history.words),
-        charts: history.brokers.iter().map(|broker| chart(&broker.name, &broker.said)).collect(),
+        charts: history.brokers.iter().map(|broker| chart(&broker.name, &broker.summary)).collect(),
         said,
         remarks,
         table: Some(history.table()),
@@ -141,7 +141,7 @@ fn group_sheet(chosen: &Chosen) -> Option<LeadershipSection> {
 /// Scrape health during the history. Leadership is unknown where scrapes failed.
 fn scrapes_sheet(chosen: &Chosen) -> Option<LeadershipSection> {
     let (id, query, series) = chosen.scrapes.as_ref()?;
-    let said = scrapes_sentence(&scrapes(series, query));
+    let said = describe_scrapes(&scrapes(series, query));
     let charts = vec![SectionChart { title: String::new(), query: chosen.address(&[("part", "scrapes")]), said: said.clone() }];
     let about = format!("How long Prometheus took to scrape it, {}.", query.window.text());
     Some(LeadershipSection {

@@ -1,5 +1,5 @@
-//! The page, made of evidence that is written here. Figures are those of the account of the
-//! incident, or counted apart in the recorded output of Kafka's tools.
+//! Tests the page on synthetic evidence. Expected values come from the incident report or from
+//! independent counts of recorded Kafka tool output.
 
 use super::*;
 use api::records::{MissingMinute, NOTHING};
@@ -18,15 +18,15 @@ const STEP: i64 = 300;
 const BEFORE: &str = include_str!("../../../tests/samples/kafka/cli/topics-describe-0-baseline.txt");
 const AFTER: &str = include_str!("../../../tests/samples/kafka/cli/topics-describe-1-broker2-down.txt");
 
-struct Room {
+struct Fixture {
     state: State,
     bodies: FileBlobStore,
     ledger: LedgerId,
-    /// Goes with the room.
+    /// Deleted when the fixture is dropped.
     _folder: TempDir,
 }
 
-impl Room {
+impl Fixture {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let bodies = FileBlobStore::new(folder.path().to_owned());
@@ -118,201 +118,201 @@ const COUNTS: &str = "kafka_server_replicamanager_leadercount";
 
 #[tokio::test]
 async fn a_set_of_topics_contradicts_no_count_of_all_topics() {
-    let mut room = Room::new();
-    let of = room.over_time(LEADERS, &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])]).await;
-    room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    assert!(clash(&room.page(of, "").await).is_some(), "over all topics the two do disagree");
-    assert_eq!(clash(&room.page(of, "orders").await), None);
+    let mut fixture = Fixture::new();
+    let of = fixture.over_time(LEADERS, &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])]).await;
+    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    assert!(clash(&fixture.page(of, "").await).is_some(), "over all topics the two do disagree");
+    assert_eq!(clash(&fixture.page(of, "orders").await), None);
 }
 
 #[tokio::test]
 async fn a_query_for_some_topics_contradicts_no_count_of_all_topics() {
-    let mut room = Room::new();
-    room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    let mut fixture = Fixture::new();
+    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let text = format!("count_values(\"broker\", {LEADERS} and on (topic, partition) kafka_consumergroup_lag{{consumergroup=\"a\"}})");
-    let of = room.over_time(&text, &[(broker("1"), &["2"; 3]), (broker("2"), &["1"; 3])]).await;
-    assert_eq!(clash(&room.page(of, "").await), None);
+    let of = fixture.over_time(&text, &[(broker("1"), &["2"; 3]), (broker("2"), &["1"; 3])]).await;
+    assert_eq!(clash(&fixture.page(of, "").await), None);
 }
 
 /// Both clusters of one Prometheus call their brokers 1, 2 and 3.
 #[tokio::test]
-async fn another_cluster_contradicts_nothing_and_ranks_nobody() {
-    let mut room = Room::new();
+async fn another_cluster_is_neither_compared_nor_ranked() {
+    let mut fixture = Fixture::new();
     let of = |metric: &str, cluster: &str| format!("{metric}{{cluster=\"{cluster}\"}}");
     let brokers = |values: [&'static [&'static str]; 3]| ["1", "2", "3"].map(broker).into_iter().zip(values).collect::<Vec<_>>();
     let idle = brokers([&["0.9"; 3], &["0.9"; 3], &["0"; 3]]);
-    room.over_time(&of("kafka_network_processor_idle_percent", "b"), &idle).await;
-    room.over_time(&of(LEADERS, "b"), &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])]).await;
-    let led = room.over_time(&of(COUNTS, "a"), &brokers([&["984"; 3], &["980"; 3], &["978"; 3]])).await;
-    let page = room.page(led, "").await;
+    fixture.over_time(&of("kafka_network_processor_idle_percent", "b"), &idle).await;
+    fixture.over_time(&of(LEADERS, "b"), &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])]).await;
+    let led = fixture.over_time(&of(COUNTS, "a"), &brokers([&["984"; 3], &["980"; 3], &["978"; 3]])).await;
+    let page = fixture.page(led, "").await;
     assert_eq!((clash(&page), page.ask.signal.as_str()), (None, ""));
 }
 
 #[tokio::test]
 async fn a_minute_without_a_reading_leads_to_the_evidence_that_has_one() {
-    let mut room = Room::new();
-    let of = room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    let longer = room.over_time(COUNTS, &[(broker("1"), &["5"; 30]), (broker("2"), &["1"; 30])]).await;
+    let mut fixture = Fixture::new();
+    let of = fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    let longer = fixture.over_time(COUNTS, &[(broker("1"), &["5"; 30]), (broker("2"), &["1"; 30])]).await;
     let at = |mins: i64| LeadershipAsk { of: of.to_string(), at: START.plus_secs(60 * mins).rfc3339(), ..LeadershipAsk::default() };
-    assert_eq!(room.view(at(5)).await.0.missed, None);
+    assert_eq!(fixture.view(at(5)).await.0.missed, None);
     let (asked, shown) = (START.plus_secs(7_200), START.plus_secs(600));
-    assert_eq!(room.view(at(120)).await.0.missed, Some(MissingMinute { of, asked, shown, other: Some(longer) }));
+    assert_eq!(fixture.view(at(120)).await.0.missed, Some(MissingMinute { of, asked, shown, other: Some(longer) }));
 }
 
 #[tokio::test]
-async fn a_finding_that_rests_on_a_count_of_other_partitions_is_named() {
-    let mut room = Room::new();
-    let of_a_set = room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    let of = room.over_time(COUNTS, &[(broker("1"), &["50"; 3]), (broker("2"), &["51"; 3])]).await;
+async fn a_finding_based_on_other_partitions_is_listed() {
+    let mut fixture = Fixture::new();
+    let of_a_set = fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    let of = fixture.over_time(COUNTS, &[(broker("1"), &["50"; 3]), (broker("2"), &["51"; 3])]).await;
     let remarks = |page: LeadershipPage| page.sheets[0].remarks.join(" ");
-    assert!(!remarks(room.page(of, "").await).contains("rests on"));
-    room.state.cited_by.entry(of_a_set.into()).or_default().insert("F-1".parse::<AnyId>().unwrap());
-    let said = remarks(room.page(of, "").await);
+    assert!(!remarks(fixture.page(of, "").await).contains("rests on"));
+    fixture.state.cited_by.entry(of_a_set.into()).or_default().insert("F-1".parse::<AnyId>().unwrap());
+    let said = remarks(fixture.page(of, "").await);
     assert!(said.contains("F-1 rests on E-1, which counts 6 partitions and not these 101: the order may differ."), "{said}");
 }
 
 #[tokio::test]
 async fn listings_from_different_times_do_not_disagree() {
-    let mut room = Room::new();
-    let of = room.paste(BEFORE, START).await;
-    room.paste(AFTER, START.plus_secs(60)).await;
-    assert_eq!(clash(&room.page(of, "").await), None);
+    let mut fixture = Fixture::new();
+    let of = fixture.paste(BEFORE, START).await;
+    fixture.paste(AFTER, START.plus_secs(60)).await;
+    assert_eq!(clash(&fixture.page(of, "").await), None);
 }
 
 #[tokio::test]
 async fn a_contradiction_names_the_reading_that_differs_on_most_brokers() {
-    let mut room = Room::new();
-    let of = room.over_time(LEADERS, &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])]).await;
-    room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["5"; 3])]).await;
-    room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    let page = room.page(of, "").await;
+    let mut fixture = Fixture::new();
+    let of = fixture.over_time(LEADERS, &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])]).await;
+    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["5"; 3])]).await;
+    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    let page = fixture.page(of, "").await;
     assert!(clash(&page).unwrap().contains("E-2 disagree about broker 1 and broker 2"), "{:?}", clash(&page));
 }
 
 #[tokio::test]
 async fn the_set_of_topics_holds_over_time_too() {
-    let mut room = Room::new();
-    let of = room.over_time(LEADERS, &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["1"; 3])]).await;
-    assert_eq!(column(history(&room.page(of, "orders").await), 1), [Some("1"); 3]);
+    let mut fixture = Fixture::new();
+    let of = fixture.over_time(LEADERS, &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["1"; 3])]).await;
+    assert_eq!(column(history(&fixture.page(of, "orders").await), 1), [Some("1"); 3]);
 }
 
 #[tokio::test]
 async fn a_history_without_topic_labels_notes_that_it_counts_all_topics() {
-    let mut room = Room::new();
-    room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    let of = room.paste(BEFORE, START).await;
-    assert_eq!(history(&room.page(of, "orders").await).title, "Leaders per broker over time, all topics");
+    let mut fixture = Fixture::new();
+    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    let of = fixture.paste(BEFORE, START).await;
+    assert_eq!(history(&fixture.page(of, "orders").await).title, "Leaders per broker over time, all topics");
 }
 
 #[tokio::test]
 async fn a_missed_scrape_is_not_a_leadership_shift() {
-    let mut room = Room::new();
-    let of = room.over_time(COUNTS, &[(broker("1"), &["981", "981", "981"]), (broker("2"), &["980", "", "980"])]).await;
-    let page = room.page(of, "").await;
+    let mut fixture = Fixture::new();
+    let of = fixture.over_time(COUNTS, &[(broker("1"), &["981", "981", "981"]), (broker("2"), &["980", "", "980"])]).await;
+    let page = fixture.page(of, "").await;
     assert!(history(&page).said.ends_with("No large shift of leadership."), "{}", history(&page).said);
 }
 
-/// The leadership-only reassignment of the account ends at 15:49; here it is five minutes after the
+/// The report's leadership-only reassignment ends at 15:49; here it ends five minutes after the
 /// start.
 #[tokio::test]
 async fn a_shift_of_leadership_is_named_and_marked() {
-    let mut room = Room::new();
-    let of = room.over_time(COUNTS, &[(broker("1"), &["1649", "981", "981"]), (broker("2"), &["1190", "1858", "1858"])]).await;
-    let (page, view) = room.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    let mut fixture = Fixture::new();
+    let of = fixture.over_time(COUNTS, &[(broker("1"), &["1649", "981", "981"]), (broker("2"), &["1190", "1858", "1858"])]).await;
+    let (page, view) = fixture.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
     assert!(history(&page).said.ends_with("Leadership shifted at 10 Sep 13:05 UTC."), "{}", history(&page).said);
     let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
     assert_eq!(chart["series"][0]["markLine"]["data"][0]["xAxis"], START.plus_secs(STEP).millis());
 }
 
-/// Broker A of the account blocks at 13:18, between two samples.
+/// In the report, broker A blocks at 13:18, between two samples.
 #[tokio::test]
 async fn the_headline_names_the_stalled_broker_and_its_share() {
-    let mut room = Room::new();
+    let mut fixture = Fixture::new();
     let led = ["864", "771", "756", "739", "674", "603", "258", "77"];
     let ids: Vec<String> = (1..=8).map(|id| id.to_string()).collect();
     let counts: Vec<(Value, [&str; 7])> = ids.iter().zip(led).map(|(id, led)| (broker(id), [led; 7])).collect();
     let counts: Vec<(Value, &[&str])> = counts.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
-    let of = room.over_time(COUNTS, &counts).await;
+    let of = fixture.over_time(COUNTS, &counts).await;
     let idle = |id: &String| if id == "1" { ["0.9", "0.9", "0.9", "0.9", "0", "0", "0"] } else { ["0.9"; 7] };
     let idle: Vec<(Value, [&str; 7])> = ids.iter().map(|id| (broker(id), idle(id))).collect();
     let idle: Vec<(Value, &[&str])> = idle.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
-    room.over_time("kafka_network_processor_idle_percent", &idle).await;
+    fixture.over_time("kafka_network_processor_idle_percent", &idle).await;
     // 4,742 over eight brokers are 592.75 each.
     let expected = "10 Sep 2026 13:30:00 UTC: 8 of 8 brokers reported. \
                     broker 1 leads 864 of 4742 partitions, 1.46 times an even share, and is blocked.";
-    let page = room.page(of, "").await;
+    let page = fixture.page(of, "").await;
     assert_eq!(page.said, expected);
     assert!(history(&page).said.starts_with("broker 1 was blocked 10 Sep 13:20 to 13:30 or later."));
 }
 
-/// Leadership is even after 15:50 in the account, and another broker is blocked: counts and idle
-/// shares of that time.
-async fn even_leadership(room: &mut Room) -> (EvidenceId, EvidenceId) {
-    let of = room.over_time(COUNTS, &[(broker("1"), &["984"; 3]), (broker("2"), &["980"; 3]), (broker("3"), &["978"; 3])]).await;
+/// Adds the report's counts and idle ratios after 15:50, when leadership is even and another broker
+/// is blocked.
+async fn even_leadership(fixture: &mut Fixture) -> (EvidenceId, EvidenceId) {
+    let of = fixture.over_time(COUNTS, &[(broker("1"), &["984"; 3]), (broker("2"), &["980"; 3]), (broker("3"), &["978"; 3])]).await;
     let text = "kafka_network_processor_idle_percent";
-    let idle = room.over_time(text, &[(broker("1"), &["0.89"; 3]), (broker("2"), &["0.9"; 3]), (broker("3"), &["0.05"; 3])]).await;
+    let idle = fixture.over_time(text, &[(broker("1"), &["0.89"; 3]), (broker("2"), &["0.9"; 3]), (broker("3"), &["0.05"; 3])]).await;
     (of, idle)
 }
 
 #[tokio::test]
 async fn a_stall_outside_the_top_leader_is_reported() {
-    let mut room = Room::new();
-    let (of, _) = even_leadership(&mut room).await;
-    assert_eq!(room.page(of, "").await.sheets[0].title, "Who leads most does not stall most at 13:10");
+    let mut fixture = Fixture::new();
+    let (of, _) = even_leadership(&mut fixture).await;
+    assert_eq!(fixture.page(of, "").await.sheets[0].title, "Who leads most does not stall most at 13:10");
 }
 
 #[tokio::test]
 async fn a_signal_that_is_chosen_twice_is_shown_once() {
-    let mut room = Room::new();
-    let (of, idle) = even_leadership(&mut room).await;
+    let mut fixture = Fixture::new();
+    let (of, idle) = even_leadership(&mut fixture).await;
     let (signal, beside) = (idle.to_string(), idle.to_string());
-    let (page, _) = room.view(LeadershipAsk { of: of.to_string(), signal, beside, ..LeadershipAsk::default() }).await;
+    let (page, _) = fixture.view(LeadershipAsk { of: of.to_string(), signal, beside, ..LeadershipAsk::default() }).await;
     let measured = page.sheets[0].table.as_ref().unwrap().rows[0].last().unwrap();
     assert!(matches!(measured, Cell::Text(text) if text.matches("0.89").count() == 1), "{measured:?}");
 }
 
 #[tokio::test]
-async fn thread_dumps_and_the_findings_that_rest_on_them_are_named() {
-    let mut room = Room::new();
-    let (of, _) = even_leadership(&mut room).await;
+async fn thread_dumps_and_dependent_findings_are_listed() {
+    let mut fixture = Fixture::new();
+    let (of, _) = even_leadership(&mut fixture).await;
     let dump =
-        room.paste("\"data-plane-kafka-request-handler-7\" #214 daemon\n   java.lang.Thread.State: WAITING (parking)\n", START).await;
-    room.paste("The dumps are on their way.", START).await;
+        fixture.paste("\"data-plane-kafka-request-handler-7\" #214 daemon\n   java.lang.Thread.State: WAITING (parking)\n", START).await;
+    fixture.paste("The dumps are on their way.", START).await;
     let finding: AnyId = "F-1".parse().unwrap();
-    room.state.cited_by.entry(dump.into()).or_default().extend([finding, "Q-1".parse().unwrap()]);
-    let page = room.page(of, "").await;
+    fixture.state.cited_by.entry(dump.into()).or_default().extend([finding, "Q-1".parse().unwrap()]);
+    let page = fixture.page(of, "").await;
     assert_eq!((page.dumps, page.shown_by), (vec![dump], vec![finding]));
 }
 
 #[tokio::test]
-async fn the_topics_of_a_consumer_group_on_record_are_a_set() {
-    let mut room = Room::new();
-    let of = room.paste(BEFORE, START).await;
+async fn a_recorded_consumer_group_filters_topics() {
+    let mut fixture = Fixture::new();
+    let of = fixture.paste(BEFORE, START).await;
     let group = "GROUP TOPIC PARTITION CURRENT-OFFSET\nbilling orders 0 147\nbilling payments-events 0 12\nother clicks 0 1\n";
-    room.paste(group, START).await;
+    fixture.paste(group, START).await;
     // 48 partitions of orders and 36 of payments-events.
-    assert_eq!(column(&room.page(of, "group:billing").await.sheets[0], 1), [Some("17"), Some("40"), Some("27")]);
+    assert_eq!(column(&fixture.page(of, "group:billing").await.sheets[0], 1), [Some("17"), Some("40"), Some("27")]);
 }
 
 #[tokio::test]
 async fn an_unknown_consumer_group_gets_a_hint_and_keeps_the_input() {
-    let mut room = Room::new();
-    let of = room.paste(BEFORE, START).await;
-    let page = room.page(of, "group:billing").await;
+    let mut fixture = Fixture::new();
+    let of = fixture.paste(BEFORE, START).await;
+    let page = fixture.page(of, "group:billing").await;
     let why = page.unread.unwrap().to_string();
     assert!(why.contains("kafka-consumer-groups --describe"), "{why}");
     assert_eq!((page.ask.topics.as_str(), page.sheets.is_empty()), ("group:billing", false));
 }
 
 #[tokio::test]
-async fn a_view_that_was_begun_before_something_was_taken_out_is_not_kept() {
-    let mut room = Room::new();
-    let of = room.paste(BEFORE, START).await.to_string();
+async fn a_view_started_before_a_redaction_is_not_cached() {
+    let mut fixture = Fixture::new();
+    let of = fixture.paste(BEFORE, START).await.to_string();
     let views = Views::default();
     let begun = views.generation();
-    let (page, view) = room.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
+    let (page, view) = fixture.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
     views.clear();
-    let key = (room.ledger.clone(), room.state.seq, page.ask);
+    let key = (fixture.ledger.clone(), fixture.state.seq, page.ask);
     views.keep(begun, key.clone(), view);
     assert!(views.place(key).get().is_none());
 }
@@ -320,9 +320,9 @@ async fn a_view_that_was_begun_before_something_was_taken_out_is_not_kept() {
 /// All 145 partitions that broker 2 led have another leader once it is down.
 #[tokio::test]
 async fn the_page_shows_the_first_rows_and_its_file_has_all() {
-    let mut room = Room::new();
-    let (of, with) = (room.paste(BEFORE, START).await.to_string(), room.paste(AFTER, START.plus_secs(60)).await.to_string());
-    let (page, view) = room.view(LeadershipAsk { of, with, ..LeadershipAsk::default() }).await;
+    let mut fixture = Fixture::new();
+    let (of, with) = (fixture.paste(BEFORE, START).await.to_string(), fixture.paste(AFTER, START.plus_secs(60)).await.to_string());
+    let (page, view) = fixture.view(LeadershipAsk { of, with, ..LeadershipAsk::default() }).await;
     let place = page.sheets.iter().position(|sheet| sheet.title.starts_with("What changed")).unwrap();
     let file = String::from_utf8(view.table(place).unwrap()).unwrap();
     assert_eq!((page.sheets[place].table.as_ref().unwrap().rows.len(), file.lines().count()), (ROWS, 1 + 145));
@@ -330,56 +330,56 @@ async fn the_page_shows_the_first_rows_and_its_file_has_all() {
 
 #[tokio::test]
 async fn every_partition_of_a_large_cluster_is_counted() {
-    let mut room = Room::new();
+    let mut fixture = Fixture::new();
     let series = |number: usize| json!({ "metric": partition("t", &number.to_string()), "value": [START.secs(), "1"] });
     let result: Vec<Value> = (0..20_500).map(series).collect();
     let query = Query { ask: Ask::PromqlInstant { text: LEADERS.to_owned() }, window: Window { start: START, end: START } };
-    let of = room.answer(query, json!({ "status": "success", "data": { "resultType": "vector", "result": result } })).await;
-    assert_eq!(column(&room.page(of, "").await.sheets[0], 1), [Some("20500")]);
+    let of = fixture.answer(query, json!({ "status": "success", "data": { "resultType": "vector", "result": result } })).await;
+    assert_eq!(column(&fixture.page(of, "").await.sheets[0], 1), [Some("20500")]);
 }
 
 #[tokio::test]
-async fn counts_that_the_source_cut_off_say_so() {
-    let mut room = Room::new();
+async fn truncated_counts_are_flagged() {
+    let mut fixture = Fixture::new();
     let series = |number: usize| json!({ "metric": partition("t", &number.to_string()), "value": [START.secs(), "1"] });
     let query = Query { ask: Ask::PromqlInstant { text: LEADERS.to_owned() }, window: Window { start: START, end: START } };
     let answer = json!({
         "status": "success", "warnings": ["results truncated due to limit"],
         "data": { "resultType": "vector", "result": [series(0), series(1)] }
     });
-    let of = room.answer(query, answer).await;
-    let page = room.page(of, "").await;
+    let of = fixture.answer(query, answer).await;
+    let page = fixture.page(of, "").await;
     assert!(page.sheets[0].remarks.iter().any(|remark| remark.contains("E-1 is incomplete")), "{:?}", page.sheets[0].remarks);
 }
 
-/// Retracted, and chosen in the address of a page that was opened before.
+/// The URL of a page opened earlier still selects the retracted signal.
 #[tokio::test]
-async fn a_retracted_signal_ranks_and_judges_nobody() {
-    let mut room = Room::new();
-    let (of, idle) = even_leadership(&mut room).await;
-    room.state.fallen.insert(idle.into(), "R-1".parse().unwrap());
+async fn a_retracted_signal_is_ignored() {
+    let mut fixture = Fixture::new();
+    let (of, idle) = even_leadership(&mut fixture).await;
+    fixture.state.fallen.insert(idle.into(), "R-1".parse().unwrap());
     for signal in [String::new(), idle.to_string()] {
-        let (page, _) = room.view(LeadershipAsk { of: of.to_string(), signal, ..LeadershipAsk::default() }).await;
+        let (page, _) = fixture.view(LeadershipAsk { of: of.to_string(), signal, ..LeadershipAsk::default() }).await;
         assert_eq!((page.sheets[0].title.as_str(), page.signals.len(), page.said.contains("blocked")), ("Leaders per broker", 0, false));
     }
 }
 
 #[tokio::test]
-async fn nothing_can_be_chosen_and_stays_chosen() {
-    let mut room = Room::new();
-    let (of, _) = even_leadership(&mut room).await;
+async fn an_empty_selection_is_preserved() {
+    let mut fixture = Fixture::new();
+    let (of, _) = even_leadership(&mut fixture).await;
     let (signal, over) = (NOTHING.to_owned(), NOTHING.to_owned());
-    let (page, _) = room.view(LeadershipAsk { of: of.to_string(), signal, over, ..LeadershipAsk::default() }).await;
+    let (page, _) = fixture.view(LeadershipAsk { of: of.to_string(), signal, over, ..LeadershipAsk::default() }).await;
     let titles: Vec<&str> = page.sheets.iter().map(|sheet| sheet.title.as_str()).collect();
     assert_eq!((titles, page.ask.signal.as_str(), page.ask.over.as_str()), (vec!["Leaders per broker"], NOTHING, NOTHING));
 }
 
 #[tokio::test]
 async fn an_exported_chart_has_a_caption() {
-    let mut room = Room::new();
-    even_leadership(&mut room).await;
-    let of = room.paste(BEFORE, START).await.to_string();
-    let (_, view) = room.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
+    let mut fixture = Fixture::new();
+    even_leadership(&mut fixture).await;
+    let of = fixture.paste(BEFORE, START).await.to_string();
+    let (_, view) = fixture.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
     let (title, source) = view.caption("broker", "1");
     assert_eq!(title, "1: Leaders per broker over time");
     assert!(source.ends_with(" E-1, E-2") && source.contains("10 Sep 2026 13:00:00 to 13:10:00 UTC"), "{source}");
@@ -388,10 +388,10 @@ async fn an_exported_chart_has_a_caption() {
 /// Nothing came back between 13:05 and 13:20, nor after 13:25.
 #[tokio::test]
 async fn periods_without_data_are_hatched_and_labelled_unknown() {
-    let mut room = Room::new();
+    let mut fixture = Fixture::new();
     let values = ["60", "60", "", "", "40", "40", "", ""];
-    let of = room.over_time(COUNTS, &[(broker("1"), &values), (broker("2"), &values)]).await;
-    let (page, view) = room.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    let of = fixture.over_time(COUNTS, &[(broker("1"), &values), (broker("2"), &values)]).await;
+    let (page, view) = fixture.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
     let said = "no broker reported from 10 Sep 2026 13:05:00 to 13:20:00 UTC and in another gap, so leadership is unknown there";
     assert!(history(&page).remarks.iter().any(|remark| remark.contains(said)), "{:?}", history(&page).remarks);
     let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
@@ -401,13 +401,13 @@ async fn periods_without_data_are_hatched_and_labelled_unknown() {
 }
 
 #[tokio::test]
-async fn a_reading_of_moves_marks_the_charts_in_its_own_words() {
-    let mut room = Room::new();
-    let (of, _) = even_leadership(&mut room).await;
+async fn measured_moves_annotate_the_charts() {
+    let mut fixture = Fixture::new();
+    let (of, _) = even_leadership(&mut fixture).await;
     let text = "label_replace(sum(changes(kafka_topic_partition_leader[5m])) > 0, \"change\", \"Leadership moved\", \"\", \"\")";
-    let moves = room.over_time(text, &[(json!({ "change": "Leadership moved" }), &["", "44", ""])]).await;
+    let moves = fixture.over_time(text, &[(json!({ "change": "Leadership moved" }), &["", "44", ""])]).await;
     let marked = (AnyId::from(moves), START.plus_secs(STEP), "Leadership moved".to_owned());
-    assert_eq!(history(&room.page(of, "").await).marked, [marked]);
+    assert_eq!(history(&fixture.page(of, "").await).marked, [marked]);
 }
 
 fn stamp(at: Micros) -> Stamp {
@@ -416,8 +416,8 @@ fn stamp(at: Micros) -> Stamp {
 
 #[tokio::test]
 async fn many_changes_hide_no_action_and_are_counted() {
-    let mut room = Room::new();
-    let (of, _) = even_leadership(&mut room).await;
+    let mut fixture = Fixture::new();
+    let (of, _) = even_leadership(&mut fixture).await;
     for number in 1..=25 {
         let moment = Moment {
             id: MomentId(number),
@@ -431,7 +431,7 @@ async fn many_changes_hide_no_action_and_are_counted() {
             earlier: Vec::new(),
             corrected: None,
         };
-        room.state.moments.insert(moment.id, Arc::new(moment));
+        fixture.state.moments.insert(moment.id, Arc::new(moment));
     }
     let at = START.plus_secs(120);
     let action = Action {
@@ -446,8 +446,8 @@ async fn many_changes_hide_no_action_and_are_counted() {
         confirmed: None,
         measured: None,
     };
-    room.state.actions.insert(action.id, Arc::new(action));
-    let page = room.page(of, "").await;
+    fixture.state.actions.insert(action.id, Arc::new(action));
+    let page = fixture.page(of, "").await;
     let sheet = history(&page);
     assert_eq!((sheet.marked.len(), sheet.marked.last().unwrap().0), (20, AnyId::from(ActionId(1))));
     assert!(sheet.remarks.iter().any(|remark| remark.starts_with("Also happened, not marked: 6.")), "{:?}", sheet.remarks);
@@ -455,14 +455,14 @@ async fn many_changes_hide_no_action_and_are_counted() {
 
 /// Led partitions of the three brokers in the pasted output: 63, 145 and 87, as awk counts them.
 #[tokio::test]
-async fn pasted_output_contradicts_a_metric_of_as_many_partitions_only() {
+async fn pasted_output_is_compared_only_if_the_totals_match() {
     for (led, disagrees) in [(["145", "63", "87"], true), (["145", "63", "80"], false), (["63", "145", "87"], false)] {
-        let mut room = Room::new();
+        let mut fixture = Fixture::new();
         let counts: Vec<(Value, [&str; 3])> = ["1", "2", "3"].iter().zip(led).map(|(id, led)| (broker(id), [led; 3])).collect();
         let counts: Vec<(Value, &[&str])> = counts.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
-        room.over_time(COUNTS, &counts).await;
-        let of = room.paste(BEFORE, START.plus_secs(STEP + 100)).await;
-        let page = room.page(of, "").await;
+        fixture.over_time(COUNTS, &counts).await;
+        let of = fixture.paste(BEFORE, START.plus_secs(STEP + 100)).await;
+        let page = fixture.page(of, "").await;
         assert_eq!(clash(&page).is_some(), disagrees, "{led:?}");
         let says_when = page.sheets.iter().flat_map(|sheet| &sheet.remarks).any(|remark| remark.starts_with("E-2 has only the time"));
         assert_eq!(says_when, disagrees, "{led:?}");
@@ -471,21 +471,21 @@ async fn pasted_output_contradicts_a_metric_of_as_many_partitions_only() {
 
 #[tokio::test]
 async fn a_pin_notes_how_the_post_mortem_will_differ() {
-    let mut room = Room::new();
-    let (of, _) = even_leadership(&mut room).await;
-    let paste = room.paste(BEFORE, START).await;
-    assert_eq!(history(&room.page(of, "").await).pin_shows, "The post-mortem shows E-1 as lines over time in one chart.");
+    let mut fixture = Fixture::new();
+    let (of, _) = even_leadership(&mut fixture).await;
+    let paste = fixture.paste(BEFORE, START).await;
+    assert_eq!(history(&fixture.page(of, "").await).pin_shows, "The post-mortem shows E-1 as lines over time in one chart.");
     let shows = "The post-mortem shows E-3 without a ranking, with all its topics.";
-    assert_eq!(room.page(paste, "orders").await.sheets[0].pin_shows, shows);
+    assert_eq!(fixture.page(paste, "orders").await.sheets[0].pin_shows, shows);
 }
 
 #[tokio::test]
 async fn the_change_table_uses_the_same_broker_names_as_the_page() {
-    let mut room = Room::new();
+    let mut fixture = Fixture::new();
     let info = |id: &str| json!({ "__name__": "kafka_broker_info", "id": id, "address": format!("kafka-{id}.example:9092") });
-    room.over_time("kafka_broker_info", &[(info("1"), &["1"; 3]), (info("2"), &["1"; 3]), (info("3"), &["1"; 3])]).await;
-    let (of, with) = (room.paste(BEFORE, START).await.to_string(), room.paste(AFTER, START.plus_secs(60)).await.to_string());
-    let (page, _) = room.view(LeadershipAsk { of, with, ..LeadershipAsk::default() }).await;
+    fixture.over_time("kafka_broker_info", &[(info("1"), &["1"; 3]), (info("2"), &["1"; 3]), (info("3"), &["1"; 3])]).await;
+    let (of, with) = (fixture.paste(BEFORE, START).await.to_string(), fixture.paste(AFTER, START.plus_secs(60)).await.to_string());
+    let (page, _) = fixture.view(LeadershipAsk { of, with, ..LeadershipAsk::default() }).await;
     let sheet = page.sheets.iter().find(|sheet| sheet.title.starts_with("What changed")).unwrap();
     assert_eq!(sheet.table.as_ref().unwrap().rows[0][2], Cell::Text("kafka-2.example, id 2".to_owned()));
 }
@@ -493,12 +493,12 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
 #[tokio::test]
 async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
     const IDLE: &[&str] = &["0.9"; 3];
-    let mut room = Room::new();
+    let mut fixture = Fixture::new();
     let of =
-        room.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["4"; 3]), (broker("3"), &["3", "3", ""])]).await.to_string();
+        fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["4"; 3]), (broker("3"), &["3", "3", ""])]).await.to_string();
     let idle = ["1", "2", "3"].map(|id| (broker(id), IDLE));
-    room.over_time("kafka_network_processor_idle_percent", &idle).await;
-    let (_, view) = room.view(LeadershipAsk { of, at: START.plus_secs(2 * STEP).rfc3339(), ..LeadershipAsk::default() }).await;
+    fixture.over_time("kafka_network_processor_idle_percent", &idle).await;
+    let (_, view) = fixture.view(LeadershipAsk { of, at: START.plus_secs(2 * STEP).rfc3339(), ..LeadershipAsk::default() }).await;
     let chart: Value = serde_json::from_str(&view.chart("ranking", "").unwrap()).unwrap();
     assert_eq!(chart["yAxis"][0]["data"], json!(["1", "2", "3, did not report"]));
     assert_eq!(chart["xAxis"][1]["name"], "idle share of network processors, E-2");
@@ -506,23 +506,23 @@ async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
 
 #[tokio::test]
 async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
-    let mut room = Room::new();
+    let mut fixture = Fixture::new();
     let text = format!("{COUNTS} or NaN * last_over_time({COUNTS}[1d])");
-    let of = room.over_time(&text, &[(broker("1"), &["6", "6", "NaN", "NaN"]), (broker("2"), &["2", "2", "2", "NaN"])]).await;
-    let (page, view) = room.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    let of = fixture.over_time(&text, &[(broker("1"), &["6", "6", "NaN", "NaN"]), (broker("2"), &["2", "2", "2", "NaN"])]).await;
+    let (page, view) = fixture.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
     assert_eq!(page.said, "10 Sep 2026 13:05:00 UTC: 2 of 2 brokers reported. broker 1 leads 6 of 8 partitions, 1.50 times an even share.");
     let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
     let even_share: Vec<_> = chart["series"][1]["data"].as_array().unwrap().iter().map(|point| point[1].as_f64()).collect();
     assert_eq!(even_share, [Some(4.0), Some(4.0), None]);
 
-    room.over_time(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])]).await;
-    let (page, view) = super::page(&room.bodies, &room.ledger, &room.state, LeadershipAsk::default(), START).await.unwrap();
+    fixture.over_time(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])]).await;
+    let (page, view) = super::page(&fixture.bodies, &fixture.ledger, &fixture.state, LeadershipAsk::default(), START).await.unwrap();
     assert!(page.said.starts_with("E-2 has no leader data") && view.is_none(), "{}", page.said);
 }
 
 #[tokio::test]
 async fn a_broker_that_leads_every_partition_is_shown() {
-    let mut room = Room::new();
-    room.over_time(&format!("count_values(\"broker\", {LEADERS})"), &[(broker("7"), &["12"; 3])]).await;
-    assert_eq!(room.view(LeadershipAsk::default()).await.0.said, "10 Sep 2026 13:10:00 UTC: broker 7 leads 12 of 12 partitions.");
+    let mut fixture = Fixture::new();
+    fixture.over_time(&format!("count_values(\"broker\", {LEADERS})"), &[(broker("7"), &["12"; 3])]).await;
+    assert_eq!(fixture.view(LeadershipAsk::default()).await.0.said, "10 Sep 2026 13:10:00 UTC: broker 7 leads 12 of 12 partitions.");
 }

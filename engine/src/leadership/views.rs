@@ -39,7 +39,7 @@ impl View {
         (title, format!("{} {cites}", sheet.about))
     }
 
-    /// The whole table of a sheet as CSV.
+    /// A section's untruncated table as CSV.
     pub fn table(&self, sheet: usize) -> Result<Vec<u8>, ApiError> {
         write_rows(format_table(self.sheets.get(sheet).and_then(|sheet| sheet.table.as_ref()).ok_or(ApiError::Missing)?))
     }
@@ -143,7 +143,7 @@ impl Engine {
     }
 }
 
-/// The query of an address: a part of the page, the state, and everything that was chosen.
+/// Builds a query string from the page part, the sequence number and all selections.
 pub(super) fn query_text(ask: &LeadershipParams, seq: u64, part: &[(&str, &str)]) -> String {
     let fields = [
         ("of", &ask.of),

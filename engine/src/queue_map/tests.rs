@@ -14,25 +14,25 @@ const DAY: Micros = Micros(1_788_998_400_000_000);
 const HEALTHY_MS: f64 = 2.0;
 const STALLED_MS: f64 = 900.0;
 
-/// An incident whose evidence is made here: E-1, E-2 and so on.
-struct Room {
+/// An incident with synthetic evidence, numbered from E-1.
+struct Fixture {
     state: State,
     ledger: LedgerId,
     bodies: FileBlobStore,
     _folder: TempDir,
 }
 
-impl Room {
+impl Fixture {
     fn new(onset: Option<Micros>) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let bodies = FileBlobStore::new(folder.path().to_owned());
-        let mut room = Self { state: State::default(), ledger: LedgerId("0199-test".to_owned()), bodies, _folder: folder };
+        let mut fixture = Self { state: State::default(), ledger: LedgerId("0199-test".to_owned()), bodies, _folder: folder };
         let (title, description, labels) = ("Requests wait".to_owned(), String::new(), BTreeMap::new());
-        room.tell(Event::IncidentOpened { title, severity: 1, onset, description, labels, solo: true });
-        room
+        fixture.apply_event(Event::IncidentOpened { title, severity: 1, onset, description, labels, solo: true });
+        fixture
     }
 
-    fn tell(&mut self, event: Event) {
+    fn apply_event(&mut self, event: Event) {
         let entry = Entry { seq: self.state.seq + 1, at: DAY, wall: DAY, actor: "ana".into(), event: Content::Event(event) };
         apply(&mut self.state, &entry);
     }
@@ -40,7 +40,7 @@ impl Room {
     fn ask(&mut self, text: &str, window: Window) -> (EvidenceId, Query) {
         let evidence = EvidenceId::next(&self.state.evidence);
         let query = Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None }, window };
-        self.tell(Event::QueryAsked {
+        self.apply_event(Event::QueryAsked {
             evidence,
             stream: "metrics".into(),
             source: "prometheus".to_owned(),
@@ -53,7 +53,7 @@ impl Room {
         (evidence, query)
     }
 
-    /// Asks and gets series that stay at one value, each with its labels as JSON.
+    /// Records a query that returns constant series, with labels given as JSON.
     async fn read(&mut self, text: &str, window: Window, series: &[(String, f64)]) {
         let (evidence, query) = self.ask(text, window);
         let times = (window.start.secs()..=window.end.secs()).step_by(600);
@@ -66,7 +66,7 @@ impl Room {
         let mut writer = self.bodies.begin(&self.ledger, "application/json").await.unwrap();
         writer.write(body.as_bytes()).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
-        self.tell(Event::QueryAnswered {
+        self.apply_event(Event::QueryAnswered {
             evidence,
             summary: Box::new(parse_response(&query, 200, "application/json", body.as_bytes(), usize::MAX).summary()),
             raw: Some(raw),
@@ -78,8 +78,7 @@ impl Room {
         });
     }
 
-    /// Reads the timers of half an hour in which requests wait so long for a handler, and as long
-    /// for what it does.
+    /// Records request timers whose queue time and local time are both `ms`.
     async fn read_timers(&mut self, window: Window, ms: f64) {
         self.read_timers_of(window, &[("broker-a", ms)]).await;
     }
@@ -102,7 +101,7 @@ impl Room {
         let (raw, _) = writer.finish(false).await.unwrap();
         let evidence = EvidenceId::next(&self.state.evidence);
         let (title, material) = ("Thread dump".to_owned(), Material::File { name: name.to_owned() });
-        self.tell(Event::EvidenceAdded { evidence, stream: "responders".into(), title, material, raw: Some(raw), question: None });
+        self.apply_event(Event::EvidenceAdded { evidence, stream: "responders".into(), title, material, raw: Some(raw), question: None });
         evidence
     }
 
@@ -124,64 +123,64 @@ fn moved(page: &QueueMapPage) -> bool {
 
 #[tokio::test]
 async fn a_stall_is_not_the_baseline_for_a_later_healthy_window() {
-    let mut room = Room::new(None);
-    room.read_timers(from(13, 30), STALLED_MS).await;
-    room.read_timers(from(16, 30), HEALTHY_MS).await;
-    let page = room.page("", "").await;
+    let mut fixture = Fixture::new(None);
+    fixture.read_timers(from(13, 30), STALLED_MS).await;
+    fixture.read_timers(from(16, 30), HEALTHY_MS).await;
+    let page = fixture.page("", "").await;
     assert_eq!((page.ask.of.as_str(), page.assumed, moved(&page)), ("E-1", Some(EvidenceId(2)), true));
 }
 
 #[tokio::test]
 async fn an_explicit_healthy_window_is_used() {
-    let mut room = Room::new(None);
-    room.read_timers(from(13, 30), STALLED_MS).await;
-    room.read_timers(from(16, 30), HEALTHY_MS).await;
-    let page = room.page("E-2", "E-1").await;
+    let mut fixture = Fixture::new(None);
+    fixture.read_timers(from(13, 30), STALLED_MS).await;
+    fixture.read_timers(from(16, 30), HEALTHY_MS).await;
+    let page = fixture.page("E-2", "E-1").await;
     assert_eq!((page.ask.of.as_str(), page.assumed, moved(&page)), ("E-2", None, false));
 }
 
 #[tokio::test]
-async fn a_follow_up_is_held_against_the_window_before_the_onset_not_against_the_stall() {
-    let mut room = Room::new(Some(DAY.plus_secs(13 * 3_600)));
-    room.read_timers(from(10, 0), HEALTHY_MS).await;
-    room.read_timers(from(13, 30), STALLED_MS).await;
-    room.read_timers(from(15, 0), STALLED_MS).await;
-    let page = room.page("", "").await;
+async fn a_follow_up_is_compared_with_the_window_before_the_onset() {
+    let mut fixture = Fixture::new(Some(DAY.plus_secs(13 * 3_600)));
+    fixture.read_timers(from(10, 0), HEALTHY_MS).await;
+    fixture.read_timers(from(13, 30), STALLED_MS).await;
+    fixture.read_timers(from(15, 0), STALLED_MS).await;
+    let page = fixture.page("", "").await;
     assert_eq!((page.ask.of.as_str(), page.ask.healthy.as_str(), page.assumed, moved(&page)), ("E-3", "E-1", None, true));
 }
 
 #[tokio::test]
 async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read() {
-    let mut room = Room::new(None);
-    room.read_timers(from(9, 0), HEALTHY_MS).await;
-    room.read_timers(from(10, 0), STALLED_MS).await;
+    let mut fixture = Fixture::new(None);
+    fixture.read_timers(from(9, 0), HEALTHY_MS).await;
+    fixture.read_timers(from(10, 0), STALLED_MS).await;
     let name = "kafka_network_requestmetrics_localtimems";
     let local =
         ["a", "b", "c"].map(|pod| (format!(r#""__name__":"{name}","pod":"{pod}","request":"FetchFollower","quantile":"0.75""#), 2.0));
-    room.read(name, Window { start: from(8, 0).start, end: from(12, 0).end }, &local).await;
-    let page = room.page("", "").await;
+    fixture.read(name, Window { start: from(8, 0).start, end: from(12, 0).end }, &local).await;
+    let page = fixture.page("", "").await;
     assert_eq!((page.ask.of.as_str(), moved(&page)), ("E-2", true));
-    let subset = room.page("E-3", "").await.map.unwrap();
+    let subset = fixture.page("E-3", "").await.map.unwrap();
     assert_eq!((subset.rows[0].cells[0].qualifier, subset.export.len()), (Some(evidence::kafka::Qualifier::NotRead), 0));
 }
 
 #[tokio::test]
 async fn a_window_that_is_not_answered_yet_is_waited_for() {
-    let mut room = Room::new(None);
-    room.read_timers(from(13, 30), STALLED_MS).await;
-    room.ask("kafka_network_requestmetrics_localtimems", from(16, 30));
-    let page = room.page("E-1", "E-2").await;
+    let mut fixture = Fixture::new(None);
+    fixture.read_timers(from(13, 30), STALLED_MS).await;
+    fixture.ask("kafka_network_requestmetrics_localtimems", from(16, 30));
+    let page = fixture.page("E-1", "E-2").await;
     assert_eq!((page.map, page.about.as_str()), (None, "Waiting for E-2. The map will appear here."));
 }
 
 #[tokio::test]
 async fn thread_dumps_of_the_broker_are_listed_with_their_question() {
-    let mut room = Room::new(None);
-    room.read_timers(from(9, 0), HEALTHY_MS).await;
-    room.read_timers(from(10, 0), STALLED_MS).await;
-    let dump = room.file_dump("broker-a-1.txt").await;
-    room.file_dump("broker-b-1.txt").await;
-    let page = room.page("E-2", "E-1").await;
+    let mut fixture = Fixture::new(None);
+    fixture.read_timers(from(9, 0), HEALTHY_MS).await;
+    fixture.read_timers(from(10, 0), STALLED_MS).await;
+    let dump = fixture.file_dump("broker-a-1.txt").await;
+    fixture.file_dump("broker-b-1.txt").await;
+    let page = fixture.page("E-2", "E-1").await;
     let checks = &page.map.as_ref().unwrap().separating.as_ref().unwrap().checks;
     let on_record: Vec<&[EvidenceId]> = checks.iter().map(|check| page.on_record(&check.ask)).collect();
     assert_eq!(on_record, [&[dump][..], &[], &[], &[]]);
@@ -189,12 +188,12 @@ async fn thread_dumps_of_the_broker_are_listed_with_their_question() {
 
 #[tokio::test]
 async fn the_worst_broker_is_looked_for_in_each_window_until_one_is_chosen() {
-    let mut room = Room::new(None);
+    let mut fixture = Fixture::new(None);
     for (hour, a, b) in [(9, HEALTHY_MS, HEALTHY_MS), (10, STALLED_MS, HEALTHY_MS), (11, HEALTHY_MS, STALLED_MS)] {
-        room.read_timers_of(from(hour, 0), &[("broker-a", a), ("broker-b", b)]).await;
+        fixture.read_timers_of(from(hour, 0), &[("broker-a", a), ("broker-b", b)]).await;
     }
     for (of, worst) in [("E-2", "broker-a"), ("E-3", "broker-b")] {
-        let page = room.page(of, "E-1").await;
+        let page = fixture.page(of, "E-1").await;
         assert_eq!((page.ask.broker.as_str(), page.map.unwrap().broker.as_str()), ("", worst));
         assert_eq!(page.brokers, ["broker-a", "broker-b"]);
     }
@@ -224,11 +223,11 @@ fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
 
 #[tokio::test]
 async fn another_broker_that_stalled_later_is_named() {
-    let mut room = Room::new(None);
-    room.read_timers(from(13, 30), STALLED_MS).await;
+    let mut fixture = Fixture::new(None);
+    fixture.read_timers(from(13, 30), STALLED_MS).await;
     let idle = |pod: &str, share| (format!(r#""__name__":"kafka_network_processor_idle_percent","pod":"{pod}""#), share);
     let idle = [idle("broker-a", 0.9), idle("broker-b", 0.0), idle("broker-c", 0.9)];
-    room.read("kafka_network_processor_idle_percent", from(17, 0), &idle).await;
-    let about = room.page("", "").await.about;
+    fixture.read("kafka_network_processor_idle_percent", from(17, 0), &idle).await;
+    let about = fixture.page("", "").await.about;
     assert!(about.ends_with("At other times: broker-b was blocked 10 Sep 17:00 or earlier to 17:30 or later."), "{about}");
 }

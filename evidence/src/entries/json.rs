@@ -1,7 +1,8 @@
-//! Chat exports and other lists of things with a time and a text, as JSON or one JSON object a line.
+//! Parses chat exports and other timestamped records from JSON or JSON Lines.
 //!
-//! Slack, Mattermost, Microsoft Teams, Discord, Matrix, Rocket.Chat, Telegram, annotations and alerts differ in names only: each list below says
-//! where to look, the most telling place first.
+//! Slack, Mattermost, Microsoft Teams, Discord, Matrix, Rocket.Chat, Telegram, annotations and
+//! alerts differ only in field names. Each list below gives the paths to try, in order of
+//! preference.
 
 use super::messages::{Messages, parse_bounded};
 use super::stamp::{Days, Stamp};
@@ -10,8 +11,8 @@ use crate::json::Json;
 use crate::time::Micros;
 use std::collections::BTreeMap;
 
-/// Letters of a text that are looked at: marks and all, it is more than an entry keeps.
-const LONGEST: usize = 8_000;
+/// Even with markup, this is more text than an entry keeps.
+const MAX_INPUT_CHARS: usize = 8_000;
 const TIMES: [&str; 15] = [
     "ts",
     "createdDateTime",
@@ -73,7 +74,7 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
     Some(left_out)
 }
 
-/// A message as it stands in a list. A line of a bulk export wraps it and has others beside it, such as users.
+/// Unwraps a message. Bulk exports wrap each one and mix in other records, such as users.
 fn message(object: &Json) -> Option<&Json> {
     match object.get("type").and_then(Json::text) {
         Some(kind @ ("post" | "direct_post")) => Some(object.get(kind).unwrap_or(object)),
@@ -82,62 +83,62 @@ fn message(object: &Json) -> Option<&Json> {
 }
 
 fn entry(object: &Json, names: &BTreeMap<String, String>, days: Days) -> Option<Entry> {
-    let stamp_of = |json: &Json| stamp_of(json, days);
+    let parse_stamp = |json: &Json| parse_stamp(json, days);
     let subtype = object.get("subtype").and_then(Json::text).unwrap_or_default();
-    // Who came and went is no message; what was taken back is none any more.
-    if subtype.ends_with("_join") || subtype.ends_with("_leave") || first(object, &["deletedDateTime"], stamp_of).is_some() {
+    // Skip join and leave notices, and deleted messages.
+    if subtype.ends_with("_join") || subtype.ends_with("_leave") || first(object, &["deletedDateTime"], parse_stamp).is_some() {
         return None;
     }
-    let stamp = first(object, &TIMES, stamp_of)?;
-    let says = first(object, &TEXTS, |json| Some(words(json, names)).filter(|text| !text.trim().is_empty()));
-    let alert = alert(object, says.as_deref());
+    let stamp = first(object, &TIMES, parse_stamp)?;
+    let summary = first(object, &TEXTS, |json| Some(words(json, names)).filter(|text| !text.trim().is_empty()));
+    let alert = alert(object, summary.as_deref());
     let who = first(object, &PEOPLE, |json| json.text().map(str::to_owned)).unwrap_or_default();
     let who = names.get(&who).cloned().unwrap_or(who);
-    let until = first(object, &ENDS, stamp_of).map(|end| end.at).filter(|end| *end > stamp.at);
+    let until = first(object, &ENDS, parse_stamp).map(|end| end.at).filter(|end| *end > stamp.at);
     let link = first(object, &LINKS, |json| Some(address(json.text()?)).filter(|link| !link.is_empty())).unwrap_or_default();
-    let edited = first(object, &EDITS, stamp_of).map(|edited| edited.at);
+    let edited = first(object, &EDITS, parse_stamp).map(|edited| edited.at);
     let open = alert.is_some() && fires(object, until);
     let id = object.get("fingerprint").and_then(Json::text).filter(|_| alert.is_some()).unwrap_or_default().to_owned();
-    let text = short(&alert.or(says)?);
+    let text = short(&alert.or(summary)?);
     let place = links::slack(object).unwrap_or_default();
     Some(Entry { until: until.filter(|_| !open), open, text, who: short(&who), link, place, edited, id, ..stamp.entry() })
 }
 
-/// An alert as Alertmanager and Grafana post it, in words. Its labels tell it from others that say the same.
-fn alert(object: &Json, says: Option<&str>) -> Option<String> {
+/// Describes an Alertmanager or Grafana alert. Labels distinguish alerts with the same summary.
+fn alert(object: &Json, summary: Option<&str>) -> Option<String> {
     let labels = object.get("labels")?;
     let name = labels.get("alertname")?.text()?;
     let about = about(labels.entries().iter().filter_map(|(name, value)| Some((name.as_str(), value.text()?))));
-    let says = says.map_or_else(String::new, |says| format!(": {says}"));
-    Some(if about.is_empty() { format!("Alert {name}{says}") } else { format!("Alert {name}{says} ({about})") })
+    let summary = summary.map_or_else(String::new, |summary| format!(": {summary}"));
+    Some(if about.is_empty() { format!("Alert {name}{summary}") } else { format!("Alert {name}{summary} ({about})") })
 }
 
 /// Whether an alert still fired when this was written.
 fn fires(alert: &Json, until: Option<Micros>) -> bool {
     match alert.get("status") {
         Some(Json::Text(status)) => status == "firing",
-        // The list that Alertmanager keeps holds what fires. The end in it is when it gives up waiting for news.
+        // Alertmanager lists only firing alerts. Their end time is the resolve timeout.
         Some(Json::Object(_)) => true,
         _ => until.is_none(),
     }
 }
 
-/// What is found first along the paths.
+/// Returns the first value among `paths` that `read` accepts.
 fn first<T>(object: &Json, paths: &[&str], read: impl Fn(&Json) -> Option<T>) -> Option<T> {
     paths.iter().find_map(|path| read(path.split('.').try_fold(object, Json::get)?))
 }
 
-/// A time; zero is how some write "never".
-fn stamp_of(json: &Json, days: Days) -> Option<Stamp> {
+/// Parses a timestamp. Some tools write zero for "never".
+fn parse_stamp(json: &Json, days: Days) -> Option<Stamp> {
     match json {
         Json::Text(text) => days.read(text),
         Json::Number(number) => days.read(number.text()),
-        Json::Object(_) => stamp_of(json.get("$date")?, days),
+        Json::Object(_) => parse_stamp(json.get("$date")?, days),
         _ => None,
     }
 }
 
-/// A text in any of its forms: plain, in pieces, or as an object with its kind.
+/// Extracts text from a string, a list of fragments or a typed object.
 fn words(json: &Json, names: &BTreeMap<String, String>) -> String {
     match json {
         Json::Text(text) => plain(text, names),
@@ -150,11 +151,11 @@ fn words(json: &Json, names: &BTreeMap<String, String>) -> String {
     }
 }
 
-/// A text without its marks: `<https://x|label>` and `<@U1>` of Slack, elements of HTML, entities.
+/// Strips Slack markup (`<https://x|label>`, `<@U1>`) and HTML tags, and decodes entities.
 fn plain(text: &str, names: &BTreeMap<String, String>) -> String {
     let mut out = String::new();
     // What is cut off here would be cut off anyway.
-    let mut rest = text.char_indices().nth(LONGEST).and_then(|(end, _)| text.get(..end)).unwrap_or(text);
+    let mut rest = text.char_indices().nth(MAX_INPUT_CHARS).and_then(|(end, _)| text.get(..end)).unwrap_or(text);
     while let Some((before, after)) = rest.split_once('<') {
         out.push_str(before);
         let Some((inside, next)) = after.split_once('>') else {
@@ -186,7 +187,7 @@ fn plain(text: &str, names: &BTreeMap<String, String>) -> String {
     entities.into_iter().fold(out, |text, (entity, letter)| text.replace(entity, letter))
 }
 
-/// Whether this stood between the brackets of an element, as chats write their formatted messages. Anything else is a word in brackets.
+/// Whether the text between angle brackets is an HTML tag that chats use for formatting.
 fn is_element(inside: &str) -> bool {
     const NAMES: [&str; 27] = [
         "a",
@@ -221,7 +222,7 @@ fn is_element(inside: &str) -> bool {
     NAMES.contains(&name.to_ascii_lowercase().as_str())
 }
 
-/// Who is behind an id, as far as the messages say.
+/// Maps user IDs to the names found in the messages.
 fn collect_names(messages: &Messages<'_>) -> BTreeMap<String, String> {
     let named = |object: &Json| {
         let id = object.get("user")?.text()?;

@@ -1,16 +1,18 @@
-//! Links to messages of chats whose exports hold none, made of what they do hold.
+//! Builds message links for chat exports that lack them.
 
 use super::Entry;
 use crate::json::Json;
 
-/// The address of the channel that an export of Discord is of. Direct messages belong to no server: the export names it 0, an address `@me`.
+/// The channel URL of a Discord export. For direct messages, the server is 0 in exports and `@me`
+/// in URLs.
 pub(super) fn discord(export: &Json) -> Option<String> {
     let server = export.at(&["guild", "id"])?.text()?;
     let channel = export.at(&["channel", "id"])?.text()?;
     Some(format!("https://discord.com/channels/{}/{channel}", if server == "0" { "@me" } else { server }))
 }
 
-/// Where a message of Slack stands below its channel, as `chat.getPermalink` writes it: `p1789046280000200`; an answer names its thread.
+/// A Slack message's path within its channel, as in `chat.getPermalink`: `p1789046280000200`. A
+/// reply includes its thread.
 pub(super) fn slack(message: &Json) -> Option<String> {
     let ts = message.get("ts")?.text().filter(|_| message.get("type").and_then(Json::text) == Some("message"))?;
     let (secs, micros) = ts.split_once('.')?;
@@ -18,7 +20,7 @@ pub(super) fn slack(message: &Json) -> Option<String> {
     Some(format!("p{secs}{micros}{}", thread.map_or_else(String::new, |thread| format!("?thread_ts={thread}"))))
 }
 
-/// The address of a Slack channel: `https://example.slack.com/archives/C012AB3CD`. That of a message in it will do.
+/// Extracts `https://example.slack.com/archives/C012AB3CD` from a channel or message URL.
 pub fn slack_channel(text: &str) -> Option<String> {
     let (server, rest) = text.trim().split_once("/archives/")?;
     let id = rest.split(['/', '?']).next()?;
@@ -27,7 +29,7 @@ pub fn slack_channel(text: &str) -> Option<String> {
 }
 
 impl Entry {
-    /// Its link: that of the export, else the one that follows from the address of its channel, which may be empty.
+    /// The exported link, or else one built from the `channel` URL, which may be empty.
     pub fn link_in(&self, channel: &str) -> String {
         match channel.rsplit_once('/') {
             Some((_, id)) if self.link.is_empty() && !self.place.is_empty() => {

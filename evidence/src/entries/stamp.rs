@@ -1,31 +1,31 @@
-//! Times as tools write them: with a zone, without one, or as a count since 1970.
+//! Parses zoned, local and Unix timestamps.
 
 use super::Entry;
 use crate::time::written::{self, DateOrder};
 use crate::time::{Micros, parse_timestamp};
 use chrono::{DateTime, Datelike, NaiveDate, NaiveTime, Weekday};
 
-/// A clock may be so far ahead of UTC, in seconds: what it wrote last may be of the next day.
+/// The largest UTC offset. A local timestamp can be this far ahead of the recording time.
 const AHEAD_SECS: i64 = 14 * 3_600;
 
-/// A time as it was written.
+/// A parsed timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stamp {
     pub at: Micros,
-    /// It names its zone, or counts since 1970.
+    /// It has a zone or is a Unix time.
     pub zoned: bool,
-    /// How sharp it is: a second, a minute, a day.
+    /// The precision: a second, a minute or a day.
     pub within_secs: u32,
 }
 
 impl Stamp {
-    /// An entry of that time, of which nothing else is known yet.
+    /// Creates an empty entry at this time.
     pub fn entry(self) -> Entry {
         Entry { at: self.at, local: !self.zoned, within_secs: self.within_secs, ..Entry::default() }
     }
 }
 
-/// How the days of a text are read: one without a year was before it was recorded.
+/// Parses the dates of one text. A date without a year precedes the recording time.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Days {
     latest: NaiveDate,
@@ -33,13 +33,12 @@ pub(super) struct Days {
 }
 
 impl Days {
-    /// Of a text and when it was recorded.
     pub fn of(text: &str, recorded: Micros) -> Self {
         let latest = DateTime::from_timestamp_micros(recorded.plus_secs(AHEAD_SECS).0).map(|latest| latest.date_naive());
         Self { latest: latest.unwrap_or_default(), first: DateOrder::of(text) }
     }
 
-    /// A day of the text that can be read in two ways, such as `09/10/2026`.
+    /// Finds an ambiguous date, such as `09/10/2026`.
     pub fn unsure(self, text: &str) -> Option<&str> {
         written::slashed(text).next().map(|(day, ..)| day).filter(|_| self.first.is_none())
     }
@@ -47,7 +46,7 @@ impl Days {
     /// Reads a text that is a time and nothing else.
     pub fn read(self, text: &str) -> Option<Stamp> {
         let text = text.trim();
-        // `10.09.2026` is a day, and no count.
+        // `10.09.2026` is a date, not a Unix time.
         if text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
             && let Ok(at) = parse_timestamp(text, Micros(0))
         {

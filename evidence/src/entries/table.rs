@@ -1,4 +1,4 @@
-//! CSV and its kin, with a line of column names.
+//! Parses CSV and similar delimited text with a header row.
 
 use super::stamp::{Days, Stamp};
 use super::{Entry, address, short};
@@ -7,7 +7,7 @@ use csv::{ReaderBuilder, StringRecord};
 
 const MAX_HEADER_BYTES: usize = 1024 * 1024;
 
-/// Names of columns, in small letters and without what stands in brackets.
+/// Column names, in lower case and without bracketed suffixes.
 const TIMES: [&str; 13] = [
     "@timestamp",
     "timestamp",
@@ -41,7 +41,7 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
     let (time, day) = (column(&TIMES), column(&["date", "day"]));
     let first = time.or(day)?;
     let (end, text, who, link) = (column(&ENDS), column(&TEXTS), column(&PEOPLE), column(&LINKS));
-    // `time (UTC)` says the zone once for all rows.
+    // A header such as `time (UTC)` sets the zone for all rows.
     let zone = reader.headers().ok()?.get(first).and_then(|name| name.split(['(', ')']).nth(1));
     let offset_mins = zone.filter(|zone| !zone.trim().is_empty()).and_then(read_offset);
 
@@ -52,23 +52,23 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
             continue;
         };
         let cell = |place: Option<usize>| place.and_then(|place| row.get(place)).unwrap_or_default().trim();
-        let stamp_of = |place: Option<usize>| {
+        let parse_stamp = |place: Option<usize>| {
             let written = cell(place);
-            // A day and a time in columns of their own.
+            // The date and time may be in separate columns.
             let stamp = days.read(written).or_else(|| days.read(&format!("{} {written}", cell(day))))?;
             match offset_mins.filter(|_| !stamp.zoned) {
                 Some(mins) => Some(Stamp { at: stamp.at.plus_secs(-60 * i64::from(mins)), zoned: true, ..stamp }),
                 None => Some(stamp),
             }
         };
-        let said = if text.is_some() { cell(text).to_owned() } else { rest(&names, &row, &[time, day, end, who, link]) };
-        match stamp_of(Some(first)).filter(|_| !said.trim().is_empty()) {
+        let content = if text.is_some() { cell(text).to_owned() } else { rest(&names, &row, &[time, day, end, who, link]) };
+        match parse_stamp(Some(first)).filter(|_| !content.trim().is_empty()) {
             Some(stamp) => {
-                // A time alone that is earlier is of the next day.
+                // An end without a date that precedes the start is on the next day.
                 let next_day = |at: Micros| if at < stamp.at && days.read(cell(end)).is_none() { at.plus_secs(86_400) } else { at };
-                let until = stamp_of(end).map(|end| next_day(end.at)).filter(|end| *end > stamp.at);
+                let until = parse_stamp(end).map(|end| next_day(end.at)).filter(|end| *end > stamp.at);
                 let (who, link) = (short(cell(who)), address(cell(link)));
-                visit(Entry { index, until, text: short(&said), who, link, ..stamp.entry() });
+                visit(Entry { index, until, text: short(&content), who, link, ..stamp.entry() });
             }
             None => left_out += 1,
         }
@@ -80,7 +80,7 @@ fn plain_name(name: &str) -> String {
     name.split('(').next().unwrap_or_default().trim().to_ascii_lowercase()
 }
 
-/// What a row says in columns that are not known, each with its name.
+/// Formats the unrecognised columns of a row with their names.
 fn rest(names: &[String], row: &StringRecord, known: &[Option<usize>]) -> String {
     let cells = names.iter().zip(row).enumerate().filter(|(place, (_, cell))| !known.contains(&Some(*place)) && !cell.trim().is_empty());
     cells.map(|(_, (name, cell))| format!("{name} {}", cell.trim())).collect::<Vec<_>>().join(", ")

@@ -1,24 +1,24 @@
-//! Which query to ask for a reading, by the metrics that a source has.
+//! Builds leadership queries from the metric names that a source has.
 
 use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES};
 use super::roles::Role;
 use crate::entries::CHANGE_LABEL;
 
-/// The label that tells the number of a broker's replicas from the number of partitions that it leads.
+/// The label that distinguishes replica counts from leader counts.
 pub(super) const COUNTS_LABEL: &str = "counts";
 /// Its value for replicas.
 pub(super) const REPLICAS: &str = "replicas";
 
-/// What a reading is to say.
+/// The measurement to query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wanted {
     /// Partitions led per broker.
     Leaders,
-    /// The same as each broker counts them, to compare with an exporter.
+    /// The brokers' own leader counts, for comparison with kafka_exporter.
     BrokerCounts,
-    /// Who leads each partition.
+    /// The leader of each partition.
     Partitions,
-    /// Which id has which address.
+    /// The address of each broker ID.
     Names,
     /// Local time of followers' fetches, 75th percentile.
     FollowerLocalTime,
@@ -26,18 +26,18 @@ pub enum Wanted {
     ProcessorIdle,
     /// The length of the request queue.
     RequestQueue,
-    /// Whether the source of the leaders was reached, and how long that took.
+    /// Scrape success and duration of the leadership exporter.
     Scrapes,
-    /// Partitions that nobody leads.
+    /// Leaderless partitions.
     NoLeader,
-    /// Partitions without all their followers, by the broker that leads them.
+    /// Under-replicated partitions per leader.
     Followers,
     /// When leadership moved, leaders were elected or partitions were reassigned, to mark charts and the timeline.
     Moves,
 }
 
 impl Wanted {
-    /// What it is called in a sentence.
+    /// The display name, for use in a sentence.
     pub fn words(self) -> &'static str {
         match self {
             Self::Leaders => "partitions led (kafka_topic_partition_leader of the Kafka exporter, LeaderCount of the replica manager)",
@@ -57,10 +57,10 @@ impl Wanted {
     }
 }
 
-/// What narrows a reading; empty fields narrow nothing.
+/// Filters for a query. Empty fields are ignored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Only<'a> {
-    /// Topics, as a regular expression. It narrows partitions led, where the source says which topic they are of.
+    /// A regular expression for topics. It applies only to leader metrics with a topic label.
     pub topics: &'a str,
     /// A consumer group whose subscription is the set of topics.
     pub group: &'a str,
@@ -68,20 +68,20 @@ pub struct Only<'a> {
     pub series: &'a str,
 }
 
-/// The end of the name that the Kafka exporter gives to the leaders of partitions.
+/// The name suffix of kafka_exporter's partition leader metric.
 const LEADER: &str = "kafka_topic_partition_leader";
 
 /// With a longer step, a signal is reduced to its worst sample per step, so that no spike is skipped.
 const MAX_PLAIN_STEP_SECS: u32 = 5;
 
-/// The metrics that a source has, and what narrows their series.
+/// A source's metric names and the filters to apply.
 struct Source<'a> {
     names: &'a [String],
     only: Only<'a>,
 }
 
 impl Source<'_> {
-    /// The series of a metric that fit these matchers too.
+    /// Builds a selector with `matchers` and the series filter.
     fn select(&self, name: &str, matchers: &str) -> String {
         let matchers: Vec<&str> = [matchers, self.only.series].into_iter().filter(|one| !one.is_empty()).collect();
         if matchers.is_empty() { name.to_owned() } else { format!("{name}{{{}}}", matchers.join(",")) }
@@ -92,8 +92,8 @@ impl Source<'_> {
         self.names.iter().find(|name| fits(&normalize_name(name))).map(|name| self.select(name, matchers))
     }
 
-    /// A value of Kafka that has a metric of its `own`, or shares one and is told by the label `name`: the JMX exporter writes it so without
-    /// rules, and managed services do.
+    /// Selects a value by its `own` metric, or by the `name` label of a `shared` one, as managed
+    /// services and the JMX exporter without rules expose it.
     fn value(&self, own: &str, shared: &str, name: &str) -> Option<String> {
         let by_label = || self.first(&format!("name={}", quoted(name)), |metric| metric.contains(shared));
         self.first("", |metric| metric.contains(own)).or_else(by_label)
@@ -206,7 +206,7 @@ impl Source<'_> {
         parts.join(" or ")
     }
 
-    /// Whatever tells who leads, by either.
+    /// Selects a leadership metric from either kafka_exporter or the brokers.
     fn any_leaders(&self) -> Option<String> {
         self.first("", |name| name.ends_with(LEADER)).or_else(|| self.led_by_broker())
     }
@@ -227,9 +227,10 @@ pub fn build_queries(wanted: Wanted, names: &[String], only: Only<'_>, step_secs
     }
 }
 
-/// The query in PromQL; none if the source has none of the names.
+/// Builds the PromQL query; `None` if the source lacks the metrics.
 ///
-/// Readings of leaders name the other brokers too, where the source can: a broker without a row would look like one that isn't there.
+/// Leader queries include brokers that lead nothing where possible, so that they do not appear
+/// absent.
 pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<String> {
     let source = Source { names, only };
     let ending = |end: &str| source.first("", |name| name.ends_with(end));
@@ -280,7 +281,8 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
             let elected = "controllerstats_leaderelectionrateandtimems_count";
             let elected = source.value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");
             let unclean = source.value("controllerstats_uncleanleaderelections", "controllerstats_count", "UncleanLeaderElectionsPerSec");
-            // Asked every five minutes. One more holds the scrape before them: what changed between the two would be in neither step.
+            // The step is five minutes. The extra minute includes the previous scrape, so that no
+            // change falls between steps.
             let over = |function: &str, metric: Option<String>| Some(format!("sum({function}({}[6m]))", metric?));
             let changes = [
                 (over("changes", source.any_leaders()), "Leadership moved in the 6 min before"),
@@ -288,19 +290,19 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                 (over("increase", elected), "Leaders were elected in the 6 min before"),
                 (over("increase", unclean), "Unclean leader election in the 6 min before"),
             ];
-            let told: Vec<String> = changes.into_iter().filter_map(|(count, words)| Some(changed(&count?, words))).collect();
-            (!told.is_empty()).then(|| told.join(" or "))
+            let operands: Vec<String> = changes.into_iter().filter_map(|(count, words)| Some(changed(&count?, words))).collect();
+            (!operands.is_empty()).then(|| operands.join(" or "))
         }
         Wanted::ProcessorIdle => source
             .first("", |name| name.contains("processor") && name.contains("idle") && !name.contains("handler"))
-            // Each processor by itself tells more than their average.
+            // Per-processor values are more informative than their average.
             .or_else(|| source.first("name=\"IdlePercent\"", |name| name.contains("network_processor_value")))
             .or_else(|| source.first("name=\"NetworkProcessorAvgIdlePercent\"", |name| name.contains("socketserver_value"))),
     }
 }
 
-/// Whether a query asks when leadership moved or partitions were reassigned: its series say what changed.
-pub fn asks_for_moves(query: &str) -> bool {
+/// Whether a query selects leadership moves or reassignments.
+pub fn is_moves_query(query: &str) -> bool {
     query.contains(&format!("\"{CHANGE_LABEL}\""))
 }
 
@@ -309,17 +311,17 @@ pub(super) fn normalize_name(name: &str) -> String {
     name.to_ascii_lowercase().replace("replicamanager_total_", "replicamanager_")
 }
 
-/// A series that is there while something changes, with the words for that.
+/// Builds a series that is present during a change and labelled with its description.
 fn changed(count: &str, words: &str) -> String {
     labelled(&format!("{count} > 0"), CHANGE_LABEL, words)
 }
 
-/// A vector whose series have one more label.
+/// Adds a label to every series of a vector.
 pub(super) fn labelled(vector: &str, label: &str, value: &str) -> String {
     format!("label_replace({vector}, \"{label}\", {}, \"\", \"\")", quoted(value))
 }
 
-/// A string of PromQL.
+/// Quotes a PromQL string.
 fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
 }

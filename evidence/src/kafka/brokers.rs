@@ -1,4 +1,4 @@
-//! Brokers under their several names: ids, pods, addresses.
+//! Matches brokers across IDs, pod names and addresses.
 
 use super::BROKER_LABELS;
 use super::roles::is_context;
@@ -6,7 +6,7 @@ use crate::reading::Series;
 use crate::time::Micros;
 use std::cmp::Ordering;
 
-/// How long a sample counts as present, in seconds: Prometheus looks back as far for an instant.
+/// How long a sample stays current; equal to Prometheus's default lookback.
 const LOOK_BACK_SECS: i64 = 300;
 
 /// Brokers as `kafka_broker_info{id, address}` names them, and when they were in the cluster.
@@ -34,27 +34,24 @@ impl KnownBrokers {
         Self(series.iter().filter(|one| gives_address(one)).map(known).collect())
     }
 
-    /// Whether nothing is known.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The ids of all.
     pub fn ids(&self) -> impl Iterator<Item = &str> {
         self.0.iter().map(|known| known.id.as_str())
     }
 
-    /// The host of an id.
     pub fn host(&self, id: &str) -> Option<&str> {
         self.newest(id).map(|known| known.host.as_str())
     }
 
-    /// The rack of an id, where the exporter says it.
+    /// The broker's rack, if exported.
     pub fn rack(&self, id: &str) -> Option<&str> {
         self.newest(id)?.rack.as_deref()
     }
 
-    /// The newest address of an id: a pod that starts again has another.
+    /// The broker's latest address, which changes when its pod restarts.
     fn newest(&self, id: &str) -> Option<&Known> {
         let last_seen = |known: &&Known| known.samples.iter().rfind(|(_, is_there)| *is_there).map(|(at, _)| *at);
         self.0.iter().filter(|known| known.id == id).max_by_key(last_seen)
@@ -90,7 +87,8 @@ pub(super) fn broker_label(series: &[Series]) -> Option<&'static str> {
     BROKER_LABELS.into_iter().find(|label| measured().next().is_some() && measured().all(|one| one.label(label).is_some()))
 }
 
-/// Whether a host goes by a name: the whole of it, or its first label. The first number of an IP address is no name.
+/// Whether `name` is the host or its first DNS label. The first octet of an IP address does not
+/// count.
 pub(super) fn is_host(host: &str, name: &str) -> bool {
     host == name || !is_number(name) && host.split('.').next() == Some(name)
 }
@@ -116,7 +114,7 @@ fn without_port(address: &str) -> &str {
     address.rsplit_once(':').map_or(address, |(host, _)| host)
 }
 
-/// What a broker is called in a sentence: a mere id is no name.
+/// Formats a broker's name for a sentence, adding a prefix to a bare ID.
 pub fn called(name: &str) -> String {
     if is_number(name) { format!("broker {name}") } else { name.to_owned() }
 }
@@ -125,7 +123,7 @@ fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// The order of names that a person expects: numbers by value, the rest by text.
+/// Orders numeric names by value and others alphabetically.
 pub(super) fn by_name(left: &str, right: &str) -> Ordering {
     let parts = |name: &str| {
         let text = name.trim_end_matches(|char: char| char.is_ascii_digit());

@@ -55,7 +55,7 @@ pub struct Difference {
 
 impl Distribution {
     /// Without a shortfall every partition is accounted for, so a broker without a count leads none.
-    pub(super) fn new(mut counts: Leadership, coverage: Coverage, replicas: ReplicaHealth) -> Self {
+    pub(crate) fn new(mut counts: Leadership, coverage: Coverage, replicas: ReplicaHealth) -> Self {
         if coverage.shortfall.is_none() {
             for broker in &mut counts.brokers {
                 broker.led.get_or_insert(0);

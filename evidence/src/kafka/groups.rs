@@ -1,4 +1,4 @@
-//! Which topics each consumer group reads: by `kafka-consumer-groups --describe`, or by the labels of its lag.
+//! Reads consumer group subscriptions from `kafka-consumer-groups --describe` or from lag metrics.
 
 use crate::reading::Series;
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The topics of each consumer group.
 pub type Subscriptions = BTreeMap<String, BTreeSet<String>>;
 
-/// The groups of a pasted output; none if the text has no such table.
+/// Parses tool output. Empty if the text has no such table.
 pub fn subscriptions(text: &str) -> Subscriptions {
     let mut groups = Subscriptions::new();
     let mut in_table = false;
@@ -25,7 +25,7 @@ pub fn subscriptions(text: &str) -> Subscriptions {
     groups
 }
 
-/// The groups that series such as those of `kafka_consumergroup_lag` are about.
+/// Reads the labels of series such as `kafka_consumergroup_lag`.
 pub fn subscriptions_in(series: &[Series]) -> Subscriptions {
     let mut groups = Subscriptions::new();
     for (group, topic) in series.iter().filter_map(|one| one.label("consumergroup").zip(one.label("topic"))) {

@@ -9,26 +9,25 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Leadership {
     /// Every broker that could lead, in the order of names.
     pub brokers: Vec<Broker>,
-    /// Partitions that nobody leads, in no broker's count; none where the source can't tell.
+    /// Leaderless partitions, which are in no broker's count; `None` if unknown.
     pub no_leader: Option<u64>,
     /// Whether the source names only brokers that lead something, so that others may be missing here.
     pub only_leaders: bool,
 }
 
-/// A broker's share.
+/// One broker's partition counts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Broker {
-    /// What the source calls it: an id, a pod, an instance.
+    /// Its ID, pod or instance in the source.
     pub id: String,
-    /// Its host, where that is known besides.
     pub host: Option<String>,
     /// Partitions that it leads; `None` if unknown.
     pub led: Option<u64>,
     /// Why it is unavailable, if it is.
     pub out: Option<Out>,
-    /// Partitions of which it holds a replica, leading or following; none where the source does not say.
+    /// Replicas held as leader or follower; `None` if unknown.
     pub replicas: Option<u64>,
-    /// Those of them in which it is in sync.
+    /// How many of its replicas are in sync.
     pub in_sync: Option<u64>,
     /// Its rack or node, where that is known.
     pub group: Option<String>,
@@ -37,16 +36,15 @@ pub struct Broker {
 /// Why a broker is unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Out {
-    /// It holds replicas and is in sync in none that has a leader: it is down or cut off.
+    /// It holds replicas but is in the ISR of no online partition, so it is down or unreachable.
     InSyncNowhere,
     /// A reassignment is still adding all of its replicas.
     BeingAdded,
-    /// The source has it at other times, and not at this one.
+    /// It has samples at other times only.
     DidNotReport,
 }
 
 impl Out {
-    /// The phrase for it.
     pub fn words(self) -> &'static str {
         match self {
             Self::InSyncNowhere => "not in any ISR",
@@ -62,7 +60,7 @@ impl Broker {
         self.host.as_ref().map_or_else(|| self.id.clone(), |host| format!("{host}, id {}", self.id))
     }
 
-    /// Partitions that it holds and does not lead; none while it is out: it follows nobody.
+    /// Partitions that it follows; `None` while it is unavailable.
     pub fn following(&self) -> Option<u64> {
         self.out.is_none().then_some(self.replicas?.saturating_sub(self.led?))
     }
@@ -93,8 +91,8 @@ impl Leadership {
         self
     }
 
-    /// Gives brokers their hosts, and adds those that the cluster is known to have had: one without a number leads nothing if `is_idle`
-    /// says so, any other did not report.
+    /// Adds hosts and missing known brokers. A broker without a count leads zero partitions if
+    /// `is_idle`; otherwise it did not report.
     pub fn among(mut self, known: &KnownBrokers, is_idle: impl Fn(&str) -> bool) -> Self {
         let has = |brokers: &[Broker], id: &str| brokers.iter().any(|broker| same(&broker.id, id, known));
         // If no name joins the two, these are the same brokers under other names.
@@ -112,8 +110,8 @@ impl Leadership {
         self.named(known)
     }
 
-    /// Puts brokers into groups that a person names: `rack 1: a, b; rack 2: c`. A broker is named by its id, its host, or the host's first
-    /// label. A name that fits no broker is given back.
+    /// Assigns groups from text such as `rack 1: a, b; rack 2: c`. Brokers match by ID, host or
+    /// first DNS label. Also returns the unmatched names.
     pub fn grouped(mut self, text: &str) -> (Self, Vec<String>) {
         let mut unmatched = Vec::new();
         for group in text.split(';').filter(|group| !group.trim().is_empty()) {
@@ -153,7 +151,8 @@ pub fn leadership(partitions: &[Partition]) -> Leadership {
         count(&partition.adding, |held| held.adding += 1);
         if let Some(leader) = &partition.leader {
             count(std::slice::from_ref(leader), |held| held.led += 1);
-            // Of a partition without a leader Kafka still lists the last replica that was in sync, though its broker is down.
+            // Kafka keeps the last in-sync replica of a leaderless partition in the ISR, even if
+            // its broker is down.
             count(&partition.in_sync, |held| held.in_sync += 1);
         }
     }
@@ -173,18 +172,15 @@ pub fn leadership(partitions: &[Partition]) -> Leadership {
     Leadership { brokers: brokers.into_iter().map(broker).collect(), no_leader: u64::try_from(leaderless).ok(), only_leaders: false }
 }
 
-/// A broker's share at two times.
+/// A broker's leader count at two times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Its name.
     pub broker: String,
-    /// What it led at the first.
     pub before: Option<u64>,
-    /// What it led at the second.
     pub after: Option<u64>,
 }
 
-/// What each broker led at two times.
+/// Pairs each broker's leader counts at two times.
 pub fn steps(before: &Leadership, after: &Leadership) -> Vec<Step> {
     let led = |of: &Leadership, id: &str| of.brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led);
     let mut brokers: Vec<&Broker> = before.brokers.iter().collect();
@@ -194,16 +190,14 @@ pub fn steps(before: &Leadership, after: &Leadership) -> Vec<Step> {
     brokers.iter().map(step).collect()
 }
 
-/// A partition that has another leader at the second of two times.
+/// A change of a partition's leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Move<'a> {
-    /// The topic.
     pub topic: &'a str,
-    /// Its number within the topic.
     pub partition: u32,
-    /// Who led it; none for nobody.
+    /// The previous leader; `None` if leaderless.
     pub from: Option<&'a str>,
-    /// Who leads it now; none for nobody.
+    /// The new leader; `None` if leaderless.
     pub to: Option<&'a str>,
 }
 
@@ -218,11 +212,12 @@ pub fn moved<'a>(before: &'a [Partition], after: &'a [Partition]) -> Vec<Move<'a
     moved.collect()
 }
 
-/// Who leads each partition of a reading, none for nobody.
+/// Maps each partition to its leader, if any.
 fn leaders<'a>(reading: &'a [Partition], other: &'a [Partition]) -> BTreeMap<(&'a str, u32), Option<&'a str>> {
     let key = |partition: &'a Partition| (partition.topic.as_str(), partition.partition);
     let mut leaders: BTreeMap<_, _> = reading.iter().map(|partition| (key(partition), partition.leader.as_deref())).collect();
-    // Metrics know no replicas, and leave out a partition without a leader while the rest of its topic stays.
+    // Metrics carry no replicas, and omit a leaderless partition while reporting the rest of its
+    // topic.
     if reading.iter().all(|partition| partition.replicas.is_empty()) {
         let topics: BTreeSet<&str> = reading.iter().map(|partition| partition.topic.as_str()).collect();
         for partition in other.iter().filter(|partition| topics.contains(partition.topic.as_str())) {

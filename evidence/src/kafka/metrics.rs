@@ -1,4 +1,4 @@
-//! Partitions led per broker as Prometheus has them.
+//! Reads leader counts per broker from Prometheus responses.
 //!
 //! Names: the Kafka exporter's `kafka_topic_partition_leader` has the leader's id as its value; `LeaderCount` of Kafka's replica manager
 //! is exported under several spellings by the JMX exporter's usual rules, by Strimzi and by managed services.
@@ -9,7 +9,7 @@ use super::ask::{COUNTS_LABEL, REPLICAS, normalize_name};
 use super::brokers::{broker_label, gives_address};
 use super::context::Context;
 use super::roles::is_context;
-use super::scrapes::asks_for_scrapes;
+use super::scrapes::is_scrapes_query;
 use super::{Broker, KnownBrokers, Leadership, Missing, Partition};
 use crate::number::Number;
 use crate::promql;
@@ -18,12 +18,12 @@ use crate::reading::{Data, Reading, Series};
 use crate::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Labels that say where a broker stands, the widest first.
+/// Labels for a broker's location, broadest first.
 const GROUP_LABELS: [&str; 7] =
     ["rack", "zone", "availability_zone", "topology_kubernetes_io_zone", "node", "kubernetes_node", "node_name"];
 
 /// What some exporters give as the leader of a partition that has none.
-const NOBODY: &str = "-1";
+const NO_LEADER: &str = "-1";
 
 /// The source of leadership metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub enum Origin {
     ReplicaManager,
 }
 
-/// Which of the known metrics of leadership a query names, and whether its answer can be read as counts.
+/// The leadership metric in a query and its origin; `None` if the result cannot be read as counts.
 pub fn origin_of(query: &str) -> Option<(Origin, String)> {
     let origin = |name: String| {
         let normalized = normalize_name(&name);
@@ -57,29 +57,28 @@ pub fn has_leader_counts(metric: &str) -> bool {
     name.contains("replicamanager_leadercount") || name.contains("replicamanager_value")
 }
 
-/// Whether a query that names leaders counts them, and not something about them.
+/// Whether the query returns leader counts rather than a derived value.
 fn counts_leaders(query: &str) -> bool {
-    promql::keeps_counts(query) && !asks_for_scrapes(query) && Missing::of(query).is_none()
+    promql::keeps_counts(query) && !is_scrapes_query(query) && Missing::of(query).is_none()
 }
 
-/// Leadership as an answer has it, at each of its times.
+/// Leadership over time, parsed from one response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Led {
     /// The source of the metric.
     pub origin: Origin,
-    /// The metric.
     pub metric: String,
     /// A broker for which several series are added up, as those of two clusters whose pods have the same names.
     pub doubled: Option<String>,
     times: BTreeSet<Micros>,
     counts: Counts,
-    /// All brokers that it names at any time.
+    /// All brokers seen at any time.
     brokers: BTreeSet<String>,
     /// Whether it names partitions without a leader, which most exporters leave out.
     names_leaderless: bool,
-    /// The rack or node of a broker, where its series says it.
+    /// Each broker's rack or node, if labelled.
     groups: BTreeMap<String, String>,
-    /// The addresses that the same answer gives.
+    /// Broker addresses from the same response.
     known: KnownBrokers,
     context: Context,
     /// The times at which a broker has several series.
@@ -92,12 +91,12 @@ pub struct Led {
     window_start: Option<Micros>,
 }
 
-/// What an answer counts by.
+/// The granularity of a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Counts {
     /// The leader of each partition.
     Partitions(Vec<Leaders>),
-    /// Numbers of brokers.
+    /// Counts per broker.
     Brokers(BTreeMap<Micros, BTreeMap<String, Count>>),
 }
 
@@ -110,19 +109,19 @@ impl Counts {
     }
 }
 
-/// Who leads a partition over time. An answer can have a million samples, so they hold nothing else.
+/// A partition's leader over time. Samples are compact because a response can have a million.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Leaders {
     topic: String,
     partition: u32,
     is_chosen: bool,
-    /// -1: nobody.
+    /// -1 means leaderless.
     samples: Vec<(Micros, i32)>,
 }
 
 impl Leaders {
     fn read(series: &Series) -> Option<Self> {
-        let leader = |value: &Number| if value.text() == NOBODY { Some(-1) } else { i32::try_from(parse_count(value)?).ok() };
+        let leader = |value: &Number| if value.text() == NO_LEADER { Some(-1) } else { i32::try_from(parse_count(value)?).ok() };
         let samples = series.points.iter().filter_map(|point| Some((point.at, leader(&point.value)?)));
         Some(Self {
             topic: series.label("topic")?.to_owned(),
@@ -138,7 +137,7 @@ impl Leaders {
     }
 }
 
-/// The numbers of a broker at one time.
+/// A broker's counts at one time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Count {
     led: Option<u64>,
@@ -155,7 +154,7 @@ impl Led {
         Some(Self { is_partial, window_start, ..Self::read(query.ask.text(), series)? })
     }
 
-    /// Reads the series of an answer: leaders of partitions, or counts per broker. None if it is neither.
+    /// Reads partition leaders or counts per broker. `None` if the series are neither.
     pub fn read(query: &str, series: &[Series]) -> Option<Self> {
         let (origin, metric) = origin_of(query)?;
         let counted: Vec<&Series> = series.iter().filter(|one| !gives_address(one) && !is_context(one)).collect();
@@ -178,7 +177,7 @@ impl Led {
             return None;
         };
         let times = counts.times();
-        // Labels of an exporter say where the exporter stands.
+        // An exporter's labels give its own location, not the broker's.
         let group = |one: &Series| {
             let group = GROUP_LABELS.into_iter().find_map(|label| one.label(label)).filter(|_| origin == Origin::ReplicaManager)?;
             Some((one.label(label.as_ref()?)?.to_owned(), group.to_owned()))
@@ -194,9 +193,9 @@ impl Led {
             metric,
             doubled: duplicates.values().next().map(|broker| (*broker).to_owned()),
             doubled_at: duplicates.into_keys().collect(),
-            names_leaderless: brokers.remove(NOBODY),
+            names_leaderless: brokers.remove(NO_LEADER),
             known: KnownBrokers::read(series),
-            lists_all_brokers: looks_back && !own_label.is_some_and(|label| promql::chooses_by(query, label)),
+            lists_all_brokers: looks_back && !own_label.is_some_and(|label| promql::has_matcher_on(query, label)),
             omits_topics: false,
             is_partial: false,
             window_start: None,
@@ -208,19 +207,19 @@ impl Led {
         })
     }
 
-    /// The times it has, in order.
+    /// The sample times, in order.
     pub fn times(&self) -> Vec<Micros> {
         self.times.iter().copied().collect()
     }
 
-    /// The newest of its times that is not after the one asked for; else its first.
+    /// The latest sample time up to `at`, or else the first.
     pub fn nearest(&self, at: Micros) -> Option<Micros> {
         self.times.range(..=at).next_back().or_else(|| self.times.first()).copied()
     }
 
     /// The unchecked counts at one of its times; see [`Self::distribution`].
     pub fn at(&self, at: Micros, known: &KnownBrokers) -> Leadership {
-        // Addresses of the same answer are of the same times.
+        // Prefer addresses from this response, because they cover the same times.
         let known = if self.known.is_empty() { known } else { &self.known };
         let counts = match &self.counts {
             Counts::Partitions(partitions) => led_at(partitions, at),
@@ -234,12 +233,12 @@ impl Led {
             Broker { id: id.clone(), led, replicas: count.replicas, group: self.groups.get(id).cloned(), ..Broker::default() }
         };
         let brokers = self.brokers.iter().map(broker).collect();
-        let no_leader = self.names_leaderless.then(|| counts.get(NOBODY).and_then(|count| count.led).unwrap_or(0));
+        let no_leader = self.names_leaderless.then(|| counts.get(NO_LEADER).and_then(|count| count.led).unwrap_or(0));
         let only_leaders = self.origin == Origin::Exporter && known.is_empty();
         Leadership { brokers, no_leader, only_leaders }.among(known, is_idle)
     }
 
-    /// Keeps the partitions of some topics, where the answer names them.
+    /// Filters by topic, if the response has topic labels.
     pub fn keep_topics(&mut self, keeps: impl Fn(&str) -> bool) {
         if let Counts::Partitions(partitions) = &mut self.counts {
             for partition in partitions {
@@ -249,18 +248,18 @@ impl Led {
         }
     }
 
-    /// The partitions themselves at one of its times, where the answer has them.
+    /// The partitions at a sample time, if the response lists them.
     pub fn partitions_at(&self, at: Micros) -> Option<Vec<Partition>> {
         let Counts::Partitions(partitions) = &self.counts else { return None };
         let partition = |one: &Leaders| {
-            let leader = Some(one.at(at)?.to_string()).filter(|leader| leader != NOBODY);
+            let leader = Some(one.at(at)?.to_string()).filter(|leader| leader != NO_LEADER);
             Some(Partition { topic: one.topic.clone(), partition: one.partition, leader, ..Partition::default() })
         };
         Some(partitions.iter().filter(|one| one.is_chosen).filter_map(partition).collect())
     }
 }
 
-/// What each broker leads of the chosen partitions. One that leads only others is there, and has a zero.
+/// Counts the selected partitions per leader. A broker that leads only other partitions gets zero.
 fn led_at(partitions: &[Leaders], at: Micros) -> BTreeMap<String, Count> {
     let mut brokers: BTreeMap<i32, u64> = BTreeMap::new();
     for (partition, leader) in partitions.iter().filter_map(|one| Some((one, one.at(at)?))) {

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 /// Removes context series and turns leadership metrics into one series of counts per broker. Other readings stay unchanged.
 ///
 /// A response with nothing but context has the outcome "no data".
-pub fn led_alone(reading: &mut Reading, query: &str) {
+pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
     let Data::Series { series } = &mut reading.data else { return };
     let is_leadership = series.iter().any(|one| is_auxiliary(one) || names_partition(one)) && origin_of(query).is_some();
     if let Some(led) = is_leadership.then(|| Led::read(query, series)).flatten() {

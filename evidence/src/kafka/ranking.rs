@@ -1,4 +1,4 @@
-//! The ranking of partitions led beside the ranking of a signal.
+//! Compares the brokers' order by leader count with their order by a signal.
 
 use super::brokers::same;
 use super::conditions::BASELINE_FACTOR;
@@ -12,14 +12,14 @@ const BUSY_IDLE: f64 = 0.2;
 /// A request queue of this length is full: nine tenths of the default `queued.max.requests`, 500.
 const FULL_QUEUE: f64 = 450.0;
 
-/// How a broker does by a signal with a known limit.
+/// A broker's state relative to a signal's fixed limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Judgement {
     /// Within the limit.
     Clean,
     /// Beyond it.
     Elevated,
-    /// It takes nothing more: processors without idle time, or a full queue.
+    /// Saturated: the processors have no idle time, or the queue is full.
     Blocked,
 }
 
@@ -36,7 +36,6 @@ impl Judgement {
         }
     }
 
-    /// The word for it.
     pub fn word(self) -> &'static str {
         match self {
             Self::Clean => "clean",
@@ -45,7 +44,7 @@ impl Judgement {
         }
     }
 
-    /// The rule in words.
+    /// Describes the signal's limit, if it has one.
     pub fn rule(signal: &Signal) -> Option<String> {
         match signal {
             Signal::FollowerLocalTime => {
@@ -62,7 +61,6 @@ impl Judgement {
 /// A broker in both rankings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Its name.
     pub broker: String,
     /// Partitions led.
     pub led: u64,
@@ -73,20 +71,21 @@ pub struct Row {
 /// Two rankings side by side.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ranking {
-    /// Brokers that both know, the one that leads most first.
+    /// Brokers in both inputs, by descending leader count.
     pub rows: Vec<Row>,
-    /// Names that only one of the two has.
+    /// Brokers in only one input.
     pub apart: Vec<String>,
-    /// Spearman's rank correlation, 1 if the broker that leads most is worst off; none below three brokers, or where one side does not vary.
+    /// Spearman's rank correlation; 1 if more leaders always means a worse signal. `None` for fewer
+    /// than three brokers or a constant input.
     pub spearman: Option<f64>,
     /// Whether both orders are the same, without ties.
     pub same_order: bool,
-    /// Whether addresses of brokers were there to join the names by.
+    /// Whether broker addresses were available for matching names.
     pub has_addresses: bool,
 }
 
-/// Joins a count of leaders with a number per broker by the names of the brokers: those that both know, the one that leads most first, and the
-/// names that only one of the two has.
+/// Joins leader counts and values by broker name. Returns the rows by descending leader count, and
+/// the unmatched names.
 pub fn join(leadership: &Leadership, values: &[(String, Number)], known: &KnownBrokers) -> (Vec<Row>, Vec<String>) {
     let mut rows = Vec::new();
     let mut apart = Vec::new();
@@ -115,7 +114,7 @@ pub fn rank(leadership: &Leadership, signal: &Signal, values: &[(String, Number)
 }
 
 impl Ranking {
-    /// What the comparison says, with its limits.
+    /// Describes the comparison and its limitations.
     pub fn sentence(&self, signal: &Signal) -> String {
         let n = self.rows.len();
         let words = signal.words();
@@ -144,8 +143,8 @@ impl Ranking {
     }
 }
 
-/// Spearman's rank correlation: Pearson's of the ranks, ties at their mean rank. None below three pairs, for numbers that are not finite, and
-/// where one side does not vary.
+/// Spearman's rank correlation, with ties at their mean rank. `None` for fewer than three pairs,
+/// non-finite values or a constant input.
 pub fn spearman(pairs: &[(f64, f64)]) -> Option<f64> {
     if pairs.len() < 3 || pairs.iter().any(|(x, y)| !x.is_finite() || !y.is_finite()) {
         return None;

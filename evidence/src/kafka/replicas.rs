@@ -1,4 +1,4 @@
-//! Partitions without a leader, and leaders whose followers are missing, as metrics count them.
+//! Metrics for offline and under-replicated partitions.
 
 use super::has_context;
 use crate::number::Number;
@@ -7,10 +7,11 @@ use crate::reading::Series;
 use crate::time::Micros;
 use std::collections::BTreeSet;
 
-/// What of a partition's replicas is not where it should be.
+/// The kind of unhealthy partition that a metric counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Missing {
-    /// It has no leader. Every controller counts all of them, and a standby counts none: the largest number is the count.
+    /// No leader. The active controller counts all of these and a standby reports zero, so the
+    /// maximum is the count.
     Offline,
     /// Fewer replicas are in sync than there are. Each broker counts those that it leads, so a dead one counts none.
     UnderReplicated,
@@ -19,7 +20,7 @@ pub enum Missing {
 }
 
 impl Missing {
-    /// What a query counts, if it counts any of them.
+    /// Classifies a query; `None` if it counts something else.
     pub fn of(query: &str) -> Option<Self> {
         if has_context(query) {
             return None;
@@ -49,7 +50,7 @@ impl Missing {
     }
 }
 
-/// The largest number of an answer at its newest time that is not after the one asked for, else its first.
+/// The maximum at the latest sample time up to `at`, or else at the first.
 pub fn largest(series: &[Series], at: Micros) -> Option<(Micros, Number)> {
     let points = || series.iter().flat_map(|one| &one.points).filter(|point| point.value.value().is_finite());
     let times: BTreeSet<Micros> = points().map(|point| point.at).collect();

@@ -1,20 +1,21 @@
-//! Kafka's request log: `kafka.request.logger` at DEBUG, in the form of either generation.
+//! Parses Kafka's request log: `kafka.request.logger` at DEBUG.
 //!
-//! Up to 2.x a line is text with `totalTime:503.1,...` at its end, later it is JSON with `totalTimeMs`. What a line does not say is not known,
-//! which is no zero. The default level is WARN, so an empty request log proves nothing.
+//! Up to 2.x a line ends in `totalTime:503.1,...`; later versions log JSON with `totalTimeMs`. A
+//! missing field is unknown, not zero. The default level is WARN, so an empty request log proves
+//! nothing.
 
 use crate::number::Number;
 use crate::reading::{Cell, Column, ColumnRole, Table};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// What stands before the request in every line of the log, whatever a collector put before that.
+/// Precedes the request in every line, after any collector prefix.
 const MARK: &str = "Completed request:";
 
 /// A request as the broker logged it. Times in ms.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LoggedRequest {
-    /// The time of the line as it stands; the log does not say in which zone.
+    /// The timestamp as logged, without a zone.
     pub at: Option<String>,
     /// Its kind: `PRODUCE`, `FETCH`.
     pub kind: String,
@@ -26,15 +27,15 @@ pub struct LoggedRequest {
     pub local: Option<f64>,
     /// Waiting for other brokers, or for data.
     pub remote: Option<f64>,
-    /// Held back by a quota; old lines do not say.
+    /// The quota delay; absent in old versions.
     pub throttle: Option<f64>,
-    /// Until a network thread took the answer.
+    /// Until a network thread took the response.
     pub response_queue: Option<f64>,
-    /// Sending the answer.
+    /// Sending the response.
     pub send: Option<f64>,
 }
 
-/// The requests of a pasted log; none if the text has no such line, so that it is something else.
+/// Parses a log. Empty if the text has no request lines.
 pub fn logged_requests(text: &str) -> Vec<LoggedRequest> {
     text.lines().filter_map(request).collect()
 }
@@ -42,11 +43,11 @@ pub fn logged_requests(text: &str) -> Vec<LoggedRequest> {
 fn request(line: &str) -> Option<LoggedRequest> {
     let (before, rest) = line.split_once(MARK)?;
     let found = if rest.trim_start().starts_with('{') { from_json(rest) } else { from_text(rest) }?;
-    Some(LoggedRequest { at: time_of(before), ..found })
+    Some(LoggedRequest { at: find_timestamp(before), ..found })
 }
 
-/// `[2026-11-30 20:50:17,089]`, wherever it stands before the request.
-fn time_of(before: &str) -> Option<String> {
+/// Finds a timestamp such as `[2026-11-30 20:50:17,089]` anywhere before the request.
+fn find_timestamp(before: &str) -> Option<String> {
     let inside = before.rsplit_once('[').map(|(_, inside)| inside).into_iter().chain(before.split('['));
     inside.filter_map(|part| part.split(']').next()).map(str::trim).find(|part| is_time(part)).map(str::to_owned)
 }
@@ -128,7 +129,7 @@ fn word_after(text: &str, name: &str) -> Option<String> {
 /// A stage: its name and its time in a request.
 type Stage = (&'static str, fn(&LoggedRequest) -> Option<f64>);
 
-/// The stages in the order of a request's way; the quota's delay is in no total.
+/// The stages in path order. Throttle time is not part of the total.
 const STAGES: [Stage; 6] = [
     ("request queue", |request| request.request_queue),
     ("local", |request| request.local),
@@ -138,8 +139,8 @@ const STAGES: [Stage; 6] = [
     ("send", |request| request.send),
 ];
 
-/// A row a kind of request: how many, the median and the 99th percentile of the whole, and the 99th percentile of each stage, in ms. They are
-/// of the lines themselves (nearest rank), so they can't be added up: each is of other requests.
+/// One row per request type: count, total p50 and p99, and each stage's p99, in ms. Percentiles use
+/// the nearest rank and cannot be summed, because they describe different requests.
 pub fn stages_table(requests: &[LoggedRequest]) -> Table {
     let mut kinds: BTreeMap<&str, Vec<&LoggedRequest>> = BTreeMap::new();
     for request in requests {
@@ -165,8 +166,8 @@ pub fn stages_table(requests: &[LoggedRequest]) -> Table {
     Table { columns, rows: kinds.into_iter().map(row).collect(), total: None }
 }
 
-/// One sentence: how many, from when to when, and where the slowest request spent its time.
-pub fn requests_sentence(requests: &[LoggedRequest]) -> String {
+/// States the request count, the time span, and where the slowest request spent its time.
+pub fn describe_requests(requests: &[LoggedRequest]) -> String {
     if requests.is_empty() {
         let why = "at its default level, WARN, Kafka logs no requests";
         return format!("The request log is empty, which proves nothing: {why}. Set kafka.request.logger to DEBUG and look again.");
@@ -185,7 +186,7 @@ pub fn requests_sentence(requests: &[LoggedRequest]) -> String {
     format!("{} logged requests{span}{}. Requests that were not logged are not in it.", requests.len(), most.unwrap_or_default())
 }
 
-/// The nearest rank; none without numbers.
+/// The nearest-rank percentile; `None` for empty input.
 fn quantile(mut numbers: Vec<f64>, percent: usize) -> Option<f64> {
     numbers.sort_by(f64::total_cmp);
     numbers.get((numbers.len() * percent).div_ceil(100).saturating_sub(1)).copied()

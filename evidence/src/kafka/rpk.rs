@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 /// Reads the section LEADER DISTRIBUTION, or else counts the partition table. `None` if the text has neither.
 ///
-/// A dash is not known, which is no zero. A broker that holds replicas and is not in the list of leaders leads nothing. How many partitions
-/// have no leader stands in a remark, if there are any.
+/// A dash means unknown, not zero. A broker that holds replicas but is not listed as a leader leads
+/// zero partitions. The leaderless count comes from a remark in the output.
 pub fn rpk_leadership(text: &str) -> Option<Leadership> {
     let Some(leaders) = section(text, "LEADER DISTRIBUTION") else { return count_partition_table(text) };
     let replicas = section(text, "REPLICA DISTRIBUTION").unwrap_or_default();

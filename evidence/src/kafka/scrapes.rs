@@ -1,6 +1,7 @@
-//! Whether the source of a metric was reached: Prometheus records `up` and the duration of every scrape.
+//! Scrape health, from Prometheus's `up` and scrape duration series.
 //!
-//! When a broker is down, an exporter can take longer than a scrape may. Then all its series end, which says nothing of who led.
+//! When a broker is down, the exporter can exceed the scrape timeout. All its series then end, and
+//! leadership is unknown.
 
 use crate::query::{Ask, Query};
 use crate::reading::Series;
@@ -14,14 +15,12 @@ pub struct Target {
     pub name: String,
     /// When it was not reached: `up` was 0 or was not recorded.
     pub missed: Vec<Window>,
-    /// What the longest scrape took, in seconds.
     pub longest_secs: Option<f64>,
-    /// What the median scrape took, in seconds.
     pub median_secs: Option<f64>,
 }
 
 /// Whether a query asks for scrapes.
-pub fn asks_for_scrapes(query: &str) -> bool {
+pub fn is_scrapes_query(query: &str) -> bool {
     query.contains("scrape_duration_seconds")
 }
 
@@ -73,8 +72,8 @@ fn missed(up: &Series, query: &Query) -> Vec<Window> {
 }
 
 /// One sentence for each target.
-pub fn scrapes_sentence(targets: &[Target]) -> String {
-    let said = |target: &Target| {
+pub fn describe_scrapes(targets: &[Target]) -> String {
+    let describe = |target: &Target| {
         let took = match (target.median_secs, target.longest_secs) {
             (Some(median), Some(longest)) => format!("; the median scrape took {median:.1} s, the longest {longest:.1} s"),
             _ => String::new(),
@@ -87,5 +86,5 @@ pub fn scrapes_sentence(targets: &[Target]) -> String {
             format!("{} was not reached {} UTC{took}: what is missing there could not be asked.", target.name, windows.join(", "))
         }
     };
-    targets.iter().map(said).collect::<Vec<_>>().join(" ")
+    targets.iter().map(describe).collect::<Vec<_>>().join(" ")
 }

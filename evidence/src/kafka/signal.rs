@@ -2,7 +2,7 @@
 
 use super::brokers::broker_label;
 use super::roles::is_context;
-use super::{MOST_PROCESSOR_IDLE, share_unit};
+use super::{MAX_PROCESSOR_IDLE, share_unit};
 use crate::number::Number;
 use crate::promql;
 use crate::reading::Series;
@@ -20,21 +20,21 @@ pub enum Signal {
     ProcessorIdlePercent,
     /// Length of the request queue.
     RequestQueue,
-    /// Any other metric; more counts as worse, but of what is called idle.
+    /// Any other metric. Higher is worse, except for idle metrics.
     Other(String),
 }
 
 impl Signal {
-    /// What an answer shows, in the unit that all of its numbers have.
+    /// Classifies a query and infers the unit from all values of its response.
     pub fn of_answer(query: &str, series: &[Series]) -> Self {
         let values = series.iter().filter(|one| !is_context(one)).flat_map(|one| &one.points).map(|point| point.value.value());
         match Self::of(query) {
-            Self::ProcessorIdle if share_unit(values, MOST_PROCESSOR_IDLE) < 1.0 => Self::ProcessorIdlePercent,
+            Self::ProcessorIdle if share_unit(values, MAX_PROCESSOR_IDLE) < 1.0 => Self::ProcessorIdlePercent,
             signal => signal,
         }
     }
 
-    /// What a query asks about.
+    /// Classifies a query by its metric names.
     pub fn of(query: &str) -> Self {
         let names = promql::metric_names(query);
         let has = |parts: &[&str]| names.iter().any(|name| parts.iter().all(|part| name.to_ascii_lowercase().contains(part)));
@@ -64,7 +64,6 @@ impl Signal {
         }
     }
 
-    /// Whether less is worse.
     pub fn less_is_worse(&self) -> bool {
         match self {
             Self::ProcessorIdle | Self::ProcessorIdlePercent => true,
@@ -74,8 +73,8 @@ impl Signal {
     }
 }
 
-/// One number per broker at the newest time that is not after the one asked for (else the first): of several series of a broker the
-/// worst. None if the series name no brokers.
+/// Each broker's worst value at the latest sample time up to `at`, or else at the first. `None` if
+/// the series have no broker label.
 pub fn worst_per_broker(signal: &Signal, series: &[Series], at: Micros) -> Option<(Micros, Vec<(String, Number)>)> {
     let label = broker_label(series)?;
     let series: Vec<&Series> = series.iter().filter(|one| !is_context(one)).collect();

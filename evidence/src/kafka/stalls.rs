@@ -1,4 +1,4 @@
-//! When which broker stalled, by a signal over time: a stall that moves on shows as one broker after the other.
+//! Finds the periods in which each broker stalled.
 
 use super::brokers::{called, same};
 use super::{Broker, Condition, Conditions, Judgement, KnownBrokers, Signal};
@@ -7,28 +7,28 @@ use crate::time::{Micros, Window};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// Stalls that a sentence names, the longest.
-const NAMED: usize = 4;
+/// The summary lists only the longest stalls.
+const MAX_LISTED: usize = 4;
 /// A stalled broker misses scrapes, so a gap up to this long does not end its stall.
 const BRIDGED_GAP_SECS: i64 = 90;
 
-/// A time in which a broker was beyond a signal's limit.
+/// A period in which a broker exceeded a signal's limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stall {
-    /// The broker, as the signal's series call it.
+    /// The broker's name in the signal's series.
     pub broker: String,
-    /// How far beyond.
+    /// The severity.
     pub judgement: Judgement,
     /// From the first to the last sample that shows it.
     pub window: Window,
-    /// Whether the sample before it shows the broker without it: else it may have begun earlier.
+    /// Whether the preceding sample shows no stall. Otherwise it may have begun earlier.
     pub begin_seen: bool,
-    /// The first sample after it that shows the broker without it; it ended between the two. None: it may have gone on.
+    /// The first later sample without the stall. `None` if it may have continued.
     pub over_at: Option<Micros>,
 }
 
 impl Stall {
-    /// Whether it is that of a broker whom another source may call otherwise.
+    /// Whether the stall belongs to `broker`, under any of its names.
     pub fn is_of(&self, broker: &Broker, known: &KnownBrokers) -> bool {
         same(&broker.id, &self.broker, known)
     }
@@ -65,14 +65,14 @@ fn find_stalls(broker: &str, conditions: &BTreeMap<Micros, Condition>, max_gap_s
     found
 }
 
-/// One sentence: who stalled when, in the order of time, as far as the samples tell.
-pub fn stalls_sentence(stalls: &[Stall]) -> String {
+/// Summarizes the stalls in chronological order.
+pub fn describe_stalls(stalls: &[Stall]) -> String {
     if stalls.is_empty() {
         return "The samples show no stall.".to_owned();
     }
     let mut longest: Vec<&Stall> = stalls.iter().collect();
     longest.sort_by_key(|stall| (Reverse(stall.judgement), Reverse(stall.window.end.0 - stall.window.start.0)));
-    longest.truncate(NAMED);
+    longest.truncate(MAX_LISTED);
     longest.sort_by_key(|stall| stall.window.start);
     let mut day = String::new();
     // The day only where it changes.
@@ -92,7 +92,7 @@ pub fn stalls_sentence(stalls: &[Stall]) -> String {
         if before.is_none_or(|before| before.judgement != stall.judgement) {
             text.push_str(&format!(" was {}", stall.judgement.word()));
         }
-        text.push_str(&course(stall, &mut time));
+        text.push_str(&describe_period(stall, &mut time));
         before = Some(stall);
     }
     let more = match stalls.len() - longest.len() {
@@ -102,8 +102,9 @@ pub fn stalls_sentence(stalls: &[Stall]) -> String {
     format!("{text}{more}.")
 }
 
-/// From when to when, and by when it was over: samples are minutes apart, and what ended it may lie between two.
-fn course(stall: &Stall, mut time: impl FnMut(Micros) -> String) -> String {
+/// Formats the period and the first sample after it. Samples can be minutes apart, so the end lies
+/// between the two.
+fn describe_period(stall: &Stall, mut time: impl FnMut(Micros) -> String) -> String {
     let Window { start, end } = stall.window;
     let mut text = if start == end {
         format!(" at {}", time(start))

@@ -2,31 +2,29 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A partition as the tool prints it. Brokers are ids as text: they are names, not numbers to count with.
+/// A partition as the tool prints it. Broker IDs are kept as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Partition {
-    /// The topic.
     pub topic: String,
-    /// Its number within the topic.
     pub partition: u32,
-    /// Who leads it; none where the tool says `none`, `-1`, or nothing.
+    /// `None` if the tool prints `none`, `-1` or nothing.
     pub leader: Option<String>,
-    /// Who holds it. While it is reassigned: the old and the new ones.
+    /// During a reassignment, includes both the old and the new replicas.
     pub replicas: Vec<String>,
-    /// Who is in sync.
+    /// The in-sync replicas (ISR).
     pub in_sync: Vec<String>,
-    /// Who is being added by a reassignment.
+    /// Replicas that a reassignment is adding.
     pub adding: Vec<String>,
-    /// Who is being removed by a reassignment.
+    /// Replicas that a reassignment is removing.
     pub removing: Vec<String>,
-    /// Columns that this reader has no field for, such as `Elr`, as they stand.
+    /// Other columns, such as `Elr`, verbatim.
     pub further: BTreeMap<String, String>,
 }
 
-/// The partitions of a pasted output; none if the text has no such line, so that it is something else.
+/// Parses describe output. Empty if the text has no partition lines.
 ///
-/// A line of a partition is a list of `Name: value` parted by tabs (copies may have blanks instead). Lines of topics and whatever a
-/// shell prints around them are skipped. Of a partition that is listed twice, the last line counts.
+/// A partition line is a list of `Name: value` separated by tabs or spaces. Topic headers and shell
+/// output are skipped. If a partition is listed twice, the last line wins.
 pub fn partitions(text: &str) -> Vec<Partition> {
     let mut seen = BTreeSet::new();
     let listed = text.lines().rev().filter_map(partition);
@@ -57,14 +55,14 @@ fn parse_header(line: &str) -> Option<(String, usize)> {
 }
 
 fn partition(line: &str) -> Option<Partition> {
-    // Most lines of most pasted texts are something else.
+    // Fast path for unrelated lines.
     if !line.contains("Partition:") {
         return None;
     }
     let fields = fields(line);
     let value = |name: &str| fields.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_str());
     let list = |name: &str| value(name).map(brokers).unwrap_or_default();
-    // A line of a topic has no number of its own: `PartitionCount: 24`.
+    // A topic header has `PartitionCount: 24` instead.
     let number = value("Partition")?.parse().ok()?;
     let known = ["Topic", "Partition", "Leader", "Replicas", "Isr", "AddingReplicas", "RemovingReplicas"];
     Some(Partition {
@@ -93,7 +91,7 @@ fn fields(line: &str) -> Vec<(String, String)> {
     fields
 }
 
-/// A list of brokers; `N/A` is not known and names nobody.
+/// Parses a broker list; `N/A` yields an empty one.
 fn brokers(list: &str) -> Vec<String> {
     list.split(',').map(str::trim).filter(|one| is_broker(one)).map(str::to_owned).collect()
 }

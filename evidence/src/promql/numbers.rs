@@ -104,7 +104,7 @@ fn is_number(expr: &Expr) -> bool {
 }
 
 /// Whether the query filters its result (a comparison, `unless`, `absent` or `ALERTS`), so that a gap can mean that nothing matched.
-pub fn leaves_out(text: &str) -> bool {
+pub fn filters_result(text: &str) -> bool {
     fn has_filter(expr: &Expr) -> bool {
         match expr {
             Expr::Binary(binary) => {
@@ -137,7 +137,7 @@ mod tests {
     #[test]
     fn context_series_affect_neither_the_unit_nor_the_meaning_of_gaps() {
         let query = r#"heap_bytes or label_replace(resets(heap_bytes[1m]) > 3, "inquest_role", "falling", "", "")"#;
-        assert_eq!((unit_of(query).as_str(), leaves_out(query)), ("bytes", false));
+        assert_eq!((unit_of(query).as_str(), filters_result(query)), ("bytes", false));
     }
 
     #[test]
@@ -184,10 +184,10 @@ mod tests {
             "a unless on (pod) b",
             "max_over_time((x > 1)[5m:1m])",
         ] {
-            assert!(leaves_out(query), "{query}");
+            assert!(filters_result(query), "{query}");
         }
         for query in ["up", "sum(rate(x_total[5m]))", "up > bool 0", "a and on (pod) b", "a or b"] {
-            assert!(!leaves_out(query), "{query}");
+            assert!(!filters_result(query), "{query}");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Entries with times in texts of other tools. The forms are those that each tool documents; what they say is made up.
+//! Timestamped entries from other tools. Formats follow each tool's documentation; the content is
+//! invented.
 
 use crate::support::load;
 use evidence::entries::{Entries, Entry, Unread, entries, of_lines, of_sentence, of_series, of_table, slack_channel};
@@ -24,7 +25,7 @@ fn only(text: &str) -> Entry {
 }
 
 #[test]
-fn a_slack_export_keeps_who_when_and_edits() {
+fn a_slack_export_keeps_author_time_and_edits() {
     let read = read(
         r#"[
         {"type": "message", "subtype": "channel_join", "user": "U1", "text": "<@U1> has joined the channel", "ts": "1789046200.000100"},
@@ -60,7 +61,7 @@ fn exports_of_other_chats_read_the_same() {
 }
 
 #[test]
-fn links_to_messages_follow_from_what_an_export_holds() {
+fn message_links_are_derived_from_the_export() {
     let discord = |server: &str| {
         let message = r#"{"id": "77", "timestamp": "2026-09-10T13:18:00Z", "content": "Broker A blocks", "author": {"name": "mara"}}"#;
         only(&format!(r#"{{"guild": {{"id": "{server}"}}, "channel": {{"id": "55"}}, "messages": [{message}]}}"#)).link
@@ -107,7 +108,7 @@ fn an_alert_that_fires_is_open_until_the_post_that_resolves_it() {
     assert_eq!((fires.text.as_str(), fires.id.as_str()), ("Alert QueueFull: 487 requests wait (broker A)", "2d6c9d8e5f1a0b3c"));
     let resolved = only(&post("resolved", "2026-09-10T15:49:00Z", "A", "2d6c9d8e5f1a0b3c"));
     assert_eq!((resolved.at, resolved.until, resolved.open), (AT, Some(AT.plus_secs(9_060)), false));
-    // The list of Alertmanager's own interface: the end is when it stops waiting for news of what fires.
+    // In Alertmanager's API, the end of a firing alert is its resolve timeout.
     let listed = only(
         r#"[{"labels": {"alertname": "QueueFull"}, "annotations": {}, "startsAt": "2026-09-10T13:18:00Z", "endsAt": "2026-09-10T13:22:00Z",
         "status": {"state": "active", "silencedBy": []}, "fingerprint": "2d6c9d8e5f1a0b3c"}]"#,
@@ -116,7 +117,7 @@ fn an_alert_that_fires_is_open_until_the_post_that_resolves_it() {
 }
 
 #[test]
-fn a_table_says_its_columns_and_whether_it_names_a_zone() {
+fn table_columns_and_zone_are_detected() {
     let plain = read("time,end,what,who\n2026-09-10 13:18,2026-09-10 15:49,\"Broker A blocks, all of it\",Mara\n,,nothing,\n");
     assert_eq!((plain.zoned(), plain.left_out), (false, 1));
     let entry = &plain.entries[0];
@@ -132,7 +133,7 @@ fn a_table_says_its_columns_and_whether_it_names_a_zone() {
 }
 
 #[test]
-fn a_log_is_read_by_its_lines_and_a_thread_dump_is_none() {
+fn logs_are_parsed_by_line_and_thread_dumps_are_rejected() {
     let log = read("[2026-09-10 13:18:00,000] WARN blocked\njava.lang.X\n\tat y\n[2026-09-10 13:18:01,500] INFO on");
     assert_eq!((log.form, log.zoned()), ("log", false));
     let said: Vec<_> = log.entries.iter().map(|entry| (entry.index, entry.at, entry.text.as_str())).collect();
@@ -141,7 +142,7 @@ fn a_log_is_read_by_its_lines_and_a_thread_dump_is_none() {
     assert_eq!((zoned.zoned(), zoned.entries[0].at, zoned.entries[1].at), (true, AT, AT));
     let levels = read("INFO 2026-09-10 13:18:00 UTC+2 on\nWARN 2026-09-10 13:18:01 UTC+2 off");
     assert_eq!((levels.zoned(), levels.entries[1].text.as_str()), (true, "WARN off"));
-    // A collector's own lines among those of the program: only the latter may be of another clock.
+    // Garbage collector lines have a zone; the application's lines may be in local time.
     let mixed = read("2026-09-10 15:18:00,000 WARN blocked\n[2026-09-10T15:18:00.000+0200][gc] Pause");
     assert_eq!(mixed.entries.iter().map(|entry| entry.local).collect::<Vec<_>>(), [true, false]);
     // Z stands for UTC only where it ends the time.
@@ -152,7 +153,7 @@ fn a_log_is_read_by_its_lines_and_a_thread_dump_is_none() {
 }
 
 #[test]
-fn case_38_the_name_of_a_container_in_front_of_a_line_is_who_wrote_it() {
+fn case_38_a_container_prefix_becomes_the_author() {
     let line = |container: &str, secs: &str| {
         format!("{container}      | [2018-02-01 13:26:{secs},042] TRACE [Controller id=1] Leader imbalance ratio for broker 3 is 0.0")
     };
@@ -161,7 +162,7 @@ fn case_38_the_name_of_a_container_in_front_of_a_line_is_who_wrote_it() {
     let said: Vec<_> = log.entries.iter().map(|entry| (entry.who.as_str(), entry.at.rfc3339())).collect();
     assert_eq!(said, [("kafka-1_1", "2018-02-01T13:26:13.042Z".to_owned()), ("kafka-2_1", "2018-02-01T13:26:14.042Z".to_owned())]);
     assert!(log.entries[0].text.starts_with("TRACE [Controller id=1] Leader"));
-    // Prose that names a time is no log.
+    // Prose that mentions a time is not a log.
     assert!(entries("On 2026-09-10 13:18 it blocked.\nAt 2026-09-10 15:49 it was back.", RECORDED).is_err());
 }
 
@@ -198,7 +199,7 @@ fn days_are_read_as_tables_and_logs_write_them() {
 }
 
 #[test]
-fn a_day_that_may_be_of_two_months_is_refused_unless_another_tells_which() {
+fn an_ambiguous_date_is_refused_unless_another_resolves_it() {
     let table = |second: &str| entries(&format!("time,what\n09/10/2026 13:18,it blocks\n{second} 08:00,calm"), RECORDED);
     assert_eq!(table("09/11/2026"), Err(Unread::Unsure("09/10/2026".to_owned())));
     let first = |second: &str| table(second).map(|read| read.entries[0].at.day());
@@ -208,7 +209,7 @@ fn a_day_that_may_be_of_two_months_is_refused_unless_another_tells_which() {
 }
 
 #[test]
-fn a_sentence_happened_at_the_time_it_begins_with_else_when_it_came() {
+fn a_sentence_uses_its_leading_timestamp_or_the_recording_time() {
     let told = |text: &str| of_sentence(text, RECORDED).map(|read| (read.entries[0].at, read.entries[0].text.clone(), read.zoned()));
     assert_eq!(told("2026-09-10T13:18:00Z orders 1.4 deployed"), Some((AT, "orders 1.4 deployed".to_owned(), true)));
     assert_eq!(told("2026-09-10 13:18 orders 1.4 deployed"), Some((AT, "orders 1.4 deployed".to_owned(), false)));
@@ -216,7 +217,7 @@ fn a_sentence_happened_at_the_time_it_begins_with_else_when_it_came() {
 }
 
 #[test]
-fn documents_say_where_they_come_from_and_without_a_message_their_fields() {
+fn documents_show_their_origin_and_fall_back_to_their_fields() {
     let body = br#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":2,"relation":"eq"},"hits":[
         {"_source":{"@timestamp":"2026-09-10T13:18:00Z","message":"blocked","host":{"name":"node-1"},"kubernetes":{"pod":{"name":"orders-7f"}}}},
         {"_source":{"@timestamp":"2026-09-10T13:18:00Z","api":"Produce","total_ms":22.931,"host":null}}]}}"#;

@@ -1,8 +1,9 @@
-//! What Kafka's tools print: recorded output of Kafka 4.3.1, and older forms that are known from its tests and reports.
+//! Kafka tool output: recordings of Kafka 4.3.1, and older formats known from its tests and bug
+//! reports.
 
 use crate::support::load;
 use evidence::kafka::{
-    Leadership, LoggedRequest, Partition, leadership, logged_requests, partitions, requests_sentence, rpk_leadership, stages_table,
+    Leadership, LoggedRequest, Partition, describe_requests, leadership, logged_requests, partitions, rpk_leadership, stages_table,
 };
 use evidence::reading::Cell;
 
@@ -46,7 +47,7 @@ fn the_balanced_number_is_over_all_brokers_that_hold_replicas() {
 }
 
 #[test]
-fn case_32_no_leader_is_no_broker_in_every_way_of_saying_it() {
+fn case_32_every_spelling_of_no_leader_is_recognised() {
     let text = "Topic:t\tPartitionCount:4\tReplicationFactor:3\tConfigs:\n\
         \tTopic: t\tPartition: 0\tLeader: -1\tReplicas: 4,5,0\tIsr: 5\n\
         \tTopic: t\tPartition: 1\tLeader: none\tReplicas: 4,5,0\tIsr: \n\
@@ -70,7 +71,7 @@ fn brokers_of_offline_partitions_are_down_and_do_not_lead_zero() {
 }
 
 #[test]
-fn a_broker_that_is_still_being_filled_is_not_said_to_be_down() {
+fn a_broker_being_added_is_not_reported_as_down() {
     let text = "\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2,4\tIsr: 1,2\tAdding Replicas: 4\tRemoving Replicas: 2";
     let found = leadership(&partitions(text));
     let names: Vec<String> = found.brokers.iter().map(|broker| broker.name()).collect();
@@ -96,7 +97,7 @@ fn case_33_columns_that_come_and_go_are_read_by_name() {
     assert_eq!(*found, expected);
 }
 
-/// Confluent's tool has a column more, which is empty as a rule.
+/// Confluent's tool has an extra column, which is usually empty.
 #[test]
 fn case_33_an_unknown_column_takes_nothing_from_the_one_before_it() {
     let line = "Topic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tOffline: \tAdding Replicas: 3";
@@ -121,13 +122,13 @@ fn another_text_has_no_partitions() {
 }
 
 #[test]
-fn the_sentence_says_sum_balance_extremes_and_who_is_out() {
+fn the_summary_has_total_even_share_extremes_and_unavailable_brokers() {
     let expected = "Not in any ISR: broker 2. 295 of 295 partitions have a leader; balanced would be 98 on each of 3 brokers. \
         Most: broker 1 (154). Fewest: broker 2 (0).";
     assert_eq!(read("topics-describe-1-broker2-down").sentence(), expected);
 }
 
-/// Case 31: the older form, as text. What it does not say is not known.
+/// Case 31: the older text format. Missing fields are unknown.
 #[test]
 fn case_31_an_old_line_of_the_request_log_is_read_by_its_names() {
     let line = "[2021-05-01 10:00:00,123] DEBUG Completed request:RequestHeader(apiKey=FETCH, apiVersion=11, clientId=c, correlationId=1) -- \
@@ -145,7 +146,7 @@ fn case_31_an_old_line_of_the_request_log_is_read_by_its_names() {
         send: Some(0.06),
     };
     assert_eq!(logged_requests(line), std::slice::from_ref(&expected));
-    // Case 38: whatever a collector puts before it.
+    // Case 38: a collector's prefix is ignored.
     let found = logged_requests(&format!("kafka-1_1      | {line}"));
     assert_eq!(found, [expected]);
 }
@@ -160,9 +161,9 @@ fn case_31_a_json_line_ends_before_the_name_of_the_logger() {
     assert_eq!((found.kind.as_str(), found.total, found.throttle, found.send), ("PRODUCE", Some(12.3), Some(0.0), None));
 }
 
-/// Expected numbers were computed from the recorded log by a script of its own.
+/// Expected values were computed from the recorded log by an independent script.
 #[test]
-fn case_31_a_recorded_log_comes_to_the_percentiles_of_its_lines() {
+fn case_31_percentiles_match_the_recorded_log() {
     let requests = logged_requests(&String::from_utf8(load("kafka/logs/request-log.txt")).expect("text"));
     let table = stages_table(&requests);
     let row = |kind: &str| {
@@ -174,14 +175,14 @@ fn case_31_a_recorded_log_comes_to_the_percentiles_of_its_lines() {
     assert_eq!(row("FETCH"), ["26", "103.021", "1780.426", "45.799", "52.627", "1733.41"]);
     assert_eq!(row("PRODUCE"), ["5", "66.021", "192.621", "11.957", "10.872", "164.842"]);
     assert_eq!(requests.len(), 38);
-    let sentence = requests_sentence(&requests);
+    let sentence = describe_requests(&requests);
     assert!(sentence.starts_with("38 logged requests, 2026-11-30 20:50:17,089 to "), "{sentence}");
     assert!(sentence.contains("the slowest is FETCH with 1780.426 ms, 1733.41 ms of it in remote"), "{sentence}");
 }
 
 #[test]
 fn case_31_an_empty_request_log_proves_nothing() {
-    let sentence = requests_sentence(&[]);
+    let sentence = describe_requests(&[]);
     assert!(sentence.contains("proves nothing") && sentence.contains("WARN"), "{sentence}");
 }
 
@@ -190,9 +191,9 @@ fn another_text_has_no_logged_requests() {
     assert_eq!(logged_requests("Completed request: none\nCompleted requests: 12"), []);
 }
 
-/// Case 35: a remark before sections with underlines; a dash is not known.
+/// Case 35: a remark precedes the underlined sections; a dash means unknown.
 #[test]
-fn case_35_rpk_prints_sections_and_a_dash_is_no_zero() {
+fn case_35_a_dash_in_rpk_output_is_not_zero() {
     let text = "(ListOffsets failure: 1 partition has no leader from a metadata lookup)\nLEADER DISTRIBUTION\n===================\nBROKER  LEADER-COUNT\n0       15\n1       -\n\n\
         REPLICA DISTRIBUTION\n====================\nBROKER  PARTITION-COUNT\n0       40\n1       40\n2       40\n\n\
         LIST OF PARTITIONS\n==================\nNAMESPACE  TOPIC  PARTITION  LEADER-ID\nkafka      t      0          0";

@@ -1,8 +1,9 @@
-//! Leadership as Prometheus has it, and its ranking beside a signal. Numbers are those of the account of the incident.
+//! Leadership metrics and their ranking against a signal. Expected values come from the incident
+//! report.
 
 use evidence::kafka::{
-    Judgement, KnownBrokers, Leadership, Led, Move, Only, Origin, Out, Signal, Wanted, led_alone, moved, origin_of, partitions, query_for,
-    rank, scrapes, scrapes_sentence, spearman, steps, worst_per_broker,
+    Judgement, KnownBrokers, Leadership, Led, Move, Only, Origin, Out, Signal, Wanted, describe_scrapes, moved, origin_of, partitions,
+    query_for, rank, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
 };
 use evidence::number::Number;
 use evidence::promql;
@@ -47,7 +48,7 @@ fn known() -> KnownBrokers {
 const COUNTED: &str = r#"sort_desc(count_values("broker", kafka_topic_partition_leader))"#;
 
 #[test]
-fn led_partitions_of_the_account_are_counted_and_balanced_over_all_ten() {
+fn the_even_share_includes_all_ten_brokers() {
     let led = Led::read(COUNTED, &counted()).expect("counts");
     let found = led.at(AT, &known());
     assert_eq!((found.led(), found.brokers.len()), (4_742, 10));
@@ -75,7 +76,7 @@ fn the_order_of_leadership_is_the_order_of_the_stall_eight_of_eight() {
 }
 
 #[test]
-fn states_of_the_account_follow_from_their_limits() {
+fn broker_states_follow_from_the_limits() {
     let state = |signal: Signal, value: f64| Judgement::of(&signal, value).map(Judgement::word);
     assert_eq!(state(Signal::ProcessorIdle, 0.0), Some("blocked"));
     assert_eq!(state(Signal::ProcessorIdle, 0.9), Some("clean"));
@@ -88,7 +89,7 @@ fn states_of_the_account_follow_from_their_limits() {
 
 /// 0.5 % idle is blocked, a share of 0.5 is not.
 #[test]
-fn one_unit_holds_for_all_numbers_of_an_answer() {
+fn one_unit_applies_to_the_whole_response() {
     let idle = |values: [&str; 2]| values.map(|value| series(&[("pod", "broker-a")], &[(AT, value)]));
     let signal = |values| Signal::of_answer("kafka_network_processor_idle_percent", &idle(values));
     assert_eq!(Judgement::of(&signal(["0.5", "93"]), 0.5), Some(Judgement::Blocked));
@@ -103,7 +104,7 @@ fn network_processors_that_are_idle_2_percent_at_most_are_blocked() {
     assert_eq!(Judgement::of(&signal, 1.8), Some(Judgement::Blocked));
 }
 
-/// The brokers of the account as ids, with the addresses of this pattern, beside a signal whose series have this label.
+/// Counts the brokers that can be joined, given their addresses and the signal's broker label.
 fn joined(address: fn(u64) -> String, label: &str, name: fn(u64) -> String) -> usize {
     let info = |id: u64| series(&[("id", &id.to_string()), ("address", &address(id))], &[(AT, "1")]);
     let known = KnownBrokers::read(&(1..=10).map(info).collect::<Vec<_>>());
@@ -149,7 +150,7 @@ fn pods_that_end_with_the_id_are_joined_without_help() {
     assert_eq!(rank(&found, &Signal::Other("m".into()), &values, &KnownBrokers::default()).rows.len(), 8);
 }
 
-/// Expected: Pearson's formula over the ranks, computed apart from this code.
+/// Expected values were computed independently, with Pearson's formula over the ranks.
 #[test]
 fn the_rank_correlation_is_that_of_an_independent_computation() {
     let close = |pairs: &[(f64, f64)], expected: f64| assert!((spearman(pairs).expect("pairs") - expected).abs() < 1e-12);
@@ -193,7 +194,7 @@ fn every_usual_name_is_known_and_nothing_else_is_read_as_counts() {
 }
 
 #[test]
-fn a_broker_without_a_sample_is_a_gap_and_no_zero() {
+fn a_missing_sample_is_a_gap_not_zero() {
     let later = AT.plus_secs(300);
     let pods = [series(&[("pod", "broker-a")], &[(AT, "981"), (later, "1649")]), series(&[("pod", "broker-i")], &[(AT, "980")])];
     let led = Led::read("kafka_server_replicamanager_leadercount", &pods).expect("counts");
@@ -204,13 +205,13 @@ fn a_broker_without_a_sample_is_a_gap_and_no_zero() {
 }
 
 #[test]
-fn a_broker_that_is_there_and_that_the_exporter_does_not_name_leads_nothing() {
+fn a_live_broker_omitted_by_the_exporter_leads_zero() {
     let found = Led::read(COUNTED, &counted()[..7]).expect("counts").at(AT, &known());
     let h = found.brokers.iter().find(|broker| broker.id == "8").expect("broker 8");
     assert_eq!((h.led, h.out), (Some(0), None));
 }
 
-/// The answer to the reading that the page takes, as Prometheus 2.42 gives it: counts, and the addresses of all ten.
+/// Prometheus 2.42's response to the page's query: counts, and the addresses of all ten brokers.
 #[test]
 fn one_reading_names_the_brokers_that_are_down_and_those_that_lead_nothing() {
     let info = |id: usize| {
@@ -228,7 +229,7 @@ fn one_reading_names_the_brokers_that_are_down_and_those_that_lead_nothing() {
 
 fn reading(query: &str, series: Vec<Series>) -> Reading {
     let mut reading = Reading::succeeded(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series });
-    led_alone(&mut reading, query);
+    reduce_to_measurement(&mut reading, query);
     reading
 }
 
@@ -256,14 +257,14 @@ fn counts_alone_stay_as_the_source_has_them() {
 }
 
 #[test]
-fn an_answer_that_names_only_leaders_says_so() {
+fn a_response_with_only_leaders_is_flagged() {
     let led = Led::read(COUNTED, &counted()).expect("counts");
     let says = |known: &KnownBrokers| led.at(AT, known).sentence().contains("brokers that lead nothing are not in this metric");
     assert!(says(&KnownBrokers::default()) && !says(&known()));
 }
 
 #[test]
-fn brokers_tell_how_many_partitions_they_follow() {
+fn broker_metrics_give_follower_counts() {
     let one = |labels: &[(&str, &str)], value| series(&[&[("pod", "kafka-1")], labels].concat(), &[(AT, value)]);
     let lost = series(&[("pod", "kafka-2")], &[(AT, "NaN")]);
     let names = ["kafka_server_replicamanager_leadercount", "kafka_server_replicamanager_partitioncount"].map(str::to_owned);
@@ -321,7 +322,7 @@ fn a_partition_that_only_one_output_of_kafka_topics_has_did_not_move() {
 }
 
 #[test]
-fn a_reading_is_asked_for_under_the_name_that_the_source_has() {
+fn queries_use_the_metric_names_of_the_source() {
     let names = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
     let ask = |wanted, has: &[&str], topics, group| query_for(wanted, &names(has), Only { topics, group, series: "" });
     let measurement = |query: Option<String>| Some(query?.split(" or ").next()?.to_owned());
@@ -338,7 +339,7 @@ fn a_reading_is_asked_for_under_the_name_that_the_source_has() {
         Some("kafka_server_ReplicaManager_Value{name=\"LeaderCount\"}")
     );
     assert_eq!(ask(Wanted::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""), None);
-    // When a source was reached is the same for all topics.
+    // Scrape health does not depend on the topic filter.
     assert!(ask(Wanted::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "").is_some());
     assert_eq!(ask(Wanted::Leaders, &["up"], "", ""), None);
     assert_eq!(
@@ -365,7 +366,7 @@ fn a_reading_is_asked_for_under_the_name_that_the_source_has() {
     }
 }
 
-/// What the Kafka exporter and the usual rules of the JMX exporter call them.
+/// Metric names from kafka_exporter and the usual JMX exporter rules.
 const OWN: [&str; 12] = [
     "kafka_broker_info",
     "kafka_consumergroup_lag",
@@ -380,7 +381,7 @@ const OWN: [&str; 12] = [
     "kafka_topic_partition_under_replicated_partition",
     "kafka_topic_partitions",
 ];
-/// What the JMX exporter calls them without rules, and AWS MSK.
+/// Metric names from AWS MSK and the JMX exporter without rules.
 const SHARED: [&str; 6] = [
     "kafka_controller_ControllerStats_Count",
     "kafka_controller_KafkaController_Value",
@@ -407,7 +408,7 @@ fn a_reading_of_one_cluster_narrows_every_selector() {
     let cases = wanted.iter().map(|wanted| (*wanted, &own[..])).chain(wanted.iter().map(|wanted| (*wanted, &shared[..])));
     for (wanted, names) in cases.filter(|(wanted, names)| *wanted != Wanted::Partitions || names.len() == own.len()) {
         let query = query_for(wanted, names, Only { series: "cluster=\"prod\"", ..Only::default() }).expect("a query");
-        // Every metric here begins so; the query for scrapes has two more.
+        // Every metric has this prefix, except two in the scrapes query.
         let selectors = query.matches("kafka_").count() + 2 * query.matches("scrape_duration_seconds").count();
         assert_eq!((promql::check(&query), query.matches("cluster=\"prod\"").count()), (Ok(()), selectors), "{query}");
     }
@@ -424,7 +425,7 @@ fn only_a_list_of_matchers_narrows_a_reading() {
 }
 
 #[test]
-fn signals_that_share_a_metric_are_asked_for_by_its_label_and_known_again() {
+fn signals_that_share_a_metric_are_selected_and_recognised_by_label() {
     let names = SHARED.map(str::to_owned);
     let cases = [
         (Wanted::ProcessorIdle, "kafka_network_SocketServer_Value{name=\"NetworkProcessorAvgIdlePercent\"}", Signal::ProcessorIdle),
@@ -444,9 +445,9 @@ fn less_idle_time_is_worse_whatever_is_idle() {
     assert!(!less_is_worse("kafka_server_delayedoperationpurgatory_purgatorysize"));
 }
 
-/// Both readings that are taken of an exporter that gives -1 for partitions without a leader.
+/// Covers both queries against an exporter that reports -1 for leaderless partitions.
 #[test]
-fn minus_one_is_no_broker_but_a_partition_without_a_leader() {
+fn minus_one_means_leaderless() {
     let partition = |number: &str, leader: &str| series(&[("topic", "t"), ("partition", number)], &[(AT, leader)]);
     let partitions = [partition("0", "1"), partition("1", "-1"), partition("2", "-1")];
     let counts = [("1", "1"), ("-1", "2")].map(|(broker, led)| series(&[("broker", broker)], &[(AT, led)]));
@@ -481,7 +482,7 @@ fn a_target_that_is_missing_at_either_end_of_the_window_was_not_reached_there() 
 }
 
 #[test]
-fn case_36_an_exporter_that_is_too_slow_was_not_asked_and_says_nothing_of_leaders() {
+fn case_36_an_exporter_timeout_leaves_leadership_unknown() {
     let minute = |mins: i64| AT.plus_secs(60 * mins);
     let target = [("job", "kafka-exporter"), ("instance", "x:9308")];
     let of = |name: &'static str, points: &[(Micros, &str)]| series(&[&[("__name__", name)], &target[..]].concat(), points);
@@ -496,14 +497,14 @@ fn case_36_an_exporter_that_is_too_slow_was_not_asked_and_says_nothing_of_leader
     let missed: Vec<(Micros, Micros)> = found[0].missed.iter().map(|window| (window.start, window.end)).collect();
     assert_eq!(missed, [(minute(2), minute(3)), (minute(5), minute(7))], "zero, and not recorded at all");
     assert_eq!((found[0].median_secs, found[0].longest_secs), (Some(0.5), Some(10.0)));
-    assert!(scrapes_sentence(&found).contains("could not be asked"));
-    // The query that asks for it names the leaders and does not count them.
+    assert!(describe_scrapes(&found).contains("could not be asked"));
+    // The scrapes query mentions the leader metric but does not count leaders.
     let query = query_for(Wanted::Scrapes, &["kafka_topic_partition_leader".to_owned()], Only::default()).expect("a query");
     assert!(origin_of(&query).is_none() && promql::check(&query).is_ok(), "{query}");
 }
 
 #[test]
-fn brokers_stand_in_racks_by_their_labels_or_as_a_person_says() {
+fn racks_come_from_labels_or_user_input() {
     let in_rack = |pod: &str, rack: &str, led: &str| series(&[("pod", pod), ("rack", rack)], &[(AT, led)]);
     let all = [in_rack("kafka-0", "r1", "300"), in_rack("kafka-1", "r1", "100"), in_rack("kafka-2", "r2", "200")];
     let led = Led::read("kafka_server_replicamanager_leadercount", &all).expect("counts").at(AT, &KnownBrokers::default());
@@ -524,9 +525,9 @@ fn brokers_stand_in_racks_by_their_labels_or_as_a_person_says() {
     assert_eq!(moved.heaviest_group(), Some(("one".to_owned(), 300, "150 %".to_owned())));
 }
 
-/// Brokers A and I of the account stand on one node; I is offline. Even shares of two brokers are 948 of the 4,742.
+/// Brokers A and I share a node, and I is offline. The even share of two brokers is 948 of 4,742.
 #[test]
-fn a_node_is_as_heavy_in_words_as_in_the_table() {
+fn the_summary_and_the_table_agree_on_node_load() {
     let (found, _) = Led::read(COUNTED, &counted()).expect("counts").at(AT, &known()).grouped("n1: broker-a, broker-i");
     let table = found.groups().expect("nodes");
     assert_eq!(table.rows.last().expect("n1").last(), Some(&Cell::Number(Number::parse("0.91").expect("a number"))));

@@ -1,4 +1,4 @@
-//! What people paste. Now is 2026-09-10T13:30:00Z.
+//! Pasted URLs, commands and alerts. The current time is 2026-09-10T13:30:00Z.
 
 mod curl;
 mod discover;
@@ -108,7 +108,7 @@ fn a_source_below_a_path_is_found() {
 }
 
 #[test]
-fn a_foreign_host_is_no_configured_source() {
+fn an_unknown_host_matches_no_source() {
     let (source, _, note) = query("http://prom-a.example.evil.example:9090/graph?g0.expr=up&g0.range_input=1h");
     assert_eq!(source, None);
     assert!(note.contains(&"The URL does not belong to a configured source; check that this is the right one.".to_owned()), "{note:?}");
@@ -132,7 +132,7 @@ fn grafana_explore_with_panes() {
 }
 
 #[test]
-fn grafana_explore_of_old_with_milliseconds() {
+fn legacy_grafana_explore_with_milliseconds() {
     let left = r#"{"datasource":"prom-b","queries":[{"refId":"A","expr":"up","interval":"30s"}],"range":{"from":"1789045200000","to":"1789047000000"}}"#;
     let (source, query, _) = query(&format!("https://other.example/explore?orgId=1&left={}", encode(left)));
     assert_eq!(source.as_deref(), Some("prom-b"));
@@ -148,13 +148,13 @@ fn grafana_explore_of_the_oldest_kind() {
 }
 
 #[test]
-fn a_variable_without_a_value_is_not_asked() {
+fn an_unresolved_variable_is_refused() {
     let left = r#"{"queries":[{"expr":"up{pod=\"$pod\"}"}],"range":{"from":"now-1h","to":"now"}}"#;
     assert!(why(&format!("https://grafana.example/explore?left={}", encode(left))).contains("the variable $pod"));
 }
 
 #[test]
-fn an_anchored_pattern_is_no_variable() {
+fn a_regex_anchor_is_not_a_variable() {
     let left = r#"{"queries":[{"expr":"up{pod=~\"a.*$\"}"}],"range":{"from":"now-1h","to":"now"}}"#;
     let (_, query, _) = query(&format!("https://grafana.example/explore?left={}", encode(left)));
     assert_eq!(query.ask.text(), "up{pod=~\"a.*$\"}");
@@ -257,7 +257,7 @@ fn an_alert_of_the_api() {
 }
 
 #[test]
-fn wrappers_of_chats_and_terminals_are_taken_off() {
+fn chat_and_terminal_wrappers_are_stripped() {
     assert_eq!(query("<http://prom-a.example:9090/graph?g0.expr=up>").1.ask.text(), "up");
     assert_eq!(query("$ curl 'http://prom-a.example:9090/api/v1/query?query=up'").1.ask.text(), "up");
 }

@@ -18,7 +18,7 @@ fn oversized_queries_are_refused_and_not_inspected() {
     ] {
         let error = promql::check(&text).expect_err("over a limit");
         assert!(error.message.contains(reason), "{error}");
-        assert!(promql::metric_names(&text).is_empty() && !promql::keeps_counts(&text) && !promql::chooses_by(&text, "a"));
+        assert!(promql::metric_names(&text).is_empty() && !promql::keeps_counts(&text) && !promql::has_matcher_on(&text, "a"));
     }
 }
 
@@ -27,7 +27,7 @@ fn queries_at_the_limits_are_inspected() {
     let chain = |operator: &str| format!("{}{}{}", "abs(".repeat(64), ["up"; 501].join(operator), ")".repeat(64));
     for text in [chain("+"), chain("^"), chain(" or "), "-".repeat(500) + "up", build_selector(256)] {
         assert_eq!(promql::metric_names(&text), ["up"]);
-        assert!(promql::unit_of(&text).is_empty() && !promql::leaves_out(&text));
+        assert!(promql::unit_of(&text).is_empty() && !promql::filters_result(&text));
     }
 }
 

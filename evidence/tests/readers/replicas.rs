@@ -1,7 +1,7 @@
-//! Partitions without a leader or without followers, and what moved, as metrics count them.
+//! Metrics for offline partitions, under-replicated partitions and leadership moves.
 
 use evidence::entries::of_series;
-use evidence::kafka::{Missing, Only, Wanted, asks_for_moves, largest, origin_of, query_for};
+use evidence::kafka::{Missing, Only, Wanted, is_moves_query, largest, origin_of, query_for};
 use evidence::number::Number;
 use evidence::promql;
 use evidence::reading::{Point, Series};
@@ -20,7 +20,7 @@ fn ask(wanted: Wanted, names: &[&str]) -> Option<String> {
 }
 
 #[test]
-fn every_query_for_missing_replicas_is_promql_and_is_known_again_by_what_it_counts() {
+fn replica_queries_are_valid_and_recognised() {
     let exporter = ["kafka_topic_partitions", "kafka_topic_partition_leader", "kafka_topic_partition_under_replicated_partition"];
     let brokers = ["kafka_controller_kafkacontroller_offlinepartitionscount", "kafka_server_replicamanager_underreplicatedpartitions"];
     let cases = [
@@ -49,7 +49,7 @@ fn every_controller_counts_all_partitions_without_a_leader_and_a_standby_none() 
 }
 
 #[test]
-fn what_moved_stands_on_the_timeline_in_words() {
+fn moves_become_timeline_entries() {
     let names = [
         "kafka_controller_controllerstats_leaderelectionrateandtimems_count",
         "kafka_controller_controllerstats_uncleanleaderelections_total",
@@ -57,13 +57,13 @@ fn what_moved_stands_on_the_timeline_in_words() {
         "kafka_topic_partition_leader",
     ];
     let query = ask(Wanted::Moves, &names).expect("a query");
-    assert!(promql::check(&query).is_ok() && origin_of(&query).is_none() && asks_for_moves(&query), "{query}");
+    assert!(promql::check(&query).is_ok() && origin_of(&query).is_none() && is_moves_query(&query), "{query}");
     assert!(query.contains("sum(changes(kafka_topic_partition_leader[6m])) > 0"), "a step of 5 minutes and a scrape: {query}");
     for words in ["Leadership moved", "Partitions were reassigned", "Leaders were elected", "Unclean leader election"] {
         assert!(query.contains(&format!("\"change\", \"{words} in the 6 min before\"")), "{query}");
     }
     let answer = [series(&[("change", "Leadership moved")], &[(0, "44"), (300, "3"), (1_500, "8")])];
     let found = of_series(&answer, 300, None).entries;
-    let told: Vec<_> = found.iter().map(|entry| (entry.at, entry.until, entry.text.as_str())).collect();
-    assert_eq!(told, [(AT, Some(AT.plus_secs(300)), "Leadership moved"), (AT.plus_secs(1_500), None, "Leadership moved")]);
+    let descriptions: Vec<_> = found.iter().map(|entry| (entry.at, entry.until, entry.text.as_str())).collect();
+    assert_eq!(descriptions, [(AT, Some(AT.plus_secs(300)), "Leadership moved"), (AT.plus_secs(1_500), None, "Leadership moved")]);
 }

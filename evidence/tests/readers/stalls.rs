@@ -1,6 +1,6 @@
-//! Who stalled when. Times and states are those of the account of the incident.
+//! Stall detection. Times and states come from the incident report.
 
-use evidence::kafka::{Signal, Stall, stalls, stalls_sentence};
+use evidence::kafka::{Signal, Stall, describe_stalls, stalls};
 use evidence::number::Number;
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
@@ -26,8 +26,8 @@ fn stall(broker: &str, start: &str, end: &str) -> (String, String, String) {
 }
 
 #[test]
-fn a_stall_that_moves_on_is_one_broker_after_the_other() {
-    // A lets go after 13:20, D is next; one processor of A is free all the time.
+fn consecutive_stalls_are_listed_per_broker() {
+    // A recovers after 13:20 and D stalls next. One processor of A stays idle throughout.
     let series = [
         idle("broker-d", "24", &["0.9", "0.9", "0.9", "0.1", "0.08"]),
         idle("broker-a", "24", &["0.9", "0", "0", "0.9", "0.9"]),
@@ -36,10 +36,11 @@ fn a_stall_that_moves_on_is_one_broker_after_the_other() {
     assert_eq!(found(&series), [stall("broker-a", "13:10:00", "13:20:00"), stall("broker-d", "13:30:00", "13:40:00")]);
 }
 
-/// By the account the consumers are stopped from 17:41 on: a stall whose last sample is of 17:40 must not read as over before.
+/// The consumers were stopped at 17:41. A stall last sampled at 17:40 must not appear to have ended
+/// before that.
 #[test]
-fn a_sentence_says_by_when_a_stall_was_over_and_where_the_samples_leave_it_open() {
-    let said = |series: &[Series]| stalls_sentence(&stalls(&Signal::ProcessorIdle, series, 600));
+fn the_summary_bounds_the_end_of_a_stall_or_leaves_it_open() {
+    let said = |series: &[Series]| describe_stalls(&stalls(&Signal::ProcessorIdle, series, 600));
     let moved_on =
         [idle("broker-a", "24", &["0.9", "0", "0", "0.9", "0.9"]), idle("broker-d", "24", &["0.9", "0.9", "0.9", "0.1", "0.08"])];
     assert_eq!(said(&moved_on), "broker-a was blocked 10 Sep 13:10 to 13:20 (free at 13:30), then broker-d 13:30 to 13:40 or later.");

@@ -1,21 +1,22 @@
-//! What clients measured, which no timer of a broker has: each series is compared with itself.
+//! Client-side latency, which broker timers do not cover. Each series is compared with its own
+//! baseline.
 
 use super::spread::Spread;
 use super::text::format_duration;
 use crate::reading::Series;
 use std::collections::BTreeMap;
 
-/// What clients measured in both windows.
+/// Client latency in both windows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClientLatency {
-    /// Each series of the incident's window: before, and then.
+    /// The healthy and incident spread of each series in the incident window.
     series: Vec<(Spread, Spread)>,
     unit: String,
 }
 
 impl ClientLatency {
-    /// Takes the series of each window, and their unit: `s`, `ms`, or empty where it is not known. A client that the healthy window lacks is
-    /// compared with all of that window: pods get new names.
+    /// `unit` is `s`, `ms`, or empty if unknown. A client missing from the healthy window is
+    /// compared with all clients in it, because pod names change.
     pub fn new(healthy: &[Series], incident: &[Series], unit: &str) -> Self {
         let all = Spread::of(healthy.iter().flat_map(finite));
         // There can be thousands of clients.
@@ -27,12 +28,12 @@ impl ClientLatency {
         Self { series: incident.iter().filter_map(both).collect(), unit: unit.to_owned() }
     }
 
-    /// Whether any series moved; none where only one of the windows has readings.
+    /// Whether any series rose; `None` if only one window has samples.
     pub(super) fn moved(&self) -> Option<bool> {
         (!self.series.is_empty()).then(|| self.how_many_moved() > 0)
     }
 
-    /// Whether those that moved are fewer than one in ten: what ails them is likely their own.
+    /// Whether fewer than one in ten clients slowed down, which suggests a client-side cause.
     pub(super) fn few_moved(&self) -> bool {
         self.how_many_moved() * 10 < self.series.len()
     }
@@ -41,7 +42,7 @@ impl ClientLatency {
         self.series.iter().filter(|(healthy, incident)| healthy.is_below(incident, 0.0)).count()
     }
 
-    /// The middle of both windows, of the slowest series where there are several, and how many moved.
+    /// Formats both medians of the slowest series, and the number of series that rose.
     pub(super) fn figures(&self) -> String {
         let text = |spread: &Spread| match self.unit.as_str() {
             "s" => format_duration(spread.middle * 1000.0),

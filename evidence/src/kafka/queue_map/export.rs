@@ -1,4 +1,4 @@
-//! Rules of the JMX exporter for all that the map reads, and which of them are missing.
+//! JMX exporter rules for the metrics that the queue map reads.
 
 use super::coverage::MIN_SAMPLES;
 use super::states::{State, States, Tag};
@@ -49,7 +49,7 @@ const PURGATORY: &str = "# Requests that wait in the purgatory
 pub const EXPORTER_RULES: [&str; 6] = [TIMERS, REQUESTS, PROCESSORS, QUEUES, HANDLERS, PURGATORY];
 
 impl Comparison<'_> {
-    /// The rules for what the reading of this broker lacks, and for idle times that prove nothing.
+    /// The rules for this broker's missing metrics and unreliable idle times.
     pub(super) fn list_missing_rules(&self, rows: &[RequestRow], states: &States) -> Vec<String> {
         if self.incident.scrapes.len() < MIN_SAMPLES || self.cluster.incident.is_subset {
             return Vec::new();

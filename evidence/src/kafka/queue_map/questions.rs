@@ -1,14 +1,13 @@
-//! What would separate the explanations that a boundary leaves: questions, each with what every explanation expects of its answer.
+//! Follow-up questions that distinguish the possible causes of a bottleneck.
 
 use super::Stage;
 use serde::{Deserialize, Serialize};
 
-/// Questions that separate explanations.
+/// Candidate explanations and the questions that distinguish them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Separating {
-    /// The explanations that are left: "they wait for a lock".
+    /// For example, "they wait for a lock".
     pub explanations: Vec<String>,
-    /// The questions.
     pub checks: Vec<Check>,
 }
 
@@ -17,13 +16,13 @@ pub struct Separating {
 pub struct Check {
     /// The question.
     pub ask: String,
-    /// Somebody has to look by hand: no source has thread dumps.
+    /// Requires a manual step, such as taking a thread dump.
     pub by_hand: bool,
-    /// What every explanation expects of its answer, in their order.
+    /// The answer that each explanation predicts, in the same order.
     pub expects: Vec<String>,
 }
 
-/// Explanations, and each question with whether it needs somebody's hand and what they expect of its answer.
+/// Explanations, then checks as (is manual, question, predicted answers).
 type Table = (&'static [&'static str], &'static [(bool, &'static str, &'static [&'static str])]);
 
 const BY_HAND: bool = true;
@@ -87,7 +86,7 @@ const OUTSIDE: Table = (
     ],
 );
 
-/// Nobody has said yet how long clients wait.
+/// Used when client latency is unknown.
 const CLIENTS: Table = (
     &["requests wait outside the broker", "nothing waited in this window"],
     &[(
@@ -98,18 +97,17 @@ const CLIENTS: Table = (
     )],
 );
 
-/// What is left to ask.
+/// The question that remains open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Left {
-    /// Why this stage moved first.
+    /// Why this is the first slow stage.
     Stage(Stage),
-    /// Whether clients wait at all, where no stage moved.
+    /// Whether clients are delayed at all, given that no stage is slower.
     Clients,
-    /// Where clients wait, as the broker's clock does not see it.
+    /// Where clients are delayed outside the broker's timers.
     Outside,
 }
 
-/// The questions about what is left.
 pub(super) fn separating(left: Left, broker: &str) -> Separating {
     let (explanations, rows) = match left {
         Left::Stage(Stage::RequestQueue | Stage::Local) => HANDLERS,
@@ -132,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_question_says_what_every_explanation_expects_and_tells_some_apart() {
+    fn every_question_has_all_predictions_and_distinguishes_some() {
         for (explanations, rows) in [HANDLERS, PURGATORY, PROCESSORS, OUTSIDE, CLIENTS] {
             for (_, ask, expects) in rows {
                 assert_eq!(expects.len(), explanations.len(), "{ask}");

@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hiccup_of_the_healthy_window_hides_no_stall() {
+    fn a_spike_in_the_healthy_window_does_not_hide_a_stall() {
         let healthy = |outliers: usize| spread(&[vec![1.0; 16 - outliers], vec![900.0; outliers]].concat());
         let stalled = spread(&[800.0; 16]);
         assert!(healthy(1).is_below(&stalled, ROUNDING_MS) && healthy(3).is_below(&stalled, ROUNDING_MS));
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn the_75th_percentile_judges_else_the_next_that_both_windows_have() {
+    fn p75_decides_or_else_the_nearest_shared_percentile() {
         let healthy = percentiles(&[(500, 1.0), (750, 2.0), (990, 8.0)]);
         assert_eq!(find_change(&healthy, &percentiles(&[(500, 1.0), (750, 60.0), (990, 9.0)])), Some((750, Change::Rose)));
         assert_eq!(find_change(&healthy, &percentiles(&[(500, 90.0), (990, 90.0)])), Some((990, Change::Rose)));

@@ -1,6 +1,6 @@
 //! Compares thread idle times and queue lengths between the two windows.
 
-use super::super::{MOST_HANDLER_IDLE, MOST_PROCESSOR_IDLE, share_unit};
+use super::super::{MAX_HANDLER_IDLE, MAX_PROCESSOR_IDLE, share_unit};
 use super::metric::{IdleKind, NUMBERED};
 use super::readings::{BrokerMetrics, HandlerIdle};
 use super::samples::Trace;
@@ -117,7 +117,7 @@ impl Comparison<'_> {
 
     fn compare_network(&self) -> State {
         let highs = self.all_brokers().flat_map(|broker| broker.network_idle.values()).map(|idle| idle.spread.high);
-        let unit = share_unit(highs, MOST_PROCESSOR_IDLE);
+        let unit = share_unit(highs, MAX_PROCESSOR_IDLE);
         let listeners: BTreeSet<&String> = self.healthy.network_idle.keys().chain(self.incident.network_idle.keys()).collect();
         let mut states: Vec<State> = listeners.into_iter().map(|listener| self.compare_listener(listener, unit)).collect();
         states.sort_by_key(|state| (!state.moved(), state.tag == Some(Tag::Unproven)));
@@ -154,7 +154,7 @@ impl Comparison<'_> {
             return 1.0;
         }
         let all = self.all_brokers().filter_map(|broker| broker.handler_idle.as_ref());
-        share_unit(all.filter(|other| other.kind == idle.kind).map(|other| other.trace.spread.high), MOST_HANDLER_IDLE)
+        share_unit(all.filter(|other| other.kind == idle.kind).map(|other| other.trace.spread.high), MAX_HANDLER_IDLE)
     }
 
     fn compare_handlers(&self) -> State {

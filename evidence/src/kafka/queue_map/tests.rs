@@ -3,7 +3,7 @@ use crate::number::Number;
 use crate::reading::{Outcome, Point, Series};
 use crate::time::Micros;
 
-/// Readings of one percentile, spread a little around their middle, as a window has them.
+/// Samples of one percentile, scattered around `ms`.
 fn around(ms: f64) -> Vec<f64> {
     [0.97, 1.0, 1.03, 0.99, 1.01].map(|part| ms * part).to_vec()
 }
@@ -62,7 +62,7 @@ fn a_healthy_pair_of_windows_marks_nothing() {
     assert_eq!(verdicts(&map, "Produce"), [Verdict::Still; 5]);
     assert_eq!(verdicts(&map, "FetchFollower")[2], Verdict::ByDesign);
     assert!(map.said.starts_with("No stage is clearly slower"), "{}", map.said);
-    // What is left is for whoever can ask clients.
+    // The remaining checks concern the clients.
     let checks = map.separating.unwrap().checks;
     assert!(checks.len() == 1 && checks[0].by_hand && checks[0].ask.contains("request-latency-max"), "{checks:?}");
 }
@@ -74,7 +74,7 @@ fn a_convoy_moves_the_queue_first_and_the_handlers_agree() {
     assert_eq!(verdicts(&map, "Produce"), [Verdict::First, Verdict::Agrees, Verdict::Further, Verdict::Still, Verdict::Still]);
     assert_eq!(verdicts(&map, "FetchFollower"), [Verdict::First, Verdict::Agrees, Verdict::ByDesign, Verdict::Still, Verdict::Still]);
     assert_eq!(map.said, "Requests get stuck before the handlers, and the handlers are slow too.");
-    // The whole is as Kafka timed it, not the sum of its parts.
+    // The total is Kafka's own timer, not the sum of the stages.
     let (total, throttle) = (&map.rows[0].total, &map.rows[0].throttle);
     assert_eq!((total.verdict.moved(), total.figures[1].as_str()), (true, "15 ms \u{2192} 2.5 s p75"));
     assert_eq!(throttle.verdict, Verdict::NotExported);
@@ -101,7 +101,7 @@ fn a_slow_follower_moves_the_purgatory_of_produce_only() {
 }
 
 #[test]
-fn a_signal_that_disagrees_is_named_and_no_place_is() {
+fn a_disagreeing_signal_prevents_confirmation() {
     let with = |mut all: Vec<Series>| {
         all.push(gauge("kafka_network_requestchannel_requestqueuesize", &[("pod", "a")], 2.0));
         metrics(&all)
@@ -127,7 +127,7 @@ fn starved_processors_move_the_response_queue() {
 }
 
 #[test]
-fn one_signal_alone_names_no_boundary() {
+fn one_signal_alone_confirms_no_bottleneck() {
     let only = |ms| timer("a", "Produce", "remote", ms);
     let map = queue_map(None, &metrics(&only(900.0)), Some(&metrics(&only(12.0))), None).unwrap();
     assert_eq!((map.first, map.named), (Some(Stage::Remote), false));
@@ -135,7 +135,7 @@ fn one_signal_alone_names_no_boundary() {
 }
 
 #[test]
-fn a_timer_that_is_not_exported_did_not_stand_still() {
+fn a_missing_timer_is_not_reported_as_unchanged() {
     let without: Vec<Series> =
         healthy().into_iter().filter(|one| one.label("__name__") != Some("kafka_network_requestmetrics_responsequeuetimems")).collect();
     assert_eq!(verdicts(&map(&without), "Produce")[3], Verdict::NotExported);
@@ -144,7 +144,7 @@ fn a_timer_that_is_not_exported_did_not_stand_still() {
 }
 
 #[test]
-fn percentiles_stand_still_while_nothing_is_answered() {
+fn percentiles_are_stale_while_no_request_completes() {
     let count = |gain: f64| {
         let labels = [("__name__", "kafka_network_requestmetrics_requests_total"), ("pod", "a"), ("request", "Produce")];
         series(&labels, &[100.0, 100.0 + gain])
@@ -162,9 +162,9 @@ fn percentiles_stand_still_while_nothing_is_answered() {
     assert!(!map.said.contains("outside the broker"), "{}", map.said);
 }
 
-/// Prometheus makes NaN of a histogram that nothing was added to.
+/// Prometheus returns NaN for a histogram without new observations.
 #[test]
-fn a_histogram_without_answers_is_exported_all_the_same() {
+fn an_empty_histogram_counts_as_exported() {
     let empty = |one: Series| {
         let points = one.points.iter().map(|point| Point { at: point.at, value: Number::parse("NaN").unwrap() }).collect();
         Series { points, ..one }
@@ -174,14 +174,14 @@ fn a_histogram_without_answers_is_exported_all_the_same() {
 }
 
 #[test]
-fn a_small_wait_of_one_kind_does_not_speak_for_a_long_one_of_another() {
+fn a_short_wait_does_not_mask_a_long_one_of_another_request_type() {
     let map = map(&broker("a", [0.4, 1.5, 900.0, 0.1, 0.3, 900.0], [3.0, 1.6, 480.0, 0.1, 0.2, 490.0]));
     assert_eq!(map.first, Some(Stage::Remote));
     assert_eq!(verdicts(&map, "FetchFollower")[0], Verdict::Small);
 }
 
 #[test]
-fn a_group_that_rebalances_is_no_sick_follower() {
+fn a_rebalance_is_not_a_slow_follower() {
     let with = |remote_ms| healthy().into_iter().chain(timer("a", "JoinGroup", "remote", remote_ms)).collect::<Vec<_>>();
     let map = queue_map(None, &metrics(&with(45_000.0)), Some(&metrics(&with(3.0))), None).unwrap();
     assert_eq!((map.first, verdicts(&map, "JoinGroup")[2]), (None, Verdict::ByDesign));
@@ -207,7 +207,7 @@ fn rate(broker: &str, request: &str, per_sec: f64) -> Series {
 }
 
 #[test]
-fn a_broker_that_answers_nothing_is_named_though_its_timers_stand_still() {
+fn a_stopped_broker_is_reported_despite_frozen_timers() {
     let with = |c: f64| {
         let both = healthy().into_iter().chain(broker("c", PRODUCE, FOLLOWER));
         metrics(&both.chain([rate("a", "Produce", 120.0), rate("c", "Produce", c)]).collect::<Vec<_>>())
@@ -229,7 +229,7 @@ fn a_broker_whose_leadership_moved_to_others_has_not_stopped() {
 }
 
 #[test]
-fn without_anything_else_to_compare_a_request_that_is_answered_no_more_is_named() {
+fn a_stopped_request_type_is_reported_if_nothing_else_is_comparable() {
     let with = |commits: f64| {
         let commit = timer("a", "OffsetCommit", "local", 1.0).into_iter().chain([rate("a", "OffsetCommit", commits)]);
         metrics(&commit.collect::<Vec<_>>())
@@ -239,7 +239,7 @@ fn without_anything_else_to_compare_a_request_that_is_answered_no_more_is_named(
 }
 
 #[test]
-fn a_request_that_comes_now_and_then_is_no_sign_of_a_total_stall() {
+fn a_rare_request_type_does_not_indicate_a_stall() {
     let with = |joins: f64| {
         let join = timer("a", "JoinGroup", "local", 1.0).into_iter().chain([rate("a", "JoinGroup", joins)]);
         metrics(&healthy().into_iter().chain(join).collect::<Vec<_>>())
@@ -259,7 +259,7 @@ fn a_long_tail_in_the_queue_is_not_small_beside_a_short_stage_behind_it() {
         |queue: [f64; 2], local: [f64; 2]| metrics(&[tail("requestqueue", queue[0], queue[1]), tail("local", local[0], local[1])].concat());
     let map = queue_map(None, &of([0.0, 3_000.0], [4.0, 9.0]), Some(&of([0.0, 5.0], [1.0, 2.0])), None).unwrap();
     assert_eq!(map.first, Some(Stage::RequestQueue));
-    // A tail that was long before says nothing of where the time is now.
+    // A tail that was already long does not locate the new delay.
     let map = queue_map(None, &of([100.0, 150.0], [6.0, 2_000.0]), Some(&of([0.0, 5.0], [2.0, 2_000.0])), None).unwrap();
     assert_eq!(map.first, Some(Stage::RequestQueue));
 }
@@ -289,7 +289,7 @@ fn one_starved_processor_does_not_hide_among_the_others() {
 }
 
 #[test]
-fn an_average_of_idle_processors_is_no_proof_and_none_of_the_broker_where_it_is_a_controller_too() {
+fn average_processor_idle_time_is_inconclusive() {
     let with = |share: f64, controller: bool| {
         let mut all = healthy();
         all.push(gauge("kafka_network_socketserver_networkprocessoravgidle_percent", &[("pod", "a")], share));
@@ -314,7 +314,7 @@ fn without_any_timer_the_map_shows_the_queue_and_the_idle_threads() {
     assert_eq!((map.first, verdicts(&map, "Produce")), (None, vec![Verdict::NotExported; 5]));
     let moved = "Network threads (idle, client): 0.95 \u{2192} 0.00. Request queue (length): 2 \u{2192} 500.";
     assert!(map.advice.starts_with(moved), "{}", map.advice);
-    // What is there needs no rule.
+    // Exported metrics need no rule.
     let missing: Vec<usize> =
         (0..).zip(EXPORTER_RULES).filter(|(_, rule)| map.export.iter().any(|one| one == rule)).map(|(place, _)| place).collect();
     assert_eq!(missing, [0, 1, 3, 4, 5]);
@@ -330,7 +330,7 @@ fn with_client(client: Option<&ClientLatency>) -> QueueMap {
 }
 
 #[test]
-fn client_latency_without_the_brokers_clock_is_outside_the_broker() {
+fn client_latency_with_unchanged_timers_is_outside_the_broker() {
     let map = with_client(Some(&ClientLatency::new(&clients(&[&[20.0, 21.0, 22.0]]), &clients(&[&[60.0, 240_000.0, 240_000.0]]), "ms")));
     assert!(map.said.contains("Clients wait longer, outside the broker"), "{}", map.said);
     // 15 ms at the 75th percentile, three times that at the 99th.
@@ -351,7 +351,7 @@ fn clients_that_hang_do_not_hide_among_those_that_do_not() {
 }
 
 #[test]
-fn one_client_that_hangs_is_not_said_of_all() {
+fn one_slow_client_is_not_generalized() {
     let (usual, hangs): (&[f64], &[f64]) = (&[20.0, 21.0, 22.0], &[240_000.0; 3]);
     let incident = [vec![hangs], vec![usual; 29]].concat();
     let map = with_client(Some(&ClientLatency::new(&clients(&vec![usual; 30]), &clients(&incident), "ms")));
@@ -368,7 +368,7 @@ fn a_client_with_a_new_name_is_compared_with_all_that_were_there() {
 }
 
 #[test]
-fn a_healthy_broker_sends_nobody_outside_while_another_stalls() {
+fn no_external_cause_is_suggested_while_another_broker_stalls() {
     let stalled = broker("b", [1_500.0, 180.0, 12.0, 0.1, 0.3, 2_500.0], FOLLOWER);
     let incident: Vec<Series> = healthy().into_iter().chain(stalled).collect();
     let before: Vec<Series> = healthy().into_iter().chain(broker("b", PRODUCE, FOLLOWER)).collect();
@@ -380,14 +380,14 @@ fn a_healthy_broker_sends_nobody_outside_while_another_stalls() {
 #[test]
 fn without_client_latency_the_map_says_how_to_get_it() {
     assert!(with_client(None).separating.unwrap().checks[0].ask.contains("request-latency-max"));
-    // One that is there and did not move is not asked for again.
+    // Client latency that is present and unchanged is not requested again.
     let still = with_client(Some(&ClientLatency::new(&clients(&[&[0.02]]), &clients(&[&[0.02]]), "s")));
     assert!(still.advice.starts_with("Client latency: 20 ms \u{2192} 20 ms."), "{}", still.advice);
     assert_eq!(still.separating, None);
 }
 
 #[test]
-fn a_queue_that_reads_zero_on_a_controller_speaks_neither_way() {
+fn an_empty_queue_on_a_controller_is_inconclusive() {
     let with = |mut all: Vec<Series>| {
         all.push(series(&[("__name__", "kafka_network_requestchannel_requestqueuesize"), ("pod", "a")], &[0.0, 0.0]));
         all.push(series(&[("__name__", "kafka_controller_kafkacontroller_activecontrollercount"), ("pod", "a")], &[0.0, 0.0]));
@@ -407,7 +407,7 @@ fn a_queue_that_reads_zero_on_a_controller_speaks_neither_way() {
     assert_eq!(queue.verdict, Agreement::NotCounted);
 }
 
-/// The figures of network processors and of handlers, by idle times of the healthy window and of the incident's.
+/// Formats network and handler idle times, each given for the healthy and the incident window.
 fn idle(network: [f64; 2], handlers: (&str, [&[f64]; 2])) -> [String; 2] {
     let with = |network: f64, handlers: &[f64], name: &str| {
         let mut all = healthy();
@@ -455,7 +455,7 @@ fn idle_handlers_as_a_mean_since_the_start_are_refused() {
 }
 
 #[test]
-fn without_a_healthy_window_nothing_is_said_to_have_moved() {
+fn no_change_is_reported_without_a_healthy_window() {
     let map = queue_map(None, &metrics(&healthy()), None, None).unwrap();
     assert_eq!(map.said, "There is no healthy window to compare with.");
     assert_eq!(verdicts(&map, "Produce"), [Verdict::OneWindow; 5]);
@@ -474,7 +474,8 @@ fn the_worst_broker_is_shown_first_and_its_peers_beside_it() {
     assert!(queue_map(Some("c"), &metrics(&incident), Some(&metrics(&before)), None).is_none());
 }
 
-/// The account: commits that take below 10 ms take 5,000 now and then, all of it in the purgatory.
+/// From the incident report: commits that normally take under 10 ms occasionally spend 5,000 ms in
+/// the purgatory.
 #[test]
 fn a_missed_completion_shows_in_the_tail_of_offset_commits() {
     let stages = [("requestqueue", 0.03), ("local", 0.574), ("remote", 5001.173), ("responsequeue", 0.058), ("responsesend", 0.053)];
