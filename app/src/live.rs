@@ -59,7 +59,7 @@ impl RoomState {
 
     /// Whether a change after the one named touched one of the parts.
     fn changed_since(&self, number: u64, parts: Touched) -> bool {
-        self.changes.iter().rev().take_while(|(other, _)| *other > number).any(|(_, touched)| touched.meets(parts))
+        self.changes.iter().rev().take_while(|(other, _)| *other > number).any(|(_, touched)| touched.intersects(parts))
     }
 }
 

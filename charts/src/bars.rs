@@ -2,7 +2,8 @@
 
 use super::lines::point;
 use super::{
-    ChartParams, MAX_BARS, Omissions, axis, bottom_axis, colour, describe_window, distinguishing_names, left_axis, single_grid_chart, when,
+    ChartParams, MAX_BARS, Omissions, axis, bottom_axis, colour, describe_time, describe_window, distinguishing_names, left_axis,
+    single_grid_chart,
 };
 use charming::Chart;
 use charming::datatype::{CompositeValue, DataPoint};

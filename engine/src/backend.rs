@@ -359,7 +359,7 @@ impl Engine {
     pub fn list_sources(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceCard> {
         let line = |source: &str| {
             let Some((ledger, slug)) = incident else { return Vec::new() };
-            let own = self.sources.line_up(source).into_iter().filter(|waiting| waiting.ledger == *ledger);
+            let own = self.sources.list_queue(source).into_iter().filter(|waiting| waiting.ledger == *ledger);
             let own = own.filter_map(|waiting| {
                 let evidence = waiting.evidence.parse().ok()?;
                 let sources::QueuedQuery { stream, since, place, .. } = waiting;

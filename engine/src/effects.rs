@@ -240,6 +240,6 @@ mod tests {
     fn too_many_series_are_refused_with_a_hint_to_aggregate() {
         let all = pods(400);
         let refused = check_fits(&compare(&all, &all)).unwrap_err();
-        assert!(refused.to_string().contains("400 series") && refused.todo().contains("max by (pod)"), "{refused}");
+        assert!(refused.to_string().contains("400 series") && refused.hint().contains("max by (pod)"), "{refused}");
     }
 }

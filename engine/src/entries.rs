@@ -174,8 +174,10 @@ impl Engine {
         }
         let mut summary = match (moments.is_empty(), found.zoned()) {
             (true, _) => "Nothing new.".to_owned(),
-            (false, true) => format!("{}.", NewMoment::added(&moments)),
-            (false, false) => format!("{}; times without a zone were read as {}.", NewMoment::added(&moments), time_zone.name),
+            (false, true) => format!("{}.", NewMoment::format_confirmation(&moments)),
+            (false, false) => {
+                format!("{}; times without a zone were read as {}.", NewMoment::format_confirmation(&moments), time_zone.name)
+            }
         };
         for (count, label) in [(known, "Already there"), (ended.len(), "Updated"), (edited.len(), "Edited since")] {
             if count > 0 {
@@ -262,8 +264,8 @@ fn apply_zone(entry: &Entry, time_zone: &Zone) -> Result<Entry, LocalError> {
     if !entry.local {
         return Ok(entry.clone());
     }
-    let until = entry.until.map(|until| time_zone.moment(until)).transpose()?;
-    Ok(Entry { at: time_zone.moment(entry.at)?, until, ..entry.clone() })
+    let until = entry.until.map(|until| time_zone.to_utc(until)).transpose()?;
+    Ok(Entry { at: time_zone.to_utc(entry.at)?, until, ..entry.clone() })
 }
 
 /// An entry whose end lies in the future counts as ongoing.

@@ -16,7 +16,6 @@ use evidence::time::Micros;
 use ledger::event::{BodyRef, Material};
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
-use sources::parse_response;
 use std::collections::BTreeSet;
 
 /// Rows in a preview. Downloads are complete.
@@ -46,7 +45,7 @@ impl Engine {
             });
         }
         let shown = match &record.what {
-            EvidenceKind::Run(run) => self.sources.request_of(&run.source, &run.query),
+            EvidenceKind::Run(run) => self.sources.preview_request(&run.source, &run.query),
             EvidenceKind::Material { .. } => None,
         };
         let (curl, link_out) = shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
@@ -91,7 +90,7 @@ pub(super) fn parse_response<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(
     let EvidenceKind::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
-    Some((&run.query, parse_response(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
+    Some((&run.query, sources::parse_response(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
 }
 
 /// Like [`parse_response`], without the context series that leadership queries add, such as sample

@@ -122,7 +122,7 @@ async fn run(target: &Target, inner: &Inner, request: &QueryRequest, bodies: &dy
     let executed_at = inner.clock.now();
     let started = Instant::now();
     let mut answer = Answer {
-        summary: Reading::could_not_ask("unreachable", "no request was sent", "", "").summary(),
+        summary: Reading::failed("unreachable", "no request was sent", "", "").summary(),
         raw: None,
         executed_at,
         took_us: 0,
@@ -244,14 +244,14 @@ pub(super) async fn summarize_in_background(
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
         let what = "the response could not be parsed";
         let todo = "The raw response was stored. Please report this bug.";
-        (Reading::could_not_ask("reader_failed", what, "", todo).summary(), invalid_request())
+        (Reading::failed("reader_failed", what, "", todo).summary(), invalid_request())
     })
 }
 
 fn storage_failure(error: &BlobError) -> Reading {
     tracing::error!(%error, cause = ?std::error::Error::source(error), "could not store a response");
     let todo = "Check the data folder's free space and permissions, then run the query again.";
-    Reading::could_not_ask("not_kept", "the response could not be stored", error.to_string(), todo)
+    Reading::failed("not_kept", "the response could not be stored", error.to_string(), todo)
 }
 
 pub(super) fn micros_since(started: Instant) -> i64 {

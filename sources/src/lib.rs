@@ -23,7 +23,7 @@ mod request;
 pub use completion::{CompletionItem, CompletionRequest};
 pub use execute::{Answer, QueryOutcome, QueryRequest};
 pub use health::{Health, HealthState};
-pub(crate) use lookup::LookupScope;
+pub use lookup::LookupScope;
 pub use policy::{Offer, QueryRejection};
 pub use reading::parse_response;
 pub use request::RequestPreview;

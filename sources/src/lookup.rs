@@ -14,7 +14,7 @@ use ledger::id::{LedgerId, StreamKey};
 const NAME_LABEL: &str = "__name__";
 
 #[derive(Clone, Copy)]
-pub(crate) struct LookupScope<'a> {
+pub struct LookupScope<'a> {
     pub ledger: &'a LedgerId,
     pub stream: &'a StreamKey,
     pub source: &'a str,
@@ -44,7 +44,7 @@ impl From<Reason> for LookupError {
 
 impl Sources {
     /// Lists the Kafka metrics that have series in the scope.
-    pub(crate) async fn list_kafka_metrics(&self, scope: LookupScope<'_>) -> Result<Vec<String>, Reason> {
+    pub async fn list_kafka_metrics(&self, scope: LookupScope<'_>) -> Result<Vec<String>, Reason> {
         let target = self.target(scope.source).map_err(|refused| refused.reason)?;
         let separator = if scope.matchers.is_empty() { "" } else { "," };
         let selector = format!("{{__name__=~\"(?i:.*kafka.*)\"{separator}{}}}", scope.matchers);
@@ -59,7 +59,7 @@ impl Sources {
 
     /// Lists the values of a label on these metrics. Empty if the source does not support the
     /// lookup.
-    pub(crate) async fn list_label_values(&self, scope: LookupScope<'_>, label: &str, metrics: &[String]) -> Result<Vec<String>, Reason> {
+    pub async fn list_label_values(&self, scope: LookupScope<'_>, label: &str, metrics: &[String]) -> Result<Vec<String>, Reason> {
         let target = self.target(scope.source).map_err(|refused| refused.reason)?;
         let selectors = metrics.iter().map(|metric| format!("{metric}{{{}}}", scope.matchers)).collect();
         let values = self.fetch_values(target, scope, label, selectors).await;

@@ -118,7 +118,7 @@ impl Recording {
     pub fn not_recorded(&self, source: &str, query: &Query) -> Reading {
         let candidates: Vec<&Query> = self.answers.iter().filter(|answer| answer.source == source).map(|answer| &answer.query).collect();
         let nearest = nearest::describe(&candidates, query);
-        Reading::could_not_ask(
+        Reading::failed(
             "not_recorded",
             "the recording does not contain this query",
             format!("{source} is a recording of {} queries. The nearest: {nearest}.", candidates.len()),

@@ -5,7 +5,7 @@
 
 mod streaming;
 
-pub(crate) use streaming::stream_bundle;
+pub use streaming::stream_bundle;
 
 #[doc(hidden)]
 pub use crate::compat::bundle::*;

@@ -57,7 +57,7 @@ const DISK_FULL_CODES: [&str; 3] = ["13", "4874", "53100"];
 
 /// Whether any cause of `error` is a lack of disk space, reported by the database or by the file
 /// system.
-pub(crate) fn is_disk_full(error: &dyn Error) -> bool {
+pub fn is_disk_full(error: &dyn Error) -> bool {
     std::iter::successors(error.source(), |&cause| cause.source()).any(|cause| {
         if let Some(sqlx::Error::Database(error)) = cause.downcast_ref() {
             return error.code().is_some_and(|code| DISK_FULL_CODES.contains(&&*code));

@@ -18,7 +18,7 @@ mod rows;
 mod sqlite;
 
 pub use error::StoreError;
-pub(crate) use error::is_disk_full;
+pub use error::is_disk_full;
 pub use folder::{DataFolder, WriterLock};
 pub use people::People;
 pub use postgres::PostgresStore;

@@ -22,7 +22,7 @@ pub struct LinkRow {
 
 impl LinkRow {
     /// The creation time, to the millisecond, taken from the link's UUIDv7.
-    pub(crate) fn created_at(&self) -> Option<Micros> {
+    pub fn created_at(&self) -> Option<Micros> {
         let (secs, nanos) = uuid::Uuid::parse_str(&self.link).ok()?.get_timestamp()?.to_unix();
         Some(Micros(i64::from(nanos / 1000)).plus_secs(secs.try_into().ok()?))
     }
@@ -101,7 +101,7 @@ impl People {
     }
 
     /// Lists a ledger's links, newest first, including expired ones.
-    pub(crate) async fn list_links(&self, ledger: &LedgerId) -> Result<Vec<LinkRow>, StoreError> {
+    pub async fn list_links(&self, ledger: &LedgerId) -> Result<Vec<LinkRow>, StoreError> {
         let found: Vec<LinkColumns> = sqlx::query_as(
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
              from links k join ledgers l on l.ledger_id = k.ledger_id where k.ledger_id = $1 order by k.link_id desc",
@@ -114,7 +114,7 @@ impl People {
     }
 
     /// Lists the names of a link's guests in the order they joined.
-    pub(crate) async fn list_guest_names(&self, link: &str) -> Result<Vec<String>, StoreError> {
+    pub async fn list_guest_names(&self, link: &str) -> Result<Vec<String>, StoreError> {
         sqlx::query_scalar("select name from guests where link_id = $1 order by created_at_us")
             .bind(link)
             .fetch_all(&self.reader)

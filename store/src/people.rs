@@ -96,7 +96,7 @@ impl People {
     }
 
     /// Like [`find_person`](Self::find_person), but `None` for a disabled account.
-    pub(crate) async fn find_enabled_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
+    pub async fn find_enabled_person(&self, actor: &ActorId) -> Result<Option<Person>, StoreError> {
         let found: Option<PersonRow> = sqlx::query_as(
             "select actor_id, name, password_hash, admin, agent, created_at_us from people where actor_id = $1 and not disabled",
         )

@@ -20,7 +20,7 @@ impl People {
 
     /// Disables an account and revokes every secret its owner has seen: sessions, upload tokens and
     /// join links.
-    pub(crate) async fn disable(&self, actor: &ActorId) -> Result<(), StoreError> {
+    pub async fn disable(&self, actor: &ActorId) -> Result<(), StoreError> {
         let statements = [
             "update people set disabled = 1 where actor_id = $1",
             END_SESSIONS,
@@ -32,13 +32,13 @@ impl People {
     }
 
     /// Allows an account to sign in again. Its revoked secrets stay revoked.
-    pub(crate) async fn enable(&self, actor: &ActorId) -> Result<(), StoreError> {
+    pub async fn enable(&self, actor: &ActorId) -> Result<(), StoreError> {
         let update = query("update people set disabled = 0 where actor_id = $1").bind(&actor.0);
         update.execute(&self.writer).await.map(drop).map_err(StoreError::database("enable an account"))
     }
 
     /// Returns `false` if the ledger has no such link.
-    pub(crate) async fn revoke_link(&self, ledger: &LedgerId, link: &str) -> Result<bool, StoreError> {
+    pub async fn revoke_link(&self, ledger: &LedgerId, link: &str) -> Result<bool, StoreError> {
         let update = query("update links set expires_at_us = 0 where ledger_id = $1 and link_id = $2").bind(&ledger.0).bind(link);
         let updated = update.execute(&self.writer).await.map_err(StoreError::database("revoke a join link"))?;
         Ok(updated.rows_affected() == 1)
@@ -47,7 +47,7 @@ impl People {
     /// When a link or token from `issuer` really expires: at `expires_at`, or earlier if the
     /// issuer's own access ends first. Follows guests through the links that admitted them, back to
     /// an account.
-    pub(crate) async fn effective_expiry(&self, issuer: &ActorId, expires_at: Micros) -> Result<Micros, StoreError> {
+    pub async fn effective_expiry(&self, issuer: &ActorId, expires_at: Micros) -> Result<Micros, StoreError> {
         sqlx::query_scalar(
             "with recursive grants (issuer, expires_at_us) as ( \
                  select $1, $2 \

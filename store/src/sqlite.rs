@@ -79,7 +79,7 @@ impl SqliteStore {
     }
 
     /// Counts the redactions in all ledgers.
-    pub(crate) async fn count_redactions(&self) -> Result<i64, StoreError> {
+    pub async fn count_redactions(&self) -> Result<i64, StoreError> {
         sqlx::query_scalar("select count(*) from events where kind = 'text.redacted'")
             .fetch_one(&self.reader)
             .await

@@ -43,12 +43,12 @@ fn raw_text_elements_get_their_content_through_the_shared_components() {
             || line.contains("<Title ") && !line.contains("<Title text=\"")
             || ["<script", "<style", "<noscript"].iter().any(|tag| line.contains(tag))
     };
-    let views = tracked()
+    let views = tracked_files()
         .into_iter()
         .filter(|path| ["app/src/pages", "app/src/panels", "app/src/ui"].iter().any(|folder| path.starts_with(folder)));
     let mut wrong = Vec::new();
     for path in views.filter(|path| !path.ends_with("raw_text.rs")) {
-        wrong.extend(text(&path).lines().filter(is_unescaped).map(|line| format!("{}: {}", path.display(), line.trim())));
+        wrong.extend(read_text(&path).lines().filter(is_unescaped).map(|line| format!("{}: {}", path.display(), line.trim())));
     }
-    none("raw-text elements outside app/src/ui/raw_text.rs", wrong);
+    assert_no_violations("raw-text elements outside app/src/ui/raw_text.rs", wrong);
 }

@@ -132,7 +132,7 @@ fn on_day_of(known: Micros, text: &str) -> String {
         return text.to_owned();
     }
     let zone = if text.trim().ends_with("local") { chosen_zone(known) } else { split_offset(text).map(|(_, zone)| zone) };
-    format!("{} {}", zone.map_or(known, |zone| zone.shown(known)).day(), text.trim())
+    format!("{} {}", zone.map_or(known, |zone| zone.to_local(known)).day(), text.trim())
 }
 
 /// A window that may be left out; half a window ends or begins now.

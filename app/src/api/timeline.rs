@@ -90,7 +90,7 @@ pub async fn add_moments(
     let moments = moments.into_iter().map(|moment| NewMoment { stream: stream.clone(), evidence: evidence.clone(), kind, ..moment });
     let moments: Vec<NewMoment> = moments.collect();
     let read_as = if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
-    let told = format!("{}{read_as}.", NewMoment::added(&moments));
+    let told = format!("{}{read_as}.", NewMoment::format_confirmation(&moments));
     let made = backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
     Ok(CommandResult { hint: Some(told), ..made })
 }

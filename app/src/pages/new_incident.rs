@@ -235,5 +235,5 @@ fn tick_source(form: NodeRef<html::Form>, source: &str) {
 }
 
 fn failed(error: &ApiError) -> String {
-    format!("Could not read it: {error}. {}", error.todo())
+    format!("Could not read it: {error}. {}", error.hint())
 }

@@ -110,7 +110,7 @@ fn post_mortem(context: PageContext, first: PostMortemPage) -> AnyView {
 /// Previews the appendix, which only the internal export has.
 fn appendix_view(page: &PostMortemPage) -> Option<AnyView> {
     (page.profile == Profile::Internal && !page.document.lint.is_empty()).then(|| {
-        let points = page.document.lint.iter().map(|point| view! { <li>{point.words()}</li> }).collect_view();
+        let points = page.document.lint.iter().map(|point| view! { <li>{point.message()}</li> }).collect_view();
         view! { <section><h3>{OPEN_POINTS}</h3><ul>{points}</ul></section> }.into_any()
     })
 }
@@ -123,8 +123,8 @@ fn lint_view(lint: &[Lint], slug: &Slug, chips: Signal<Chips>) -> AnyView {
     let rows = lint
         .iter()
         .map(|point| {
-            let words = point.words();
-            match (point.opens(), mended_at(point, slug)) {
+            let words = point.message();
+            match (point.target(), mended_at(point, slug)) {
                 (Some(id), _) => {
                     let rest = words.strip_prefix(&id.to_string()).unwrap_or(&words).to_owned();
                     view! { <li><Chip id chips/> {rest}</li> }.into_any()

@@ -14,7 +14,8 @@ use leptos::prelude::*;
 pub fn PageClock() -> impl IntoView {
     let clock = use_wall_clock();
     let beside = use_context::<BesideUtc>().map(|BesideUtc(zone)| {
-        let clock = move || zone.with_value(|zone| zone.as_ref().map(|zone| (zone.shown(clock.get()).clock(), zone.offset(clock.get()))));
+        let clock =
+            move || zone.with_value(|zone| zone.as_ref().map(|zone| (zone.to_local(clock.get()).clock(), zone.offset(clock.get()))));
         move || clock().map(|(time, offset)| view! { <span class="meta">{time} " " {offset}</span> })
     });
     view! {

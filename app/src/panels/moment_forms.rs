@@ -73,8 +73,8 @@ pub fn Correct(
 /// How well the time is known.
 pub fn known_to(known: Precision) -> impl IntoView {
     let options = Precision::ALL.map(|precision| {
-        let words = if precision == Precision::Between { "between the two times" } else { precision.word() };
-        view! { <option value=precision.word() selected=precision == known>{words}</option> }
+        let words = if precision == Precision::Between { "between the two times" } else { precision.as_str() };
+        view! { <option value=precision.as_str() selected=precision == known>{words}</option> }
     });
     view! { <label>"Precision" <select name="precision">{options}</select></label> }
 }
@@ -88,10 +88,10 @@ pub fn NameIt(
     let (name, clear) = (Sending::to::<NameMilestone>(), Sending::to::<NameMilestone>());
     let named = moment.milestones;
     let others = Milestone::ALL.into_iter().filter(|milestone| !named.contains(milestone));
-    let options = others.map(|milestone| view! { <option value=milestone.word()>{milestone.word()}</option> }).collect_view();
+    let options = others.map(|milestone| view! { <option value=milestone.as_str()>{milestone.as_str()}</option> }).collect_view();
     let buttons = named.iter().map(|milestone| {
-        let words = format!("Clear \"{}\"", milestone.word());
-        view! { <button type="submit" name="milestone" value=milestone.word()>{words}</button> " " }
+        let words = format!("Clear \"{}\"", milestone.as_str());
+        view! { <button type="submit" name="milestone" value=milestone.as_str()>{words}</button> " " }
     });
     let buttons = buttons.collect_view();
     view! {
@@ -127,7 +127,7 @@ pub fn turns_view(turns: &[MilestoneTime], chips: Signal<Chips>) -> AnyView {
         });
         view! {
             <tr>
-                <th scope="row">{turn.milestone.word()}</th>
+                <th scope="row">{turn.milestone.as_str()}</th>
                 <td>{when}</td>
                 <td>{after}</td>
             </tr>

@@ -93,7 +93,7 @@ pub fn kind_field() -> impl IntoView {
 
 /// The same for one that is something already.
 pub fn kind_choice(known: MomentKind) -> impl IntoView {
-    let options = MomentKind::ALL.map(|(kind, words)| view! { <option value=kind.word() selected=kind == known>{words}</option> });
+    let options = MomentKind::ALL.map(|(kind, words)| view! { <option value=kind.as_str() selected=kind == known>{words}</option> });
     view! { <label>"What it is" <select name="kind">{options}</select></label> }
 }
 
@@ -189,7 +189,7 @@ fn AddDialog(page: PageContext, add: Sending<CommandResult>, cited: Option<Strin
 #[component]
 fn AddForm(page: PageContext, add: Sending<CommandResult>, cited: Option<String>) -> impl IntoView {
     let options = stream_options(page.streams);
-    let milestones = Milestone::ALL.map(|milestone| view! { <option value=milestone.word()>{milestone.word()}</option> });
+    let milestones = Milestone::ALL.map(|milestone| view! { <option value=milestone.as_str()>{milestone.as_str()}</option> });
     let clock = use_wall_clock();
     let (text, at) = (NodeRef::<html::Input>::new(), NodeRef::<html::Input>::new());
     // The time at which one comes to write, not the one at which the text is finished.

@@ -218,8 +218,8 @@ pub fn moment_page(page: MomentPage, desk: Desk) -> AnyView {
     let earlier = earlier_view(&page, chips);
     let moment = page.moment;
     let id = moment.id;
-    let kind = (moment.kind != MomentKind::Moment).then(|| view! { <p><span class="st st-flat">{moment.kind.word()}</span></p> });
-    let named = moment.milestones.iter().map(|milestone| view! { <p><span class="st st-flat">{milestone.word()}</span></p> });
+    let kind = (moment.kind != MomentKind::Moment).then(|| view! { <p><span class="st st-flat">{moment.kind.as_str()}</span></p> });
+    let named = moment.milestones.iter().map(|milestone| view! { <p><span class="st st-flat">{milestone.as_str()}</span></p> });
     let is_it = named.collect_view();
     let corrected = moment.corrected.clone().map(|by| view! { ", corrected by " {by.by.name} " " <TimeOf at=by.at form=Form::Full/> });
     let forms = (!desk.reads_only.get() && moment.fallen.is_none())

@@ -76,7 +76,7 @@ fn Row(row: TimelineRow, chips: Signal<Chips>, writes: bool) -> impl IntoView {
                 <time datetime=row.occurred.at.rfc3339()>{row.occurred.short()}</time>
                 {own.map(|own| view! { " " <span class="own quiet">{own}</span> })}
             </th>
-            <td><Chip id=row.id chips/> " " <span class="quiet">{row.kind.word()} {who}</span> " " {text} {since}</td>
+            <td><Chip id=row.id chips/> " " <span class="quiet">{row.kind.label()} {who}</span> " " {text} {since}</td>
             <td>{evidence} {uncited}</td>
             <td class="quiet">{recorded}</td>
             <td>{pin} {pinned}</td>

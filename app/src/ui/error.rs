@@ -20,7 +20,7 @@ pub fn ErrorPanel(
                 <span class="oc oc-cant">"could not " {what}</span>
             </p>
             <p>{why(&error)}</p>
-            <p class="meta">{error.todo()} {matches!(error, ApiError::SignIn).then(|| view! { <SignInLink/> })}</p>
+            <p class="meta">{error.hint()} {matches!(error, ApiError::SignIn).then(|| view! { <SignInLink/> })}</p>
         </section>
     }
 }
@@ -38,7 +38,7 @@ pub fn FormError(
                 <p class="form-error" role="alert">
                     <b>{why(&error)}</b>
                     " "
-                    {error.todo()}
+                    {error.hint()}
                     {matches!(error, ApiError::SignIn).then(|| view! { <SignInLink/> })}
                 </p>
             }

@@ -111,9 +111,9 @@ impl Teller {
         self.ask(2, "queue_size");
         self.answer(2, &matrix(&["0", "0"]));
         self.ask(3, "no_such_metric");
-        self.answer(3, &Reading::understood(Outcome::NoData, Headline::new("no series matched", ""), Data::Nothing));
+        self.answer(3, &Reading::succeeded(Outcome::NoData, Headline::new("no series matched", ""), Data::Nothing));
         self.ask(4, "down");
-        self.answer(4, &Reading::could_not_ask("refused", "nobody answers", "connection refused", "Check the source."));
+        self.answer(4, &Reading::failed("refused", "nobody answers", "connection refused", "Check the source."));
         self.ask(5, "partial");
         let mut partial = matrix(&["1284", "1284"]);
         partial.missing.push("2 of 5 shards did not answer".into());
@@ -194,5 +194,5 @@ pub fn matrix(values: &[&str]) -> Reading {
     };
     let series = vec![Series::new(vec![("pod".into(), "broker-a".into())], values.iter().enumerate().map(point).collect(), 0)];
     let outcome = Outcome::of_numbers(series.iter().flat_map(|one| &one.points).map(|point| &point.value));
-    Reading::understood(outcome, Headline::of_series(&series), Data::Series { series })
+    Reading::succeeded(outcome, Headline::of_series(&series), Data::Series { series })
 }

@@ -39,7 +39,7 @@ impl Fixture {
         writer.finish(false).await.unwrap().0
     }
 
-    fn add(&mut self, what: What, at: Micros) -> EvidenceId {
+    fn add(&mut self, what: EvidenceKind, at: Micros) -> EvidenceId {
         let id = EvidenceId(u32::try_from(self.state.evidence.len()).unwrap() + 1);
         let recorded = Stamp { seq: id.0.into(), at, by: ActorId("ada".to_owned()) };
         let record = Evidence { id, stream: StreamKey::from("metrics"), question: None, recorded, no_known_event: None, what };
@@ -49,7 +49,7 @@ impl Fixture {
 
     async fn paste(&mut self, text: &str, at: Micros) -> EvidenceId {
         let raw = Some(self.body("text/plain", text.as_bytes()).await);
-        self.add(What::Material { title: "a paste".to_owned(), material: Material::Paste, raw }, at)
+        self.add(EvidenceKind::Material { title: "a paste".to_owned(), material: Material::Paste, raw }, at)
     }
 
     async fn answer(&mut self, query: Query, answer: Value) -> EvidenceId {
@@ -61,7 +61,7 @@ impl Fixture {
             Answered { summary, raw, executed_at: end, took_us: 1, status: Some(200), source_build: None, replayed: None, late: false };
         let progress = Progress::Answered(Box::new(answered));
         let run = Run { source: "metrics".to_owned(), query, policy: String::new(), rerun_of: None, control_of: None, progress };
-        self.add(What::Run(Box::new(run)), end)
+        self.add(EvidenceKind::Run(Box::new(run)), end)
     }
 
     /// Each series is its labels and values; an empty value is a gap.
@@ -81,13 +81,13 @@ impl Fixture {
         .await
     }
 
-    async fn view(&self, ask: LeadershipAsk) -> (LeadershipPage, View) {
+    async fn view(&self, ask: LeadershipParams) -> (LeadershipPage, View) {
         let (page, view) = page(&self.bodies, &self.ledger, &self.state, ask, START).await.unwrap();
         (page, view.unwrap())
     }
 
     async fn page(&self, of: EvidenceId, topics: &str) -> LeadershipPage {
-        self.view(LeadershipAsk { of: of.to_string(), topics: topics.to_owned(), ..LeadershipAsk::default() }).await.0
+        self.view(LeadershipParams { of: of.to_string(), topics: topics.to_owned(), ..LeadershipParams::default() }).await.0
     }
 }
 
@@ -95,12 +95,12 @@ fn clash(page: &LeadershipPage) -> Option<&str> {
     page.sheets.iter().find_map(|sheet| sheet.clash.as_deref())
 }
 
-fn history(page: &LeadershipPage) -> &Sheet {
+fn history(page: &LeadershipPage) -> &LeadershipSection {
     page.sheets.iter().find(|sheet| sheet.title.starts_with("Leaders per broker over time")).unwrap()
 }
 
 /// The numbers of a table's column.
-fn column(sheet: &Sheet, place: usize) -> Vec<Option<&str>> {
+fn column(sheet: &LeadershipSection, place: usize) -> Vec<Option<&str>> {
     let cells = sheet.table.iter().flat_map(|table| &table.rows).map(|row| &row[place]);
     cells.map(|cell| if let Cell::Number(number) = cell { Some(number.text()) } else { None }).collect()
 }
@@ -153,7 +153,7 @@ async fn a_minute_without_a_reading_leads_to_the_evidence_that_has_one() {
     let mut fixture = Fixture::new();
     let of = fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let longer = fixture.over_time(COUNTS, &[(broker("1"), &["5"; 30]), (broker("2"), &["1"; 30])]).await;
-    let at = |mins: i64| LeadershipAsk { of: of.to_string(), at: START.plus_secs(60 * mins).rfc3339(), ..LeadershipAsk::default() };
+    let at = |mins: i64| LeadershipParams { of: of.to_string(), at: START.plus_secs(60 * mins).rfc3339(), ..LeadershipParams::default() };
     assert_eq!(fixture.view(at(5)).await.0.missed, None);
     let (asked, shown) = (START.plus_secs(7_200), START.plus_secs(600));
     assert_eq!(fixture.view(at(120)).await.0.missed, Some(MissingMinute { of, asked, shown, other: Some(longer) }));
@@ -218,7 +218,7 @@ async fn a_missed_scrape_is_not_a_leadership_shift() {
 async fn a_shift_of_leadership_is_named_and_marked() {
     let mut fixture = Fixture::new();
     let of = fixture.over_time(COUNTS, &[(broker("1"), &["1649", "981", "981"]), (broker("2"), &["1190", "1858", "1858"])]).await;
-    let (page, view) = fixture.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    let (page, view) = fixture.view(LeadershipParams { of: of.to_string(), ..LeadershipParams::default() }).await;
     assert!(history(&page).said.ends_with("Leadership shifted at 10 Sep 13:05 UTC."), "{}", history(&page).said);
     let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
     assert_eq!(chart["series"][0]["markLine"]["data"][0]["xAxis"], START.plus_secs(STEP).millis());
@@ -266,7 +266,7 @@ async fn a_signal_that_is_chosen_twice_is_shown_once() {
     let mut fixture = Fixture::new();
     let (of, idle) = even_leadership(&mut fixture).await;
     let (signal, beside) = (idle.to_string(), idle.to_string());
-    let (page, _) = fixture.view(LeadershipAsk { of: of.to_string(), signal, beside, ..LeadershipAsk::default() }).await;
+    let (page, _) = fixture.view(LeadershipParams { of: of.to_string(), signal, beside, ..LeadershipParams::default() }).await;
     let measured = page.sheets[0].table.as_ref().unwrap().rows[0].last().unwrap();
     assert!(matches!(measured, Cell::Text(text) if text.matches("0.89").count() == 1), "{measured:?}");
 }
@@ -310,7 +310,7 @@ async fn a_view_started_before_a_redaction_is_not_cached() {
     let of = fixture.paste(BEFORE, START).await.to_string();
     let views = Views::default();
     let begun = views.generation();
-    let (page, view) = fixture.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
+    let (page, view) = fixture.view(LeadershipParams { of, ..LeadershipParams::default() }).await;
     views.clear();
     let key = (fixture.ledger.clone(), fixture.state.seq, page.ask);
     views.keep(begun, key.clone(), view);
@@ -322,7 +322,7 @@ async fn a_view_started_before_a_redaction_is_not_cached() {
 async fn the_page_shows_the_first_rows_and_its_file_has_all() {
     let mut fixture = Fixture::new();
     let (of, with) = (fixture.paste(BEFORE, START).await.to_string(), fixture.paste(AFTER, START.plus_secs(60)).await.to_string());
-    let (page, view) = fixture.view(LeadershipAsk { of, with, ..LeadershipAsk::default() }).await;
+    let (page, view) = fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
     let place = page.sheets.iter().position(|sheet| sheet.title.starts_with("What changed")).unwrap();
     let file = String::from_utf8(view.table(place).unwrap()).unwrap();
     assert_eq!((page.sheets[place].table.as_ref().unwrap().rows.len(), file.lines().count()), (ROWS, 1 + 145));
@@ -359,7 +359,7 @@ async fn a_retracted_signal_is_ignored() {
     let (of, idle) = even_leadership(&mut fixture).await;
     fixture.state.fallen.insert(idle.into(), "R-1".parse().unwrap());
     for signal in [String::new(), idle.to_string()] {
-        let (page, _) = fixture.view(LeadershipAsk { of: of.to_string(), signal, ..LeadershipAsk::default() }).await;
+        let (page, _) = fixture.view(LeadershipParams { of: of.to_string(), signal, ..LeadershipParams::default() }).await;
         assert_eq!((page.sheets[0].title.as_str(), page.signals.len(), page.said.contains("blocked")), ("Leaders per broker", 0, false));
     }
 }
@@ -369,7 +369,7 @@ async fn an_empty_selection_is_preserved() {
     let mut fixture = Fixture::new();
     let (of, _) = even_leadership(&mut fixture).await;
     let (signal, over) = (NOTHING.to_owned(), NOTHING.to_owned());
-    let (page, _) = fixture.view(LeadershipAsk { of: of.to_string(), signal, over, ..LeadershipAsk::default() }).await;
+    let (page, _) = fixture.view(LeadershipParams { of: of.to_string(), signal, over, ..LeadershipParams::default() }).await;
     let titles: Vec<&str> = page.sheets.iter().map(|sheet| sheet.title.as_str()).collect();
     assert_eq!((titles, page.ask.signal.as_str(), page.ask.over.as_str()), (vec!["Leaders per broker"], NOTHING, NOTHING));
 }
@@ -379,7 +379,7 @@ async fn an_exported_chart_has_a_caption() {
     let mut fixture = Fixture::new();
     even_leadership(&mut fixture).await;
     let of = fixture.paste(BEFORE, START).await.to_string();
-    let (_, view) = fixture.view(LeadershipAsk { of, ..LeadershipAsk::default() }).await;
+    let (_, view) = fixture.view(LeadershipParams { of, ..LeadershipParams::default() }).await;
     let (title, source) = view.caption("broker", "1");
     assert_eq!(title, "1: Leaders per broker over time");
     assert!(source.ends_with(" E-1, E-2") && source.contains("10 Sep 2026 13:00:00 to 13:10:00 UTC"), "{source}");
@@ -391,7 +391,7 @@ async fn periods_without_data_are_hatched_and_labelled_unknown() {
     let mut fixture = Fixture::new();
     let values = ["60", "60", "", "", "40", "40", "", ""];
     let of = fixture.over_time(COUNTS, &[(broker("1"), &values), (broker("2"), &values)]).await;
-    let (page, view) = fixture.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    let (page, view) = fixture.view(LeadershipParams { of: of.to_string(), ..LeadershipParams::default() }).await;
     let said = "no broker reported from 10 Sep 2026 13:05:00 to 13:20:00 UTC and in another gap, so leadership is unknown there";
     assert!(history(&page).remarks.iter().any(|remark| remark.contains(said)), "{:?}", history(&page).remarks);
     let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
@@ -485,7 +485,7 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
     let info = |id: &str| json!({ "__name__": "kafka_broker_info", "id": id, "address": format!("kafka-{id}.example:9092") });
     fixture.over_time("kafka_broker_info", &[(info("1"), &["1"; 3]), (info("2"), &["1"; 3]), (info("3"), &["1"; 3])]).await;
     let (of, with) = (fixture.paste(BEFORE, START).await.to_string(), fixture.paste(AFTER, START.plus_secs(60)).await.to_string());
-    let (page, _) = fixture.view(LeadershipAsk { of, with, ..LeadershipAsk::default() }).await;
+    let (page, _) = fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
     let sheet = page.sheets.iter().find(|sheet| sheet.title.starts_with("What changed")).unwrap();
     assert_eq!(sheet.table.as_ref().unwrap().rows[0][2], Cell::Text("kafka-2.example, id 2".to_owned()));
 }
@@ -498,7 +498,7 @@ async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
         fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["4"; 3]), (broker("3"), &["3", "3", ""])]).await.to_string();
     let idle = ["1", "2", "3"].map(|id| (broker(id), IDLE));
     fixture.over_time("kafka_network_processor_idle_percent", &idle).await;
-    let (_, view) = fixture.view(LeadershipAsk { of, at: START.plus_secs(2 * STEP).rfc3339(), ..LeadershipAsk::default() }).await;
+    let (_, view) = fixture.view(LeadershipParams { of, at: START.plus_secs(2 * STEP).rfc3339(), ..LeadershipParams::default() }).await;
     let chart: Value = serde_json::from_str(&view.chart("ranking", "").unwrap()).unwrap();
     assert_eq!(chart["yAxis"][0]["data"], json!(["1", "2", "3, did not report"]));
     assert_eq!(chart["xAxis"][1]["name"], "idle share of network processors, E-2");
@@ -509,14 +509,14 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
     let mut fixture = Fixture::new();
     let text = format!("{COUNTS} or NaN * last_over_time({COUNTS}[1d])");
     let of = fixture.over_time(&text, &[(broker("1"), &["6", "6", "NaN", "NaN"]), (broker("2"), &["2", "2", "2", "NaN"])]).await;
-    let (page, view) = fixture.view(LeadershipAsk { of: of.to_string(), ..LeadershipAsk::default() }).await;
+    let (page, view) = fixture.view(LeadershipParams { of: of.to_string(), ..LeadershipParams::default() }).await;
     assert_eq!(page.said, "10 Sep 2026 13:05:00 UTC: 2 of 2 brokers reported. broker 1 leads 6 of 8 partitions, 1.50 times an even share.");
     let chart: Value = serde_json::from_str(&view.chart("broker", "1").unwrap()).unwrap();
     let even_share: Vec<_> = chart["series"][1]["data"].as_array().unwrap().iter().map(|point| point[1].as_f64()).collect();
     assert_eq!(even_share, [Some(4.0), Some(4.0), None]);
 
     fixture.over_time(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])]).await;
-    let (page, view) = super::page(&fixture.bodies, &fixture.ledger, &fixture.state, LeadershipAsk::default(), START).await.unwrap();
+    let (page, view) = super::page(&fixture.bodies, &fixture.ledger, &fixture.state, LeadershipParams::default(), START).await.unwrap();
     assert!(page.said.starts_with("E-2 has no leader data") && view.is_none(), "{}", page.said);
 }
 
@@ -524,5 +524,5 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
 async fn a_broker_that_leads_every_partition_is_shown() {
     let mut fixture = Fixture::new();
     fixture.over_time(&format!("count_values(\"broker\", {LEADERS})"), &[(broker("7"), &["12"; 3])]).await;
-    assert_eq!(fixture.view(LeadershipAsk::default()).await.0.said, "10 Sep 2026 13:10:00 UTC: broker 7 leads 12 of 12 partitions.");
+    assert_eq!(fixture.view(LeadershipParams::default()).await.0.said, "10 Sep 2026 13:10:00 UTC: broker 7 leads 12 of 12 partitions.");
 }

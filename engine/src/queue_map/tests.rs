@@ -106,7 +106,7 @@ impl Fixture {
     }
 
     async fn page(&self, of: &str, healthy: &str) -> QueueMapPage {
-        let ask = QueueMapAsk { of: of.to_owned(), healthy: healthy.to_owned(), ..QueueMapAsk::default() };
+        let ask = QueueMapParams { of: of.to_owned(), healthy: healthy.to_owned(), ..QueueMapParams::default() };
         page(&self.bodies, &self.ledger, &self.state, ask).await.unwrap()
     }
 }

@@ -202,7 +202,7 @@ mod tests {
     /// Adds a run from `start` to minute 60 that returned `items` documents or samples.
     fn add_run(state: &mut State, ask: &Ask, start: Micros, items: u64) -> EvidenceId {
         let id = EvidenceId::next(&state.evidence);
-        let summary = Summary { items, ..Reading::understood(Outcome::Value, Headline::default(), Data::Nothing).summary() };
+        let summary = Summary { items, ..Reading::succeeded(Outcome::Value, Headline::default(), Data::Nothing).summary() };
         let (executed_at, status) = (at(60), Some(200));
         let answered = Answered { summary, raw: None, executed_at, took_us: 1, status, source_build: None, replayed: None, late: false };
         let run = Run {

@@ -99,7 +99,7 @@ fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
     let mut last_offset = String::new();
     out.push_str("<g fill=\"var(--ink-3)\" stroke=\"none\" text-anchor=\"middle\">");
     for tick in &layout.ticks {
-        let local = zone.shown(tick.at);
+        let local = zone.to_local(tick.at);
         let (day, offset) = (local.day(), zone.offset(tick.at));
         let clock = local.clock();
         let mut label = if day == last_day { clock.get(..5).unwrap_or(&clock).to_owned() } else { local.short() };

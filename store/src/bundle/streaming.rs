@@ -15,7 +15,7 @@ type JsonStream = BoxStream<'static, io::Result<String>>;
 
 /// Serializes the result of [`load_outline`](super::load_outline), filling in each body as the
 /// reader reaches it.
-pub(crate) fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn BlobStore>) -> JsonStream {
+pub fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn BlobStore>) -> JsonStream {
     let ledger = outline.ledger.clone();
     let items = stream::iter(std::mem::take(&mut outline.bodies)).enumerate().flat_map(move |(index, body)| {
         let separator = (index > 0).then(|| Ok(",".to_owned()));
