@@ -1,7 +1,8 @@
-//! The interface: pages rendered on the server and taken over in the browser.
+//! The user interface: pages rendered on the server and hydrated in the browser.
 //!
-//! Invariant: every page is whole before the browser's code has loaded, with forms that work; what works only afterwards is shown only
-//! afterwards. Both sides run the same views: no clock, no randomness and no local zone is read while rendering.
+//! Every page is complete and its forms work before hydration; controls that need wasm appear only
+//! afterwards. Both sides render the same views, so rendering must not read the clock, randomness
+//! or the local time zone.
 
 #![recursion_limit = "512"] // A page is one nested type; so are the futures that render it.
 
@@ -32,14 +33,14 @@ use ui::chip::OpenPreview;
 use ui::error::NoSuchPage;
 use ui::keys::Keys;
 
-/// The whole interface.
+/// The root component.
 #[component]
 pub fn App() -> impl IntoView {
     provide_meta_context();
     provide_arrival();
     provide_context(Live::new());
     provide_context(OpenPreview(RwSignal::new(None)));
-    // Every page waits for its data on the server: nothing of it depends on scripts then.
+    // `SsrMode::Async` waits for the data on the server, so pages are complete without JavaScript.
     view! {
         <Router>
             <a class="skip" href="#main" rel="external">

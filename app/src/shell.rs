@@ -1,4 +1,4 @@
-//! The document around the interface, and its content security policy.
+//! The HTML document around the app, and its content security policy.
 
 use crate::App;
 use crate::pages::late::Parts;
@@ -8,12 +8,11 @@ use leptos::nonce::use_nonce;
 use leptos::prelude::*;
 use leptos_meta::MetaTags;
 
-/// The cookie with the theme that was chosen in this browser. The server writes the theme into the page, so that nothing has to run before
-/// the first paint.
-const THEME: &str = "theme";
+/// The server renders the theme from this cookie, so no script has to run before the first paint.
+const THEME_COOKIE: &str = "theme";
 
-/// Switches the theme. It runs without the rest of the browser's code.
-const SWITCH: &str = r#"document.addEventListener("click", (event) => {
+/// Works without the wasm module.
+const THEME_SWITCH_SCRIPT: &str = r#"document.addEventListener("click", (event) => {
   const button = event.target.closest?.("[data-theme-switch]");
   if (!button) return;
   const root = document.documentElement, order = ["system", "light", "dark"];
@@ -24,16 +23,17 @@ const SWITCH: &str = r#"document.addEventListener("click", (event) => {
   document.cookie = `theme=${next}; path=/; max-age=31536000; samesite=lax`;
 });"#;
 
-/// The document. `build` names the build of the browser's code; a page of another build asks to be loaded again.
+/// Renders the document. `build` identifies the web assets; a page from another build prompts for a
+/// reload.
 pub fn shell(options: LeptosOptions, build: &str) -> impl IntoView + use<> {
     let nonce = use_nonce();
-    set_policy(nonce.as_deref());
+    set_content_security_policy(nonce.as_deref());
     let package = format!("/{}", options.site_pkg_dir);
     let script = format!("{package}/{}.js", options.output_name);
     let module = format!("{package}/{}_bg.wasm", options.output_name);
-    let files = [vec![module.clone()], parts()].concat();
-    // What the server made is painted first: to fetch, compile and run the code takes the browser longer than the page. A page in a hidden tab
-    // is never painted.
+    let files = [vec![module.clone()], lazy_modules()].concat();
+    // Paint the server-rendered HTML before loading the wasm, which takes longer. A hidden tab
+    // never paints, so it starts at once.
     let start = format!(
         r#"import * as page from {script:?};
 const start = () => {{
@@ -56,7 +56,7 @@ document.hidden ? start() : requestAnimationFrame(() => setTimeout(start));"#
                 <link rel="stylesheet" href=format!("{package}/inquest.css")/>
                 <link rel="icon" href="data:,"/>
                 <script type="module" nonce=nonce.clone()>
-                    {SWITCH}
+                    {THEME_SWITCH_SCRIPT}
                 </script>
                 <script type="module" nonce=nonce>
                     {start}
@@ -70,22 +70,22 @@ document.hidden ? start() : requestAnimationFrame(() => setTimeout(start));"#
     }
 }
 
-/// The theme that was chosen in this browser; none: as the system has it.
+/// `None` means the system theme.
 fn theme() -> Option<&'static str> {
     let request = use_context::<axum::http::request::Parts>()?;
-    let chosen = find_cookie(&request.headers, THEME)?;
+    let chosen = find_cookie(&request.headers, THEME_COOKIE)?;
     ["light", "dark"].into_iter().find(|theme| *theme == chosen)
 }
 
-/// The files of the part that the page needs.
-fn parts() -> Vec<String> {
+/// The lazily loaded wasm files that the requested page needs.
+fn lazy_modules() -> Vec<String> {
     let (parts, request) = (use_context::<Parts>(), use_context::<axum::http::request::Parts>());
     parts.zip(request).map(|(parts, request)| parts.of(request.uri.path()).to_vec()).unwrap_or_default()
 }
 
-/// Scripts only with this answer's nonce, and what those import; styles only of this server. Charts carry style attributes, which need
-/// their own leave. Without a nonce no script runs at all.
-fn set_policy(nonce: Option<&str>) {
+/// Allows only scripts with this response's nonce and their imports, and same-origin styles. Charts
+/// need inline style attributes. Without a nonce no script runs.
+fn set_content_security_policy(nonce: Option<&str>) {
     let Some(response) = use_context::<leptos_axum::ResponseOptions>() else { return };
     let nonce = nonce.map_or_else(|| "'none'".to_owned(), |nonce| format!("'nonce-{nonce}'"));
     let policy = format!(

@@ -1,7 +1,7 @@
-//! Records the answers of the demo incident: starts the lab, asks every query of the stories and the extras, and writes
-//! `demo/recording`. `cargo xtask lab record` runs it; build the server again afterwards.
+//! Records the demo's query results: starts the lab, runs every query in the stories and extras,
+//! and writes `demo/recording`. Run it with `cargo xtask lab record`, then rebuild the server.
 //!
-//! The recorded queries are deterministic; when they were asked and how long that took is not, and stands beside each answer.
+//! The results are deterministic, but the execution times and durations stored with them are not.
 
 use server::demo;
 use sources::Sources;
@@ -11,7 +11,7 @@ use sources::recording::record;
 use std::error::Error;
 use std::path::Path;
 
-/// More than this would weigh on every download of the program.
+/// The recording is embedded, so it adds to the size of every download.
 const MAX_BYTES: usize = 5 * 1024 * 1024;
 const ZSTD_LEVEL: i32 = 19;
 
@@ -28,7 +28,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let recorded = record(&sources, &queries, &plain).await?;
     let packed = zstd::encode_all(std::fs::read(&plain)?.as_slice(), ZSTD_LEVEL)?;
     if packed.len() > MAX_BYTES {
-        return Err(format!("the recording has {} bytes, at most {MAX_BYTES} are embedded; ask for less", packed.len()).into());
+        return Err(format!("the recording has {} bytes, at most {MAX_BYTES} are embedded; record fewer queries", packed.len()).into());
     }
     let out = Path::new(env!("CARGO_MANIFEST_DIR")).join("../demo/recording/lock-convoy.jsonl.zst");
     std::fs::write(&out, &packed)?;

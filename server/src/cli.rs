@@ -1,16 +1,16 @@
-//! The command line: one file for each command, with its help, its examples and its exit codes.
+//! The command line, with one module per subcommand.
 //!
-//! Results go to standard output and everything else to standard error, so that results can be piped on. A failure says what was
-//! attempted, why it failed and what to do next.
+//! Results go to standard output and everything else to standard error, so results can be piped. An
+//! error names the operation, the cause and the next step.
 
 mod add;
 mod backup;
 mod completions;
 mod demo;
+mod error;
 mod export;
 mod import;
 mod logs;
-mod problem;
 mod read;
 mod reindex;
 mod serve;
@@ -19,19 +19,17 @@ mod user;
 mod verify;
 
 use clap::{Parser, Subcommand};
-use problem::Problem;
+use error::CliError;
 use std::process::ExitCode;
 
-/// Done.
-const DONE: u8 = 0;
-/// It could not be done.
-const FAILED: u8 = 1;
-/// It was done, and the answer is no: not understood, not whole, does not answer.
-const ANSWER_IS_NO: u8 = 2;
-/// The command line itself cannot be read.
-const USAGE: u8 = 64;
+const EXIT_SUCCESS: u8 = 0;
+const EXIT_FAILURE: u8 = 1;
+/// The command ran and found a problem: unparsable input, damaged data or an unreachable source.
+const EXIT_CHECK_FAILED: u8 = 2;
+/// Invalid arguments (`EX_USAGE`).
+const EXIT_USAGE: u8 = 64;
 
-/// The war room of an incident: findings with their evidence, on a record that nobody can edit.
+/// Investigate incidents together, with findings and evidence in a tamper-evident log.
 #[derive(Parser)]
 #[command(name = "inquest", version, arg_required_else_help = true, after_help = AFTER_HELP)]
 struct Inquest {
@@ -46,10 +44,10 @@ Examples:
   inquest serve --listen 127.0.0.1:3000 --data ./inquest-data --config inquest.toml
 
 Exit codes:
-  0   done
+  0   success
   1   failed; the reason and the next step are on standard error
-  2   done, and the answer is no (see the command's own help)
-  64  the command line cannot be read";
+  2   a check found a problem (see the subcommand's help)
+  64  invalid arguments";
 
 #[derive(Subcommand)]
 enum Command {
@@ -67,26 +65,26 @@ enum Command {
     Completions(completions::Arguments),
 }
 
-/// Reads the command line, does what it says, and answers the exit code.
+/// Parses the arguments and runs the subcommand.
 pub fn run() -> ExitCode {
     let inquest = match Inquest::try_parse() {
         Ok(inquest) => inquest,
         Err(error) => {
-            // Help and version come this way, too. Nothing is left to be done if even the message cannot be written.
+            // Clap also reports help and version as errors. A failure to print cannot be reported.
             let _ = error.print();
-            return ExitCode::from(if error.use_stderr() { USAGE } else { DONE });
+            return ExitCode::from(if error.use_stderr() { EXIT_USAGE } else { EXIT_SUCCESS });
         }
     };
     match tokio::runtime::Runtime::new() {
-        Ok(runtime) => match runtime.block_on(carry_out(inquest.command)) {
+        Ok(runtime) => match runtime.block_on(dispatch(inquest.command)) {
             Ok(code) => ExitCode::from(code),
             Err(problem) => fail(&problem),
         },
-        Err(error) => fail(&Problem::new("could not start", &error, "Look at the limits on threads and open files of this process.")),
+        Err(error) => fail(&CliError::new("could not start", &error, "Check this process's limits on threads and open files.")),
     }
 }
 
-async fn carry_out(command: Command) -> Result<u8, Problem> {
+async fn dispatch(command: Command) -> Result<u8, CliError> {
     match command {
         Command::Serve(arguments) => serve::run(arguments).await,
         Command::Demo(arguments) => demo::run(arguments).await,
@@ -103,7 +101,7 @@ async fn carry_out(command: Command) -> Result<u8, Problem> {
     }
 }
 
-fn fail(problem: &Problem) -> ExitCode {
+fn fail(problem: &CliError) -> ExitCode {
     eprintln!("{problem}");
-    ExitCode::from(FAILED)
+    ExitCode::from(EXIT_FAILURE)
 }

@@ -1,4 +1,4 @@
-//! `inquest`: everything it can do stands in [`server::cli`].
+//! Entry point; the commands are in [`server::cli`].
 
 use std::process::ExitCode;
 

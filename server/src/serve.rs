@@ -1,4 +1,4 @@
-//! From options to a running server, and to its orderly end.
+//! Server startup, background tasks and graceful shutdown.
 
 use crate::http::{build_id, router};
 use engine::auth::Auth;
@@ -15,59 +15,48 @@ use store::blobs::{BlobStore, FileBlobStore};
 use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use tokio::net::TcpListener;
 
-/// How long running queries may go on after SIGTERM.
-const DRAIN: Duration = Duration::from_secs(20);
-/// How often the store is asked whether another process wrote.
-const LOOK: Duration = Duration::from_secs(1);
+/// How long running queries may continue after SIGTERM.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
+/// How often to check the store for writes by other processes.
+const STORE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// What to serve.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// The address to listen on; port 0 takes a free one.
+    /// Port 0 selects a free port.
     pub listen: SocketAddr,
-    /// The folder that holds everything.
+    /// The data folder.
     pub data: PathBuf,
-    /// The configuration file with the sources; none: no sources.
+    /// The configuration file that defines the sources.
     pub config: Option<PathBuf>,
-    /// Visitors may be whoever they pick, and the demo incident is there. Loopback only.
+    /// Loads the demo incident and lets visitors sign in as any demo user. Loopback only.
     pub demo: bool,
 }
 
-/// Why the server did not start, or ended badly.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
-    /// The configuration can't be used.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// The data folder can't be used.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// The address can't be listened on.
     #[error("could not listen on {address}: {source}; choose another address with --listen")]
-    Listen {
-        /// Which.
-        address: SocketAddr,
-        /// Why.
-        source: io::Error,
-    },
-    /// The demo is for this machine alone.
-    #[error("the demo lets every visitor be anybody, so it listens on loopback only, not on {0}; use 127.0.0.1, or `inquest serve`")]
+    Listen { address: SocketAddr, source: io::Error },
+    /// The demo was started on a non-loopback address.
+    #[error("the demo has no authentication, so it listens on loopback only, not on {0}; use 127.0.0.1, or `inquest serve`")]
     DemoInPublic(SocketAddr),
     /// A configured source has the name of one of the demo's recordings.
     #[error("the demo has a source named \"{0}\" already; give yours another name in the configuration")]
     NameOfDemo(String),
-    /// The demo incident could not be told.
-    #[error("the demo incident could not be made: {0}")]
+    #[error("the demo incident could not be created: {0}")]
     Demo(String),
-    /// The server ended with an error.
-    #[error("the server ended: {0}")]
+    /// The server failed after it had started.
+    #[error("the server failed: {0}")]
     Ended(io::Error),
 }
 
-/// Serves until SIGTERM or Ctrl-C, then drains and closes.
+/// Serves until SIGTERM or Ctrl-C, then waits for running queries and closes the store.
 ///
 /// # Errors
-/// If it can't start, with what to do about it.
+/// Fails if the configuration, data folder or listen address is unusable.
 pub async fn run(options: Options) -> Result<(), ServeError> {
     run_with_default_config(options, "").await
 }
@@ -83,7 +72,7 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     };
     let folder = DataFolder::create(&options.data)?;
     let store = Arc::new(SqliteStore::open(&folder).await?);
-    // Held until the end: two servers on one folder would each believe its own memory.
+    // Held until shutdown: two servers on one folder would each trust their own cached state.
     let _lock = store.lock_writer().await?;
     let listener = TcpListener::bind(options.listen).await.map_err(|source| ServeError::Listen { address: options.listen, source })?;
     let address = listener.local_addr().map_err(|source| ServeError::Listen { address: options.listen, source })?;
@@ -93,9 +82,9 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     let mut sources = config.sources.clone();
     if options.demo {
         let recorded = crate::demo::sources();
-        // The demo's queries would go to somebody's real source, and answer with today's numbers.
-        if let Some(taken) = sources.iter().find(|own| recorded.iter().any(|other| other.name == own.name)) {
-            return Err(ServeError::NameOfDemo(taken.name.clone()));
+        // With a shared name, the demo's queries would be sent to a real source.
+        if let Some(duplicate) = sources.iter().find(|own| recorded.iter().any(|other| other.name == own.name)) {
+            return Err(ServeError::NameOfDemo(duplicate.name.clone()));
         }
         sources.extend(recorded);
     }
@@ -120,7 +109,7 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     if options.demo {
         crate::demo::prepare(&engine).await.map_err(ServeError::Demo)?;
     }
-    // People and tests read this line: the address with the port that was really taken.
+    // Scripts parse this line to find the port.
     println!("listening on http://{address}, data in {}", options.data.display());
     match engine.create_setup_link().await {
         // A script may close the pipe after the first line, which would make `println!` panic.
@@ -134,66 +123,67 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     tracing::info!(%address, data = %options.data.display(), "listening");
 
     let prober = tokio::spawn(engine.sources.clone().keep_probing());
-    let watcher = tokio::spawn(watch_store(engine.clone()));
-    let watched = tokio::spawn(engine.clone().keep_watching());
+    let store_poller = tokio::spawn(watch_store(engine.clone()));
+    let watch_runner = tokio::spawn(engine.clone().keep_watching());
     let purger = tokio::spawn(engine.clone().keep_purging());
-    let swept = tokio::spawn(sweep(engine.clone()));
+    let sweeper = tokio::spawn(remove_orphaned_blobs(engine.clone()));
     let (stop, stopped) = tokio::sync::watch::channel(false);
-    let served = axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {
-        asked_to_stop().await;
-        tracing::info!("stopping: nothing new is taken");
+    let server = axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {
+        wait_for_shutdown().await;
+        tracing::info!("stopping: no new requests are accepted");
         stop.send_replace(true);
     });
-    let ended = served.await;
-    engine.sources.drain(DRAIN).await;
-    engine.wait_for_runs(DRAIN).await;
-    watched.abort();
+    let result = server.await;
+    engine.sources.drain(DRAIN_TIMEOUT).await;
+    engine.wait_for_runs(DRAIN_TIMEOUT).await;
+    watch_runner.abort();
     prober.abort();
-    watcher.abort();
+    store_poller.abort();
     purger.abort();
-    swept.abort();
+    sweeper.abort();
     store.close().await;
     tracing::info!("stopped");
-    ended.map_err(ServeError::Ended)
+    result.map_err(ServeError::Ended)
 }
 
-/// Ctrl-C, or SIGTERM from whoever runs services.
-async fn asked_to_stop() {
+/// Resolves on Ctrl-C or SIGTERM.
+async fn wait_for_shutdown() {
     let interrupted = tokio::signal::ctrl_c();
     match tokio::signal::unix::signal(tokio::signal::unix::SignalKind::terminate()) {
         Ok(mut terminated) => {
             tokio::select! { _ = interrupted => {}, _ = terminated.recv() => {} }
         }
-        // Without a handler for SIGTERM the process ends at once on it; what was acknowledged is on disk either way.
+        // Without a handler SIGTERM ends the process at once. Acknowledged writes are already on
+        // disk.
         Err(error) => {
-            tracing::warn!(%error, "SIGTERM cannot be waited for");
+            tracing::warn!(%error, "could not install the SIGTERM handler");
             let _ = interrupted.await;
         }
     }
 }
 
-/// Shows live readers what the command line or another process wrote.
+/// Pushes writes by other processes, such as the CLI, to connected browsers.
 async fn watch_store(engine: Engine) {
     let mut seen = None;
-    let mut look = tokio::time::interval(LOOK);
+    let mut interval = tokio::time::interval(STORE_POLL_INTERVAL);
     loop {
-        look.tick().await;
+        interval.tick().await;
         match engine.store.data_version().await {
             Ok(version) if seen == Some(version) => {}
             Ok(version) => {
                 seen = Some(version);
                 engine.refresh_live_rooms().await;
             }
-            Err(error) => tracing::warn!(%error, "the store could not be looked at"),
+            Err(error) => tracing::warn!(%error, "could not poll the store"),
         }
     }
 }
 
-/// Removes bodies that no event names: their server died between storing and recording.
-async fn sweep(engine: Engine) {
+/// Removes blobs left by a crash between storing a blob and recording its event.
+async fn remove_orphaned_blobs(engine: Engine) {
     match engine.sweep_bodies().await {
         Ok(0) => {}
-        Ok(count) => tracing::info!(count, "bodies without an event were removed"),
-        Err(error) => tracing::warn!(%error, "bodies could not be swept"),
+        Ok(count) => tracing::info!(count, "removed orphaned blobs"),
+        Err(error) => tracing::warn!(%error, "could not remove orphaned blobs"),
     }
 }

@@ -1,40 +1,40 @@
-//! Coming in and going: sessions by password, by join link, and in the demo by picking who one is.
+//! Sessions, join links and user preferences.
 
 use super::codec::Text;
 #[cfg(feature = "ssr")]
-use super::door::{clear_cookie, cookie, door, go_on, invalid, set_cookie, set_zone};
+use super::request::{clear_cookies, invalid, redirect_locally, request_context, session_cookie, set_session_cookie, set_zone};
 use api::error::ApiError;
 use api::records::ActiveLink;
 use ledger::id::Slug;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
-/// Signs in and goes on to the page that was asked for.
+/// Signs in and redirects to `next`.
 #[server(prefix = "/rpc", endpoint = "sign-in")]
 pub async fn sign_in(name: String, password: String, #[server(default)] next: String) -> Result<(), ApiError> {
-    let (backend, _) = door().await?;
-    set_cookie(&backend.sign_in(&name, &password).await?)?;
-    go_on(&next);
+    let (backend, _) = request_context().await?;
+    set_session_cookie(&backend.sign_in(&name, &password).await?)?;
+    redirect_locally(&next);
     Ok(())
 }
 
 /// Creates the first administrator and signs them in.
 #[server(prefix = "/rpc", endpoint = "create-admin")]
 pub async fn create_admin(secret: String, name: String, password: String) -> Result<(), ApiError> {
-    let (backend, _) = door().await?;
-    set_cookie(&backend.create_admin(&secret, &name, &password).await?)?;
-    go_on("/");
+    let (backend, _) = request_context().await?;
+    set_session_cookie(&backend.create_admin(&secret, &name, &password).await?)?;
+    redirect_locally("/");
     Ok(())
 }
 
 /// Ends the session.
 #[server(prefix = "/rpc", endpoint = "sign-out")]
 pub async fn sign_out() -> Result<(), ApiError> {
-    let (backend, _) = door().await?;
-    if let Some(cookie) = cookie() {
+    let (backend, _) = request_context().await?;
+    if let Some(cookie) = session_cookie() {
         backend.sign_out(&cookie).await;
     }
-    clear_cookie()?;
+    clear_cookies()?;
     leptos_axum::redirect("/sign-in");
     Ok(())
 }
@@ -42,60 +42,60 @@ pub async fn sign_out() -> Result<(), ApiError> {
 /// The name of the signed-in account; `None` for guests and anonymous visitors.
 #[server(prefix = "/rpc", endpoint = "account-name", input = GetUrl, output = Text)]
 pub async fn account_name() -> Result<Option<String>, ApiError> {
-    let (_, session) = door().await?;
+    let (_, session) = request_context().await?;
     Ok(session.account().map(|me| me.name.name.clone()))
 }
 
 /// Follows a join link. An account stays signed in; anyone else becomes a guest called `name`.
 #[server(prefix = "/rpc", endpoint = "join")]
 pub async fn join(secret: String, #[server(default)] name: String) -> Result<(), ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     let slug = if session.account().is_some() {
         backend.join_with_account(&session, &secret).await?
     } else {
         let (cookie, slug) = backend.join(&secret, &name).await?;
-        set_cookie(&cookie)?;
+        set_session_cookie(&cookie)?;
         slug
     };
-    go_on(&format!("/i/{slug}"));
+    redirect_locally(&format!("/i/{slug}"));
     Ok(())
 }
 
 /// Lists an incident's active join links, newest first.
 #[server(prefix = "/rpc", endpoint = "list-join-links")]
 pub async fn list_join_links(slug: Slug) -> Result<Vec<ActiveLink>, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.list_join_links(&session, &slug).await
 }
 
 /// Revokes a join link by its ID and signs out its guests.
 #[server(prefix = "/rpc", endpoint = "revoke-join-link")]
 pub async fn revoke_join_link(slug: Slug, link: String) -> Result<(), ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.revoke_join_link(&session, &slug, &link).await
 }
 
-/// Only in the demo: becomes somebody.
+/// Signs in as a demo user. Available only in the demo.
 #[server(prefix = "/rpc", endpoint = "become")]
 pub async fn become_person(person: String, #[server(default)] next: String) -> Result<(), ApiError> {
-    let (backend, _) = door().await?;
-    set_cookie(&backend.become_person(&person).await?)?;
-    go_on(&next);
+    let (backend, _) = request_context().await?;
+    set_session_cookie(&backend.become_person(&person).await?)?;
+    redirect_locally(&next);
     Ok(())
 }
 
-/// Chooses the zone that the reader sees beside UTC; an empty one: UTC alone.
+/// Sets the time zone shown next to UTC; an empty name clears it.
 #[server(prefix = "/rpc", endpoint = "choose-zone")]
 pub async fn choose_zone(#[server(default)] zone: String, #[server(default)] next: String) -> Result<(), ApiError> {
-    let (backend, _) = door().await?;
+    let (backend, _) = request_context().await?;
     let name = match zone.trim() {
         "" => String::new(),
         name => {
-            let why = format!("there is no zone \"{name}\"; they read like Europe/Berlin");
+            let why = format!("there is no zone \"{name}\"; use a name such as Europe/Berlin");
             backend.zone(name, backend.now()).ok_or_else(|| invalid("choose a zone", &why))?.name
         }
     };
     set_zone(&name)?;
-    go_on(&next);
+    redirect_locally(&next);
     Ok(())
 }

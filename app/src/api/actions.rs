@@ -1,6 +1,6 @@
-//! What concerns actions. Forms as in [`write`](super::write).
+//! Actions and their measured effects. See [`write`](super::write) for the form conventions.
 
-#![expect(clippy::too_many_arguments, reason = "one argument a form field")]
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -11,13 +11,13 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::door::{act, direction_word, door, filled, id, invalid, moment, now};
+use super::request::{execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::records::EffectForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
 
-/// Proposes an action; with a metric, what it is to change.
+/// Proposes an action, with an expected effect if `metric` is given.
 #[server(prefix = "/rpc", endpoint = "propose-action")]
 pub async fn propose_action(
     slug: Slug,
@@ -31,11 +31,11 @@ pub async fn propose_action(
     #[server(default)] settle_mins: String,
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
-    let effect = match filled(metric) {
+    let (backend, session) = request_context().await?;
+    let effect = match non_blank(metric) {
         None => None,
         Some(metric) => {
-            let direction = direction_word(&direction)?;
+            let direction = parse_direction(&direction)?;
             let form = EffectForm { stream: stream.as_str().into(), metric, direction, before_mins, settle_mins, after_mins };
             Some(backend.effect(&session, &slug, form).await?)
         }
@@ -43,7 +43,7 @@ pub async fn propose_action(
     backend.execute(&session, &slug, command_id, Command::Action(ActionCommand::Propose { text, how, effect })).await
 }
 
-/// Says what an action is to change, before it is done.
+/// Records the expected effect of an action before it is carried out.
 #[server(prefix = "/rpc", endpoint = "expect-effect")]
 pub async fn expect_effect(
     slug: Slug,
@@ -56,8 +56,8 @@ pub async fn expect_effect(
     #[server(default)] settle_mins: String,
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
-    let direction = direction_word(&direction)?;
+    let (backend, session) = request_context().await?;
+    let direction = parse_direction(&direction)?;
     let form = EffectForm { stream: stream.as_str().into(), metric, direction, before_mins, settle_mins, after_mins };
     let effect = backend.effect(&session, &slug, form).await?;
     backend.execute(&session, &slug, command_id, Command::Action(ActionCommand::Expect { action, effect })).await
@@ -72,10 +72,10 @@ pub async fn decide_action(
     approve: bool,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Action(ActionCommand::Decide { action, approve, why })).await
+    execute(slug, command_id, Command::Action(ActionCommand::Decide { action, approve, why })).await
 }
 
-/// Records that something was done: a proposal, or what was not proposed here. An empty time is now, an empty name oneself.
+/// Records a completed action, proposed or not. `at` defaults to now and `by` to the caller.
 #[server(prefix = "/rpc", endpoint = "action-done")]
 pub async fn action_done(
     slug: Slug,
@@ -87,25 +87,25 @@ pub async fn action_done(
     #[server(default)] how: String,
 ) -> Result<CommandResult, ApiError> {
     let now = now()?;
-    let at = moment(&at, now)?.unwrap_or(now);
-    act(slug, command_id, Command::Action(ActionCommand::Done { action: id(&action)?, text, by, at, how })).await
+    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    execute(slug, command_id, Command::Action(ActionCommand::Done { action: parse_id(&action)?, text, by, at, how })).await
 }
 
-/// Says anew when an action was done. The earlier time stays on record.
+/// Corrects the time of an action. The previous time stays in the history.
 #[server(prefix = "/rpc", endpoint = "correct-action")]
 pub async fn correct_action(slug: Slug, command_id: CommandId, action: ActionId, at: String) -> Result<CommandResult, ApiError> {
-    let none = || invalid("correct the time", "none is given");
-    let at = moment(&at, now()?)?.ok_or_else(none)?;
-    act(slug, command_id, Command::Action(ActionCommand::Correct { action, at })).await
+    let missing_time = || invalid("correct the time", "no time was given");
+    let at = parse_event_time(&at, now()?)?.ok_or_else(missing_time)?;
+    execute(slug, command_id, Command::Action(ActionCommand::Correct { action, at })).await
 }
 
-/// Says that an action was done as recorded.
+/// Confirms that an action was carried out as recorded.
 #[server(prefix = "/rpc", endpoint = "confirm-action")]
 pub async fn confirm_action(slug: Slug, command_id: CommandId, action: ActionId) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Action(ActionCommand::Confirm { action })).await
+    execute(slug, command_id, Command::Action(ActionCommand::Confirm { action })).await
 }
 
-/// Compares the metric of an action before and after: the server reads both answers.
+/// Compares the stored results of an action's metric before and after it.
 #[server(prefix = "/rpc", endpoint = "measure-effect")]
 pub async fn measure_effect(
     slug: Slug,
@@ -114,13 +114,13 @@ pub async fn measure_effect(
     before: EvidenceId,
     after: EvidenceId,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.measure(&session, &slug, command_id, action, (before, after)).await
 }
 
-/// How an answer moved from before an action to after it, in words. Asks no source.
+/// Summarizes the change in a stored result between two windows.
 #[server(name = ReadMoved, prefix = "/rpc", endpoint = "moved", input = GetUrl, output = Text)]
 pub async fn moved(slug: Slug, evidence: EvidenceId, before: Window, after: Window) -> Result<String, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.moved(&session, &slug, evidence, (before, after)).await
 }

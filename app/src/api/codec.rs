@@ -1,19 +1,19 @@
-//! How answers are read in the browser: by its own JSON parser. The code that reads a type out of a parsed object is half of what reads it
-//! out of text, and a page loads it for every type it shows.
+//! Decodes responses with the browser's JSON parser. Deserializing from a parsed object takes half
+//! as much wasm code per type as deserializing from text.
 
 #[cfg(feature = "hydrate")]
 use leptos_server::codee::Decoder;
-/// What a page brings along, written on the server and read in the browser.
+/// Codec for the data embedded in a server-rendered page.
 pub use leptos_server::codee::string::JsonSerdeWasmCodec as PageJson;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use server_fn::codec::{JsonEncoding, Post};
 use server_fn::{ContentType, Decodes, Encodes, Format, FormatType};
 
-/// JSON that is read as text, for that parser.
+/// JSON transferred as text, so that the browser's parser can read it.
 pub struct JsonText;
 
-/// The encoding of an answer.
+/// The response encoding of server functions.
 pub type Text = Post<JsonText>;
 
 impl ContentType for JsonText {
@@ -40,13 +40,11 @@ impl<T: DeserializeOwned> Decodes<T> for JsonText {
     }
 }
 
-/// Reads a value that the server wrote as JSON; an error says what was not understood.
 #[cfg(feature = "hydrate")]
 pub fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     PageJson::decode(text).map_err(|error| format!("{error:?}"))
 }
 
-/// Reads a value that the server wrote as JSON; an error says what was not understood.
 #[cfg(not(feature = "hydrate"))]
 pub fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_json::from_str(text).map_err(|error| error.to_string())

@@ -1,4 +1,5 @@
-//! Writes that shape the post-mortem and what comes after it, and the end of a pass. Forms as in [`write`](super::write).
+//! Post-mortem edits, follow-ups, fixes, watches and pass summaries. See [`write`](super::write)
+//! for the form conventions.
 
 use api::error::ApiError;
 use ledger::command::CommandResult;
@@ -7,11 +8,11 @@ use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, FollowUpId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use super::door::{act, due_at, id, now};
+use super::request::{execute, now, parse_due_time, parse_id};
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, PassEnd, WatchCommand};
 
-/// Ends the current pass with what the room takes from it.
+/// Ends the current pass with a summary. `fell` describes the retracted claims.
 #[server(prefix = "/rpc", endpoint = "end-pass")]
 pub async fn end_pass(
     slug: Slug,
@@ -20,13 +21,13 @@ pub async fn end_pass(
     #[server(default)] fell: String,
     #[server(default)] next: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::EndPass(PassEnd { believed, fell, next })).await
+    execute(slug, command_id, Command::EndPass(PassEnd { believed, fell, next })).await
 }
 
 /// Records a fix for a finding.
 #[server(prefix = "/rpc", endpoint = "mend-finding")]
 pub async fn mend_finding(slug: Slug, command_id: CommandId, finding: FindingId, by: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Mend(FixCommand::Mend { finding, by })).await
+    execute(slug, command_id, Command::Mend(FixCommand::Mend { finding, by })).await
 }
 
 /// Records whether a fix addresses its finding.
@@ -38,42 +39,41 @@ pub async fn check_mend(
     holds: bool,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Mend(FixCommand::Check { finding, holds, why })).await
+    execute(slug, command_id, Command::Mend(FixCommand::Check { finding, holds, why })).await
 }
 
-/// Lets a run be repeated for everybody to see.
+/// Repeats a query periodically and shows the result in the war room.
 #[server(prefix = "/rpc", endpoint = "pin-watch")]
 pub async fn pin_watch(slug: Slug, command_id: CommandId, evidence: EvidenceId, every_secs: u32) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Watch(WatchCommand::Pin { evidence, every_secs })).await
+    execute(slug, command_id, Command::Watch(WatchCommand::Pin { evidence, every_secs })).await
 }
 
-/// Repeats nothing any more.
+/// Stops the repeated query.
 #[server(prefix = "/rpc", endpoint = "end-watch")]
 pub async fn end_watch(slug: Slug, command_id: CommandId, #[server(default)] why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Watch(WatchCommand::End { why })).await
+    execute(slug, command_id, Command::Watch(WatchCommand::End { why })).await
 }
 
-/// Writes the prose of a part; an empty text leaves it to the record.
+/// Sets the text of a post-mortem section; an empty text leaves only the generated content.
 #[server(prefix = "/rpc", endpoint = "write-part")]
 pub async fn write_part(slug: Slug, command_id: CommandId, part: Part, #[server(default)] text: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Document(DocumentCommand::Write { part, text })).await
+    execute(slug, command_id, Command::Document(DocumentCommand::Write { part, text })).await
 }
 
-/// Takes something into the post-mortem, or leaves it out again.
+/// Includes an item in the post-mortem or removes it.
 #[server(prefix = "/rpc", endpoint = "pin")]
 pub async fn pin(slug: Slug, command_id: CommandId, id: AnyId, pinned: bool) -> Result<CommandResult, ApiError> {
-    // One form pins many things.
+    // One form pins several items, so each needs its own command ID.
     let command_id = CommandId(format!("{}-{id}", command_id.0));
-    act(slug, command_id, Command::Document(DocumentCommand::Pin { id, pinned })).await
+    execute(slug, command_id, Command::Document(DocumentCommand::Pin { id, pinned })).await
 }
 
-/// Remarks on something.
 #[server(prefix = "/rpc", endpoint = "comment")]
 pub async fn comment(slug: Slug, command_id: CommandId, on: AnyId, text: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Document(DocumentCommand::Comment { on, text })).await
+    execute(slug, command_id, Command::Document(DocumentCommand::Comment { on, text })).await
 }
 
-/// Says what a name reads as outside the house; an empty alias leaves the name.
+/// Sets the replacement for a name in external documents; an empty alias removes it.
 #[server(prefix = "/rpc", endpoint = "set-alias")]
 pub async fn set_alias(
     slug: Slug,
@@ -81,10 +81,10 @@ pub async fn set_alias(
     name: String,
     #[server(default)] alias: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Document(DocumentCommand::SetAlias { name, alias })).await
+    execute(slug, command_id, Command::Document(DocumentCommand::SetAlias { name, alias })).await
 }
 
-/// Puts a version out.
+/// Publishes a version of the post-mortem.
 #[server(prefix = "/rpc", endpoint = "publish")]
 pub async fn publish(
     slug: Slug,
@@ -92,16 +92,16 @@ pub async fn publish(
     profile: Profile,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Document(DocumentCommand::Publish { profile, why })).await
+    execute(slug, command_id, Command::Document(DocumentCommand::Publish { profile, why })).await
 }
 
-/// Stands by a version.
+/// Signs off on a published version.
 #[server(prefix = "/rpc", endpoint = "sign")]
 pub async fn sign(slug: Slug, command_id: CommandId, version: u32) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Document(DocumentCommand::Sign { version })).await
+    execute(slug, command_id, Command::Document(DocumentCommand::Sign { version })).await
 }
 
-/// Records what is to be done. A day that is empty is none.
+/// Records a follow-up task. An empty `due` means no due date.
 #[server(prefix = "/rpc", endpoint = "record-follow-up")]
 pub async fn record_follow_up(
     slug: Slug,
@@ -112,11 +112,11 @@ pub async fn record_follow_up(
     #[server(default)] due: String,
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
-    let (answers, due) = (id(&answers)?, due_at(&due, now()?)?);
-    act(slug, command_id, Command::FollowUp(FollowUpCommand::Record { text, answers, owner, due, ticket })).await
+    let (answers, due) = (parse_id(&answers)?, parse_due_time(&due, now()?)?);
+    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Record { text, answers, owner, due, ticket })).await
 }
 
-/// Says who does a follow-up until when.
+/// Sets the owner, due date and ticket of a follow-up.
 #[server(prefix = "/rpc", endpoint = "assign-follow-up")]
 pub async fn assign_follow_up(
     slug: Slug,
@@ -126,11 +126,11 @@ pub async fn assign_follow_up(
     #[server(default)] due: String,
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
-    let due = due_at(&due, now()?)?;
-    act(slug, command_id, Command::FollowUp(FollowUpCommand::Assign { follow_up, owner, due, ticket })).await
+    let due = parse_due_time(&due, now()?)?;
+    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Assign { follow_up, owner, due, ticket })).await
 }
 
-/// Is done with a follow-up.
+/// Closes a follow-up as done or dropped.
 #[server(prefix = "/rpc", endpoint = "close-follow-up")]
 pub async fn close_follow_up(
     slug: Slug,
@@ -139,5 +139,5 @@ pub async fn close_follow_up(
     done: bool,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::FollowUp(FollowUpCommand::Close { follow_up, done, why })).await
+    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Close { follow_up, done, why })).await
 }

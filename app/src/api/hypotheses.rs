@@ -1,6 +1,6 @@
-//! Writes that concern hypotheses: forms as in [`write`](super::write).
+//! Hypothesis commands. See [`write`](super::write) for the form conventions.
 
-#![expect(clippy::too_many_arguments, reason = "one argument a form field")]
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use api::error::ApiError;
 use ledger::command::CommandResult;
@@ -9,17 +9,17 @@ use ledger::id::{CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKe
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use super::door::{act, evidence_ids, id, refuters};
+use super::request::{execute, parse_evidence_ids, parse_id, parse_refuters};
 #[cfg(feature = "ssr")]
 use ledger::command::Command;
 
-/// Notes a hunch.
+/// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
 pub async fn note_hunch(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::NoteHunch { text }).await
+    execute(slug, command_id, Command::NoteHunch { text }).await
 }
 
-/// Proposes a hypothesis, new or made of a hunch, with its first refuter.
+/// Proposes a hypothesis with its first refuter, optionally promoting a hunch.
 #[server(prefix = "/rpc", endpoint = "propose-hypothesis")]
 pub async fn propose_hypothesis(
     slug: Slug,
@@ -33,9 +33,9 @@ pub async fn propose_hypothesis(
     #[server(default)] from: String,
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
-    // Without any the ledger refuses, and says what a refuter is.
-    let refuters = refuters(&asked, observation, stream, component, (&from, &to))?;
-    act(slug, command_id, Command::ProposeHypothesis { hunch: id(&hunch)?, text, refuters }).await
+    // The ledger rejects an empty list with an explanation.
+    let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to))?;
+    execute(slug, command_id, Command::ProposeHypothesis { hunch: parse_id(&hunch)?, text, refuters }).await
 }
 
 /// Adds a refuter to a hypothesis.
@@ -51,11 +51,11 @@ pub async fn add_refuter(
     #[server(default)] from: String,
     #[server(default)] to: String,
 ) -> Result<CommandResult, ApiError> {
-    let refuters = refuters(&asked, observation, stream, component, (&from, &to))?;
-    act(slug, command_id, Command::AddRefuters { hypothesis, refuters }).await
+    let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to))?;
+    execute(slug, command_id, Command::AddRefuters { hypothesis, refuters }).await
 }
 
-/// Says whether what would refute was observed.
+/// Records whether the refuting observation was made.
 #[server(prefix = "/rpc", endpoint = "look-for")]
 pub async fn look_for(
     slug: Slug,
@@ -65,7 +65,7 @@ pub async fn look_for(
     #[server(default)] evidence: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::LookFor { question, observed, evidence: evidence_ids(&evidence)?, text }).await
+    execute(slug, command_id, Command::LookFor { question, observed, evidence: parse_evidence_ids(&evidence)?, text }).await
 }
 
 /// Relates a hypothesis to another.
@@ -77,7 +77,7 @@ pub async fn relate_hypothesis(
     relation: Relation,
     other: HypothesisId,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::RelateHypothesis { hypothesis, relation, other }).await
+    execute(slug, command_id, Command::RelateHypothesis { hypothesis, relation, other }).await
 }
 
 /// Demotes a hypothesis to a trigger.
@@ -88,7 +88,7 @@ pub async fn demote_hypothesis(
     hypothesis: HypothesisId,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::DemoteHypothesis { hypothesis, why }).await
+    execute(slug, command_id, Command::DemoteHypothesis { hypothesis, why }).await
 }
 
 /// Proposes a hypothesis as the cause, in the note.
@@ -100,7 +100,7 @@ pub async fn propose_cause(
     rival: HypothesisId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ProposeCause { hypothesis, rival, text }).await
+    execute(slug, command_id, Command::ProposeCause { hypothesis, rival, text }).await
 }
 
 /// Rates how well a piece of evidence fits a hypothesis.
@@ -112,10 +112,10 @@ pub async fn rate_evidence(
     evidence: EvidenceId,
     rating: Rating,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::RateEvidence { hypothesis, evidence, rating }).await
+    execute(slug, command_id, Command::RateEvidence { hypothesis, evidence, rating }).await
 }
 
-/// Says what answer a question would have if a hypothesis held; empty takes it back.
+/// Records the answer that a hypothesis predicts for a question; an empty answer removes it.
 #[server(prefix = "/rpc", endpoint = "expect-answer")]
 pub async fn expect_answer(
     slug: Slug,
@@ -124,5 +124,5 @@ pub async fn expect_answer(
     hypothesis: HypothesisId,
     #[server(default)] answer: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ExpectAnswer { question, hypothesis, answer }).await
+    execute(slug, command_id, Command::ExpectAnswer { question, hypothesis, answer }).await
 }

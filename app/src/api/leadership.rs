@@ -1,6 +1,6 @@
-//! The leadership page and its readings.
+//! Partition leadership analysis.
 
-#![expect(clippy::too_many_arguments, reason = "one argument a form field")]
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -10,20 +10,20 @@ use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
-/// Who leads how much, beside who stalls: as it is, or as it was believed at a time. Asks no source.
+/// Compares partition leadership with broker stalls, using the evidence stored as of `at`.
 #[server(name = ReadLeadership, prefix = "/rpc", endpoint = "leadership", input = GetUrl, output = Text)]
 pub async fn leadership(
     slug: Slug,
     #[server(default)] ask: LeadershipParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<LeadershipPage>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let view = backend.leadership(&session, &slug, &room.state, ask).await?;
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = backend.leadership(&session, &slug, &snapshot.state, ask).await?;
+    Ok(Page { frame: snapshot.frame, view })
 }
 
-/// Asks the source of a stream for a reading, under the name that the source has for it.
+/// Queries a stream's source for leadership data, using the metric names that it exposes.
 #[server(prefix = "/rpc", endpoint = "take-leadership")]
 pub async fn take_leadership(
     slug: Slug,
@@ -36,7 +36,7 @@ pub async fn take_leadership(
     #[server(default)] from: String,
     #[server(default)] to: String,
 ) -> Result<RunStarted, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     backend
         .take_leadership(&session, &slug, command_id, api::records::LeadershipQueryForm { stream, what, topics, group, only, from, to })
         .await

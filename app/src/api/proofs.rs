@@ -1,4 +1,5 @@
-//! Writes that concern what proves a claim: controls that can't be run, predictions, contradictions. Forms as in [`write`](super::write).
+//! Control waivers, predictions and contradictions. See [`write`](super::write) for the form
+//! conventions.
 
 use api::error::ApiError;
 use ledger::command::CommandResult;
@@ -7,17 +8,17 @@ use ledger::id::{CommandId, ContradictionId, EvidenceId, PredictionId, Slug, Str
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use super::door::{act, any_ids, evidence_ids, expecting};
+use super::request::{execute, parse_any_ids, parse_evidence_ids, parse_expectation};
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, NewPrediction};
 
-/// Says that no control can be run, because no known event of the kind exists.
+/// Records that no control query is possible, because no matching event is known.
 #[server(prefix = "/rpc", endpoint = "excuse-absence")]
 pub async fn excuse_absence(slug: Slug, command_id: CommandId, evidence: EvidenceId, why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ExcuseAbsence { evidence, why }).await
+    execute(slug, command_id, Command::ExcuseAbsence { evidence, why }).await
 }
 
-/// Seals what is expected of something that is to come.
+/// Records a prediction before its outcome is known.
 #[server(prefix = "/rpc", endpoint = "seal-prediction")]
 pub async fn seal_prediction(
     slug: Slug,
@@ -27,12 +28,12 @@ pub async fn seal_prediction(
     #[server(default)] hypothesis: String,
     about: String,
 ) -> Result<CommandResult, ApiError> {
-    // Without a text the ledger refuses, and says what is missing.
-    let expects = expecting(&text, &hypothesis)?;
-    act(slug, command_id, Command::SealPrediction(NewPrediction { stream, expects, concerns: None, about })).await
+    // The ledger rejects an empty text with an explanation.
+    let expects = parse_expectation(&text, &hypothesis)?;
+    execute(slug, command_id, Command::SealPrediction(NewPrediction { stream, expects, concerns: None, about })).await
 }
 
-/// Says how what came stands to what had been expected.
+/// Records whether a prediction came true.
 #[server(prefix = "/rpc", endpoint = "score-prediction")]
 pub async fn score_prediction(
     slug: Slug,
@@ -42,16 +43,15 @@ pub async fn score_prediction(
     #[server(default)] evidence: String,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ScorePrediction { prediction, score, evidence: evidence_ids(&evidence)?, why }).await
+    execute(slug, command_id, Command::ScorePrediction { prediction, score, evidence: parse_evidence_ids(&evidence)?, why }).await
 }
 
-/// Notes that readings can't all hold.
+/// Records that the items in `sides` cannot all be true.
 #[server(prefix = "/rpc", endpoint = "note-contradiction")]
 pub async fn note_contradiction(slug: Slug, command_id: CommandId, text: String, sides: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::NoteContradiction { text, sides: any_ids(&sides)? }).await
+    execute(slug, command_id, Command::NoteContradiction { text, sides: parse_any_ids(&sides)? }).await
 }
 
-/// Explains a contradiction.
 #[server(prefix = "/rpc", endpoint = "explain-contradiction")]
 pub async fn explain_contradiction(
     slug: Slug,
@@ -59,5 +59,5 @@ pub async fn explain_contradiction(
     contradiction: ContradictionId,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ExplainContradiction { contradiction, text }).await
+    execute(slug, command_id, Command::ExplainContradiction { contradiction, text }).await
 }

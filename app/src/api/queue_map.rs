@@ -1,6 +1,6 @@
-//! The queue map and its readings.
+//! Request path analysis.
 
-#![expect(clippy::too_many_arguments, reason = "one argument a form field")]
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -10,20 +10,21 @@ use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
-/// Where requests spend their time, by evidence on record: as it is, or as it was believed at a time. Asks no source.
+/// Shows where requests spend their time, using the evidence stored as of `at`.
 #[server(name = ReadQueueMap, prefix = "/rpc", endpoint = "queue-map", input = GetUrl, output = Text)]
 pub async fn queue_map(
     slug: Slug,
     #[server(default)] ask: QueueMapParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<QueueMapPage>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let view = backend.queue_map(&session, &slug, &room.state, ask).await?;
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = backend.queue_map(&session, &slug, &snapshot.state, ask).await?;
+    Ok(Page { frame: snapshot.frame, view })
 }
 
-/// Asks the source of a stream for the request metrics of an incident's window and of a healthy one, under the names that the source has.
+/// Queries a stream's source for request metrics in the incident window and a healthy window, using
+/// the metric names that it exposes.
 #[server(prefix = "/rpc", endpoint = "take-queue-map")]
 pub async fn take_queue_map(
     slug: Slug,
@@ -36,7 +37,7 @@ pub async fn take_queue_map(
     #[server(default)] only: String,
     #[server(default)] requests: Vec<String>,
 ) -> Result<QueueMapSubmission, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     let form = api::records::QueueMapQueryForm { stream, from, to, healthy_from, healthy_to, only, requests };
     backend.take_queue_map(&session, &slug, command_id, form).await
 }

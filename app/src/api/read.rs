@@ -1,4 +1,5 @@
-//! Reads: GET, so that they can be looked at and cached by nobody but the reader.
+//! Read-only endpoints. An `at` argument selects the state at that time instead of the current
+//! state.
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -20,10 +21,9 @@ use ledger::post_mortem::{diff, for_profile};
 #[cfg(feature = "ssr")]
 use ledger::view::{paging::PageRequest, stream::paginate_stream};
 
-/// The list of incidents.
 #[server(name = ListIncidents, prefix = "/rpc", endpoint = "incidents", input = GetUrl, output = Text)]
 pub async fn incidents() -> Result<Incidents, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     backend.incidents(&session).await
 }
 
@@ -39,29 +39,30 @@ pub async fn incident_page(#[server(default)] only_open: bool, #[server(default)
     Ok(IncidentPage { list, paging, all, open })
 }
 
-/// The reader, sources and clock, for pages that list no incidents.
+/// Loads the user, sources and clock for pages that list no incidents.
 pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
     Ok(Incidents { rows: Vec::new(), ..incident_page(true, 1).await?.list })
 }
 
-/// The war room. Of this and the pages below: as it is, or as it was believed at a time.
 #[server(name = ReadWarRoom, prefix = "/rpc", endpoint = "war-room", input = GetUrl, output = Text)]
 pub async fn war_room(slug: Slug, #[server(default)] at: Option<Micros>) -> Result<Page<WarRoom>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::room::war_room(&room.state, &room.names, &room.frame.me.actor.id);
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
+    Ok(Page { frame: snapshot.frame, view })
 }
 
 /// A stream's page; `Missing` if there is no such stream.
 #[server(name = ReadStream, prefix = "/rpc", endpoint = "stream", input = GetUrl, output = Text)]
 pub async fn stream(slug: Slug, stream: StreamKey, #[server(default)] at: Option<Micros>) -> Result<Page<StreamPage>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| ledger::view::stream::stream_page(state, &room.names, &room.frame.me.actor.id, &stream);
-    // What was not there yet is read as it is now; the page says so, and hides it.
-    let view = page_of(&room.state).or_else(|| page_of(&room.now)).ok_or(ApiError::Missing)?;
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let page_of =
+        |state: &ledger::state::State| ledger::view::stream::stream_page(state, &snapshot.names, &snapshot.frame.me.actor.id, &stream);
+    // A stream created after `at` falls back to the current state; the page hides it behind a
+    // notice.
+    let view = page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
 }
 
 /// Like [`stream`], with only the given pages of findings and runs.
@@ -75,107 +76,107 @@ pub async fn stream_page(
 ) -> Result<Page<PagedStream>, ApiError> {
     const FINDINGS_PER_PAGE: usize = 25;
     const RUNS_PER_PAGE: usize = 50;
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let state = if room.state.stream(&stream).is_some() { &room.state } else { &room.now };
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let state = if snapshot.state.stream(&stream).is_some() { &snapshot.state } else { &snapshot.now };
     let (findings, runs) = (PageRequest::new(findings, FINDINGS_PER_PAGE), PageRequest::new(runs, RUNS_PER_PAGE));
-    let view = paginate_stream(state, &room.names, &room.frame.me.actor.id, &stream, findings, runs).ok_or(ApiError::Missing)?;
-    Ok(Page { frame: room.frame, view })
+    let view = paginate_stream(state, &snapshot.names, &snapshot.frame.me.actor.id, &stream, findings, runs).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
 }
 
-/// The page of all hypotheses, with the ratings that this reader may see.
+/// All hypotheses, with the ratings that the caller may see.
 #[server(name = ReadHypotheses, prefix = "/rpc", endpoint = "hypotheses", input = GetUrl, output = Text)]
 pub async fn hypotheses(slug: Slug, #[server(default)] at: Option<Micros>) -> Result<Page<Hypotheses>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let ratings = backend.ratings(&session, &slug).await?.given_by(&room.state);
-    let who = &room.frame.me.actor.id;
-    let page = ledger::view::hypothesis::hypotheses_page(&room.state, &room.names, who);
-    let matrix = ledger::view::matrix::matrix(&room.state, &ratings, who);
-    Ok(Page { frame: room.frame, view: Hypotheses { page, matrix } })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let ratings = backend.ratings(&session, &slug).await?.given_by(&snapshot.state);
+    let who = &snapshot.frame.me.actor.id;
+    let page = ledger::view::hypothesis::hypotheses_page(&snapshot.state, &snapshot.names, who);
+    let matrix = ledger::view::matrix::matrix(&snapshot.state, &ratings, who);
+    Ok(Page { frame: snapshot.frame, view: Hypotheses { page, matrix } })
 }
 
-/// The post-mortem as it reads now.
 #[server(name = ReadPostMortem, prefix = "/rpc", endpoint = "post-mortem", input = GetUrl, output = Text)]
 pub async fn post_mortem(
     slug: Slug,
     #[server(default)] profile: Profile,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PostMortemPage>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::post_mortem::post_mortem_page(&room.state, &room.names, &room.frame.me.actor.id, profile);
-    Ok(Page { frame: room.frame, view: view.ok_or(ApiError::Missing)? })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = ledger::view::post_mortem::post_mortem_page(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id, profile);
+    Ok(Page { frame: snapshot.frame, view: view.ok_or(ApiError::Missing)? })
 }
 
-/// What the post-mortem reads otherwise than a version that went out.
+/// Lists the changes to the post-mortem since a published version.
 #[server(name = ReadSince, prefix = "/rpc", endpoint = "since", input = GetUrl, output = Text)]
 pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, None).await?;
-    let published = room.state.published.iter().find(|one| one.version == version).ok_or(ApiError::Missing)?;
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, None).await?;
+    let published = snapshot.state.published.iter().find(|one| one.version == version).ok_or(ApiError::Missing)?;
     let then = backend.state_after(&session, &slug, published.upto).await?;
-    let document = |state| Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, &room.state));
-    Ok(diff(&document(&then).ok_or(ApiError::Missing)?, &document(&room.state).ok_or(ApiError::Missing)?))
+    let document = |state| Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, &snapshot.state));
+    Ok(diff(&document(&then).ok_or(ApiError::Missing)?, &document(&snapshot.state).ok_or(ApiError::Missing)?))
 }
 
-/// The brief for whoever coordinates next.
+/// The handover brief for the next coordinator.
 #[server(name = ReadBrief, prefix = "/rpc", endpoint = "brief", input = GetUrl, output = Text)]
 pub async fn brief(slug: Slug, #[server(default)] at: Option<Micros>) -> Result<Page<BriefPage>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::post_mortem::brief_page(&room.state, &room.names, &room.frame.me.actor.id).ok_or(ApiError::Missing)?;
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view =
+        ledger::view::post_mortem::brief_page(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
 }
 
 /// Searches all incidents.
 #[server(name = Search, prefix = "/rpc", endpoint = "search", input = GetUrl, output = Text)]
 pub async fn search(#[server(default)] text: String) -> Result<Hits, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     backend.search(&session, &text).await
 }
 
-/// The ratings that this reader may see: those of the cells they have rated.
+/// Returns ratings only for the cells that the caller has rated.
 #[server(name = ReadRatings, prefix = "/rpc", endpoint = "ratings", input = GetUrl, output = Text)]
 pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     backend.ratings(&session, &slug).await
 }
 
-/// The permanent page of an id; `Missing` if there is no such thing.
+/// An item's page; `Missing` if the ID is unknown.
 #[server(name = ReadThing, prefix = "/rpc", endpoint = "thing", input = GetUrl, output = Text)]
 pub async fn thing(slug: Slug, id: AnyId, #[server(default)] at: Option<Micros>) -> Result<Page<ItemPage>, ApiError> {
-    let (backend, session) = super::door::door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| ledger::view::item::item_page(state, &room.names, &room.frame.me.actor.id, id);
-    let view = page_of(&room.state).or_else(|| page_of(&room.now)).ok_or(ApiError::Missing)?;
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let page_of = |state: &ledger::state::State| ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id);
+    let view = page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
 }
 
-/// The frame alone: for pages whose own part failed.
+/// The header and navigation data, for pages whose content failed to load.
 #[server(name = ReadFrame, prefix = "/rpc", endpoint = "frame", input = GetUrl, output = Text)]
 pub async fn frame(slug: Slug) -> Result<Frame, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     Ok(backend.enter(&session, &slug, None).await?.frame)
 }
 
-/// What an evidence's answer holds.
+/// The parsed content of a piece of evidence.
 #[server(name = ReadResult, prefix = "/rpc", endpoint = "result", input = GetUrl, output = Text)]
 pub async fn result(slug: Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     backend.result(&session, &slug, evidence).await
 }
 
-/// Only in the demo: who one may be.
+/// Lists the demo users; empty outside the demo.
 #[server(prefix = "/rpc", endpoint = "demo-people", input = GetUrl, output = Text)]
 pub async fn demo_people() -> Result<Vec<DemoPerson>, ApiError> {
-    let (backend, _) = super::door::door().await?;
+    let (backend, _) = super::request::request_context().await?;
     Ok(backend.demo_people().await)
 }
 
-/// Reads a pasted text. POST, since it can be long; it writes nothing and asks nothing.
+/// Parses pasted text without side effects. Uses POST because the text can be long.
 #[server(prefix = "/rpc", endpoint = "read-paste", output = Text)]
 pub async fn read_paste(slug: Option<Slug>, text: String) -> Result<ParsedPaste, ApiError> {
-    let (backend, session) = super::door::door().await?;
+    let (backend, session) = super::request::request_context().await?;
     backend.read_paste(&session, slug.as_ref(), &text).await
 }

@@ -1,4 +1,4 @@
-//! Taking something out of the record. Forms as in [`write`](super::write).
+//! Redaction. See [`write`](super::write) for the form conventions.
 
 use api::error::ApiError;
 use api::records::RedactionScope;
@@ -6,22 +6,22 @@ use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use super::door::{door, id};
+use super::request::{parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::records::RedactForm;
 
-/// Says what holds a text. POST, since an address is written into logs; it writes nothing.
+/// Previews a redaction. Uses POST to keep the secret out of logged URLs.
 #[server(prefix = "/rpc", endpoint = "look-for-text")]
 pub async fn look_for_text(
     slug: Slug,
     #[server(default)] text: String,
     #[server(default)] evidence: String,
 ) -> Result<RedactionScope, ApiError> {
-    let (backend, session) = door().await?;
-    backend.redaction(&session, &slug, RedactForm { text, evidence: id(&evidence)?, why: String::new() }).await
+    let (backend, session) = request_context().await?;
+    backend.redaction(&session, &slug, RedactForm { text, evidence: parse_id(&evidence)?, why: String::new() }).await
 }
 
-/// Takes a text out of every event and answer, and the answer of a named piece of evidence.
+/// Redacts `text` from all events and results, and the content of `evidence` if given.
 #[server(prefix = "/rpc", endpoint = "redact")]
 pub async fn redact(
     slug: Slug,
@@ -30,6 +30,6 @@ pub async fn redact(
     #[server(default)] evidence: String,
     why: String,
 ) -> Result<RedactionScope, ApiError> {
-    let (backend, session) = door().await?;
-    backend.redact(&session, &slug, command_id, RedactForm { text, evidence: id(&evidence)?, why }).await
+    let (backend, session) = request_context().await?;
+    backend.redact(&session, &slug, command_id, RedactForm { text, evidence: parse_id(&evidence)?, why }).await
 }

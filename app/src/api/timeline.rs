@@ -1,6 +1,6 @@
-//! The timeline: its page, and moments added by the line.
+//! The timeline page, corrections and imports. A "moment" is a timeline entry.
 
-#![expect(clippy::too_many_arguments, reason = "one argument a form field")]
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -14,26 +14,28 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::door::{act, door, evidence_lines, filled, on_own_days, pasted_moments, typed_moment};
+use super::request::{
+    add_recorded_dates, execute, non_blank, parse_evidence_lines, parse_pasted_entries, parse_timeline_entry, request_context,
+};
 #[cfg(feature = "ssr")]
 use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, MomentCommand, NewMoment};
 
-/// What happened when: as it is, or as it was believed at a time.
+/// The timeline as of `at`, or the current one.
 #[server(name = ReadTimeline, prefix = "/rpc", endpoint = "timeline", input = GetUrl, output = Text)]
 pub async fn timeline(
     slug: Slug,
     #[server(default)] ask: TimelineParams,
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<TimelinePage>, ApiError> {
-    let (backend, session) = door().await?;
-    let room = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::timeline::timeline_page(&room.state, &room.names, &slug, ask, room.frame.zone.as_ref());
-    Ok(Page { frame: room.frame, view })
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = ledger::view::timeline::timeline_page(&snapshot.state, &snapshot.names, &slug, ask, snapshot.frame.zone.as_ref());
+    Ok(Page { frame: snapshot.frame, view })
 }
 
-/// Says a moment anew. What it said before stays on record.
+/// Corrects a timeline entry. The previous version stays in the history.
 #[server(prefix = "/rpc", endpoint = "correct-moment")]
 pub async fn correct_moment(
     slug: Slug,
@@ -47,19 +49,20 @@ pub async fn correct_moment(
     #[server(default)] kind: Option<MomentKind>,
     #[server(default)] stream: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
-    let room = backend.enter(&session, &slug, None).await?;
-    let known = room.state.moments.get(&moment);
-    let (at, until) = match known {
-        Some(known) => on_own_days(known.occurred, &at, &until),
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, None).await?;
+    let existing = snapshot.state.moments.get(&moment);
+    let (at, until) = match existing {
+        Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
         None => (at, until),
     };
-    let kind = kind.or(known.map(|known| known.kind)).unwrap_or_default();
-    let anew = NewMoment { kind, stream: filled(stream).map(StreamKey), ..typed_moment(&at, &until, precision, text, &evidence)? };
-    backend.execute(&session, &slug, command_id, Command::Moment(MomentCommand::Correct { moment, anew: Box::new(anew) })).await
+    let kind = kind.or(existing.map(|existing| existing.kind)).unwrap_or_default();
+    let corrected =
+        NewMoment { kind, stream: non_blank(stream).map(StreamKey), ..parse_timeline_entry(&at, &until, precision, text, &evidence)? };
+    backend.execute(&session, &slug, command_id, Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) })).await
 }
 
-/// Marks a moment as a milestone of the incident; without a moment, none is that milestone any more.
+/// Marks an entry as a milestone; without an entry, clears the milestone.
 #[server(prefix = "/rpc", endpoint = "name-milestone")]
 pub async fn name_milestone(
     slug: Slug,
@@ -67,10 +70,10 @@ pub async fn name_milestone(
     #[server(default)] moment: Option<MomentId>,
     milestone: Milestone,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::Moment(MomentCommand::Name { milestone, moment })).await
+    execute(slug, command_id, Command::Moment(MomentCommand::Name { milestone, moment })).await
 }
 
-/// Adds lines of `HH:MM text`: all of them, or none. Their times are those of `clock`, else of `zone`, else UTC.
+/// Adds `HH:MM text` lines atomically. The time zone is `clock` if given, then `zone`, then UTC.
 #[server(prefix = "/rpc", endpoint = "add-moments")]
 pub async fn add_moments(
     slug: Slug,
@@ -83,26 +86,26 @@ pub async fn add_moments(
     #[server(default)] evidence: String,
     #[server(default)] kind: MomentKind,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
-    let room = backend.enter(&session, &slug, None).await?;
-    let (stream, evidence) = (filled(stream).map(StreamKey), evidence_lines(&evidence)?);
-    let (moments, zone) = pasted_moments(&text, &day, &filled(clock).unwrap_or(zone), &room.state)?;
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, None).await?;
+    let (stream, evidence) = (non_blank(stream).map(StreamKey), parse_evidence_lines(&evidence)?);
+    let (moments, zone) = parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
     let moments = moments.into_iter().map(|moment| NewMoment { stream: stream.clone(), evidence: evidence.clone(), kind, ..moment });
     let moments: Vec<NewMoment> = moments.collect();
     let read_as = if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
-    let told = format!("{}{read_as}.", NewMoment::added(&moments));
-    let made = backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
-    Ok(CommandResult { hint: Some(told), ..made })
+    let summary = format!("{}{read_as}.", NewMoment::added(&moments));
+    let result = backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
+    Ok(CommandResult { hint: Some(summary), ..result })
 }
 
-/// What of an evidence has a time, and these words in it.
+/// Lists the timestamped entries of a piece of evidence that contain `words`.
 #[server(name = ReadTimed, prefix = "/rpc", endpoint = "timed", input = GetUrl, output = Text)]
 pub async fn timed(slug: Slug, evidence: EvidenceId, #[server(default)] words: String) -> Result<TimestampedEntries, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.timed(&session, &slug, evidence, &words).await
 }
 
-/// Puts entries of an evidence on the timeline; each cites its line. Those that are there already are not added again.
+/// Imports evidence lines into the timeline, skipping duplicates. Each entry cites its line.
 #[server(prefix = "/rpc", endpoint = "take-over")]
 pub async fn take_over(
     slug: Slug,
@@ -114,13 +117,13 @@ pub async fn take_over(
     #[server(default)] channel: String,
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.take_over(&session, &slug, command_id, TimelineImportForm { evidence, lines, all: false, kind, zone, channel, stream }).await
 }
 
-/// Asks a query again that feeds the timeline, up to now, and puts there what is new. `evidence` is its first record.
+/// Reruns a timeline query up to now and imports new entries. `evidence` is its first run.
 #[server(prefix = "/rpc", endpoint = "feed-timeline")]
 pub async fn feed_timeline(slug: Slug, command_id: CommandId, evidence: EvidenceId) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.feed_timeline(&session, &slug, command_id, evidence).await
 }

@@ -1,8 +1,9 @@
-//! Writes: forms that work before the browser's code has loaded, each with the client-made `command_id` that makes a repeat harmless.
+//! Write endpoints. They accept plain HTML forms, so they work before hydration. The client's
+//! `command_id` makes retries idempotent.
 //!
-//! Texts stay as typed. Times may be typed absolute in UTC or relative to now; they are made absolute here.
+//! Text is stored as typed. Relative times are converted to absolute times here.
 
-#![expect(clippy::too_many_arguments, reason = "one argument a form field")]
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use api::error::ApiError;
 use api::records::{JoinLink, RunStarted};
@@ -12,11 +13,9 @@ use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, ParagraphId, QuestionI
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use super::door::window; // The browser's window comes with the prelude.
-#[cfg(feature = "ssr")]
-use super::door::{
-    act, any_ids, door, due_at, evidence_ids, expecting, filled, id, moment, now, observed_word, parse_labels, parse_lines, rank,
-    stream_name, typed_moment,
+use super::request::{
+    execute, non_blank, now, parse_any_ids, parse_due_time, parse_event_time, parse_evidence_ids, parse_expectation, parse_id,
+    parse_labels, parse_lines, parse_observed, parse_optional_window, parse_rank, parse_timeline_entry, request_context, stream_name,
 };
 #[cfg(feature = "ssr")]
 use api::records::RunForm;
@@ -27,7 +26,7 @@ use ledger::event::{Material, Provenance};
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 
-/// Opens an incident with one stream for each chosen source, and goes there.
+/// Opens an incident with one stream per selected source and redirects to it.
 #[server(prefix = "/rpc", endpoint = "open-incident")]
 pub async fn open_incident(
     command_id: CommandId,
@@ -41,16 +40,16 @@ pub async fn open_incident(
     #[server(default)] streams: String,
     #[server(default)] solo: Option<String>,
 ) -> Result<Slug, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     let me = session.me.as_ref().ok_or(ApiError::SignIn)?;
-    // Who works alone asks the sources too; in a room of several, each stream waits for the one who takes it.
+    // In solo mode the creator owns the source streams; otherwise they start unowned.
     let owner = solo.is_some().then(|| me.actor.id.clone());
     let from_sources =
         sources.into_iter().map(|source| NewStream { name: stream_name(&source), source: Some(source), owner: owner.clone() });
     let written = streams.lines().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty());
     let free = usual.into_iter().chain(written).map(|name| NewStream { name, source: None, owner: None });
     let streams = from_sources.chain(free).collect();
-    let onset = moment(&onset, backend.now())?;
+    let onset = parse_event_time(&onset, backend.now())?;
     let command = Command::OpenIncident(NewIncident {
         title,
         severity,
@@ -65,7 +64,7 @@ pub async fn open_incident(
     Ok(slug)
 }
 
-/// Writes title, onset or description anew; an empty field stays as it is.
+/// Updates the title, onset or description. Empty fields are left unchanged.
 #[server(prefix = "/rpc", endpoint = "describe-incident")]
 pub async fn describe_incident(
     slug: Slug,
@@ -74,65 +73,60 @@ pub async fn describe_incident(
     onset: String,
     description: String,
 ) -> Result<CommandResult, ApiError> {
-    let onset = moment(&onset, now()?)?;
-    act(slug, command_id, Command::DescribeIncident { title: filled(title), onset, description: filled(description) }).await
+    let onset = parse_event_time(&onset, now()?)?;
+    execute(slug, command_id, Command::DescribeIncident { title: non_blank(title), onset, description: non_blank(description) }).await
 }
 
-/// Gives coordinating to another who takes part.
+/// Makes another member the coordinator.
 #[server(prefix = "/rpc", endpoint = "hand-over")]
 pub async fn hand_over(slug: Slug, command_id: CommandId, to: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::HandOver { to: ActorId(to) }).await
+    execute(slug, command_id, Command::HandOver { to: ActorId(to) }).await
 }
 
-/// Ends that one person does all; an empty name leaves the streams to whoever takes them.
+/// Ends solo mode. An empty `streams_to` leaves the streams unowned.
 #[server(prefix = "/rpc", endpoint = "end-solo")]
 pub async fn end_solo(slug: Slug, command_id: CommandId, #[server(default)] streams_to: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::EndSolo { streams_to: filled(streams_to).map(ActorId) }).await
+    execute(slug, command_id, Command::EndSolo { streams_to: non_blank(streams_to).map(ActorId) }).await
 }
 
-/// Moves the incident in its course.
 #[server(prefix = "/rpc", endpoint = "change-state")]
 pub async fn change_state(slug: Slug, command_id: CommandId, state: IncidentState, why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ChangeState { state, why }).await
+    execute(slug, command_id, Command::ChangeState { state, why }).await
 }
 
-/// Raises or lowers severity.
 #[server(prefix = "/rpc", endpoint = "change-severity")]
 pub async fn change_severity(slug: Slug, command_id: CommandId, severity: u8, why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ChangeSeverity { severity, why }).await
+    execute(slug, command_id, Command::ChangeSeverity { severity, why }).await
 }
 
-/// Closes the incident.
 #[server(prefix = "/rpc", endpoint = "close-incident")]
 pub async fn close_incident(slug: Slug, command_id: CommandId, why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::CloseIncident { why }).await
+    execute(slug, command_id, Command::CloseIncident { why }).await
 }
 
-/// Opens it again.
 #[server(prefix = "/rpc", endpoint = "reopen-incident")]
 pub async fn reopen_incident(slug: Slug, command_id: CommandId, why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ReopenIncident { why }).await
+    execute(slug, command_id, Command::ReopenIncident { why }).await
 }
 
-/// Opens a stream. An empty source makes one of people, repositories or files.
+/// Opens a stream. With an empty `source` it holds only manually added evidence.
 #[server(prefix = "/rpc", endpoint = "open-stream")]
 pub async fn open_stream(slug: Slug, command_id: CommandId, name: String, source: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::OpenStream(NewStream { name, source: filled(source), owner: None })).await
+    execute(slug, command_id, Command::OpenStream(NewStream { name, source: non_blank(source), owner: None })).await
 }
 
-/// Takes a stream, gives it to somebody, or (an empty owner) to nobody.
+/// Assigns a stream; an empty `owner` releases it.
 #[server(prefix = "/rpc", endpoint = "own-stream")]
 pub async fn own_stream(slug: Slug, command_id: CommandId, stream: StreamKey, owner: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::OwnStream { stream, owner: filled(owner).map(ActorId) }).await
+    execute(slug, command_id, Command::OwnStream { stream, owner: non_blank(owner).map(ActorId) }).await
 }
 
-/// Starts the next pass.
 #[server(prefix = "/rpc", endpoint = "start-pass")]
 pub async fn start_pass(slug: Slug, command_id: CommandId, title: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::StartPass { title }).await
+    execute(slug, command_id, Command::StartPass { title }).await
 }
 
-/// Asks a stream. A sentence and a stream are enough.
+/// Sends a question to a stream.
 #[server(prefix = "/rpc", endpoint = "ask-question")]
 pub async fn ask_question(
     slug: Slug,
@@ -144,20 +138,21 @@ pub async fn ask_question(
     #[server(default)] component: String,
     #[server(default)] metric: String,
 ) -> Result<CommandResult, ApiError> {
-    let window = window(&from, &to, now()?)?;
-    act(slug, command_id, Command::AskQuestion { stream, text, window, component: filled(component), metric: filled(metric) }).await
+    let window = parse_optional_window(&from, &to, now()?)?;
+    execute(slug, command_id, Command::AskQuestion { stream, text, window, component: non_blank(component), metric: non_blank(metric) })
+        .await
 }
 
-/// The stream's owner has it on screen.
+/// Records that the stream's owner has seen the question.
 #[server(prefix = "/rpc", endpoint = "see-question")]
 pub async fn see_question(slug: Slug, command_id: CommandId, question: QuestionId) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::SeeQuestion { question }).await
+    execute(slug, command_id, Command::SeeQuestion { question }).await
 }
 
-/// Works on a question.
+/// Marks a question as in progress.
 #[server(prefix = "/rpc", endpoint = "take-question")]
 pub async fn take_question(slug: Slug, command_id: CommandId, question: QuestionId) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::TakeQuestion { question }).await
+    execute(slug, command_id, Command::TakeQuestion { question }).await
 }
 
 /// Sends a question to another stream.
@@ -168,7 +163,7 @@ pub async fn reassign_question(
     question: QuestionId,
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::ReassignQuestion { question, stream }).await
+    execute(slug, command_id, Command::ReassignQuestion { question, stream }).await
 }
 
 /// Answers a question with evidence.
@@ -180,10 +175,9 @@ pub async fn answer_question(
     evidence: String,
     text: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::AnswerQuestion { question, evidence: evidence_ids(&evidence)?, text }).await
+    execute(slug, command_id, Command::AnswerQuestion { question, evidence: parse_evidence_ids(&evidence)?, text }).await
 }
 
-/// Is done with a question.
 #[server(prefix = "/rpc", endpoint = "close-question")]
 pub async fn close_question(
     slug: Slug,
@@ -192,10 +186,10 @@ pub async fn close_question(
     how: QuestionEnd,
     why: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::CloseQuestion { question, how, why }).await
+    execute(slug, command_id, Command::CloseQuestion { question, how, why }).await
 }
 
-/// Puts a query in its source's line.
+/// Queues a query for the stream's source.
 #[server(prefix = "/rpc", endpoint = "run-query")]
 pub async fn run_query(
     slug: Slug,
@@ -215,21 +209,21 @@ pub async fn run_query(
     #[server(default)] expects: String,
     #[server(default)] follows_from: String,
 ) -> Result<RunStarted, ApiError> {
-    let (backend, session) = door().await?;
-    let expects = filled(expects).map(|text| expecting(&text, &follows_from)).transpose()?;
-    let (question, rerun_of, control_of) = (id(&question)?, id(&rerun_of)?, id(&control_of)?);
+    let (backend, session) = request_context().await?;
+    let expects = non_blank(expects).map(|text| parse_expectation(&text, &follows_from)).transpose()?;
+    let (question, rerun_of, control_of) = (parse_id(&question)?, parse_id(&rerun_of)?, parse_id(&control_of)?);
     let form = RunForm { stream, language, text, from, to, step, index, time_field, size, question, rerun_of, control_of, expects };
     backend.run(&session, &slug, command_id, form).await
 }
 
-/// Stops a query that waits or runs.
+/// Cancels a queued or running query.
 #[server(prefix = "/rpc", endpoint = "cancel-query")]
 pub async fn cancel_query(slug: Slug, command_id: CommandId, evidence: EvidenceId) -> Result<(), ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.cancel(&session, &slug, command_id, evidence).await
 }
 
-/// Records a finding; with a question, answers it in the same act.
+/// Records a finding, which also answers `question` if given.
 #[server(prefix = "/rpc", endpoint = "record-finding")]
 pub async fn record_finding(
     slug: Slug,
@@ -241,12 +235,12 @@ pub async fn record_finding(
     #[server(default)] severity: String,
     #[server(default)] observed: String,
 ) -> Result<CommandResult, ApiError> {
-    let observed = observed_word(&observed)?;
-    let (evidence, severity) = (evidence_ids(&evidence)?, rank(&severity)?);
-    act(slug, command_id, Command::RecordFinding { stream, text, evidence, question: id(&question)?, severity, observed }).await
+    let observed = parse_observed(&observed)?;
+    let (evidence, severity) = (parse_evidence_ids(&evidence)?, parse_rank(&severity)?);
+    execute(slug, command_id, Command::RecordFinding { stream, text, evidence, question: parse_id(&question)?, severity, observed }).await
 }
 
-/// Adds what a finding did not say at first; an empty field stays as it is.
+/// Adds details to a finding. Empty fields are left unchanged.
 #[server(prefix = "/rpc", endpoint = "complete-finding")]
 pub async fn complete_finding(
     slug: Slug,
@@ -258,14 +252,14 @@ pub async fn complete_finding(
 ) -> Result<CommandResult, ApiError> {
     let command = Command::CompleteFinding {
         finding,
-        reasoning: filled(reasoning),
-        ruled_out: filled(ruled_out),
-        could_not_check: filled(could_not_check),
+        reasoning: non_blank(reasoning),
+        ruled_out: non_blank(ruled_out),
+        could_not_check: non_blank(could_not_check),
     };
-    act(slug, command_id, command).await
+    execute(slug, command_id, command).await
 }
 
-/// Amends a finding's text: a slip, or a sharper reading.
+/// Corrects a typo in a finding or makes it more precise.
 #[server(prefix = "/rpc", endpoint = "amend-finding")]
 pub async fn amend_finding(
     slug: Slug,
@@ -274,10 +268,11 @@ pub async fn amend_finding(
     text: String,
     why: Amendment,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::AmendFinding { finding, text, why }).await
+    execute(slug, command_id, Command::AmendFinding { finding, text, why }).await
 }
 
-/// Retracts a finding, a moment, or the reading of a piece of evidence.
+/// Retracts a finding, timeline entry or piece of evidence. `killed_by` lists the refuting
+/// evidence.
 #[server(prefix = "/rpc", endpoint = "retract-claim")]
 pub async fn retract_claim(
     slug: Slug,
@@ -287,41 +282,40 @@ pub async fn retract_claim(
     why: String,
     #[server(default)] believed: String,
 ) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::RetractClaim { claim, killed_by: evidence_ids(&killed_by)?, why, believed }).await
+    execute(slug, command_id, Command::RetractClaim { claim, killed_by: parse_evidence_ids(&killed_by)?, why, believed }).await
 }
 
-/// Stands by what rests on fallen claims; ids, parted by spaces or commas.
+/// Reaffirms claims that depend on retracted ones. IDs are separated by spaces or commas.
 #[server(prefix = "/rpc", endpoint = "affirm-claims")]
 pub async fn affirm_claims(slug: Slug, command_id: CommandId, claims: String, why: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::AffirmClaims { claims: any_ids(&claims)?, why }).await
+    execute(slug, command_id, Command::AffirmClaims { claims: parse_any_ids(&claims)?, why }).await
 }
 
-/// Writes the impact.
 #[server(prefix = "/rpc", endpoint = "write-impact")]
 pub async fn write_impact(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::WriteImpact { text }).await
+    execute(slug, command_id, Command::WriteImpact { text }).await
 }
 
-/// Writes where we stand.
+/// Writes the status summary.
 #[server(prefix = "/rpc", endpoint = "write-stand")]
 pub async fn write_stand(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::WriteStand { text }).await
+    execute(slug, command_id, Command::WriteStand { text }).await
 }
 
-/// Says when the next update is due: a time, `now+30m`, or empty for none.
+/// Sets when the next update is due: a time, `now+30m`, or empty to clear it.
 #[server(prefix = "/rpc", endpoint = "set-update-due")]
 pub async fn set_update_due(slug: Slug, command_id: CommandId, at: String) -> Result<CommandResult, ApiError> {
-    let at = due_at(&at, now()?)?;
-    act(slug, command_id, Command::SetUpdateDue { at }).await
+    let at = parse_due_time(&at, now()?)?;
+    execute(slug, command_id, Command::SetUpdateDue { at }).await
 }
 
 /// Adds a paragraph to the current pass.
 #[server(prefix = "/rpc", endpoint = "write-paragraph")]
 pub async fn write_paragraph(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
-    act(slug, command_id, Command::WriteParagraph { text }).await
+    execute(slug, command_id, Command::WriteParagraph { text }).await
 }
 
-/// Saves a version of a paragraph, written on `bases` (seqs joined by commas).
+/// Revises a paragraph. `bases` lists the sequence numbers of the edited versions, comma-separated.
 #[server(prefix = "/rpc", endpoint = "revise-paragraph")]
 pub async fn revise_paragraph(
     slug: Slug,
@@ -331,10 +325,10 @@ pub async fn revise_paragraph(
     text: String,
 ) -> Result<CommandResult, ApiError> {
     let bases = bases.split(',').filter_map(|base| base.trim().parse().ok()).collect();
-    act(slug, command_id, Command::ReviseParagraph { paragraph, bases, text }).await
+    execute(slug, command_id, Command::ReviseParagraph { paragraph, bases, text }).await
 }
 
-/// Adds a moment to the world timeline.
+/// Adds a timeline entry.
 #[server(prefix = "/rpc", endpoint = "add-moment")]
 pub async fn add_moment(
     slug: Slug,
@@ -349,12 +343,12 @@ pub async fn add_moment(
     #[server(default)] milestone: Option<Milestone>,
     #[server(default)] series: String,
 ) -> Result<CommandResult, ApiError> {
-    let (moment, stream) = (typed_moment(&at, &until, precision, text, &evidence)?, filled(stream).map(StreamKey));
+    let (moment, stream) = (parse_timeline_entry(&at, &until, precision, text, &evidence)?, non_blank(stream).map(StreamKey));
     let moments = vec![NewMoment { stream, kind, milestone, told: Provenance { series, ..Provenance::default() }, ..moment }];
-    act(slug, command_id, Command::AddMoments { moments }).await
+    execute(slug, command_id, Command::AddMoments { moments }).await
 }
 
-/// Adds evidence that has no bytes here: a link, a place in a repository, a statement.
+/// Adds a link, code reference or statement as evidence. `is` selects the kind.
 #[server(prefix = "/rpc", endpoint = "add-material")]
 pub async fn add_material(
     slug: Slug,
@@ -375,10 +369,12 @@ pub async fn add_material(
     let clock = now()?;
     let material = match is.as_str() {
         "code" => Material::Code { repository, commit, path, lines: parse_lines(&lines)? },
-        "statement" => Material::Statement { who, said_at: moment(&said_at, clock)?.unwrap_or(clock), first_hand: first_hand.is_some() },
+        "statement" => {
+            Material::Statement { who, said_at: parse_event_time(&said_at, clock)?.unwrap_or(clock), first_hand: first_hand.is_some() }
+        }
         _ => Material::Link { url, why: "not asked here".to_owned() },
     };
-    act(slug, command_id, Command::AddEvidence { stream, title, material, raw: None, question: id(&question)? }).await
+    execute(slug, command_id, Command::AddEvidence { stream, title, material, raw: None, question: parse_id(&question)? }).await
 }
 
 /// Adds pasted text as evidence.
@@ -391,8 +387,8 @@ pub async fn add_paste(
     text: String,
     #[server(default)] question: String,
 ) -> Result<CommandResult, ApiError> {
-    let (backend, session) = door().await?;
-    let command = Command::AddEvidence { stream, title, material: Material::Paste, raw: None, question: id(&question)? };
+    let (backend, session) = request_context().await?;
+    let command = Command::AddEvidence { stream, title, material: Material::Paste, raw: None, question: parse_id(&question)? };
     backend.add_bytes(&session, &slug, command_id, command, "text/plain", text.as_bytes()).await
 }
 
@@ -407,13 +403,13 @@ pub async fn add_dated_paste(
     #[server(default)] question: String,
     #[server(default)] taken_at: String,
 ) -> Result<CommandResult, ApiError> {
-    let title = evidence::capture_time::append(title, moment(&taken_at, now()?)?);
+    let title = evidence::capture_time::append(title, parse_event_time(&taken_at, now()?)?);
     add_paste(slug, command_id, stream, title, text, question).await
 }
 
-/// Makes a join link for a role, good for so many hours.
+/// Creates a join link for a role, valid for `hours`.
 #[server(name = MakeJoinLink, prefix = "/rpc", endpoint = "join-link")]
 pub async fn join_link(slug: Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
-    let (backend, session) = door().await?;
+    let (backend, session) = request_context().await?;
     backend.join_link(&session, &slug, role, hours).await
 }

@@ -1,4 +1,4 @@
-//! The pieces that pages are made of, as the server renders them.
+//! Server rendering of shared components.
 
 use api::error::ApiError;
 use app::ui::chip::Chip;
@@ -17,8 +17,8 @@ use ledger::view::chip::{Chip as Preview, Chips, ItemStatus};
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
 
-/// Renders a component without hydration markers.
-fn html<V: IntoView>(view: impl FnOnce() -> V) -> String {
+/// Renders a view and strips the hydration markers.
+fn render<V: IntoView>(view: impl FnOnce() -> V) -> String {
     let owner = Owner::new();
     let html = owner.with(|| {
         provide_context(Slug("lock-convoy".into()));
@@ -27,7 +27,7 @@ fn html<V: IntoView>(view: impl FnOnce() -> V) -> String {
     html.replace("<!>", "").replace("<!---->", "")
 }
 
-fn shown(sign: ResultKind) -> ResultDisplay {
+fn sample_result(sign: ResultKind) -> ResultDisplay {
     let headline = Headline { text: "0.75".into(), unit: "ratio".into() };
     ResultDisplay {
         sign,
@@ -49,73 +49,73 @@ fn chips(id: &str, standing: ItemStatus) -> Signal<Chips> {
 }
 
 fn badge(shown: ResultDisplay) -> String {
-    html(move || view! { <OutcomeBadge shown/> })
+    render(move || view! { <OutcomeBadge shown/> })
 }
 
 #[test]
 fn a_value_is_a_bare_numeral_with_its_unit() {
-    assert_eq!(badge(shown(ResultKind::Value)), "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>");
+    assert_eq!(badge(sample_result(ResultKind::Value)), "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>");
 }
 
 #[test]
 fn an_unproven_zero_reads_0_with_a_question_mark() {
-    let html = badge(shown(ResultKind::UnprovenZero));
+    let html = badge(sample_result(ResultKind::UnprovenZero));
     assert!(html.contains("<span class=\"z\">0?</span>") && html.contains("absence unproven"), "{html}");
 }
 
 #[test]
 fn no_data_never_reads_as_a_number() {
-    let html = badge(shown(ResultKind::NoData));
+    let html = badge(sample_result(ResultKind::NoData));
     assert!(html.contains("oc-none") && html.contains("no data") && !html.contains('0'), "{html}");
 }
 
 #[test]
-fn could_not_ask_says_why() {
+fn a_failed_query_shows_its_reason() {
     let reason = Reason { code: "refused".into(), what: "nobody answers".into(), detail: String::new(), todo: String::new() };
-    let html = badge(ResultDisplay { reason: Some(reason), ..shown(ResultKind::CouldNotAsk) });
+    let html = badge(ResultDisplay { reason: Some(reason), ..sample_result(ResultKind::CouldNotAsk) });
     assert!(html.contains("oc-cant") && html.contains("could not ask: nobody answers"), "{html}");
 }
 
 #[test]
 fn a_run_without_an_answer_says_how_it_ended() {
-    let html = badge(shown(ResultKind::Ended { how: QueryEnd::Cancelled, why: String::new() }));
+    let html = badge(sample_result(ResultKind::Ended { how: QueryEnd::Cancelled, why: String::new() }));
     assert!(html.contains("no answer: cancelled"), "{html}");
 }
 
 #[test]
-fn what_is_missing_stands_beside_any_outcome() {
-    let html = badge(ResultDisplay { missing: vec!["2 of 5 shards did not answer".into()], ..shown(ResultKind::Value) });
+fn a_partial_result_names_the_missing_data() {
+    let html = badge(ResultDisplay { missing: vec!["2 of 5 shards did not answer".into()], ..sample_result(ResultKind::Value) });
     assert!(html.contains("oc-part") && html.contains("partial: 2 of 5 shards did not answer"), "{html}");
 }
 
 #[test]
 fn a_chip_leads_to_its_permanent_page() {
-    let html = html(|| view! { <Chip id=EvidenceId(17) chips=Signal::stored(Chips::new())/> });
+    let html = render(|| view! { <Chip id=EvidenceId(17) chips=Signal::stored(Chips::new())/> });
     assert!(html.contains("<a href=\"/i/lock-convoy/E-17\" class=\"id id-e\">E-17"), "{html}");
 }
 
 #[test]
 fn a_chip_of_one_line_leads_to_that_line() {
-    let html = html(|| view! { <Chip id=EvidenceId(28) line=Some(4) chips=Signal::stored(Chips::new())/> });
+    let html = render(|| view! { <Chip id=EvidenceId(28) line=Some(4) chips=Signal::stored(Chips::new())/> });
     assert!(html.contains("/i/lock-convoy/E-28#line-4") && html.contains("E-28:4"), "{html}");
 }
 
 #[test]
-fn a_fallen_claim_is_struck_and_named_so() {
-    let html = html(|| view! { <Chip id=FindingId(7) chips=chips("F-7", ItemStatus::Fallen)/> });
+fn a_retracted_claim_is_struck_through_and_labelled() {
+    let html = render(|| view! { <Chip id=FindingId(7) chips=chips("F-7", ItemStatus::Fallen)/> });
     assert!(html.contains("id id-f is-fallen") && html.contains("<span class=\"vh\"> retracted</span>"), "{html}");
 }
 
 #[test]
-fn what_cites_a_fallen_claim_has_the_double_dagger() {
-    let html = html(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", ItemStatus::CitesFallen)/> });
+fn an_item_citing_a_retracted_claim_is_flagged() {
+    let html = render(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", ItemStatus::CitesFallen)/> });
     assert!(html.contains("id id-n is-marked") && html.contains(" cites a fallen claim"), "{html}");
 }
 
 #[test]
 fn a_text_has_its_paragraphs_lists_and_ids() {
     let text = Text("It **stalls** at `lock`, see E-17 there.\n\n- one\n- two".into());
-    let html = html(move || view! { <Prose text chips=Signal::stored(Chips::new())/> });
+    let html = render(move || view! { <Prose text chips=Signal::stored(Chips::new())/> });
     assert!(html.starts_with("<div class=\"prose\"><p>It <b>stalls</b> at <code>lock</code>, see <span class=\"chip\">"), "{html}");
     assert!(html.contains("<ul class=\"items\"><li>one</li><li>two</li></ul>"), "{html}");
 }
@@ -123,14 +123,14 @@ fn a_text_has_its_paragraphs_lists_and_ids() {
 #[test]
 fn no_line_breaks_between_an_id_and_its_brackets() {
     let text = Text("It stalls (E-17), they say.".into());
-    let html = html(move || view! { <InlineProse text chips=Signal::stored(Chips::new())/> });
+    let html = render(move || view! { <InlineProse text chips=Signal::stored(Chips::new())/> });
     assert!(html.contains("<span class=\"nobr\">(<") && html.contains(">),<") && html.contains(" they say."), "{html}");
 }
 
 #[test]
-fn markup_in_a_text_is_text() {
+fn markup_is_escaped() {
     let text = Text("<script>alert(1)</script>".into());
-    let html = html(move || view! { <InlineProse text chips=Signal::stored(Chips::new())/> });
+    let html = render(move || view! { <InlineProse text chips=Signal::stored(Chips::new())/> });
     assert!(html.contains("&lt;script&gt;") && !html.contains("<script>"), "{html}");
 }
 
@@ -143,14 +143,14 @@ fn a_refusal_says_what_why_and_what_to_do() {
         todo: "Write a sentence.".into(),
     };
     let error = Some(ApiError::Refused { refusal });
-    let html = html(move || view! { <FormError error=Signal::stored(error)/> });
+    let html = render(move || view! { <FormError error=Signal::stored(error)/> });
     assert!(html.contains("Could not ask the question: it is empty.") && html.contains("Write a sentence."), "{html}");
 }
 
 #[test]
-fn a_time_is_utc_and_says_so_to_programs() {
+fn a_time_has_a_machine_readable_utc_value() {
     // 10 Sep 2026 13:30:00 UTC, by `date -u -d @1789047000`.
-    let html = html(|| view! { <TimeOf at=Micros(1_789_047_000_000_000) form=Form::Full/> });
+    let html = render(|| view! { <TimeOf at=Micros(1_789_047_000_000_000) form=Form::Full/> });
     assert_eq!(html, "<time datetime=\"2026-09-10T13:30:00Z\">10 Sep 2026 13:30:00 UTC</time>");
 }
 

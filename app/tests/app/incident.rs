@@ -1,4 +1,4 @@
-//! The events of a small incident with every kind of evidence.
+//! A small incident fixture with every kind of evidence.
 
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
@@ -17,23 +17,23 @@ pub const WINDOW: Window = Window { start: Micros(1_789_045_200_000_000), end: M
 /// The query of E-1.
 pub const IDLE: &str = r#"min by (pod, listener) (kafka_network_processor_idle_percent{pod="broker-a"})"#;
 
-/// The streams: `metrics` (Prometheus, owned by `ana`), `logs` (search, unowned) and `room` (no
-/// source).
+/// Has three streams: `metrics` (Prometheus, owned by `ana`), `logs` (search, unowned) and `room`
+/// (no source).
 pub fn state() -> State {
-    let mut teller = Teller::default();
-    teller.open();
-    teller.evidence();
-    teller.claims();
-    fold(teller.entries)
+    let mut builder = IncidentBuilder::default();
+    builder.open();
+    builder.add_evidence();
+    builder.add_claims();
+    fold(builder.entries)
 }
 
 #[derive(Default)]
-struct Teller {
+struct IncidentBuilder {
     entries: Vec<Entry>,
 }
 
-impl Teller {
-    fn tell(&mut self, actor: &str, event: Event) {
+impl IncidentBuilder {
+    fn append(&mut self, actor: &str, event: Event) {
         let seq = u64::try_from(self.entries.len()).unwrap() + 1;
         let at = WINDOW.end.plus_secs(i64::try_from(seq).unwrap());
         self.entries.push(Entry { seq, at, wall: at, actor: ActorId(actor.into()), event: Content::Event(event) });
@@ -48,8 +48,8 @@ impl Teller {
             labels: BTreeMap::new(),
             solo: false,
         };
-        self.tell("cora", opened);
-        self.tell("cora", Event::MemberJoined { member: ActorId("cora".into()), role: Role::Coordinator, by_link: false });
+        self.append("cora", opened);
+        self.append("cora", Event::MemberJoined { member: ActorId("cora".into()), role: Role::Coordinator, by_link: false });
         for (key, source, owner) in
             [("metrics", Some("prometheus-main"), Some("ana")), ("logs", Some("search-main"), None), ("room", None, None)]
         {
@@ -59,9 +59,9 @@ impl Teller {
                 source: source.map(str::to_owned),
                 owner: owner.map(|owner| ActorId(owner.into())),
             };
-            self.tell("cora", stream);
+            self.append("cora", stream);
         }
-        self.tell("cora", Event::PassStarted { pass: 1, title: "Where does the time go".into() });
+        self.append("cora", Event::PassStarted { pass: 1, title: "Where does the time go".into() });
         let asked = Event::QuestionAsked {
             question: QuestionId(1),
             stream: "metrics".into(),
@@ -71,10 +71,10 @@ impl Teller {
             metric: None,
             pass: 1,
         };
-        self.tell("cora", asked);
+        self.append("cora", asked);
     }
 
-    fn ask(&mut self, number: u32, text: &str) {
+    fn add_query(&mut self, number: u32, text: &str) {
         let asked = Event::QueryAsked {
             evidence: EvidenceId(number),
             stream: "metrics".into(),
@@ -85,10 +85,10 @@ impl Teller {
             rerun_of: None,
             control_of: None,
         };
-        self.tell("ana", asked);
+        self.append("ana", asked);
     }
 
-    fn answer(&mut self, number: u32, reading: &Reading) {
+    fn add_result(&mut self, number: u32, reading: &Reading) {
         let answered = Event::QueryAnswered {
             evidence: EvidenceId(number),
             summary: Box::new(reading.summary()),
@@ -99,28 +99,29 @@ impl Teller {
             source_build: Some("Prometheus 3.16.0".into()),
             replayed: None,
         };
-        self.tell("ana", answered);
+        self.append("ana", answered);
     }
 
-    /// E-1 a value, E-2 zeros, E-3 no data, E-4 could not ask, E-5 partial, E-6 cancelled, E-7 pending, E-8 a paste.
-    fn evidence(&mut self) {
-        self.ask(1, IDLE);
+    /// Adds E-1 value, E-2 zero, E-3 no data, E-4 failed, E-5 partial, E-6 cancelled, E-7 pending
+    /// and E-8 paste.
+    fn add_evidence(&mut self) {
+        self.add_query(1, IDLE);
         let mut value = matrix(&["0.68", "0.75"]);
         value.remarks.push(Remark::warning("metric might not be a counter"));
-        self.answer(1, &value);
-        self.ask(2, "queue_size");
-        self.answer(2, &matrix(&["0", "0"]));
-        self.ask(3, "no_such_metric");
-        self.answer(3, &Reading::understood(Outcome::NoData, Headline::new("no series matched", ""), Data::Nothing));
-        self.ask(4, "down");
-        self.answer(4, &Reading::could_not_ask("refused", "nobody answers", "connection refused", "Check the source."));
-        self.ask(5, "partial");
+        self.add_result(1, &value);
+        self.add_query(2, "queue_size");
+        self.add_result(2, &matrix(&["0", "0"]));
+        self.add_query(3, "no_such_metric");
+        self.add_result(3, &Reading::understood(Outcome::NoData, Headline::new("no series matched", ""), Data::Nothing));
+        self.add_query(4, "down");
+        self.add_result(4, &Reading::could_not_ask("refused", "nobody answers", "connection refused", "Check the source."));
+        self.add_query(5, "partial");
         let mut partial = matrix(&["1284", "1284"]);
         partial.missing.push("2 of 5 shards did not answer".into());
-        self.answer(5, &partial);
-        self.ask(6, "stopped");
-        self.tell("ana", Event::QueryEnded { evidence: EvidenceId(6), how: QueryEnd::Cancelled, why: String::new() });
-        self.ask(7, "slow");
+        self.add_result(5, &partial);
+        self.add_query(6, "stopped");
+        self.append("ana", Event::QueryEnded { evidence: EvidenceId(6), how: QueryEnd::Cancelled, why: String::new() });
+        self.add_query(7, "slow");
         let paste = Event::EvidenceAdded {
             evidence: EvidenceId(8),
             stream: "room".into(),
@@ -129,7 +130,7 @@ impl Teller {
             raw: None,
             question: None,
         };
-        self.tell("ana", paste);
+        self.append("ana", paste);
         let not_sent = Event::QueryNotSent {
             stream: "metrics".into(),
             source: "prometheus-main".into(),
@@ -142,11 +143,11 @@ impl Teller {
             },
             question: None,
         };
-        self.tell("ana", not_sent);
+        self.append("ana", not_sent);
     }
 
-    /// F-1 is active, R-1 retracts F-2, N-1 cites F-2, and M-1 is a timeline entry.
-    fn claims(&mut self) {
+    /// Adds F-1 (active), F-2 (retracted by R-1), N-1 (cites F-2) and M-1.
+    fn add_claims(&mut self) {
         for (number, text, evidence) in [(1, "Exactly one listener is starved.", 1), (2, "The request queue is fine.", 2)] {
             let finding = Event::FindingRecorded {
                 finding: FindingId(number),
@@ -156,7 +157,7 @@ impl Teller {
                 severity: None,
                 pass: 1,
             };
-            self.tell("ana", finding);
+            self.append("ana", finding);
         }
         let retracted = Event::ClaimRetracted {
             retraction: RetractionId(1),
@@ -165,14 +166,14 @@ impl Teller {
             why: "The metric always reads zero here.".into(),
             believed: String::new(),
         };
-        self.tell("ana", retracted);
+        self.append("ana", retracted);
         let paragraph = Event::ParagraphWritten {
             paragraph: ParagraphId(1),
             pass: 1,
             text: "The queue is no cause F-2.".into(),
             cites: vec![Cite { id: FindingId(2).into(), line: None, how: CitationKind::RestsOn }],
         };
-        self.tell("cora", paragraph);
+        self.append("cora", paragraph);
         let moment = Event::MomentAdded {
             moment: MomentId(1),
             occurred: ledger::event::Occurred::point(WINDOW.start, ledger::event::Precision::Minute),
@@ -182,14 +183,14 @@ impl Teller {
             kind: MomentKind::Moment,
             told: ledger::event::Provenance::default(),
         };
-        self.tell("ana", moment);
+        self.append("ana", moment);
     }
 }
 
-/// One series of two points.
+/// Builds one series with a point per minute.
 pub fn matrix(values: &[&str]) -> Reading {
-    let point = |(place, text): (usize, &&str)| Point {
-        at: WINDOW.start.plus_secs(60 * i64::try_from(place).unwrap()),
+    let point = |(index, text): (usize, &&str)| Point {
+        at: WINDOW.start.plus_secs(60 * i64::try_from(index).unwrap()),
         value: Number::parse(text).unwrap(),
     };
     let series = vec![Series::new(vec![("pod".into(), "broker-a".into())], values.iter().enumerate().map(point).collect(), 0)];

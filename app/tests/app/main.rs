@@ -2,8 +2,8 @@
 
 #![expect(clippy::unwrap_used, clippy::panic, reason = "test helpers fail by panicking")]
 
+mod components;
 mod evidence_pages;
 mod incident;
-mod pieces;
 mod room_pages;
 mod site;

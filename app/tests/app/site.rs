@@ -1,4 +1,4 @@
-//! The pages served from a fixed incident: what a reader gets before the browser's code has loaded.
+//! Serves pages from a fixed incident, to test the HTML that is sent before hydration.
 
 use super::incident::{NOW, WINDOW, state};
 use api::backend::{Backend, IncidentSnapshot, Session};
@@ -28,10 +28,9 @@ use std::sync::{Arc, LazyLock};
 use tokio::runtime::Runtime;
 use tower::ServiceExt;
 
-/// The pages as a server mounts them, once.
 static PAGES: LazyLock<Router> = LazyLock::new(|| {
     let options = LeptosOptions::builder().output_name("inquest").site_root(".").site_pkg_dir("pkg/test").build();
-    let context = || provide_context(Arc::new(Fixed) as Arc<dyn Backend>);
+    let context = || provide_context(Arc::new(FixedBackend) as Arc<dyn Backend>);
     let (pages, _) = generate_route_list_with_exclusions_and_ssg_and_context(App, None, context);
     let router: Router<LeptosOptions> = Router::new();
     let document = {
@@ -41,36 +40,36 @@ static PAGES: LazyLock<Router> = LazyLock::new(|| {
     router.leptos_routes_with_context(&options, pages, context, document).with_state(options)
 });
 
-/// Returns a page's status and its HTML without hydration markers.
-pub fn get(reader: &str, address: &str) -> (StatusCode, String) {
-    // One runtime for all tests, as a server has one for all readers.
+/// Requests a page as `user` and returns the status and the HTML without hydration markers.
+pub fn get(user: &str, path: &str) -> (StatusCode, String) {
+    // All tests share one runtime, as all requests do in the server.
     static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| Runtime::new().unwrap());
-    RUNTIME.block_on(answer(reader, address))
+    RUNTIME.block_on(fetch(user, path))
 }
 
-async fn answer(reader: &str, address: &str) -> (StatusCode, String) {
-    let mut request = Request::get(address).body(Body::empty()).unwrap();
-    request.extensions_mut().insert(Session { me: Some(me(reader)), only: None, zone: None });
-    let answer = PAGES.clone().oneshot(request).await.unwrap();
-    let status = answer.status();
-    let html = String::from_utf8(to_bytes(answer.into_body(), usize::MAX).await.unwrap().to_vec()).unwrap();
+async fn fetch(user: &str, path: &str) -> (StatusCode, String) {
+    let mut request = Request::get(path).body(Body::empty()).unwrap();
+    request.extensions_mut().insert(Session { me: Some(me(user)), only: None, zone: None });
+    let response = PAGES.clone().oneshot(request).await.unwrap();
+    let status = response.status();
+    let html = String::from_utf8(to_bytes(response.into_body(), usize::MAX).await.unwrap().to_vec()).unwrap();
     (status, html.replace("<!>", "").replace("<!---->", ""))
 }
 
-/// The HTML of a page that is there.
-pub fn page(reader: &str, address: &str) -> String {
-    let (status, html) = get(reader, address);
-    assert_eq!(status, StatusCode::OK, "{address}");
+/// Like [`get`], but asserts status 200.
+pub fn page(user: &str, path: &str) -> String {
+    let (status, html) = get(user, path);
+    assert_eq!(status, StatusCode::OK, "{path}");
     html
 }
 
-fn me(reader: &str) -> Me {
-    let actor = Actor { id: ActorId(reader.into()), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
-    Me { actor, name: Name { name: reader.into(), by_link: false, agent: false } }
+fn me(user: &str) -> Me {
+    let actor = Actor { id: ActorId(user.into()), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
+    Me { actor, name: Name { name: user.into(), by_link: false, agent: false } }
 }
 
-/// A server that has one incident and writes nothing.
-struct Fixed;
+/// A read-only backend with one incident.
+struct FixedBackend;
 
 fn source(name: &str, kind: SourceKind) -> SourceCard {
     SourceCard {
@@ -88,7 +87,7 @@ fn source(name: &str, kind: SourceKind) -> SourceCard {
 }
 
 #[async_trait::async_trait]
-impl Backend for Fixed {
+impl Backend for FixedBackend {
     fn now(&self) -> Micros {
         NOW
     }

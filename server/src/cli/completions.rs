@@ -1,7 +1,7 @@
 //! `inquest completions`.
 
-use super::problem::Problem;
-use super::{DONE, Inquest};
+use super::error::CliError;
+use super::{EXIT_SUCCESS, Inquest};
 use clap::{Args, CommandFactory};
 use clap_complete::Shell;
 use std::io::Write;
@@ -18,10 +18,10 @@ pub(super) struct Arguments {
     shell: Shell,
 }
 
-pub(super) fn run(arguments: &Arguments) -> Result<u8, Problem> {
+pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
     // `generate` panics on a write error, such as a closed pipe, so it writes to memory.
     let mut script = Vec::new();
     clap_complete::generate(arguments.shell, &mut Inquest::command(), "inquest", &mut script);
-    std::io::stdout().write_all(&script).map_err(|error| Problem::new("could not print the script", &error, "Redirect it to a file."))?;
-    Ok(DONE)
+    std::io::stdout().write_all(&script).map_err(|error| CliError::new("could not print the script", &error, "Redirect it to a file."))?;
+    Ok(EXIT_SUCCESS)
 }

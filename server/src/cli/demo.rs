@@ -1,38 +1,38 @@
 //! `inquest demo`.
 
-use super::logs::Logs;
-use super::problem::Problem;
+use super::error::CliError;
+use super::logs::LogOptions;
 use super::serve::serve;
 use crate::serve::Options;
 use clap::Args;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-/// Serve a told incident to look around in, on this machine only.
+/// Serve the demo incident on localhost.
 ///
-/// Visitors pick who they are. The answers of the sources were recorded; every one of them says so. Without --data
-/// everything is kept in a throw-away folder that goes when the server stops.
+/// Visitors choose a demo user. Query results come from a recording and are labelled as such.
+/// Without --data, changes go to a temporary folder that is deleted on exit.
 #[derive(Args)]
 #[command(after_help = "\
 Example:
   inquest demo --listen 127.0.0.1:3000
 
-Exit codes: 0 stopped as asked, 1 could not start or ended badly.")]
+Exit codes: 0 clean shutdown, 1 failed.")]
 pub(super) struct Arguments {
-    /// Loopback address and port to listen on; port 0 takes a free one
+    /// Loopback address and port to listen on; port 0 selects a free port
     #[arg(long, default_value = "127.0.0.1:3000", value_name = "ADDR")]
     listen: SocketAddr,
-    /// Folder to keep what visitors write
+    /// Data folder, to keep changes between runs
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Configuration file with further sources, for incidents of one's own
+    /// Configuration file with additional sources for your own incidents
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     #[command(flatten)]
-    logs: Logs,
+    logs: LogOptions,
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
     let Arguments { listen, data, config, .. } = arguments;
     match data {
@@ -41,7 +41,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
             let folder = tempfile::Builder::new()
                 .prefix("inquest-demo-")
                 .tempdir()
-                .map_err(|error| Problem::new("could not create a throw-away folder for the demo", &error, "Name a folder with --data."))?;
+                .map_err(|error| CliError::new("could not create a temporary folder for the demo", &error, "Name a folder with --data."))?;
             serve(Options { listen, data: folder.path().to_owned(), config, demo: true }, "").await
         }
     }

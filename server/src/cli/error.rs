@@ -1,20 +1,20 @@
-//! What is told when a command fails.
+//! Error reports of the command line.
 
 use std::error::Error;
 use std::fmt;
 use store::{StoreError, is_disk_full};
 
-/// A failure in the words of the command line.
+/// The failed operation, its causes and a suggested next step.
 #[derive(Debug)]
-pub(super) struct Problem {
-    what: String,
+pub(super) struct CliError {
+    context: String,
     causes: Vec<String>,
-    next: String,
+    hint: String,
 }
 
-impl Problem {
-    /// What could not be done, the error that stood in the way with all its causes, and what to do next.
-    pub(super) fn new(what: impl Into<String>, error: &dyn Error, next: impl Into<String>) -> Self {
+impl CliError {
+    /// Collects the causes from the source chain of `error`.
+    pub(super) fn new(context: impl Into<String>, error: &dyn Error, hint: impl Into<String>) -> Self {
         let mut causes = vec![error.to_string()];
         let mut source = error.source();
         while let Some(error) = source {
@@ -25,33 +25,33 @@ impl Problem {
             }
             source = error.source();
         }
-        Self { what: what.into(), causes, next: next.into() }
+        Self { context: context.into(), causes, hint: hint.into() }
     }
 
-    /// A failure with a reason of our own.
-    pub(super) fn because(what: impl Into<String>, why: impl Into<String>, next: impl Into<String>) -> Self {
-        Self { what: what.into(), causes: vec![why.into()], next: next.into() }
+    /// For failures without an underlying error value.
+    pub(super) fn with_cause(context: impl Into<String>, cause: impl Into<String>, hint: impl Into<String>) -> Self {
+        Self { context: context.into(), causes: vec![cause.into()], hint: hint.into() }
     }
 
-    /// A failure of the data folder.
-    pub(super) fn of_data(what: impl Into<String>, error: &StoreError) -> Self {
-        let next = match error {
+    /// Chooses the hint that fits the store error.
+    pub(super) fn from_store(context: impl Into<String>, error: &StoreError) -> Self {
+        let hint = match error {
             StoreError::NoData { .. } => "Check the folder given with --data.",
             StoreError::InUse { .. } => "Stop the other server, or give another folder with --data.",
             StoreError::Damaged { .. } => "Restore the data folder from a backup.",
             _ if is_disk_full(error) => "The disk is full. Free some space and try again.",
-            _ => "Check the folder given with --data, the rights on it and the space left on its disk.",
+            _ => "Check the folder given with --data, its permissions and the space left on its disk.",
         };
-        Self::new(what, error, next)
+        Self::new(context, error, hint)
     }
 }
 
-impl fmt::Display for Problem {
+impl fmt::Display for CliError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "inquest: {}", self.what)?;
+        write!(formatter, "inquest: {}", self.context)?;
         for cause in &self.causes {
             write!(formatter, "\n  because: {cause}")?;
         }
-        write!(formatter, "\n  next:    {}", self.next)
+        write!(formatter, "\n  next:    {}", self.hint)
     }
 }

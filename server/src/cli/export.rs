@@ -1,7 +1,7 @@
 //! `inquest export`.
 
-use super::DONE;
-use super::problem::Problem;
+use super::EXIT_SUCCESS;
+use super::error::CliError;
 use crate::http::export::{Format, document, written};
 use clap::Args;
 use engine::draw_all;
@@ -24,9 +24,10 @@ const VERIFY_HINT: &str = "Run `inquest verify` to see what is missing.";
 
 /// Export the post-mortem of an incident, or the whole incident as a bundle.
 ///
-/// Markdown (md) and HTML are the post-mortem as it reads now; the internal version lists open points in an appendix. HTML holds its charts; tar is the
-/// Markdown with its charts as SVG files. JSON is the bundle: the ledger with
-/// its hashes and every body of evidence, for `inquest import` and `inquest verify` elsewhere. Works beside a running server.
+/// The formats md, html and tar contain the current post-mortem; the internal version lists open
+/// points in an appendix. HTML embeds its charts, and tar contains Markdown with SVG files. The
+/// json format is a bundle of all events, hashes and evidence, for `inquest import` and `inquest
+/// verify`. Safe while a server is running.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
@@ -35,88 +36,89 @@ Examples:
 
 Exit codes: 0 exported, 1 not exported; the reason is on standard error.")]
 pub(super) struct Arguments {
-    /// Incident, as in its address
+    /// Incident slug, as in its URL
     slug: String,
     /// Data folder
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// What to write
+    /// Output format
     #[arg(long, value_enum, default_value = "md")]
     format: Format,
-    /// File to write; standard output unless given
+    /// File to write [default: standard output]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// For whom: everything, two pages for those who decide, or what those need who were hurt
+    /// Audience of the post-mortem
     #[arg(long, value_enum, default_value = "internal")]
-    profile: For,
-    /// Whose name stands over the open points
+    profile: Audience,
+    /// Name shown as the exporter above the open points
     #[arg(long, value_name = "NAME", default_value = "the command line")]
     by: String,
 }
 
-/// The profiles, as the command line calls them.
+/// Mirrors [`Profile`], because `ledger` does not depend on clap.
 #[derive(Clone, Copy, clap::ValueEnum)]
-enum For {
+enum Audience {
     Internal,
     Management,
     Customer,
 }
 
-impl From<For> for Profile {
-    fn from(profile: For) -> Self {
+impl From<Audience> for Profile {
+    fn from(profile: Audience) -> Self {
         match profile {
-            For::Internal => Self::Internal,
-            For::Management => Self::Management,
-            For::Customer => Self::Customer,
+            Audience::Internal => Self::Internal,
+            Audience::Management => Self::Management,
+            Audience::Customer => Self::Customer,
         }
     }
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let slug = Slug(arguments.slug);
-    let what = format!("could not export {slug}");
-    let folder = DataFolder::existing(&arguments.data).map_err(|error| Problem::of_data(&what, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
-    let Some(ledger) = store.find_ledger(&slug).await.map_err(|error| Problem::of_data(&what, &error))? else {
-        let why = format!("{} holds no such incident", arguments.data.display());
-        return Err(Problem::because(what, why, "Look at its address: it is the last part of the incident's own."));
+    let context = format!("could not export {slug}");
+    let folder = DataFolder::existing(&arguments.data).map_err(|error| CliError::from_store(&context, &error))?;
+    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let Some(ledger) = store.find_ledger(&slug).await.map_err(|error| CliError::from_store(&context, &error))? else {
+        let cause = format!("{} contains no such incident", arguments.data.display());
+        return Err(CliError::with_cause(context, cause, "Check the slug: it follows /i/ in the incident's URL."));
     };
     let mut chunks = match arguments.format {
         Format::Json => {
             let bodies = Arc::new(FileBlobStore::new(folder.bodies()));
-            let records = read_all(&store, &ledger).await.map_err(|error| Problem::of_data(&what, &error))?;
+            let records = read_all(&store, &ledger).await.map_err(|error| CliError::from_store(&context, &error))?;
             let open = fold(records.iter().map(decode)).incident.is_none_or(|incident| incident.closed.is_none());
             let outline = load_outline(&store, bodies.as_ref(), &ledger, &slug, open).await;
-            let outline = outline.map_err(|error| Problem::new(&what, &error, VERIFY_HINT))?;
+            let outline = outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             // Find a damaged body before an earlier export is overwritten.
             for body in &outline.bodies {
-                bodies.read(&ledger, &body.body).await.map_err(|error| Problem::new(&what, &error, VERIFY_HINT))?;
+                bodies.read(&ledger, &body.body).await.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             }
             stream_bundle(outline, bodies).map_ok(String::into_bytes).boxed()
         }
         format => {
-            let records = read_all(&store, &ledger).await.map_err(|error| Problem::of_data(&what, &error))?;
+            let records = read_all(&store, &ledger).await.map_err(|error| CliError::from_store(&context, &error))?;
             let head = records.last().map_or_else(String::new, |last| hex::encode(last.hash));
             let state = fold(records.iter().map(decode));
-            let unread = || Problem::because(&what, "its opening cannot be read", "Run `inquest verify`.");
-            let document = document(&state, arguments.profile.into()).ok_or_else(unread)?;
+            let unreadable = || CliError::with_cause(&context, "its first event cannot be read", "Run `inquest verify`.");
+            let document = document(&state, arguments.profile.into()).ok_or_else(unreadable)?;
             let charts = if format.has_charts() {
                 draw_all(&ChartRenderer::default(), &FileBlobStore::new(folder.bodies()), &ledger, &state, &document).await
             } else {
                 Charts::new()
             };
-            stream::iter([Ok(written(format, &document, &arguments.by, &head, &charts).ok_or_else(unread)?)]).boxed()
+            stream::iter([Ok(written(format, &document, &arguments.by, &head, &charts).ok_or_else(unreadable)?)]).boxed()
         }
     };
     store.close().await;
-    let unwritable = |error: std::io::Error| Problem::new(&what, &error, "Check the rights on that file and the space left on its disk.");
+    let unwritable =
+        |error: std::io::Error| CliError::new(&context, &error, "Check the permissions of that file and the space left on its disk.");
     let mut out: Box<dyn Write + Send> = match &arguments.out {
         Some(file) => Box::new(File::create(file).map_err(unwritable)?),
         None => Box::new(std::io::stdout()),
     };
-    while let Some(chunk) = chunks.try_next().await.map_err(|error| Problem::new(&what, &error, VERIFY_HINT))? {
+    while let Some(chunk) = chunks.try_next().await.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))? {
         out.write_all(&chunk).map_err(unwritable)?;
     }
     out.flush().map_err(unwritable)?;
-    Ok(DONE)
+    Ok(EXIT_SUCCESS)
 }

@@ -1,7 +1,7 @@
 //! `inquest import`.
 
-use super::DONE;
-use super::problem::Problem;
+use super::EXIT_SUCCESS;
+use super::error::CliError;
 use super::verify::read_bundle;
 use clap::Args;
 use ledger::id::Slug;
@@ -13,59 +13,61 @@ use store::{DataFolder, Ledgers, SqliteStore};
 
 const MAX_SLUG_LENGTH: usize = 200;
 
-/// Take an incident over from a bundle that another Inquest exported.
+/// Import an incident from an exported bundle.
 ///
-/// The bundle is verified first; what is not whole is not taken over. The incident has the same state and the same hashes here.
+/// The bundle is verified first and rejected if it is damaged. The incident keeps its state and
+/// hashes.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
   inquest import lock-convoy.json --data ./inquest-data
   inquest import lock-convoy.json --data ./inquest-data --as lock-convoy-2026
 
-Exit codes: 0 imported, or here already with the same end; 1 not imported, the reason is on standard error.")]
+Exit codes: 0 imported or already up to date; 1 not imported, the reason is on standard error.")]
 pub(super) struct Arguments {
     /// Bundle to read
     bundle: PathBuf,
-    /// Data folder; made if it is not there
+    /// Data folder; created if missing
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// Address to give it here; its own unless given
+    /// Slug of the imported incident [default: the slug in the bundle]
     #[arg(long = "as", value_name = "SLUG")]
     slug: Option<String>,
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
-    let what = format!("could not import {}", arguments.bundle.display());
-    let bundle = read_bundle(&arguments.bundle, &what)?;
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
+    let context = format!("could not import {}", arguments.bundle.display());
+    let bundle = read_bundle(&arguments.bundle, &context)?;
     let slug = arguments.slug.map_or_else(|| bundle.slug.clone(), Slug);
     if !is_valid_slug(&slug.0) {
-        let next =
+        let hint =
             format!("Give one with --as: up to {MAX_SLUG_LENGTH} ASCII letters, digits, '-', '_' or '.', starting with a letter or digit.");
-        return Err(Problem::because(what, format!("{:?} is not a valid slug", slug.0), next));
+        return Err(CliError::with_cause(context, format!("{:?} is not a valid slug", slug.0), hint));
     }
-    let folder = DataFolder::create(&arguments.data).map_err(|error| Problem::of_data(&what, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
+    let folder = DataFolder::create(&arguments.data).map_err(|error| CliError::from_store(&context, &error))?;
+    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
     let bodies = FileBlobStore::new(folder.bodies());
-    let taken = bundle::import(&store, &bodies, &bundle, &slug, Clock::system().now()).await;
+    let imported = bundle::import(&store, &bodies, &bundle, &slug, Clock::system().now()).await;
     store.close().await;
-    let events = taken.map_err(|error| {
-        let next = match &error {
+    let events = imported.map_err(|error| {
+        let hint = match &error {
             BundleError::NotWhole(_) => "Fetch the bundle again; `inquest verify` names everything that is wrong with it.",
-            BundleError::SlugTaken(_) => "Give another address with --as.",
-            BundleError::AlreadyHere(_) => "Keep the one that is here, or import into another data folder.",
+            BundleError::SlugTaken(_) => "Choose another slug with --as.",
+            BundleError::AlreadyHere(_) => "Keep the existing incident, or import into another data folder.",
             BundleError::Store(_) | BundleError::Body(_) => "Check the folder given with --data and the space left on its disk.",
         };
-        Problem::new(&what, &error, next)
+        CliError::new(&context, &error, hint)
     })?;
     if events == 0 {
-        println!("{slug}: here already, with the same end");
+        println!("{slug}: already up to date");
     } else {
         println!("{slug}: {events} events, {} bodies; head {}", bundle.bodies.len(), bundle.head.hash);
     }
-    Ok(DONE)
+    Ok(EXIT_SUCCESS)
 }
 
-/// Slugs appear unescaped in URLs and file names. A leading underscore is reserved for the system ledger.
+/// Slugs appear unescaped in URLs and file names. A leading underscore is reserved for the system
+/// ledger.
 fn is_valid_slug(slug: &str) -> bool {
     slug.len() <= MAX_SLUG_LENGTH
         && slug.starts_with(|first: char| first.is_ascii_alphanumeric())

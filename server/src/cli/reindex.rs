@@ -1,14 +1,15 @@
 //! `inquest reindex`.
 
-use super::DONE;
-use super::problem::Problem;
+use super::EXIT_SUCCESS;
+use super::error::CliError;
 use clap::Args;
 use std::path::PathBuf;
 use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 
-/// Make the texts of all incidents searchable anew.
+/// Rebuild the search index.
 ///
-/// Compares the index with the record, ledger by ledger, and builds it again where they differ. Works beside a running server.
+/// Compares the index with each incident's events and repairs any differences. Safe while a server
+/// is running.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
@@ -21,15 +22,15 @@ pub(super) struct Arguments {
     data: PathBuf,
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
-    let what = format!("could not index {}", arguments.data.display());
-    let failed = |error: StoreError| Problem::of_data(&what, &error);
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
+    let context = format!("could not index {}", arguments.data.display());
+    let failed = |error: StoreError| CliError::from_store(&context, &error);
     let folder = DataFolder::existing(&arguments.data).map_err(failed)?;
     let store = SqliteStore::open(&folder).await.map_err(failed)?;
     for row in store.list_ledgers().await.map_err(failed)? {
-        let wrong = store.reindex(&row.ledger).await.map_err(failed)?;
-        println!("{}: {wrong} texts were not as they should be", row.slug);
+        let repaired = store.reindex(&row.ledger).await.map_err(failed)?;
+        println!("{}: {repaired} index entries repaired", row.slug);
     }
     store.close().await;
-    Ok(DONE)
+    Ok(EXIT_SUCCESS)
 }

@@ -1,29 +1,29 @@
 //! `inquest serve`.
 
-use super::DONE;
-use super::logs::Logs;
-use super::problem::Problem;
+use super::EXIT_SUCCESS;
+use super::error::CliError;
+use super::logs::LogOptions;
 use crate::serve::{Options, ServeError};
 use clap::Args;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-/// Serve incidents to browsers.
+/// Run the web server.
 ///
-/// Everything is kept in one data folder, which one server uses at a time. Ctrl-C or SIGTERM stops taking requests, lets
-/// running queries end and closes the data.
+/// All data is stored in one folder, which only one server can use at a time. On Ctrl-C or SIGTERM
+/// the server stops accepting requests, waits for running queries and exits.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
   inquest serve --prometheus http://127.0.0.1:9090
   inquest serve --listen 127.0.0.1:3000 --data ./inquest-data --config inquest.toml
 
-Exit codes: 0 stopped as asked, 1 could not start or ended badly.")]
+Exit codes: 0 clean shutdown, 1 failed.")]
 pub(super) struct Arguments {
-    /// Address and port to listen on; port 0 takes a free one
+    /// Address and port to listen on; port 0 selects a free port
     #[arg(long, default_value = "127.0.0.1:3000", value_name = "ADDR")]
     listen: SocketAddr,
-    /// Data folder; it is created if it is not there
+    /// Data folder; created if missing
     #[arg(long, default_value = "inquest-data", value_name = "DIR")]
     data: PathBuf,
     /// Configuration file with the sources
@@ -36,10 +36,10 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "URL", conflicts_with = "config")]
     elasticsearch: Option<String>,
     #[command(flatten)]
-    logs: Logs,
+    logs: LogOptions,
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
     let Arguments { listen, data, config, prometheus, elasticsearch, .. } = arguments;
     let prometheus = prometheus.map(|url| toml::toml! { name = "prometheus" kind = "prometheus" url = url });
@@ -48,11 +48,11 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
     serve(Options { listen, data, config, demo: false }, &sources).await
 }
 
-/// Serves until asked to stop.
-pub(super) async fn serve(options: Options, default_config: &str) -> Result<u8, Problem> {
-    let what = format!("could not serve {} on {}", options.data.display(), options.listen);
-    crate::serve::run_with_default_config(options, default_config).await.map(|()| DONE).map_err(|error| match &error {
-        ServeError::Store(store) => Problem::of_data(what, store),
-        _ => Problem::new(what, &error, "Put that right, and start again."),
+/// Serves until a shutdown signal arrives.
+pub(super) async fn serve(options: Options, default_config: &str) -> Result<u8, CliError> {
+    let context = format!("could not serve {} on {}", options.data.display(), options.listen);
+    crate::serve::run_with_default_config(options, default_config).await.map(|()| EXIT_SUCCESS).map_err(|error| match &error {
+        ServeError::Store(store) => CliError::from_store(context, store),
+        _ => CliError::new(context, &error, "Correct the problem and start again."),
     })
 }

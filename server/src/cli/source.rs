@@ -1,14 +1,14 @@
 //! `inquest source`.
 
-use super::problem::Problem;
-use super::{ANSWER_IS_NO, DONE};
+use super::error::CliError;
+use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use clap::{Args, Subcommand};
 use sources::clock::Clock;
 use sources::config::Config;
 use sources::{HealthState, SourceCard, Sources};
 use std::path::PathBuf;
 
-/// Look at the configured sources.
+/// Inspect the configured sources.
 #[derive(Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
@@ -20,9 +20,10 @@ enum Command {
     Check(Check),
 }
 
-/// Reach every configured source once, and say what it is and what protects it.
+/// Connect to every configured source and print its version and query limits.
 ///
-/// Secrets are read from the environment, as the configuration names them, and are never shown.
+/// Secrets are read from the environment variables named in the configuration and are never
+/// printed.
 #[derive(Args)]
 #[command(after_help = "\
 Example:
@@ -35,22 +36,22 @@ struct Check {
     config: PathBuf,
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let Command::Check(check) = arguments.command;
     let unusable = |error| {
-        let what = format!("could not use the configuration {}", check.config.display());
-        Problem::new(what, &error, "Put that right, and check again.")
+        let context = format!("could not use the configuration {}", check.config.display());
+        CliError::new(context, &error, "Correct the problem and check again.")
     };
     let config = Config::load(&check.config).map_err(unusable)?;
     let sources = Sources::new(&config.sources, Clock::system()).map_err(unusable)?;
-    let mut code = DONE;
+    let mut code = EXIT_SUCCESS;
     for card in sources.cards() {
         sources.probe(&card.name).await;
     }
     for card in sources.cards() {
         println!("{}", describe(&card));
         if matches!(card.health.state, HealthState::Fails { .. }) {
-            code = ANSWER_IS_NO;
+            code = EXIT_CHECK_FAILED;
         }
     }
     if config.sources.is_empty() {
@@ -70,11 +71,11 @@ fn describe(card: &SourceCard) -> String {
             lines.push(format!("could not ask: {}", reason.what));
             lines.extend([&reason.detail, &reason.todo].into_iter().filter(|text| !text.is_empty()).cloned());
         }
-        HealthState::Unknown => lines.push("was not asked".to_owned()),
+        HealthState::Unknown => lines.push("not checked".to_owned()),
     }
-    lines.extend(card.health.build.iter().map(|build| format!("is {build}")));
+    lines.extend(card.health.build.iter().map(|build| format!("version: {build}")));
     lines.extend(card.health.clock_skew_ms.iter().map(|skew_ms| format!("its clock differs by {skew_ms} ms")));
-    lines.push(format!("takes {}", card.languages.join(", ")));
+    lines.push(format!("query languages: {}", card.languages.join(", ")));
     lines.extend(card.policy.iter().map(|(name, value)| format!("{name}: {value}")));
     lines.join("\n  ")
 }

@@ -1,7 +1,7 @@
 //! `inquest user`.
 
-use super::DONE;
-use super::problem::Problem;
+use super::EXIT_SUCCESS;
+use super::error::CliError;
 use super::read::read_input;
 use clap::{Args, Subcommand};
 use engine::auth::{Auth, AuthError, NewPerson};
@@ -41,7 +41,8 @@ enum Command {
     },
     /// Block an account, and revoke its sessions, upload tokens and join links.
     ///
-    /// Guests who joined through those links lose access too. Everything the account recorded keeps its name.
+    /// Guests who joined through those links lose access too. Everything the account recorded keeps
+    /// its name.
     #[command(after_help = "Example:\n  inquest user disable Ada --data ./inquest-data\n\nExit codes: 0 disabled, 1 failed.")]
     Disable(Account),
     /// Let a disabled account sign in again.
@@ -58,27 +59,28 @@ struct Account {
     data: PathBuf,
 }
 
-/// Make an account, also beside a running server.
+/// Create an account. Safe while a server is running.
 ///
-/// The password is read from standard input, or from a file; a line break at its end does not count. It has at least
-/// 10 characters. It is never an argument: others on this machine could see it.
+/// The password needs at least 10 characters and is read from standard input or a file; a trailing
+/// newline is ignored. It cannot be passed as an argument, which other users of this machine could
+/// see.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
   inquest user add Ada --admin --data ./inquest-data < password.txt
   inquest user add 'Log reader' --agent --data ./inquest-data --password-file password.txt
 
-Exit codes: 0 made, 1 not made; the reason is on standard error.")]
+Exit codes: 0 created, 1 not created; the reason is on standard error.")]
 struct Add {
-    /// Name, as others will see it
+    /// Account name, shown to other users
     name: String,
-    /// May manage people and sources
+    /// Make the account an administrator
     #[arg(long)]
     admin: bool,
-    /// Is a program, not a person
+    /// Mark the account as a program rather than a person
     #[arg(long)]
     agent: bool,
-    /// Data folder; it is created if it is not there
+    /// Data folder; created if missing
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
     /// File with the password; - is standard input
@@ -86,7 +88,7 @@ struct Add {
     password_file: PathBuf,
 }
 
-pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     match arguments.command {
         Command::Add(add) => add_account(add).await?,
         Command::List { data } => list_accounts(&data).await?,
@@ -104,25 +106,25 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, Problem> {
             println!("{} can sign in now", account.name);
         }
     }
-    Ok(DONE)
+    Ok(EXIT_SUCCESS)
 }
 
 impl Account {
-    async fn update(&self, change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>) -> Result<(), Problem> {
-        let what = format!("could not change the account {}", self.name);
+    async fn update(&self, change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>) -> Result<(), CliError> {
+        let context = format!("could not change the account {}", self.name);
         let changed = with_people(&self.data, async |people| match people.find_person_by_name(self.name.trim()).await? {
             Some(person) => change(people, person.actor).await.map(Some),
             None => Ok(None),
         });
-        let changed = changed.await.map_err(|error| explain(&what, &error))?;
-        changed.ok_or_else(|| Problem::because(what, "no account has this name", "`inquest user list` shows the accounts."))
+        let changed = changed.await.map_err(|error| explain(&context, &error))?;
+        changed.ok_or_else(|| CliError::with_cause(context, "no account has this name", "`inquest user list` shows the accounts."))
     }
 }
 
-async fn list_accounts(data: &Path) -> Result<(), Problem> {
-    let what = "could not list the accounts";
-    let table = with_people(data, format_accounts).await.map_err(|error| explain(what, &error))?;
-    writeln!(io::stdout(), "{table}").map_err(|error| Problem::new(what, &error, "Check where standard output goes."))
+async fn list_accounts(data: &Path) -> Result<(), CliError> {
+    let context = "could not list the accounts";
+    let table = with_people(data, format_accounts).await.map_err(|error| explain(context, &error))?;
+    writeln!(io::stdout(), "{table}").map_err(|error| CliError::new(context, &error, "Check where standard output goes."))
 }
 
 async fn format_accounts(people: People) -> Result<String, AuthError> {
@@ -149,38 +151,40 @@ async fn with_people<T>(data: &Path, work: impl AsyncFnOnce(People) -> Result<T,
     result
 }
 
-async fn add_account(add: Add) -> Result<(), Problem> {
-    let what = format!("could not make an account for {}", add.name.trim());
+async fn add_account(add: Add) -> Result<(), CliError> {
+    let context = format!("could not create an account for {}", add.name.trim());
     let password = read_password(&add.password_file)?;
-    let folder = DataFolder::create(&add.data).map_err(|error| Problem::of_data(&what, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| Problem::of_data(&what, &error))?;
+    let folder = DataFolder::create(&add.data).map_err(|error| CliError::from_store(&context, &error))?;
+    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
     let new = NewPerson { name: &add.name, admin: add.admin, agent: add.agent };
     let now = Clock::system().now();
     let added = Auth::new(store.people()).add_person(new, &password, now).await;
-    let noted = match &added {
+    let logged = match &added {
         Ok(actor) => append(&store, now, &SystemEvent::PersonAdded { actor: actor.clone() }).await,
         Err(_) => Ok(()),
     };
     store.close().await;
-    noted.map_err(|error| Problem::new(&what, &error, "The account is there; the house ledger lacks its entry. Check the data folder."))?;
-    added.map_err(|error| explain(&what, &error))?;
+    logged.map_err(|error| {
+        CliError::new(&context, &error, "The account exists but is missing from the system ledger. Check the data folder.")
+    })?;
+    added.map_err(|error| explain(&context, &error))?;
     println!("{} can sign in now", add.name.trim());
     Ok(())
 }
 
-fn explain(what: &str, error: &AuthError) -> Problem {
+fn explain(context: &str, error: &AuthError) -> CliError {
     match error {
-        AuthError::Store(store) => Problem::of_data(what, store),
-        AuthError::BadPassword { .. } => Problem::new(what, error, "Give another password on standard input or with --password-file."),
-        _ => Problem::new(what, error, "Correct that and try again."),
+        AuthError::Store(store) => CliError::from_store(context, store),
+        AuthError::BadPassword { .. } => CliError::new(context, error, "Give another password on standard input or with --password-file."),
+        _ => CliError::new(context, error, "Correct that and try again."),
     }
 }
 
-fn read_password(file: &Path) -> Result<String, Problem> {
+fn read_password(file: &Path) -> Result<String, CliError> {
     if file.as_os_str() == "-" && io::stdin().is_terminal() {
         eprintln!("Type the password, Enter and Ctrl-D. It is shown as you type; with --password-file it is not.");
     }
     let text = String::from_utf8(read_input(file)?)
-        .map_err(|error| Problem::new("could not read the password", &error.utf8_error(), "Save it as UTF-8 text."))?;
+        .map_err(|error| CliError::new("could not read the password", &error.utf8_error(), "Save it as UTF-8 text."))?;
     Ok(text.strip_suffix('\n').map_or(text.as_str(), |line| line.strip_suffix('\r').unwrap_or(line)).to_owned())
 }

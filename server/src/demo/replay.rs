@@ -1,7 +1,9 @@
-//! Tells a story: every entry goes through the same decisions as a command of a visitor, at the story's own time.
+//! Replays scripts. Each entry passes the same authorization and validation as a user's command, at
+//! its scripted time.
 //!
-//! Pure, and the same on every machine: nonces and salts are made of the place of what they belong to, bodies are named by their
-//! evidence, and the answers are those of the recording. A demo has no secrets that guessing could give away.
+//! The result is deterministic: nonces derive from sequence numbers, salts and blob IDs from
+//! evidence IDs, and responses come from the recording. Predictable salts are safe because the demo
+//! has no secrets.
 
 use super::story::{Entry, Place};
 use engine::{compare_windows, series_of};
@@ -23,107 +25,85 @@ use sources::Sources;
 use sources::parse_response;
 use sources::recording::Recording;
 
-/// A story as a ledger.
+/// The incident produced by a replay.
 #[derive(Debug)]
 pub struct Told {
-    /// All events, sealed; they carry one command.
+    /// The sealed events, which share one command ID.
     pub records: Vec<Record>,
-    /// What they come to.
+    /// The state after all events.
     pub state: State,
-    /// The bodies that they name.
+    /// The blobs that the events reference.
     pub bodies: Vec<ToldBody>,
 }
 
-/// A body of evidence.
+/// An evidence blob produced by a replay.
 #[derive(Clone, Debug)]
 pub struct ToldBody {
-    /// Its id.
     pub body: BodyId,
-    /// What goes before the bytes into its digest.
+    /// Prepended to the bytes when computing the digest.
     pub salt: [u8; 32],
-    /// What the bytes are.
     pub media_type: String,
-    /// The bytes.
     pub bytes: Vec<u8>,
 }
 
-/// Why a story cannot be told.
+/// A replay error.
 #[derive(Debug, thiserror::Error)]
 pub enum Untold {
-    /// The product refuses what an entry does.
+    /// The entry's command was refused.
     #[error("{} line {}: {}: {}. {}", place.file, place.line, refusal.what, refusal.why, refusal.todo)]
-    Refused {
-        /// The entry.
-        place: Place,
-        /// The refusal.
-        refusal: Box<Refusal>,
-    },
-    /// An entry names another id than it makes.
-    #[error("{} line {}: it says {}, and makes {}; ids grow with time over all scripts", place.file, place.line, shown(*says), shown(*makes))]
+    Refused { place: Place, refusal: Box<Refusal> },
+    /// The entry created a different ID than it declares.
+    #[error("{} line {}: declares {} but creates {}; IDs follow time order across scripts", place.file, place.line, format_id(*says), format_id(*makes))]
     OtherId {
-        /// The entry.
         place: Place,
-        /// The id that stands there.
+        /// The declared ID.
         says: Option<AnyId>,
-        /// The id that it got.
+        /// The created ID.
         makes: Option<AnyId>,
     },
-    /// A query whose answer is not recorded.
+    /// The recording has no response for the query.
     #[error("{} line {}: the answer to this query is not recorded; record it with `cargo xtask lab record`", place.file, place.line)]
-    NotRecorded {
-        /// The entry.
-        place: Place,
-    },
-    /// A try that would have been sent, or a query that would not.
+    NotRecorded { place: Place },
+    /// A `try` entry passed query validation, or a `run` entry failed it.
     #[error("{} line {}: {why}", place.file, place.line)]
-    Check {
-        /// The entry.
-        place: Place,
-        /// What the check of the query says.
-        why: String,
-    },
-    /// An event that does not fit a record.
+    Check { place: Place, why: String },
+    /// An event exceeds the record size limit.
     #[error("{} line {}: {too_large}", place.file, place.line)]
-    TooLarge {
-        /// The entry.
-        place: Place,
-        /// How large it is.
-        too_large: TooLarge,
-    },
+    TooLarge { place: Place, too_large: TooLarge },
 }
 
-/// Tells the entries in the order of their time, as one ledger. Entries of one time stay in the order given.
+/// Replays the entries in time order. Entries with equal timestamps keep their order.
 ///
 /// # Errors
-/// [`Untold`] at the first entry that does not hold.
-pub fn tell(ledger: &LedgerId, mut entries: Vec<Entry>, recording: &Recording, sources: &Sources) -> Result<Told, Untold> {
+/// Stops at the first invalid entry.
+pub fn replay(ledger: &LedgerId, mut entries: Vec<Entry>, recording: &Recording, sources: &Sources) -> Result<Told, Untold> {
     entries.sort_by_key(|entry| entry.at);
-    let told = Told { records: Vec::new(), state: State::default(), bodies: Vec::new() };
-    let mut telling = Telling { ledger, recording, sources, told };
+    let incident = Told { records: Vec::new(), state: State::default(), bodies: Vec::new() };
+    let mut replayer = Replayer { ledger, recording, sources, incident };
     for entry in entries {
-        telling.entry(entry)?;
+        replayer.apply_entry(entry)?;
     }
-    Ok(telling.told)
+    Ok(replayer.incident)
 }
 
-struct Telling<'a> {
+struct Replayer<'a> {
     ledger: &'a LedgerId,
     recording: &'a Recording,
     sources: &'a Sources,
-    told: Told,
+    incident: Told,
 }
 
-impl Telling<'_> {
-    fn entry(&mut self, entry: Entry) -> Result<(), Untold> {
+impl Replayer<'_> {
+    fn apply_entry(&mut self, entry: Entry) -> Result<(), Untold> {
         let place = entry.place;
-        let at = self.told.state.at.max(entry.at);
+        let at = self.incident.state.at.max(entry.at);
         let actor = Actor { id: entry.actor.clone(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
         let command = self.complete(&entry)?;
         let refused = |refusal| Untold::Refused { place, refusal: Box::new(refusal) };
-        let permit = may(&self.told.state, &actor, Act::Write(&command)).map_err(refused)?;
-        let events = decide(&self.told.state, &permit, &command, at).map_err(refused)?.events;
+        let permit = may(&self.incident.state, &actor, Act::Write(&command)).map_err(refused)?;
+        let events = decide(&self.incident.state, &permit, &command, at).map_err(refused)?.events;
         self.write(place, &actor.id, at, &events)?;
-        let makes = summarize_events(&self.told.state, &events).ids.first().copied();
+        let makes = summarize_events(&self.incident.state, &events).ids.first().copied();
         if makes != entry.makes {
             return Err(Untold::OtherId { place, says: entry.makes, makes });
         }
@@ -135,7 +115,7 @@ impl Telling<'_> {
         }
     }
 
-    /// Fills in what a script cannot know.
+    /// Fills in the command fields that depend on the state or the sources.
     fn complete(&mut self, entry: &Entry) -> Result<Command, Untold> {
         let place = entry.place;
         let mut command = entry.command.clone();
@@ -151,15 +131,15 @@ impl Telling<'_> {
                 Ok(()) => return Err(Untold::Check { place, why: "this try would have been sent".to_owned() }),
             },
             Command::ReviseParagraph { paragraph, bases, .. } => {
-                *bases = self.told.state.paragraphs.get(paragraph).map_or_else(Vec::new, |known| known.heads.clone());
+                *bases = self.incident.state.paragraphs.get(paragraph).map_or_else(Vec::new, |known| known.heads.clone());
             }
             Command::AddEvidence { raw, .. } => {
                 if let (Some(attached), Some(AnyId::EvidenceId(evidence))) = (&entry.attached, entry.makes) {
-                    *raw = Some(self.keep(evidence, attached.media_type, &attached.bytes));
+                    *raw = Some(self.add_blob(evidence, attached.media_type, &attached.bytes));
                 }
             }
             Command::Action(ActionCommand::Measure { before, after, .. }) => {
-                let (first, second) = (self.numbers(place, before.evidence)?, self.numbers(place, after.evidence)?);
+                let (first, second) = (self.load_series(place, before.evidence)?, self.load_series(place, after.evidence)?);
                 (*before, *after) = compare_windows((before.evidence, &first), (after.evidence, &second));
             }
             _ => {}
@@ -167,9 +147,9 @@ impl Telling<'_> {
         Ok(command)
     }
 
-    /// The series of a run, as the server reads them.
-    fn numbers(&self, place: Place, evidence: EvidenceId) -> Result<Vec<Series>, Untold> {
-        let Some(EvidenceKind::Run(run)) = self.told.state.evidence.get(&evidence).map(|found| &found.what) else {
+    /// Parses the recorded response of a query into series.
+    fn load_series(&self, place: Place, evidence: EvidenceId) -> Result<Vec<Series>, Untold> {
+        let Some(EvidenceKind::Run(run)) = self.incident.state.evidence.get(&evidence).map(|found| &found.what) else {
             return Ok(Vec::new());
         };
         let recorded = self.recording.find(&run.source, &run.query).ok_or(Untold::NotRecorded { place })?;
@@ -189,21 +169,21 @@ impl Telling<'_> {
         let answer = SystemCommand::RecordAnswer {
             evidence,
             summary: Box::new(reading.summary()),
-            raw: Some(self.keep(evidence, &recorded.media_type, recorded.body.as_bytes())),
+            raw: Some(self.add_blob(evidence, &recorded.media_type, recorded.body.as_bytes())),
             executed_at: at,
             took_us: recorded.took_us,
             status: Some(recorded.status),
             source_build: Some(source_build.clone()).filter(|build| !build.is_empty()),
             replayed: Some(Replayed { recorded_at: recorded.recorded_at, source_build }),
         };
-        let events = decide_system(&self.told.state, &answer);
+        let events = decide_system(&self.incident.state, &answer);
         self.write(place, &ActorId("inquest".to_owned()), Micros(at.0.saturating_add(recorded.took_us)), &events)
     }
 
-    /// Keeps bytes, and says what an event says of them.
-    fn keep(&mut self, evidence: EvidenceId, media_type: &str, bytes: &[u8]) -> BodyRef {
+    /// Adds a blob and returns the reference to store in its event.
+    fn add_blob(&mut self, evidence: EvidenceId, media_type: &str, bytes: &[u8]) -> BodyRef {
         let body = BodyId(format!("demo-{evidence}").to_lowercase());
-        let salt = seeded("salt", &body.0);
+        let salt = derive_bytes("salt", &body.0);
         let raw = BodyRef {
             body: body.clone(),
             digest: hex::encode(Sha256::new_with_prefix(salt).chain_update(bytes).finalize()),
@@ -211,15 +191,15 @@ impl Telling<'_> {
             media_type: media_type.to_owned(),
             cut: false,
         };
-        self.told.bodies.push(ToldBody { body, salt, media_type: media_type.to_owned(), bytes: bytes.to_vec() });
+        self.incident.bodies.push(ToldBody { body, salt, media_type: media_type.to_owned(), bytes: bytes.to_vec() });
         raw
     }
 
     fn write(&mut self, place: Place, actor: &ActorId, at: Micros, events: &[Event]) -> Result<(), Untold> {
         for event in events {
-            let seq = self.told.state.seq + 1;
+            let seq = self.incident.state.seq + 1;
             let envelope = Envelope {
-                prev_hash: self.told.records.last().map_or(GENESIS, |last| last.hash),
+                prev_hash: self.incident.records.last().map_or(GENESIS, |last| last.hash),
                 ledger: self.ledger.clone(),
                 seq,
                 at,
@@ -227,24 +207,24 @@ impl Telling<'_> {
                 actor: actor.clone(),
                 command: command_id(),
             };
-            let record =
-                seal(envelope, event, seeded("nonce", &seq.to_string())).map_err(|too_large| Untold::TooLarge { place, too_large })?;
-            apply(&mut self.told.state, &decode(&record));
-            self.told.records.push(record);
+            let record = seal(envelope, event, derive_bytes("nonce", &seq.to_string()))
+                .map_err(|too_large| Untold::TooLarge { place, too_large })?;
+            apply(&mut self.incident.state, &decode(&record));
+            self.incident.records.push(record);
         }
         Ok(())
     }
 }
 
-/// The one command that all events of the story carry: it is written at once, or not at all.
+/// All demo events share this command ID, so they are written atomically.
 pub fn command_id() -> CommandId {
     CommandId("demo-lock-convoy".to_owned())
 }
 
-fn seeded(what: &str, place: &str) -> [u8; 32] {
-    Sha256::new_with_prefix("demo").chain_update(what).chain_update(place).finalize().into()
+fn derive_bytes(purpose: &str, key: &str) -> [u8; 32] {
+    Sha256::new_with_prefix("demo").chain_update(purpose).chain_update(key).finalize().into()
 }
 
-fn shown(id: Option<AnyId>) -> String {
+fn format_id(id: Option<AnyId>) -> String {
     id.map_or_else(|| "none".to_owned(), |id| id.to_string())
 }

@@ -1,10 +1,10 @@
-//! The script of a story: who did what when, one file for each stream.
+//! Parser for demo scripts, one file per stream.
 //!
-//! `demo/README.md` describes the format. An entry begins at the margin with its time, an act and its options; what belongs to it is
-//! indented below. Whatever does not fit is an error that names file and line: a story is checked as strictly as a program.
+//! `demo/README.md` describes the format. An entry is an unindented header (timestamp, verb and
+//! options) followed by an indented body. Errors name the file and line.
 
-mod acts;
 mod body;
+mod commands;
 mod header;
 
 use evidence::time::Micros;
@@ -14,97 +14,84 @@ use ledger::id::{ActorId, AnyId, StreamKey};
 /// One entry of a script.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// When it is done.
     pub at: Micros,
-    /// Where it stands.
     pub place: Place,
-    /// By whom.
     pub actor: ActorId,
-    /// The id it says it makes.
+    /// The ID the entry is expected to create.
     pub makes: Option<AnyId>,
-    /// What is done. What only the moment of telling can give is left empty: policy, reason, stored bytes, versions built on.
+    /// The policy, failure reason, blob reference and base versions are filled in during replay.
     pub command: Command,
-    /// Bytes to be stored with it.
+    /// Content to store as a blob.
     pub attached: Option<Attached>,
-    /// A query that nobody answers: it is stopped while it waits.
+    /// The query is cancelled while queued, so it has no result.
     pub unanswered: bool,
 }
 
-/// Bytes of a file, a paste or a picture.
+/// Content of a file, paste or image.
 #[derive(Clone, Debug)]
 pub struct Attached {
-    /// What they are.
     pub media_type: &'static str,
-    /// The bytes.
     pub bytes: Vec<u8>,
 }
 
-/// A line of a script.
+/// A source location in a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// The file's name.
     pub file: &'static str,
-    /// From 1.
+    /// Starts at 1.
     pub line: usize,
 }
 
-/// A script as it is embedded.
+/// An embedded script file.
 #[derive(Clone, Copy, Debug)]
 pub struct Script {
-    /// The file's name.
     pub file: &'static str,
-    /// Its text.
     pub text: &'static str,
 }
 
-/// Whose story a script tells: its first line.
-struct Teller {
+/// The user who performs a script's entries, declared on its first line.
+struct Author {
     actor: ActorId,
-    /// None for whoever coordinates.
+    /// `None` for the coordinator.
     stream: Option<StreamKey>,
-    /// The source the stream asks.
+    /// The source that the stream queries.
     source: Option<String>,
 }
 
-/// What is wrong with a script.
+/// A syntax error in a script.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{} line {}: {what}", place.file, place.line)]
 pub struct Unclear {
-    /// Where.
     pub place: Place,
-    /// What was found, and what was expected.
+    /// The error message.
     pub what: String,
 }
 
-/// Gives the bytes of a picture by its file name.
-pub type Pictures<'a> = &'a dyn Fn(&str) -> Option<&'static [u8]>;
+/// Looks up an image by file name.
+pub type ImageLookup<'a> = &'a dyn Fn(&str) -> Option<&'static [u8]>;
 
-/// Reads a script.
-///
-/// # Errors
-/// [`Unclear`] at the first entry that cannot be read.
-pub fn read(script: Script, pictures: Pictures<'_>) -> Result<Vec<Entry>, Unclear> {
-    let mut teller = None;
+pub fn parse(script: Script, images: ImageLookup<'_>) -> Result<Vec<Entry>, Unclear> {
+    let mut author = None;
     let mut entries = Vec::new();
     let mut lines = script.text.lines().enumerate().peekable();
     while let Some((index, line)) = lines.next() {
         let place = Place { file: script.file, line: index + 1 };
-        let unclear = |what: String| Unclear { place, what };
+        let syntax_error = |what: String| Unclear { place, what };
         if line.trim().is_empty() || line.starts_with('#') {
             continue;
         }
-        let Some(known) = &teller else {
-            teller = Some(header::teller(line).map_err(unclear)?);
+        let Some(current_author) = &author else {
+            author = Some(header::parse_author(line).map_err(syntax_error)?);
             continue;
         };
         if line.starts_with(' ') {
-            return Err(unclear("this line is indented, but no entry stands above it".to_owned()));
+            return Err(syntax_error("this line is indented, but does not follow an entry".to_owned()));
         }
-        let mut below = Vec::new();
+        let mut body = Vec::new();
         while let Some((_, line)) = lines.next_if(|(_, line)| line.starts_with("    ")) {
-            below.push(line.get(4..).unwrap_or_default().trim_end());
+            body.push(line.get(4..).unwrap_or_default().trim_end());
         }
-        entries.push(acts::read(known, place, line, &below, pictures).map_err(unclear)?);
+        entries.push(commands::parse(current_author, place, line, &body, images).map_err(syntax_error)?);
     }
     Ok(entries)
 }
@@ -113,44 +100,44 @@ pub fn read(script: Script, pictures: Pictures<'_>) -> Result<Vec<Entry>, Unclea
 mod tests {
     use super::*;
 
-    fn refusal_of(text: &'static str) -> String {
-        read(Script { file: "a.story", text }, &|_| None).unwrap_err().to_string()
+    fn parse_error(text: &'static str) -> String {
+        parse(Script { file: "a.story", text }, &|_| None).unwrap_err().to_string()
     }
 
-    fn first_of(text: &'static str) -> Entry {
-        read(Script { file: "a.story", text }, &|_| None).unwrap().remove(0)
+    fn parse_first(text: &'static str) -> Entry {
+        parse(Script { file: "a.story", text }, &|_| None).unwrap().remove(0)
     }
 
     #[test]
-    fn an_unknown_act_is_refused_with_its_line() {
-        assert_eq!(refusal_of("metrics by m\n\n2026-09-10T13:00:00Z dance\n"), "a.story line 3: \"dance\" is no act of a story");
+    fn an_unknown_verb_is_rejected_with_its_line() {
+        assert_eq!(parse_error("metrics by m\n\n2026-09-10T13:00:00Z dance\n"), "a.story line 3: \"dance\" is not a known verb");
     }
 
     #[test]
     fn a_time_that_depends_on_now_is_refused() {
-        assert!(refusal_of("metrics by m\nnow-1h join\n").contains("\"now-1h\" is no time"));
+        assert!(parse_error("metrics by m\nnow-1h join\n").contains("\"now-1h\" is not a timestamp"));
     }
 
     #[test]
     fn an_indented_line_needs_an_entry() {
-        assert!(refusal_of("metrics by m\n    text\n").contains("no entry stands above it"));
+        assert!(parse_error("metrics by m\n    text\n").contains("does not follow an entry"));
     }
 
     #[test]
-    fn a_stream_without_a_source_asks_nothing() {
+    fn a_stream_without_a_source_cannot_query() {
         let text = "war-room by w\n2026-09-10T13:00:00Z run E-1\n    at 2026-09-10T13:00:00Z\n    promql up\n";
-        assert!(refusal_of(text).contains("asks no source"));
+        assert!(parse_error(text).contains("has no source"));
     }
 
     #[test]
     fn lines_of_a_text_are_joined_and_items_stay_lines() {
-        let entry = first_of("c by c\n2026-09-10T13:00:00Z stand\n    One\n    two.\n    - three\n");
+        let entry = parse_first("c by c\n2026-09-10T13:00:00Z stand\n    One\n    two.\n    - three\n");
         assert_eq!(entry.command, Command::WriteStand { text: "One two.\n- three".to_owned() });
     }
 
     #[test]
     fn quoted_lines_are_the_bytes_of_a_paste() {
-        let entry = first_of("w by w\n2026-09-10T13:00:00Z paste E-1\n    Title\n    | a\n    |   b\n");
+        let entry = parse_first("w by w\n2026-09-10T13:00:00Z paste E-1\n    Title\n    | a\n    |   b\n");
         assert_eq!(entry.attached.unwrap().bytes, b"a\n  b\n");
     }
 }

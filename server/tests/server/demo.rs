@@ -1,4 +1,4 @@
-//! The demo incident holds together: it keeps the product's own rules, and its figures are those of the account.
+//! The demo incident follows the ledger's rules and matches the incident report it is based on.
 
 use api::backend::{Backend, Session};
 use api::records::Me;
@@ -23,14 +23,14 @@ use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tokio_util::sync::CancellationToken;
 
-static TOLD: LazyLock<Told> = LazyLock::new(|| demo::told().unwrap());
+static DEMO: LazyLock<Told> = LazyLock::new(|| demo::told().unwrap());
 
 fn state() -> &'static State {
-    &TOLD.state
+    &DEMO.state
 }
 
 fn events() -> impl Iterator<Item = (u64, Micros, Event)> {
-    TOLD.records.iter().map(|record| match decode(record).event {
+    DEMO.records.iter().map(|record| match decode(record).event {
         Content::Event(event) => (record.seq, record.at, event),
         other => panic!("event {} is {other:?}", record.seq),
     })
@@ -47,27 +47,27 @@ fn runs() -> impl Iterator<Item = (&'static Evidence, &'static Run, &'static Ans
     })
 }
 
-/// The runs whose text holds all of these words.
-fn runs_with(words: &[&str]) -> Vec<(&'static Evidence, &'static Run, &'static Answered)> {
-    runs().filter(|(_, run, _)| words.iter().all(|word| run.query.ask.text().contains(word))).collect()
+/// The runs whose query contains all of these fragments.
+fn runs_with(fragments: &[&str]) -> Vec<(&'static Evidence, &'static Run, &'static Answered)> {
+    runs().filter(|(_, run, _)| fragments.iter().all(|fragment| run.query.ask.text().contains(fragment))).collect()
 }
 
-fn headline(words: &[&str]) -> &'static str {
-    let found = runs_with(words);
-    assert_eq!(found.len(), 1, "{words:?} are the words of one query");
+fn headline(fragments: &[&str]) -> &'static str {
+    let found = runs_with(fragments);
+    assert_eq!(found.len(), 1, "{fragments:?} must match exactly one query");
     &found[0].2.summary.headline.text
 }
 
-/// What the stored bytes of a run say.
+/// Parses the stored response of a run.
 fn reading(evidence: &Evidence, run: &Run, answered: &Answered) -> Reading {
     let raw = answered.raw.as_ref().unwrap();
-    let body = TOLD.bodies.iter().find(|body| body.body == raw.body).unwrap_or_else(|| panic!("{} has its body", evidence.id));
+    let body = DEMO.bodies.iter().find(|body| body.body == raw.body).unwrap_or_else(|| panic!("{} has its body", evidence.id));
     parse_response(&run.query, answered.status.unwrap(), &body.media_type, &body.bytes, usize::MAX)
 }
 
-/// The values of the one series of the one query with these words.
-fn points(words: &[&str]) -> Vec<f64> {
-    let found = runs_with(words);
+/// The values of the single series returned by the first matching query.
+fn points(fragments: &[&str]) -> Vec<f64> {
+    let found = runs_with(fragments);
     let (evidence, run, answered) = found[0];
     match reading(evidence, run, answered).data {
         Data::Series { series } if series.len() == 1 => series[0].points.iter().map(|point| point.value.value()).collect(),
@@ -76,28 +76,28 @@ fn points(words: &[&str]) -> Vec<f64> {
 }
 
 #[test]
-fn the_chain_holds() {
-    assert_eq!(verify(&TOLD.records).unwrap().seq, state().seq);
+fn the_hash_chain_verifies() {
+    assert_eq!(verify(&DEMO.records).unwrap().seq, state().seq);
 }
 
 #[test]
-fn nothing_could_not_be_folded() {
+fn every_event_folds() {
     assert_eq!(state().problems, []);
 }
 
 #[test]
-fn told_twice_it_has_the_same_head() {
-    assert_eq!(demo::told().unwrap().records.last().unwrap().hash, TOLD.records.last().unwrap().hash);
+fn replay_is_deterministic() {
+    assert_eq!(demo::told().unwrap().records.last().unwrap().hash, DEMO.records.last().unwrap().hash);
 }
 
 #[test]
 fn it_was_recorded_on_the_two_days_of_the_investigation() {
-    let days: Vec<String> = TOLD.records.iter().map(|record| record.at.day()).collect();
+    let days: Vec<String> = DEMO.records.iter().map(|record| record.at.day()).collect();
     assert!(days.iter().all(|day| day == "10 Sep 2026" || day == "11 Sep 2026"));
 }
 
 #[test]
-fn nothing_rests_on_evidence_that_was_executed_later() {
+fn no_claim_cites_later_evidence() {
     for (seq, at, event) in events() {
         let cites: &[Cite] = match &event {
             Event::FindingRecorded { cites, .. }
@@ -109,29 +109,29 @@ fn nothing_rests_on_evidence_that_was_executed_later() {
             | Event::MomentAdded { cites, .. } => cites,
             _ => &[],
         };
-        let killers = if let Event::ClaimRetracted { killed_by, .. } = &event { killed_by.clone() } else { Vec::new() };
+        let refuting = if let Event::ClaimRetracted { killed_by, .. } = &event { killed_by.clone() } else { Vec::new() };
         let cited = cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).filter_map(|cite| match cite.id {
             AnyId::EvidenceId(id) => Some(id),
             _ => None,
         });
-        for id in cited.chain(killers) {
+        for id in cited.chain(refuting) {
             assert!(state().evidence[&id].executed_at().unwrap() <= at, "event {seq} rests on {id}");
         }
     }
 }
 
 #[test]
-fn no_query_asks_for_what_was_still_to_come() {
+fn no_query_window_ends_in_the_future() {
     for (evidence, run, answered) in runs() {
         assert!(run.query.window.end <= answered.executed_at, "{} was asked before its window ended", evidence.id);
     }
 }
 
 #[test]
-fn no_moment_is_told_before_it_is_over() {
+fn no_timeline_entry_is_recorded_before_it_ends() {
     for moment in state().moments.values() {
-        let told = moment.corrected.as_ref().unwrap_or(&moment.recorded);
-        assert!(moment.occurred.until.unwrap_or(moment.occurred.at) <= told.at, "{}", moment.id);
+        let recorded = moment.corrected.as_ref().unwrap_or(&moment.recorded);
+        assert!(moment.occurred.until.unwrap_or(moment.occurred.at) <= recorded.at, "{}", moment.id);
     }
 }
 
@@ -157,24 +157,25 @@ fn ids_grow_with_time() {
 }
 
 #[test]
-fn every_answer_says_that_it_is_replayed() {
+fn every_result_is_marked_as_replayed() {
     assert!(runs().all(|(_, _, answered)| answered.replayed.as_ref().is_some_and(|replayed| !replayed.source_build.is_empty())));
 }
 
 #[test]
-fn the_seven_retractions_stood_as_long_as_in_the_account() {
-    let mut stood: Vec<i64> = state().retractions.values().map(|retraction| retraction.stood_us / 60_000_000).collect();
-    stood.sort_unstable();
-    assert_eq!(stood, [5, 20, 30, 40, 60, 60, 120]);
+fn retracted_claim_lifetimes_match_the_report() {
+    let mut lifetimes: Vec<i64> = state().retractions.values().map(|retraction| retraction.stood_us / 60_000_000).collect();
+    lifetimes.sort_unstable();
+    assert_eq!(lifetimes, [5, 20, 30, 40, 60, 60, 120]);
 }
 
 #[test]
-fn the_hypotheses_stand_as_in_the_account() {
-    let stands = |number| {
+fn hypothesis_states_match_the_report() {
+    let status = |number| {
         let hypothesis = &state().hypotheses[&HypothesisId(number)];
         state_of(state(), hypothesis)
     };
-    // The commit, the CPU bursts, a hunch, the lock of the wide fetch, the batch timer, sixteen members.
+    // The commit, the CPU bursts, a hunch, the lock of the wide fetch, the batch timer, sixteen
+    // members.
     let expected = [
         HypothesisState::Refuted,
         HypothesisState::Demoted,
@@ -183,12 +184,12 @@ fn the_hypotheses_stand_as_in_the_account() {
         HypothesisState::Surviving(1),
         HypothesisState::Untested,
     ];
-    assert_eq!([1, 2, 3, 4, 5, 6].map(stands), expected);
+    assert_eq!([1, 2, 3, 4, 5, 6].map(status), expected);
 }
 
-/// More publishers gave nothing; without the eight consumers there was 2.8 times the throughput.
+/// Adding publishers had no effect; stopping the eight consumers raised throughput 2.8 times.
 #[test]
-fn the_two_levers_did_what_the_account_says() {
+fn mitigation_effects_match_the_report() {
     let verdict = |number| verdict_of(&state().actions[&ActionId(number)]);
     assert_eq!([1, 2].map(verdict), [Some(Verdict::None), Some(Verdict::Improved)]);
     let (_, before, after) = state().actions[&ActionId(2)].measured.as_ref().unwrap();
@@ -200,12 +201,12 @@ fn experiment() -> ActionPage {
     action_page(state(), &Names::default(), &"demo-metrics".into(), ActionId(2)).unwrap()
 }
 
-/// The minute table of the account, and its own summary that contradicts it.
+/// The report's per-minute table contradicts its summary at 17:43.
 #[test]
-fn the_page_of_the_experiment_shows_throughput_and_latency_first_and_the_two_readings_of_17_43() {
+fn the_experiment_page_shows_throughput_latency_and_the_contradiction() {
     let page = experiment();
-    let minutes = |place: usize| {
-        let (evidence, run, answered) = runs().find(|(evidence, ..)| evidence.id == page.beside[place].id).unwrap();
+    let minutes = |index: usize| {
+        let (evidence, run, answered) = runs().find(|(evidence, ..)| evidence.id == page.beside[index].id).unwrap();
         let Data::Series { series } = reading(evidence, run, answered).data else { panic!("no series") };
         series[0].points.iter().map(|point| point.value.value()).collect::<Vec<f64>>()
     };
@@ -215,14 +216,15 @@ fn the_page_of_the_experiment_shows_throughput_and_latency_first_and_the_two_rea
 }
 
 #[test]
-fn the_page_of_the_experiment_names_the_prediction_that_its_readings_confirmed() {
+fn the_experiment_page_lists_the_confirmed_prediction() {
     assert_eq!(experiment().predictions, [(PredictionId(3), Score::Hit)]);
 }
 
-/// Medians of 17:40 and 17:41, and of 17:46 to 17:49: until 17:45:14 the action was given to settle. A point a minute leaves two before the
-/// stop, which tell no noise; the verdict rests on the 21 of the action's own window.
+/// Compares the median of 17:40 and 17:41 with that of 17:46 to 17:49; the settling period ends at
+/// 17:45:14. Two points are too few to estimate noise, so the verdict uses the 21 points of the
+/// action's own window.
 #[tokio::test(flavor = "multi_thread")]
-async fn the_page_of_the_experiment_says_how_throughput_and_latency_moved() {
+async fn the_experiment_page_summarizes_the_changes() {
     let root = tempfile::tempdir().unwrap();
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
@@ -230,32 +232,32 @@ async fn the_page_of_the_experiment_says_how_throughput_and_latency_moved() {
     let name = Name { name: "Metrics".into(), by_link: false, agent: false };
     let session = Session { me: Some(Me { actor, name }), only: None, zone: None };
     let page = experiment();
-    let mut said = Vec::new();
+    let mut summaries = Vec::new();
     for line in &page.beside[..2] {
-        said.push(Backend::moved(&engine, &session, &Slug("lock-convoy".into()), line.id, page.windows.unwrap()).await.unwrap());
+        summaries.push(Backend::moved(&engine, &session, &Slug("lock-convoy".into()), line.id, page.windows.unwrap()).await.unwrap());
     }
     let expected = [
         "the median went from 11635 to 34050, +22400, 2.93 times (too few points to tell it from noise: 2 before, 4 after)",
         "the median went from 360 to 65.5, -294, -81.8 % (too few points to tell it from noise: 2 before, 4 after)",
     ];
-    assert_eq!(said, expected);
+    assert_eq!(summaries, expected);
 }
 
-/// The ranking, the frames in the dumps, the experiment: each was written down before anybody looked.
+/// The broker ranking, the stack frames and the experiment were each predicted in advance.
 #[test]
-fn the_three_predictions_were_hits_that_nobody_had_seen_before() {
+fn all_three_predictions_count_as_hits() {
     let predictions: Vec<_> = state().predictions.values().map(AsRef::as_ref).collect();
     assert_eq!(hit_rate(state(), predictions.iter().copied()), HitRate { hits: 3, misses: 0 });
     assert!(predictions.iter().all(|prediction| prediction.hypothesis == Some(HypothesisId(4))));
 }
 
 #[test]
-fn minutes_against_seconds_are_explained_and_the_two_readings_of_17_43_stay_open() {
+fn one_contradiction_is_explained_and_one_stays_open() {
     let explained: Vec<bool> = state().contradictions.values().map(|one| one.explained.is_some()).collect();
     assert_eq!(explained, [true, false]);
 }
 
-/// The line longer than 256 characters: its zero had a control that failed, and the claim fell after five minutes.
+/// The keyword field omits lines over 256 characters, so the control query finds nothing either.
 #[test]
 fn the_zero_of_the_keyword_field_had_a_control_that_failed() {
     let zeros = runs_with(&["message.keyword:*queued.max.requests*"]);
@@ -264,21 +266,22 @@ fn the_zero_of_the_keyword_field_had_a_control_that_failed() {
     assert_eq!(zeros[1].1.control_of, Some(first.id));
 }
 
-/// No WARN or ERROR in the worst days: the same search finds them once two brokers are lost.
+/// There are no WARN or ERROR lines on the worst days; the control finds some after two brokers
+/// fail.
 #[test]
-fn the_silence_of_the_brokers_is_a_true_zero() {
+fn the_absence_of_broker_warnings_is_proven() {
     let quiet = runs_with(&["level:(WARN OR ERROR)"])[0].0;
     assert!(matches!(absence_of(state(), quiet.id), Some(Absence::Proven { .. })));
 }
 
 fn claim(id: AnyId) -> &'static Finding {
-    let AnyId::FindingId(id) = id else { panic!("{id} is no finding") };
+    let AnyId::FindingId(id) = id else { panic!("{id} is not a finding") };
     &state().findings[&id]
 }
 
 #[test]
-fn each_retraction_stands_for_the_claim_of_the_account() {
-    let words = [
+fn each_retraction_targets_the_reported_claim() {
+    let fragments = [
         ("regressed", 60),
         ("CPU bursts", 120),
         ("second producer fleet", 40),
@@ -287,42 +290,42 @@ fn each_retraction_stands_for_the_claim_of_the_account() {
         ("request queue", 60),
         ("never logged", 5),
     ];
-    for (word, minutes) in words {
+    for (fragment, minutes) in fragments {
         let found: Vec<i64> = state()
             .retractions
             .values()
-            .filter(|retraction| claim(retraction.claim).text.contains(word))
+            .filter(|retraction| claim(retraction.claim).text.contains(fragment))
             .map(|retraction| retraction.stood_us / 60_000_000)
             .collect();
-        assert_eq!(found, [minutes], "{word}");
+        assert_eq!(found, [minutes], "{fragment}");
     }
 }
 
 #[test]
-fn no_standing_text_takes_the_queue_metric_of_a_combined_pod_for_a_value() {
+fn no_active_finding_uses_the_queue_metric_of_a_combined_pod() {
     for (evidence, run, answered) in runs_with(&["requestqueuesize"]) {
         let text = run.query.ask.text();
         let is_broker_only = text.contains("broker-[d-j]") || text.contains("broker-d");
-        // The queue map reads it among others, and says itself that it proves nothing there.
+        // The request path queries this metric with others and flags it as inconclusive itself.
         let is_one_of_many = text.contains("__name__=~");
         let is_zero = answered.summary.outcome == Outcome::Zero;
         assert!(is_broker_only || is_one_of_many || is_zero, "{} reads a value on A, B or C", evidence.id);
         if is_broker_only {
             continue;
         }
-        let rests: Vec<AnyId> = state()
+        let dependents: Vec<AnyId> = state()
             .findings
             .values()
             .filter(|finding| !state().fallen.contains_key(&finding.id.into()))
             .filter(|finding| finding.cites.iter().any(|cite| cite.id == AnyId::EvidenceId(evidence.id)))
             .map(|finding| finding.id.into())
             .collect();
-        assert_eq!(rests, [], "a standing finding rests on {}", evidence.id);
+        assert_eq!(dependents, [], "an active finding depends on {}", evidence.id);
     }
 }
 
 #[test]
-fn the_leaders_are_those_of_the_account() {
+fn leader_counts_match_the_report() {
     let found = runs_with(&["count_values(\"broker\""]);
     let (evidence, run, answered) = found[0];
     let Data::Series { series } = reading(evidence, run, answered).data else { panic!("no series") };
@@ -345,13 +348,13 @@ fn each_group_covers_4742_partitions() {
 }
 
 #[test]
-fn the_experiment_minute_by_minute_is_that_of_the_account() {
+fn the_experiment_minute_by_minute_matches_the_report() {
     let requests = points(&["requests_total{request=\"Produce\"}"]);
     assert_eq!(requests, [11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0, 33_100.0, 33_100.0]);
 }
 
 #[test]
-fn the_latency_minute_by_minute_is_that_of_the_account() {
+fn the_latency_minute_by_minute_matches_the_report() {
     let found = runs().find(|(_, run, _)| {
         run.query.ask.text() == "cluster:produce_totaltimems:p99_max"
             && run.query.window.end.short() == "10 Sep 17:49"
@@ -374,7 +377,7 @@ fn the_tail_is_22500_failures_at_exactly_240_seconds() {
 }
 
 #[test]
-fn every_kind_of_outcome_is_there() {
+fn all_four_outcomes_occur() {
     for outcome in [Outcome::Value, Outcome::Zero, Outcome::NoData, Outcome::CouldNotAsk] {
         assert!(runs().any(|(_, _, answered)| answered.summary.outcome == outcome), "{outcome:?}");
     }
@@ -388,7 +391,7 @@ fn questions_end_in_every_way_and_some_stay_open() {
 }
 
 #[test]
-fn both_kinds_of_refused_tries_are_kept() {
+fn both_rejected_queries_are_recorded() {
     let codes: Vec<&str> = state().tries.iter().map(|kept| kept.reason.code.as_str()).collect();
     assert_eq!(codes, ["window_too_long", "syntax"]);
 }
@@ -453,17 +456,17 @@ async fn engine(folder: &DataFolder) -> Engine {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_incident_is_there_after_the_first_start_and_unchanged_after_the_second() {
+async fn prepare_is_idempotent() {
     let root = tempfile::tempdir().unwrap();
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
     demo::prepare(&engine).await.unwrap();
     let head = engine.store.head(&demo::ledger()).await.unwrap();
-    assert_eq!(head.hash, TOLD.records.last().unwrap().hash);
+    assert_eq!(head.hash, DEMO.records.last().unwrap().hash);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_body_that_the_incident_names_is_kept() {
+async fn every_referenced_blob_is_stored() {
     let root = tempfile::tempdir().unwrap();
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
@@ -475,7 +478,7 @@ async fn every_body_that_the_incident_names_is_kept() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_of_its_people_can_be_picked() {
+async fn every_demo_user_can_sign_in() {
     let root = tempfile::tempdir().unwrap();
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();

@@ -1,11 +1,11 @@
-//! What is indented below an entry: its text, or lines that begin with the name of a field.
+//! Parses the indented body of an entry: free text, or lines that start with a field name.
 
-use super::header::moment;
+use super::header::parse_time;
 use evidence::query::{Ask, Query};
 use evidence::time::{Window, parse_duration};
 
-/// The lines joined to one text; a line that begins a list item stays a line.
-pub(super) fn text(lines: &[&str]) -> String {
+/// Joins lines with spaces, keeping each list item on its own line.
+pub(super) fn join_lines(lines: &[&str]) -> String {
     let mut text = String::new();
     for line in lines {
         if !text.is_empty() {
@@ -17,7 +17,7 @@ pub(super) fn text(lines: &[&str]) -> String {
 }
 
 /// The value of a field: the rest of its line, and the lines below it up to the next field.
-pub(super) fn field(lines: &[&str], names: &[&str], name: &str) -> Option<String> {
+pub(super) fn find_field(lines: &[&str], names: &[&str], name: &str) -> Option<String> {
     let begins = |line: &str, name: &str| line.split_whitespace().next() == Some(name);
     let start = lines.iter().position(|line| begins(line, name))?;
     let length = lines.iter().skip(start + 1).take_while(|line| !names.iter().any(|name| begins(line, name))).count();
@@ -25,44 +25,43 @@ pub(super) fn field(lines: &[&str], names: &[&str], name: &str) -> Option<String
     if let Some(first) = value.first_mut() {
         *first = first.get(name.len()..).unwrap_or_default().trim();
     }
-    Some(text(&value).trim().to_owned())
+    Some(join_lines(&value).trim().to_owned())
 }
 
-/// The lines behind `|`, with their line breaks.
-pub(super) fn quoted(lines: &[&str]) -> String {
+/// Returns the lines that start with `|`, without that prefix.
+pub(super) fn extract_quoted(lines: &[&str]) -> String {
     let quoted = lines.iter().filter_map(|line| line.strip_prefix('|'));
     quoted.map(|line| format!("{}\n", line.strip_prefix(' ').unwrap_or(line))).collect()
 }
 
 const QUERY_FIELDS: [&str; 8] = ["at", "from", "step", "promql", "index", "lines", "lucene", "dsl"];
 
-/// The query that the lines describe.
-pub(super) fn query(lines: &[&str]) -> Result<Query, String> {
-    let value = |name: &str| field(lines, &QUERY_FIELDS, name);
-    let needed = |name: &str| value(name).ok_or_else(|| format!("the query has no line \"{name}\""));
+pub(super) fn parse_query(lines: &[&str]) -> Result<Query, String> {
+    let value = |name: &str| find_field(lines, &QUERY_FIELDS, name);
+    let required = |name: &str| value(name).ok_or_else(|| format!("the query has no line \"{name}\""));
     let window = match value("at") {
         Some(at) => {
-            let at = moment(&at)?;
+            let at = parse_time(&at)?;
             Window { start: at, end: at }
         }
         None => {
-            let span = needed("from")?;
+            let span = required("from")?;
             let (from, to) = span.split_once(" to ").ok_or("the window has no \"to\"")?;
-            Window::new(moment(from)?, moment(to)?).ok_or("the window ends before it begins")?
+            Window::new(parse_time(from)?, parse_time(to)?).ok_or("the window ends before it begins")?
         }
     };
     let time_field = || "@timestamp".to_owned();
     let ask = match (value("promql"), value("lucene"), value("dsl")) {
         (Some(text), None, None) if value("at").is_some() => Ask::PromqlInstant { text },
         (Some(text), None, None) => {
-            let step_secs = parse_duration(&needed("step")?).map_err(|error| error.to_string())?;
+            let step_secs = parse_duration(&required("step")?).map_err(|error| error.to_string())?;
             Ask::PromqlRange { text, step_secs, piece_secs: None }
         }
         (None, Some(text), None) => {
-            let size = needed("lines")?.parse().map_err(|_| "the number of lines is no number")?;
-            Ask::QueryString { index: needed("index")?, text, time_field: time_field(), size }
+            let size = required("lines")?.parse().map_err(|_| "the line count is not a number")?;
+            Ask::QueryString { index: required("index")?, text, time_field: time_field(), size }
         }
-        (None, None, Some(text)) => Ask::QueryDsl { index: needed("index")?, text, time_field: time_field() },
+        (None, None, Some(text)) => Ask::QueryDsl { index: required("index")?, text, time_field: time_field() },
         _ => return Err("the query needs one of the lines promql, lucene and dsl".to_owned()),
     };
     Ok(Query { ask, window })
