@@ -4,15 +4,20 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile, readdir } from "node:fs/promises";
 import { after, before, test } from "node:test";
+import { signIn } from "./desk.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 
 let room;
 /** Who stands before the door, with the cookie or token they hold. */
 const people = {};
+/** Opens another session for each role, so that signing out leaves `people` signed in. */
+const newSession = {};
+let ownerId;
 
 before(async () => {
-  room = await startPrometheusRoom(async (request, response) => {
-    const name = request.url.includes("buildinfo") ? "buildinfo" : request.url.includes("/label/") ? "label-values" : "range";
+  room = await startPrometheusRoom(async (request, response, body) => {
+    if (`${request.url}${body}`.includes("never_answered")) return;
+    const name = request.url.includes("buildinfo") ? "buildinfo" : request.url.includes("/label/") ? "label-values" : `${request.url}${body}`.includes("absent_metric") ? "empty-no-such-metric" : "range";
     response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${name}.json`));
   });
   // A room of several: Ada coordinates and gives the stream to Ben, so the rule of the solo room does not hold.
@@ -21,21 +26,29 @@ before(async () => {
   room.slug = await room.ada.send("open-incident", {
     title: "A room of several", severity: "2", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "people",
   });
-  await room.ben.send("own-stream", { slug: room.slug, stream: "prometheus", owner: await me(room.ben) });
+  ownerId = await me(room.ben);
+  await room.ben.send("own-stream", { slug: room.slug, stream: "prometheus", owner: ownerId });
   // Who leads, so that the leadership page has a chart and a table.
   const leaders = "\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: orders\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
   await room.ada.send("add-paste", { slug: room.slug, stream: "people", title: "kafka-topics --describe", text: leaders });
   const link = async (desk, slug, role) => {
     const { address } = await desk.send("join-link", { slug, role, hours: "2" });
-    const answer = await form("join", { secret: address.split("/").pop(), name: `A ${role}` });
+    const answer = await form("join", { secret: address.split("/").pop(), name: `A ${role} ${++serial}` });
     return answer.headers.getSetCookie()[0].split(";")[0];
   };
-  people.member = await link(room.ada, room.slug, "investigator");
-  people.reader = await link(room.ada, room.slug, "reader");
-  people.responder = await link(room.ada, room.slug, "responder");
+  newSession.member = () => link(room.ada, room.slug, "investigator");
+  newSession.reader = () => link(room.ada, room.slug, "reader");
+  newSession.responder = () => link(room.ada, room.slug, "responder");
   const other = await room.ben.send("open-incident", { title: "Elsewhere", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
-  people.stranger = await link(room.ben, other, "investigator");
-  people.nobody = undefined;
+  newSession.stranger = () => link(room.ben, other, "investigator");
+  newSession.nobody = () => undefined;
+  for (const [person, open] of Object.entries(newSession)) people[person] = await open();
+  newSession.owner = async () => (await signIn(room.address, "Ben", room.password)).cookie;
+  newSession.coordinator = async () => (await signIn(room.address, "Ada", room.password)).cookie;
+  assert.equal(await runQuery(), "E-2");
+  assert.equal(await addLog(), "E-3");
+  await send("publish", { profile: "internal", why: "First version." });
+  await addEntry();
 });
 after(async () => {
   await room?.stop();
@@ -57,111 +70,294 @@ function form(endpoint, fields, cookie) {
 // nobody, stranger (a guest of another incident), reader, responder, member, owner of the stream, coordinator
 const columns = ["nobody", "stranger", "reader", "responder", "member", "owner", "coordinator"];
 const run = { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" };
+
+const CONTRIBUTORS = [401, 404, 403, 200, 200, 200, 200];
+const COORDINATOR = [401, 404, 403, 403, 403, 403, 200];
+const OWNER = [401, 404, 403, 403, 403, 200, 403];
+const OWNER_OR_COORDINATOR = [401, 404, 403, 403, 403, 200, 200];
+const MEMBERS = [401, 404, 200, 200, 200, 200, 200];
+const MEMBERS_PAGE = [303, 404, 200, 200, 200, 200, 200];
+const ACCOUNTS = [401, 403, 403, 403, 403, 200, 200];
+const SIGNED_IN = [401, 200, 200, 200, 200, 200, 200];
+const SIGNED_IN_PAGE = [303, 200, 200, 200, 200, 200, 200];
+const everyone = (status) => columns.map(() => status);
+
+let serial = 0;
+const text = "The disks are slow, see E-2.";
+const why = "Shown by E-2.";
+const refuter = { observation: "A stall while the disks are idle.", stream: "people" };
+const effect = { metric: "up", stream: "prometheus", direction: "up", before_mins: "10", settle_mins: "0", after_mins: "10" };
+const entry = { at: "2026-09-10 13:05", precision: "minute", text };
+
+const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+const create = async (endpoint, fields) => (await send(endpoint, fields)).ids[0];
+const loadState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
+const runQuery = async (fields) => (await room.ben.run(room.slug, { ...run, ...fields })).id;
+const addLog = () => create("add-paste", { stream: "people", title: "A log", text: "time (UTC),what\n2026-09-10 13:01,Start\n2026-09-10 13:02,Stop\n" });
+const addEntry = () => create("add-moment", entry);
+const addQuestion = () => create("ask-question", { stream: "prometheus", text: "Is it even?" });
+const addFinding = () => create("record-finding", { stream: "people", text, evidence: "E-2" });
+const addHypothesis = () => create("propose-hypothesis", { text, ...refuter });
+const addAction = (fields) => create("propose-action", { text, ...fields });
+// Recorded by another guest, because nobody may confirm their own record.
+const addDoneAction = async () =>
+  (await (await form("action-done", { slug: room.slug, text, by: "The storage team", at: "2026-09-10 13:10" }, await newSession.responder())).json()).ids[0];
+const addFollowUp = () => create("record-follow-up", { text });
+const addParagraph = () => create("write-paragraph", { text });
+const addLink = async () => (await send("join-link", { role: "reader", hours: "1" })).address.split("/").pop();
+const newestLink = () => addLink().then(async () => (await send("list-join-links"))[0].id);
+
+let endlessQuery;
+async function startEndlessQuery() {
+  endlessQuery ??= await room.ben.send("run-query", { slug: room.slug, ...run, text: "never_answered" });
+  return endlessQuery.evidence;
+}
+
+async function addRefuter() {
+  const question = await addQuestion();
+  return { question, hypothesis: await create("propose-hypothesis", { text, asked: question, stream: "prometheus" }) };
+}
+
+async function prepareCause() {
+  const tested = [await addRefuter(), await addRefuter()];
+  for (const { question } of tested) await send("look-for", { question, observed: "no", evidence: "E-2" });
+  const [hypothesis, rival] = tested.map((one) => one.hypothesis);
+  return { hypothesis, rival, text: `The cause is ${hypothesis}.` };
+}
+
+async function addFixedFinding() {
+  const finding = await addFinding();
+  await send("mend-finding", { finding, by: "a commit" });
+  return finding;
+}
+
+async function prepareRevision() {
+  const paragraph = await addParagraph();
+  return { paragraph, bases: (await loadState()).paragraphs[paragraph].heads.join(), text: "Revised." };
+}
+
+async function prepareMeasurement() {
+  const action = await addAction(effect);
+  await send("decide-action", { action, approve: "true" });
+  await send("action-done", { action, at: "2026-09-10 13:10" });
+  const { ask } = (await loadState()).actions[action].expects[1];
+  const step = String(ask.step_secs);
+  return { action, before: await runQuery({ step }), after: await runQuery({ step, from: "2026-09-10 13:10", to: "2026-09-10 13:20" }) };
+}
+
+async function addFeed() {
+  const evidence = await runQuery({ text: `up > ${++serial}` });
+  const { rows } = await (await room.ada.get(`/rpc/timed?slug=${room.slug}&evidence=${evidence}`)).json();
+  await send("take-over", { evidence, lines: rows.map((row) => row.index).join(), stream: "prometheus" });
+  return evidence;
+}
+
+// Endpoint, fields, and the status for each of `columns`. A function, for one field or for all, creates fresh items for each request.
 const writes = [
-  ["run-query", run, [401, 404, 403, 403, 403, 200, 403]],
+  ["run-query", run, OWNER],
   // The owner gets as far as hearing that the source has none of the names.
   ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-queue-map", { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" }, [401, 404, 403, 403, 403, 422, 403]],
-  ["ask-question", { stream: "prometheus", text: "Is it even?" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["write-paragraph", { text: "Nothing new." }, [401, 404, 403, 200, 200, 200, 200]],
-  ["add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "It began." }, [401, 404, 403, 200, 200, 200, 200]],
-  ["add-moments", { text: "13:05 It began.", day: "2026-09-10" }, [401, 404, 403, 200, 200, 200, 200]],
-  // No such evidence: whoever may write gets as far as hearing that.
-  ["take-over", { evidence: "E-99", lines: "1", stream: "people" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["feed-timeline", { evidence: "E-99" }, [401, 404, 404, 404, 404, 404, 404]],
-  ["add-paste-dated", { stream: "people", title: "A text", text: "one line", taken_at: "now-1h" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["add-paste", { stream: "people", title: "A text", text: "one line" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["add-material", { stream: "people", title: "A link", is: "link", url: "http://example.test/x" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["upload-token", { stream: "people", hours: "720" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["end-upload-tokens", { stream: "people" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["note-hunch", { text: "Something with the disks." }, [401, 404, 403, 200, 200, 200, 200]],
-  ["propose-hypothesis", { text: "It is the disks.", observation: "A block while they are idle.", stream: "people" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["seal-prediction", { stream: "people", text: "864", about: "the next dump" }, [401, 404, 403, 200, 200, 200, 200]],
-  ["propose-action", { text: "Stop the consumers." }, [401, 404, 403, 200, 200, 200, 200]],
-  ["action-done", { text: "One consumer stopped." }, [401, 404, 403, 200, 200, 200, 200]],
+  ["ask-question", { stream: "prometheus", text: "Is it even?" }, CONTRIBUTORS],
+  ["write-paragraph", { text: "Nothing new." }, CONTRIBUTORS],
+  ["add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "It began." }, CONTRIBUTORS],
+  ["add-moments", { text: "13:05 It began.", day: "2026-09-10" }, CONTRIBUTORS],
+  ["add-paste-dated", { stream: "people", title: "A text", text: "one line", taken_at: "now-1h" }, CONTRIBUTORS],
+  ["add-paste", { stream: "people", title: "A text", text: "one line" }, CONTRIBUTORS],
+  ["add-material", { stream: "people", title: "A link", is: "link", url: "http://example.test/x" }, CONTRIBUTORS],
+  ["upload-token", { stream: "people", hours: "720" }, CONTRIBUTORS],
+  ["end-upload-tokens", { stream: "people" }, CONTRIBUTORS],
+  ["note-hunch", { text: "Something with the disks." }, CONTRIBUTORS],
+  ["propose-hypothesis", { text: "It is the disks.", observation: "A block while they are idle.", stream: "people" }, CONTRIBUTORS],
+  ["seal-prediction", { stream: "people", text: "864", about: "the next dump" }, CONTRIBUTORS],
+  ["propose-action", { text: "Stop the consumers." }, CONTRIBUTORS],
+  ["action-done", { text: "One consumer stopped." }, CONTRIBUTORS],
   // Nobody of that name takes part: only whoever coordinates gets as far as hearing that.
   ["hand-over", { to: "nobody-here" }, [401, 404, 403, 403, 403, 403, 404]],
-  ["end-solo", { streams_to: "" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["write-impact", { text: "Nobody is hurt." }, [401, 404, 403, 403, 403, 403, 200]],
-  ["write-stand", { text: "We look." }, [401, 404, 403, 403, 403, 403, 200]],
-  ["set-update-due", { at: "" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["start-pass", { title: "The next" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["end-pass", { believed: "It is even." }, [401, 404, 403, 403, 403, 403, 200]],
-  ["set-alias", { name: "broker-1", alias: "one server" }, [401, 404, 403, 403, 403, 403, 200]],
-  // Nothing of the kind is there: everybody who may write gets as far as hearing that.
-  ["sign", { version: "1" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["pin", { id: "M-99", pinned: "true" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["comment", { on: "N-99", text: "Where?" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["mend-finding", { finding: "F-99", by: "a commit" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["check-mend", { finding: "F-99", holds: "true" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["assign-follow-up", { follow_up: "U-99", owner: "a team" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["close-follow-up", { follow_up: "U-99", done: "true" }, [401, 404, 403, 404, 404, 404, 404]],
-  ["pin-watch", { evidence: "E-99", every_secs: "60" }, [401, 404, 404, 404, 404, 404, 404]],
-  ["end-watch", {}, [401, 404, 403, 403, 403, 403, 200]],
-  ["write-part", { part: "summary", text: "It is over." }, [401, 404, 403, 200, 200, 200, 200]],
-  ["record-follow-up", { text: "Bound the sessions." }, [401, 404, 403, 200, 200, 200, 200]],
-  ["publish", { profile: "internal", why: "One more." }, [401, 404, 403, 200, 200, 200, 200]],
+  ["end-solo", { streams_to: "" }, COORDINATOR],
+  ["write-impact", { text: "Nobody is hurt." }, COORDINATOR],
+  ["write-stand", { text: "We look." }, COORDINATOR],
+  ["set-update-due", { at: "" }, COORDINATOR],
+  ["start-pass", { title: "The next" }, COORDINATOR],
+  ["end-pass", { believed: "It is even." }, COORDINATOR],
+  ["set-alias", { name: "broker-1", alias: "one server" }, COORDINATOR],
+  ["end-watch", {}, COORDINATOR],
+  ["write-part", { part: "summary", text: "It is over." }, CONTRIBUTORS],
+  ["record-follow-up", { text: "Bound the sessions." }, CONTRIBUTORS],
+  ["publish", { profile: "internal", why: "One more." }, CONTRIBUTORS],
   ["look-for-text", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
   ["redact", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
-  ["change-state", { state: "mitigated", why: "" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["change-severity", { severity: "3", why: "" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["describe-incident", { title: "Another title", onset: "", description: "" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["join-link", { role: "reader", hours: "1" }, [401, 404, 403, 403, 403, 403, 200]],
-  ["list-join-links", {}, [401, 404, 403, 403, 403, 403, 200]],
-  ["revoke-join-link", { link: "no-such-link" }, [401, 404, 403, 403, 403, 403, 404]],
-  ["open-stream", { name: "more", source: "" }, [401, 404, 403, 403, 403, 200, 200]],
+  ["change-state", { state: "mitigated", why: "" }, COORDINATOR],
+  ["change-severity", { severity: "3", why: "" }, COORDINATOR],
+  ["describe-incident", { title: "Another title", onset: "", description: "" }, COORDINATOR],
+  ["join-link", { role: "reader", hours: "1" }, COORDINATOR],
+  ["list-join-links", {}, COORDINATOR],
+  ["open-stream", { name: "more", source: "" }, OWNER_OR_COORDINATOR],
+  ["own-stream", { stream: "prometheus", owner: () => ownerId }, OWNER_OR_COORDINATOR],
+  ["revoke-join-link", { link: newestLink }, COORDINATOR],
+  ["see-question", { question: addQuestion }, OWNER],
+  ["take-question", { question: addQuestion }, OWNER],
+  ["reassign-question", { question: addQuestion, stream: "people" }, COORDINATOR],
+  ["answer-question", { question: addQuestion, evidence: "E-2", text }, CONTRIBUTORS],
+  ["close-question", { question: addQuestion, how: "could_not_look", why }, OWNER_OR_COORDINATOR],
+  ["cancel-query", { evidence: startEndlessQuery }, OWNER],
+  ["pin-watch", { evidence: "E-2", every_secs: "60" }, OWNER],
+  ["end-watch", {}, OWNER_OR_COORDINATOR], // The owner started this watch.
+  ["record-finding", { stream: "people", text, evidence: "E-2" }, CONTRIBUTORS],
+  ["complete-finding", { finding: addFinding, reasoning: text, ruled_out: "", could_not_check: "" }, CONTRIBUTORS],
+  ["amend-finding", { finding: addFinding, text: "One disk is slow, see E-2.", why: "slip" }, CONTRIBUTORS],
+  ["mend-finding", { finding: addFinding, by: "a commit" }, CONTRIBUTORS],
+  ["check-mend", { finding: addFixedFinding, holds: "true", why }, CONTRIBUTORS],
+  ["retract-claim", { claim: addFinding, killed_by: "E-1", why }, CONTRIBUTORS],
+  ["affirm-claims", { claims: addFinding, why }, CONTRIBUTORS],
+  ["add-refuter", { hypothesis: addHypothesis, ...refuter }, CONTRIBUTORS],
+  ["look-for", { question: async () => (await addRefuter()).question, observed: "no", evidence: "E-2" }, CONTRIBUTORS],
+  ["relate-hypothesis", { hypothesis: addHypothesis, relation: "rival_of", other: addHypothesis }, CONTRIBUTORS],
+  ["demote-hypothesis", { hypothesis: addHypothesis, why }, CONTRIBUTORS],
+  ["propose-cause", prepareCause, CONTRIBUTORS],
+  ["rate-evidence", { hypothesis: addHypothesis, evidence: "E-2", rating: "consistent" }, CONTRIBUTORS],
+  ["expect-answer", { question: addQuestion, hypothesis: addHypothesis, answer: "Yes" }, CONTRIBUTORS],
+  ["excuse-absence", { evidence: () => runQuery({ text: "absent_metric" }), why }, CONTRIBUTORS],
+  ["score-prediction", { prediction: () => create("seal-prediction", { stream: "people", text, about: "a dump" }), score: "not_decidable", why }, CONTRIBUTORS],
+  ["note-contradiction", { text, sides: "E-1 E-2" }, CONTRIBUTORS],
+  ["explain-contradiction", { contradiction: () => create("note-contradiction", { text, sides: "E-1 E-2" }), text }, CONTRIBUTORS],
+  ["expect-effect", { action: addAction, ...effect }, CONTRIBUTORS],
+  ["decide-action", { action: addAction, approve: "true" }, COORDINATOR],
+  ["confirm-action", { action: addDoneAction }, CONTRIBUTORS],
+  ["correct-action", { action: addDoneAction, at: "2026-09-10 13:11" }, CONTRIBUTORS],
+  ["measure-effect", prepareMeasurement, CONTRIBUTORS],
+  ["correct-moment", { moment: addEntry, ...entry, text: "Corrected." }, CONTRIBUTORS],
+  ["name-milestone", { moment: addEntry, milestone: "detected" }, CONTRIBUTORS],
+  ["take-over", { evidence: addLog, lines: "2", stream: "people" }, CONTRIBUTORS],
+  ["feed-timeline", { evidence: addFeed }, OWNER],
+  ["revise-paragraph", prepareRevision, CONTRIBUTORS],
+  ["comment", { on: addParagraph, text }, CONTRIBUTORS],
+  ["pin", { id: addEntry, pinned: "true" }, CONTRIBUTORS],
+  ["sign", { version: "1" }, CONTRIBUTORS],
+  ["assign-follow-up", { follow_up: addFollowUp, owner: "a team" }, CONTRIBUTORS],
+  ["close-follow-up", { follow_up: addFollowUp, done: "true" }, CONTRIBUTORS],
+  ["read-paste", { text: "up" }, MEMBERS],
+  ["close-incident", { why }, COORDINATOR],
+  ["reopen-incident", { why }, COORDINATOR],
+  ["open-incident", { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS],
+  ["sign-in", { name: "Ada", password: () => room.password }, everyone(200)],
+  ["sign-out", {}, everyone(200)],
+  ["choose-zone", { zone: "Europe/Berlin" }, everyone(200)],
+  ["join", { secret: addLink, name: () => `Guest ${++serial}` }, everyone(200)],
+  // This server is not a demo, and it already has accounts.
+  ["become", { person: () => ownerId }, everyone(404)],
+  ["create-admin", { secret: "expired", name: "Cy", password: () => room.password }, everyone(422)],
 ];
+// Server functions called with GET: endpoint, query string and statuses.
+const queries = [
+  ...["war-room", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
+  ["stream", "stream=people", MEMBERS],
+  ["stream-page", "stream=people", MEMBERS],
+  ["thing", "id=E-2", MEMBERS],
+  ["result", "evidence=E-2", MEMBERS],
+  ["timed", "evidence=E-3", MEMBERS],
+  ["moved", "evidence=E-2&before[start]=0&before[end]=1&after[start]=1&after[end]=2", MEMBERS],
+  ["since", "version=1", MEMBERS],
+  ["incidents", "", SIGNED_IN],
+  ["incident-page", "", SIGNED_IN],
+  ["search", "text=disks", SIGNED_IN],
+  ["account-name", "", everyone(200)],
+  ["demo-people", "", everyone(200)],
+];
+// Routes outside an incident.
+const siteRoutes = [
+  ...["/", "/new", "/search"].map((path) => [path, SIGNED_IN_PAGE]),
+  ...["/sign-in", "/join/secret", "/setup/secret", "/healthz", "/readyz", "/metrics", "/pkg/BUILD/inquest.css"].map((path) => [path, everyone(200)]),
+];
+const uploadPath = "/s/people/upload?name=dump.txt";
 const reads = [
-  ["/state", [401, 404, 200, 200, 200, 200, 200]],
-  ["/log?after=0&epoch=0", [401, 404, 200, 200, 200, 200, 200]],
+  ["/live", MEMBERS],
+  ["/E-2", MEMBERS_PAGE],
+  ["/E-2/raw", MEMBERS],
+  ["/E-2/table.csv", MEMBERS_PAGE],
+  ["/E-2/chart.json", MEMBERS],
+  ["/E-2/chart.svg", MEMBERS],
+  ["/timeline.svg", MEMBERS_PAGE],
+  ["/state", MEMBERS],
+  ["/log?after=0&epoch=0", MEMBERS],
   ["/log?after=0&epoch=1", [401, 404, 410, 410, 410, 410, 410]],
   ["/log?after=0&epoch=0&build=another", [401, 404, 410, 410, 410, 410, 410]],
-  ["?at=2026-09-10T13:00:00Z", [303, 404, 200, 200, 200, 200, 200]],
-  ["/s/prometheus/help/metric-names", [401, 404, 403, 403, 403, 200, 403]],
-  ["", [303, 404, 200, 200, 200, 200, 200]],
-  ["/hypotheses", [303, 404, 200, 200, 200, 200, 200]],
-  ["/s/prometheus", [303, 404, 200, 200, 200, 200, 200]],
-  ["/timeline", [303, 404, 200, 200, 200, 200, 200]],
-  ["/queue-map", [303, 404, 200, 200, 200, 200, 200]],
-  ["/leadership", [303, 404, 200, 200, 200, 200, 200]],
-  ["/leadership/chart.json?part=ranking", [401, 404, 200, 200, 200, 200, 200]],
-  ["/leadership/chart.svg?part=ranking", [401, 404, 200, 200, 200, 200, 200]],
-  ["/leadership/table.csv", [303, 404, 200, 200, 200, 200, 200]],
-  ["/brief", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem?for=customer", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem.html?profile=management", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem.md", [303, 404, 200, 200, 200, 200, 200]],
-  ["/timeline.csv", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem.tar", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem.html", [303, 404, 200, 200, 200, 200, 200]],
-  ["/post-mortem.json", [303, 404, 200, 200, 200, 200, 200]],
+  ["?at=2026-09-10T13:00:00Z", MEMBERS_PAGE],
+  ["/s/prometheus/help/metric-names", OWNER],
+  ["", MEMBERS_PAGE],
+  ["/hypotheses", MEMBERS_PAGE],
+  ["/s/prometheus", MEMBERS_PAGE],
+  ["/timeline", MEMBERS_PAGE],
+  ["/queue-map", MEMBERS_PAGE],
+  ["/leadership", MEMBERS_PAGE],
+  ["/leadership/chart.json?part=ranking", MEMBERS],
+  ["/leadership/chart.svg?part=ranking", MEMBERS],
+  ["/leadership/table.csv", MEMBERS_PAGE],
+  ["/brief", MEMBERS_PAGE],
+  ["/post-mortem?for=customer", MEMBERS_PAGE],
+  ["/post-mortem.html?profile=management", MEMBERS_PAGE],
+  ["/post-mortem", MEMBERS_PAGE],
+  ["/post-mortem.md", MEMBERS_PAGE],
+  ["/timeline.csv", MEMBERS_PAGE],
+  ["/post-mortem.tar", MEMBERS_PAGE],
+  ["/post-mortem.html", MEMBERS_PAGE],
+  ["/post-mortem.json", MEMBERS_PAGE],
 ];
 
-for (const [endpoint, fields, expected] of writes) {
-  test(`POST /rpc/${endpoint}`, async () => {
-    const answers = [];
-    for (const person of columns) {
-      const answer = await form(endpoint, { slug: room.slug, ...fields }, people[person]);
-      await answer.text();
-      answers.push([person, answer.status]);
+function testRoles(name, expected, request) {
+  test(name, async () => {
+    const mismatches = [];
+    for (const [index, person] of columns.entries()) {
+      const response = await request(person);
+      const endless = response.headers.get("content-type")?.startsWith("text/event-stream");
+      const body = await (endless ? response.body.cancel() : response.text());
+      if (response.status !== expected[index]) mismatches.push(`${person}: ${response.status}, expected ${expected[index]}: ${body?.slice(0, 250)}`);
     }
-    assert.deepEqual(answers, columns.map((person, place) => [person, expected[place]]));
+    assert.deepEqual(mismatches, []);
   });
 }
 
+function fetchAs(person, path, options) {
+  return fetch(`${room.address}${path}`, { headers: people[person] ? { cookie: people[person] } : {}, redirect: "manual", ...options });
+}
+
+const evaluate = (value) => (typeof value === "function" ? value() : value);
+
 for (const [path, expected] of reads) {
-  test(`GET /i/…${path}`, async () => {
-    const answers = [];
-    for (const person of columns) {
-      const headers = people[person] ? { cookie: people[person] } : {};
-      const answer = await fetch(`${room.address}/i/${room.slug}${path}`, { headers, redirect: "manual" });
-      await answer.text();
-      answers.push([person, answer.status]);
-    }
-    assert.deepEqual(answers, columns.map((person, place) => [person, expected[place]]));
+  testRoles(`GET /i/…${path}`, expected, (person) => fetchAs(person, `/i/${room.slug}${path}`));
+}
+
+for (const [endpoint, query, expected] of queries) {
+  testRoles(`GET /rpc/${endpoint}`, expected, (person) => fetchAs(person, `/rpc/${endpoint}?slug=${room.slug}&${query}`));
+}
+
+for (const [path, expected] of siteRoutes) {
+  testRoles(`GET ${path}`, expected, async (person) => {
+    const { build } = await (await room.ada.get(`/rpc/frame?slug=${room.slug}`)).json();
+    return fetchAs(person, path.replace("BUILD", build));
   });
 }
+
+for (const method of ["PUT", "POST"]) {
+  testRoles(`${method} /i/…${uploadPath}`, [401, 404, 403, 201, 201, 201, 201], (person) =>
+    fetchAs(person, `/i/${room.slug}${uploadPath}`, { method, body: "a dump" }),
+  );
+}
+
+for (const [endpoint, fields, expected] of writes) {
+  testRoles(`POST /rpc/${endpoint}`, expected, async (person) => {
+    const values = { slug: room.slug };
+    for (const [name, value] of Object.entries(await evaluate(fields))) values[name] = await evaluate(value);
+    return form(endpoint, values, endpoint === "sign-out" ? await newSession[person]() : people[person]);
+  });
+}
+
+test("a guest lists and searches only their own incident", async () => {
+  const load = async (person, path) => (await fetchAs(person, path)).json();
+  assert.deepEqual((await load("stranger", "/rpc/incidents")).rows.map(([slug]) => slug), ["elsewhere"]);
+  assert.deepEqual((await load("stranger", "/rpc/search?text=disks")).hits, []);
+  assert.notDeepEqual((await load("reader", "/rpc/search?text=disks")).hits, []);
+});
 
 test("a missing incident and a forbidden one give the same answer", async () => {
   const headers = { cookie: people.stranger };
@@ -227,17 +423,20 @@ test("a command that is sent twice is carried out once", async () => {
   assert.deepEqual(second.ids, first.ids);
 });
 
-test("every server function is in this table or excused", async () => {
-  const excused = new Set([
-    // What follows from a record, tested where the record is made: by its owner alone, as `may` says in its own table.
-    ..."see-question take-question reassign-question answer-question close-question record-finding complete-finding amend-finding retract-claim affirm-claims add-refuter look-for relate-hypothesis demote-hypothesis propose-cause rate-evidence expect-answer revise-paragraph excuse-absence score-prediction note-contradiction explain-contradiction expect-effect decide-action confirm-action correct-action measure-effect cancel-query own-stream close-incident reopen-incident correct-moment name-milestone".split(" "),
-    // Coming in, opening, and the reads behind the pages above.
-    ..."open-incident sign-in sign-out choose-zone join account-name become incidents incident-page war-room stream stream-page thing hypotheses post-mortem ratings frame result demo-people read-paste since brief search leadership queue-map timeline timed moved".split(" "),
-  ]);
+test("every server function is in this table", async () => {
   const folder = new URL("../../app/src/api/", import.meta.url);
   const files = (await readdir(folder)).filter((name) => name.endsWith(".rs"));
   const sources = await Promise.all(files.map((name) => readFile(new URL(name, folder), "utf8")));
   const all = sources.flatMap((text) => [...text.matchAll(/endpoint = "([a-z-]+)"/g)].map(([, endpoint]) => endpoint));
-  const listed = new Set(writes.map(([endpoint]) => endpoint));
-  assert.deepEqual(all.filter((endpoint) => !listed.has(endpoint) && !excused.has(endpoint)), []);
+  const listed = new Set([...writes, ...queries].map(([endpoint]) => endpoint));
+  assert.deepEqual(all.filter((endpoint) => !listed.has(endpoint)), []);
+});
+
+test("every route and page is in this table", async () => {
+  const sources = await Promise.all(["server/src/http/mod.rs", "app/src/lib.rs"].map((file) => readFile(new URL(`../../${file}`, import.meta.url), "utf8")));
+  const routes = [...sources.join().matchAll(/(?:\.route|path!)\(\s*"([^"]+)"/g)].map(([, route]) => route);
+  assert.ok(routes.includes("/healthz") && routes.includes("/sign-in"));
+  const paths = [...[...reads, [uploadPath]].map(([path]) => `/i/slug${path}`), ...siteRoutes.map(([path]) => path)];
+  const toPattern = (route) => new RegExp(`^${route.replace(/\{id\}|:id/, "E-2").replace(/\{[^}]+\}|:\w+/g, "[^/]+")}(\\?|$)`);
+  assert.deepEqual(routes.filter((route) => !paths.some((path) => toPattern(route).test(path))), []);
 });
