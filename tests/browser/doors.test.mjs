@@ -145,8 +145,10 @@ async function prepareMeasurement() {
   return { action, before: await runQuery({ step }), after: await runQuery({ step, from: "2026-09-10 13:10", to: "2026-09-10 13:20" }) };
 }
 
+// Shared by all roles: a second import of the same entries would add nothing, and so create no feed.
+let feed;
 async function addFeed() {
-  const evidence = await runQuery({ text: `up > ${++serial}` });
+  const evidence = await runQuery({ from: "now-20m", to: "now-10m" });
   const { rows } = await (await room.ada.get(`/rpc/timed?slug=${room.slug}&evidence=${evidence}`)).json();
   await send("take-over", { evidence, lines: rows.map((row) => row.index).join(), stream: "prometheus" });
   return evidence;
@@ -229,7 +231,7 @@ const writes = [
   ["correct-moment", { moment: addEntry, ...entry, text: "Corrected." }, CONTRIBUTORS],
   ["name-milestone", { moment: addEntry, milestone: "detected" }, CONTRIBUTORS],
   ["take-over", { evidence: addLog, lines: "2", stream: "people" }, CONTRIBUTORS],
-  ["feed-timeline", { evidence: addFeed }, OWNER],
+  ["feed-timeline", { evidence: () => (feed ??= addFeed()) }, OWNER],
   ["revise-paragraph", prepareRevision, CONTRIBUTORS],
   ["comment", { on: addParagraph, text }, CONTRIBUTORS],
   ["pin", { id: addEntry, pinned: "true" }, CONTRIBUTORS],
