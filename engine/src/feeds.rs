@@ -2,7 +2,7 @@
 
 use super::Engine;
 use super::refusal::refuse;
-use super::runs::QueryRequest;
+use super::runs::RunRequest;
 use crate::ids;
 use api::error::ApiError;
 use api::records::{RunStarted, TimelineImportForm};
@@ -73,7 +73,7 @@ impl Engine {
             let in_pieces = |offer: &Query| matches!(offer.ask, Ask::PromqlRange { piece_secs: Some(_), .. });
             query = not_sent.offers.into_iter().map(|offer| offer.query).find(in_pieces).unwrap_or(query);
         }
-        let request = QueryRequest {
+        let request = RunRequest {
             stream: feed.stream,
             source: run.source.clone(),
             query,

@@ -71,7 +71,7 @@ impl Runs {
     }
 }
 
-pub(super) struct QueryRequest {
+pub(super) struct RunRequest {
     pub stream: StreamKey,
     pub source: String,
     pub query: Query,
@@ -96,7 +96,7 @@ impl Engine {
         let source = source_of(state, &form.stream)?;
         let query = self.resolve_query(&form, &source)?;
         let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
-        let query_request = QueryRequest { stream, source, query, question, rerun_of, control_of, expects, then: None };
+        let query_request = RunRequest { stream, source, query, question, rerun_of, control_of, expects, then: None };
         self.enqueue(actor, (ledger, state), command_id, query_request).await
     }
 
@@ -106,9 +106,9 @@ impl Engine {
         actor: &Actor,
         (ledger, state): (&LedgerId, &State),
         command_id: &CommandId,
-        query_request: QueryRequest,
+        query_request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
-        let QueryRequest { stream, source, query, question, rerun_of, control_of, expects, then } = query_request;
+        let RunRequest { stream, source, query, question, rerun_of, control_of, expects, then } = query_request;
         let policy = self.find_source(&source)?.policy.iter().map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ");
         let ask = Command::AskQuery {
             stream: stream.clone(),

@@ -5,7 +5,7 @@ use crate::clusters::parse_matchers;
 use crate::ids;
 use crate::metric_lookup::{QUERY_METRICS, promql_run};
 use crate::refusal::refuse;
-use crate::runs::{QueryRequest, source_of};
+use crate::runs::{RunRequest, source_of};
 use api::error::ApiError;
 use api::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};
 use evidence::kafka::{REQUESTS, RequestSelection};
@@ -36,7 +36,7 @@ impl Engine {
         let enqueue = |name: &str, query: Query| {
             let (stream, source, command_id) = (form.stream.clone(), source.clone(), ids::derive_command(command_id, name));
             let request =
-                QueryRequest { stream, source, query, question: None, rerun_of: None, control_of: None, expects: None, then: None };
+                RunRequest { stream, source, query, question: None, rerun_of: None, control_of: None, expects: None, then: None };
             async move { self.enqueue(actor, (ledger, state), &command_id, request).await }
         };
         let mut taken = QueueMapSubmission::default();

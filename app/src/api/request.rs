@@ -1,0 +1,399 @@
+//! Server-side helpers for server functions: request context, form field parsing and cookies.
+
+use api::backend::{Backend, Session, find_cookie};
+use api::error::ApiError;
+use axum::http::HeaderValue;
+use axum::http::header::SET_COOKIE;
+use axum::http::request::Parts;
+use evidence::time::{Micros, Window, Zone, parse_timestamp, parse_window, read_offset, read_zone};
+use evidence::timeline::{PastedEntry, parse_entries};
+use ledger::command::{Command, CommandResult, Expectation, NewMoment, NewRefuter};
+use ledger::event::{Direction, Observed, Occurred, Precision, Provenance};
+use ledger::id::{AnyId, CommandId, EvidenceId, Slug, StreamKey};
+use ledger::refusal::{Refusal, RefusalKind};
+use ledger::state::State;
+use ledger::text::quote_unknown_ids;
+use leptos::prelude::*;
+use std::collections::BTreeMap;
+use std::str::FromStr;
+use std::sync::Arc;
+
+const SESSION_COOKIE: &str = "inquest";
+/// Stores the time zone shown next to UTC.
+const ZONE_COOKIE: &str = "inquest-zone";
+
+/// Returns the backend and the caller's session.
+pub(super) async fn request_context() -> Result<(Arc<dyn Backend>, Session), ApiError> {
+    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
+    let session = use_context::<Parts>().and_then(|parts| parts.extensions.get::<Session>().cloned()).ok_or_else(missing_context)?;
+    Ok((backend, session))
+}
+
+fn missing_context() -> ApiError {
+    ApiError::Failed { reference: "no session layer before this route".to_owned() }
+}
+
+pub(super) fn now() -> Result<Micros, ApiError> {
+    use_context::<Arc<dyn Backend>>().map(|backend| backend.now()).ok_or_else(missing_context)
+}
+
+pub(super) async fn execute(slug: Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.execute(&session, &slug, command_id, command).await
+}
+
+pub(super) fn non_blank(text: String) -> Option<String> {
+    (!text.trim().is_empty()).then_some(text)
+}
+
+/// How far a user's clock may be ahead of the server's.
+const MAX_CLOCK_SKEW_SECS: i64 = 600;
+
+/// Browsers do not correct a clock skew this small, so times this far ahead count as now.
+const UNCORRECTED_SKEW_SECS: i64 = 5;
+
+/// Parses an optional event time. A time of day means its most recent occurrence: `13:18` in UTC,
+/// `15:18 local` in the user's zone, `15:18 +02:00` at that offset.
+pub(super) fn parse_event_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
+    let at = parse_time_before(text, now, now.plus_secs(MAX_CLOCK_SKEW_SECS))?;
+    // Zones are at most 14 hours ahead of UTC. Someone who types 15:18 at 13:20 UTC more likely
+    // means local time than yesterday.
+    let is_day_before = at.is_some_and(|at| at.day() != now.day() && at.plus_secs(86_400).0 - now.0 <= 14 * 3_600_000_000);
+    if is_day_before && is_time_of_day(text) && !text.trim().ends_with("local") && !text.contains(['+', '-']) {
+        let time = text.trim().trim_end_matches("UTC").trim_end();
+        let why = format!("{time} UTC today is in the future");
+        let todo = format!("Add the day, or write {time} local if that is your own clock.");
+        return Err(Refusal::new(RefusalKind::Invalid, "could not use the time", why, todo).into());
+    }
+    Ok(at.map(|at| if at <= now.plus_secs(UNCORRECTED_SKEW_SECS) { at.min(now) } else { at }))
+}
+
+/// Parses an optional due time. A time of day means its next occurrence.
+pub(super) fn parse_due_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
+    parse_time_before(text, now, now.plus_secs(86_400))
+}
+
+/// Whether a text is a time of day alone: `18:25`, `18:25 UTC`, `18:25 local`, `18:25 +02:00`.
+fn is_time_of_day(text: &str) -> bool {
+    let time = split_offset(text).map_or(text, |(time, _)| time);
+    let time = time.trim().trim_end_matches("UTC").trim_end_matches("local").trim_end();
+    time.contains(':') && time.bytes().all(|byte| byte.is_ascii_digit() || byte == b':')
+}
+
+/// Splits the UTC offset from a time such as `18:25 +02:00`.
+fn split_offset(text: &str) -> Option<(&str, Zone)> {
+    let (time, offset) = text.trim().rsplit_once(' ').filter(|(_, offset)| offset.starts_with(['+', '-']))?;
+    Some((time, Zone::fixed(read_offset(offset)?)))
+}
+
+/// Resolves a time of day to its last occurrence at or before `latest`.
+fn parse_time_before(text: &str, now: Micros, latest: Micros) -> Result<Option<Micros>, ApiError> {
+    let text = text.trim();
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let invalid_time = |why: String| invalid(&format!("read the time \"{text}\""), &why);
+    if let Some(local) = text.strip_suffix("local") {
+        let missing_zone =
+            || invalid_time("no local time zone is set; choose one in the menu under your name, or write the time in UTC".to_owned());
+        return chosen_zone(now).ok_or_else(missing_zone)?.read(local, latest).map(Some).map_err(|error| invalid_time(error.to_string()));
+    }
+    let utc = text.strip_suffix("UTC").unwrap_or(text);
+    Zone::utc().read(utc, latest).or_else(|_| parse_timestamp(text, now)).map(Some).map_err(|error| invalid_time(error.to_string()))
+}
+
+/// The time zone that the user has chosen to see next to UTC.
+fn chosen_zone(now: Micros) -> Option<Zone> {
+    let backend = use_context::<Arc<dyn Backend>>()?;
+    let session = use_context::<Parts>()?.extensions.get::<Session>().cloned()?;
+    backend.zone(&session.zone?, now)
+}
+
+/// Parses a timeline entry form. An empty `at` means now; an `until` of `open` means ongoing.
+pub(super) fn parse_timeline_entry(
+    at: &str,
+    until: &str,
+    precision: Precision,
+    text: String,
+    evidence: &str,
+) -> Result<NewMoment, ApiError> {
+    let clock = now()?;
+    let open = until.trim().eq_ignore_ascii_case("open");
+    let at = parse_event_time(at, clock)?.unwrap_or(clock);
+    // A time of day means its first occurrence after the start.
+    let latest = if is_time_of_day(until) { at.plus_secs(86_399) } else { clock };
+    let until = if open { None } else { parse_time_before(until, clock, latest)? };
+    let occurred = Occurred { at, until, open, precision };
+    Ok(NewMoment { evidence: parse_evidence_lines(evidence)?, ..NewMoment::at(occurred, text) })
+}
+
+/// Completes the corrected start and end of a timeline entry with the recorded dates, if omitted.
+pub(super) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
+    // For an entry shorter than a day, the end is resolved from the start and may cross midnight.
+    let ended = recorded.until.filter(|until| *until >= recorded.at.plus_secs(86_400));
+    (add_date(recorded.at, at), ended.map_or_else(|| until.to_owned(), |ended| add_date(ended, until)))
+}
+
+fn add_date(recorded: Micros, text: &str) -> String {
+    if !is_time_of_day(text) {
+        return text.to_owned();
+    }
+    let zone = if text.trim().ends_with("local") { chosen_zone(recorded) } else { split_offset(text).map(|(_, zone)| zone) };
+    format!("{} {}", zone.map_or(recorded, |zone| zone.shown(recorded)).day(), text.trim())
+}
+
+/// Parses an optional window. An empty `to` means now.
+pub(super) fn parse_optional_window(from: &str, to: &str, now: Micros) -> Result<Option<Window>, ApiError> {
+    if from.trim().is_empty() && to.trim().is_empty() {
+        return Ok(None);
+    }
+    let to = if to.trim().is_empty() { "now" } else { to };
+    parse_window(from, to, now).map(Some).map_err(|error| invalid(&format!("read the window \"{from}\" to \"{to}\""), &error.to_string()))
+}
+
+/// Returns `None` for a blank field.
+pub(super) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(text: &str) -> Result<Option<T>, ApiError> {
+    if text.trim().is_empty() {
+        return Ok(None);
+    }
+    text.trim().parse().map(Some).map_err(|error: ledger::id::NotAnId| invalid("read an id", &error.to_string()))
+}
+
+/// Parses IDs separated by commas, semicolons or spaces.
+pub(super) fn parse_evidence_ids(text: &str) -> Result<Vec<EvidenceId>, ApiError> {
+    parse_ids(text, "read evidence ids", "E-17")
+}
+
+/// Parses evidence IDs with optional line numbers: `E-17, E-28:4`.
+pub(super) fn parse_evidence_lines(text: &str) -> Result<Vec<(EvidenceId, Option<u32>)>, ApiError> {
+    let (ids, lines): (Vec<&str>, Vec<Option<u32>>) = split_list(text)
+        .map(|part| match part.split_once(':') {
+            Some((id, line)) if line.parse::<u32>().is_ok() => (id, line.parse().ok()),
+            _ => (part, None),
+        })
+        .unzip();
+    Ok(parse_evidence_ids(&ids.join(" "))?.into_iter().zip(lines).collect())
+}
+
+pub(super) fn parse_any_ids(text: &str) -> Result<Vec<AnyId>, ApiError> {
+    parse_ids(text, "read ids", "F-12")
+}
+
+fn parse_ids<T: FromStr>(text: &str, what: &str, example: &str) -> Result<Vec<T>, ApiError> {
+    split_list(text)
+        .map(|part| part.parse().map_err(|_| invalid(what, &format!("\"{part}\" is not a valid ID (example: {example})"))))
+        .collect()
+}
+
+fn split_list(text: &str) -> impl Iterator<Item = &str> {
+    text.split([',', ' ', ';']).map(str::trim).filter(|part| !part.is_empty())
+}
+
+/// Parses the optional severity of a finding.
+pub(super) fn parse_rank(text: &str) -> Result<Option<u8>, ApiError> {
+    if text.trim().is_empty() {
+        return Ok(None);
+    }
+    text.trim().parse().map(Some).map_err(|_| invalid("read the rank", &format!("\"{}\" is not a number from 1 to 5", text.trim())))
+}
+
+/// The expected direction cannot be changed afterwards, so it has no default.
+pub(super) fn parse_direction(text: &str) -> Result<Direction, ApiError> {
+    match text.trim() {
+        "up" => Ok(Direction::Up),
+        "down" => Ok(Direction::Down),
+        _ => Err(invalid("record the expected effect", "choose whether it should rise or fall")),
+    }
+}
+
+/// Returns `None` for a blank field.
+pub(super) fn parse_observed(text: &str) -> Result<Option<Observed>, ApiError> {
+    match text.trim() {
+        "" => Ok(None),
+        "yes" => Ok(Some(Observed::Yes)),
+        "no" => Ok(Some(Observed::No)),
+        "cant_tell" => Ok(Some(Observed::CantTell)),
+        other => Err(invalid("read what was observed", &format!("\"{other}\" is neither yes, no nor cant_tell"))),
+    }
+}
+
+/// Parses up to two refuters: an existing question and a new observation.
+pub(super) fn parse_refuters(
+    asked: &str,
+    observation: String,
+    stream: StreamKey,
+    component: String,
+    (from, to): (&str, &str),
+) -> Result<Vec<NewRefuter>, ApiError> {
+    let asked = parse_id(asked)?.map(NewRefuter::Asked);
+    let window = parse_optional_window(from, to, now()?)?;
+    let new = non_blank(observation).map(|observation| NewRefuter::Ask { observation, stream, component: non_blank(component), window });
+    Ok(asked.into_iter().chain(new).collect())
+}
+
+pub(super) fn parse_expectation(text: &str, hypothesis: &str) -> Result<Expectation, ApiError> {
+    Ok(Expectation { text: text.to_owned(), hypothesis: parse_id(hypothesis)? })
+}
+
+/// Parses an optional line range: `12-40` or `12`.
+pub(super) fn parse_lines(text: &str) -> Result<Option<(u32, u32)>, ApiError> {
+    if text.trim().is_empty() {
+        return Ok(None);
+    }
+    let (first, last) = text.split_once('-').unwrap_or((text, text));
+    match (first.trim().parse(), last.trim().parse()) {
+        (Ok(first), Ok(last)) if 0 < first && first <= last => Ok(Some((first, last))),
+        _ => Err(invalid("read the lines", &format!("\"{text}\" is not a line range; write 12-40 or 12"))),
+    }
+}
+
+/// Parses one `name=value` pair per line.
+pub(super) fn parse_labels(text: &str) -> BTreeMap<String, String> {
+    text.lines().filter_map(|line| line.split_once('=')).map(|(name, value)| (name.trim().to_owned(), value.trim().to_owned())).collect()
+}
+
+/// Turns `prometheus-main` into "Prometheus main".
+pub(super) fn stream_name(source: &str) -> String {
+    let words = source.replace(['-', '_'], " ");
+    let mut letters = words.chars();
+    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
+}
+
+/// Parses `HH:MM text` lines into timeline entries and returns them with the name of the zone used.
+/// `day` is the default date of the first line. IDs unknown to this incident stay plain text. One
+/// invalid line rejects the whole paste.
+pub(super) fn parse_pasted_entries(text: &str, day: &str, zone: &str, state: &State) -> Result<(Vec<NewMoment>, String), ApiError> {
+    let first = non_blank(day.to_owned())
+        .map(|day| day.trim().parse())
+        .transpose()
+        .map_err(|_| invalid("read the day of the first line", &format!("\"{}\" is not a date; write 2026-09-10", day.trim())))?;
+    let why = format!("\"{}\" is not a time zone; write +02:00 or Europe/Berlin, or leave it empty for UTC", zone.trim());
+    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
+    let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0)).unwrap_or_else(|_| backend.now());
+    let clock = read_zone(zone, |name| backend.zone(name, around)).ok_or_else(|| invalid("read the zone of the lines", &why))?;
+    let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
+    let read = parse_entries(text, first, &clock, backend.now()).map_err(|bad| {
+        let lines: Vec<String> = bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
+        let more = if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
+        invalid("read the lines", &format!("{}{more}", lines.join("; ")))
+    })?;
+    let moment = |read: PastedEntry| {
+        let precision = match (read.about, read.seconds) {
+            (true, _) => Precision::About,
+            (false, true) => Precision::Second,
+            (false, false) => Precision::Minute,
+        };
+        let occurred = Occurred { at: read.at, until: read.until, open: false, precision };
+        let zone = if read.zoned { String::new() } else { zone.clone() };
+        NewMoment {
+            told: Provenance { zone, ..Provenance::default() },
+            ..NewMoment::at(occurred, quote_unknown_ids(&read.text, |id| state.has(id)))
+        }
+    };
+    Ok((read.into_iter().map(moment).collect(), clock.name))
+}
+
+pub(super) fn invalid(what: &str, why: &str) -> ApiError {
+    let todo = "Correct it and send again; nothing was written.".to_owned();
+    ApiError::Refused { refusal: Refusal { kind: RefusalKind::Invalid, what: format!("could not {what}"), why: why.to_owned(), todo } }
+}
+
+pub(super) fn session_cookie() -> Option<String> {
+    use_context::<Parts>().and_then(|parts| find_cookie(&parts.headers, SESSION_COOKIE).map(str::to_owned))
+}
+
+/// The cookie lasts until the browser closes; the server expires the session after twelve idle
+/// hours.
+pub(super) fn set_session_cookie(value: &str) -> Result<(), ApiError> {
+    write_cookie(&format!("{SESSION_COOKIE}={value}"))
+}
+
+/// Stores the zone for a year; an empty name deletes the cookie.
+pub(super) fn set_zone(name: &str) -> Result<(), ApiError> {
+    let age = if name.is_empty() { 0 } else { 31_536_000 };
+    write_cookie(&format!("{ZONE_COOKIE}={name}; Max-Age={age}"))
+}
+
+/// Deletes the session and time zone cookies.
+pub(super) fn clear_cookies() -> Result<(), ApiError> {
+    set_zone("")?;
+    write_cookie(&format!("{SESSION_COOKIE}=; Max-Age=0"))
+}
+
+fn write_cookie(text: &str) -> Result<(), ApiError> {
+    let response = use_context::<leptos_axum::ResponseOptions>().ok_or_else(missing_context)?;
+    let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
+    let secure = if backend.uses_https() { "; Secure" } else { "" };
+    let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}")).map_err(|_| missing_context())?;
+    response.append_header(SET_COOKIE, value);
+    Ok(())
+}
+
+/// Redirects to `next` if it is a path on this server, otherwise to the start page.
+/// Browsers read a backslash as a slash and drop tabs and line breaks, so either could hide a
+/// leading `//`.
+pub(super) fn redirect_locally(next: &str) {
+    let safe = next.starts_with('/') && !next.starts_with("//") && !next.contains('\\') && !next.contains(char::is_control);
+    leptos_axum::redirect(if safe { next } else { "/" });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_future_time_of_day_is_not_read_as_yesterday() {
+        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
+        let now = at("2026-09-10T13:20:00Z");
+        assert_eq!(parse_event_time("13:18", now), Ok(Some(at("2026-09-10T13:18:00Z"))));
+        let refused = parse_event_time("15:18", now).unwrap_err();
+        assert!(refused.to_string().contains("15:18 UTC today is in the future"), "{refused}");
+        assert_eq!(parse_event_time("2026-09-09 15:18", now), Ok(Some(at("2026-09-09T15:18:00Z"))));
+        // An explicit offset is unambiguous.
+        assert_eq!(parse_event_time("15:18 +02:00", now), Ok(Some(at("2026-09-10T13:18:00Z"))));
+        // Half an hour ago, over midnight.
+        assert_eq!(parse_event_time("23:50", at("2026-09-11T00:20:00Z")), Ok(Some(at("2026-09-10T23:50:00Z"))));
+    }
+
+    #[test]
+    fn a_corrected_time_keeps_the_recorded_date() {
+        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
+        let now = at("2026-12-17T12:00:00Z");
+        let recorded =
+            Occurred { until: Some(at("2026-09-12T15:49:00Z")), ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute) };
+        let (from, to) = add_recorded_dates(recorded, "18:25", "15:55");
+        assert_eq!(parse_event_time(&from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
+        assert_eq!(parse_event_time(&to, now), Ok(Some(at("2026-09-12T15:55:00Z"))));
+        // At 18:20 UTC it is the next day there.
+        let (from, _) = add_recorded_dates(recorded, "03:25 +09:00", "");
+        assert_eq!(parse_event_time(&from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
+    }
+
+    #[test]
+    fn displayed_times_can_be_parsed() {
+        let at = |text| parse_timestamp(text, Micros(0)).unwrap();
+        let read = |text| parse_event_time(text, at("2026-12-17T12:00:00Z"));
+        for text in [
+            "10 Sep 18:20",
+            "10 Sep 18:20 UTC",
+            "10 Sep 2026 18:20:00",
+            "10 Sep 2026 18:20:00 UTC",
+            "10 Sep 20:20 +02:00",
+            "10 Sep 2026 20:20:00 +02:00",
+        ] {
+            assert_eq!(read(text), Ok(Some(at("2026-09-10T18:20:00Z"))), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_small_clock_skew_is_clamped_to_now() {
+        let now = parse_timestamp("2026-09-10T13:20:00Z", Micros(0)).unwrap();
+        assert_eq!(parse_event_time("2026-09-10T13:20:04Z", now), Ok(Some(now)));
+    }
+
+    #[test]
+    fn the_direction_is_required() {
+        assert_eq!(parse_direction("down"), Ok(Direction::Down));
+        assert!(parse_direction("").is_err());
+    }
+}
