@@ -152,6 +152,7 @@ test("a new incident leads through leadership and the queue map to a finding in 
   for (const [name, time] of Object.entries(times)) await page.locator(`.take [name=${name}]`).fill(iso(time));
   await page.getByRole("button", { name: "Read both windows" }).click();
   await page.waitForURL(/\?of=E-\d+&healthy=E-\d+$/);
+  await hydrated(page);
   const headline = `${broker(24)}: Requests get stuck before the handlers, and the handlers are slow too.`;
   await page.getByText(headline).waitFor();
   await page.getByText("4 of 4 brokers reported").waitFor();

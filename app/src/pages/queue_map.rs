@@ -14,8 +14,7 @@ use crate::ui::sending::Sending;
 use evidence::kafka::{EXPORTER_RULES, MORE_REQUESTS, REQUESTS};
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::prelude::*;
-use leptos_router::NavigateOptions;
-use leptos_router::hooks::{use_navigate, use_query_map};
+use leptos_router::hooks::use_query_map;
 
 /// The page.
 #[component]
@@ -150,10 +149,10 @@ fn broker_options(page: &QueueMapPage) -> Vec<(String, String)> {
 /// The form that asks the source of an own stream.
 fn take_form(streams: ViewFn) -> AnyView {
     let take = Sending::to::<TakeQueueMap>();
-    let (navigate, slug) = (use_navigate(), use_slug());
     Effect::new(move |_| {
         if let Some(query) = take.value.get().and_then(|taken| build_map_query(&taken.ok()?)) {
-            navigate(&format!("/i/{}/queue-map?{query}", slug.get_untracked()), NavigateOptions::default());
+            // A full page load, like the form that selects the windows. If it fails, the status line still names the new evidence.
+            let _ = location().set_search(&query);
         }
     });
     let said = move || take.value.get().and_then(Result::ok).map(|taken| taken.said.join(" "));
