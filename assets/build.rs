@@ -1,6 +1,9 @@
 //! Makes sure that a release binary embeds current web assets, however it is built.
 
-#![expect(clippy::disallowed_methods, reason = "Cargo passes the build configuration in environment variables")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "Cargo passes the build configuration in environment variables"
+)]
 
 use std::env;
 use std::path::PathBuf;
@@ -10,7 +13,8 @@ use std::process::Command;
 const ASSETS_BUILT: &str = "INQUEST_ASSETS_BUILT";
 
 /// What the assets are built from.
-const ASSET_SOURCES: [&str; 7] = ["api/src", "evidence/src", "app/src", "ledger/src", "style", "web/src", "Cargo.lock"];
+const ASSET_SOURCES: [&str; 7] =
+    ["api/src", "evidence/src", "app/src", "ledger/src", "style", "web/src", "Cargo.lock"];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -38,11 +42,21 @@ fn build_assets() -> Result<(), Box<dyn std::error::Error>> {
     // The outer build holds the lock on its own target folder.
     cargo.env("CARGO_TARGET_DIR", PathBuf::from(env::var("OUT_DIR")?).join("site"));
     // These describe the native build and would override the settings of the wasm build.
-    let native_settings = ["CARGO_CFG_", "CARGO_FEATURE_", "CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_TARGET", "RUSTC_WORKSPACE_WRAPPER"];
+    let native_settings = [
+        "CARGO_CFG_",
+        "CARGO_FEATURE_",
+        "CARGO_ENCODED_RUSTFLAGS",
+        "CARGO_BUILD_TARGET",
+        "RUSTC_WORKSPACE_WRAPPER",
+    ];
     for (name, _) in env::vars_os() {
         if native_settings.iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
             cargo.env_remove(name);
         }
     }
-    if cargo.stdout(std::io::stderr()).status()?.success() { Ok(()) } else { Err("see the reason above".into()) }
+    if cargo.stdout(std::io::stderr()).status()?.success() {
+        Ok(())
+    } else {
+        Err("see the reason above".into())
+    }
 }

@@ -5,8 +5,9 @@ pub use crate::compat::backend::*;
 
 use super::error::ApiError;
 use super::records::{
-    ActiveLink, DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, Me,
-    ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView, RunForm,
+    ActiveLink, DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipPage,
+    LeadershipParams, LeadershipQueryForm, Me, ParsedPaste, QueueMapPage, QueueMapParams,
+    QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView, RunForm,
     RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
@@ -65,21 +66,64 @@ pub trait Backend: Send + Sync + 'static {
     fn now(&self) -> Micros;
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError>;
     /// Loads an incident's current state, or its state as of `at`.
-    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<IncidentSnapshot, ApiError>;
+    async fn enter(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        at: Option<Micros>,
+    ) -> Result<IncidentSnapshot, ApiError>;
     /// Opens a new incident.
-    async fn open(&self, session: &Session, command_id: CommandId, command: Command) -> Result<Slug, ApiError>;
+    async fn open(
+        &self,
+        session: &Session,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<Slug, ApiError>;
     /// Authorizes and executes a command, retrying on a write conflict.
-    async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError>;
-    async fn state_after(&self, session: &Session, slug: &Slug, seq: u64) -> Result<State, ApiError>;
+    async fn execute(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<CommandResult, ApiError>;
+    async fn state_after(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        seq: u64,
+    ) -> Result<State, ApiError>;
     /// Searches all incidents visible to the caller.
     async fn search(&self, session: &Session, text: &str) -> Result<Hits, ApiError>;
     /// Previews a redaction.
-    async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<RedactionScope, ApiError>;
-    async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<RedactionScope, ApiError>;
+    async fn redaction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError>;
+    async fn redact(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError>;
     /// Queues a query.
-    async fn run(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RunForm) -> Result<RunStarted, ApiError>;
+    async fn run(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RunForm,
+    ) -> Result<RunStarted, ApiError>;
     /// Parses the expected effect of an action.
-    async fn effect(&self, session: &Session, slug: &Slug, form: EffectForm) -> Result<Effect, ApiError>;
+    async fn effect(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: EffectForm,
+    ) -> Result<Effect, ApiError>;
     /// Compares an action's metric between the results from before and after it.
     async fn measure(
         &self,
@@ -90,16 +134,44 @@ pub trait Backend: Send + Sync + 'static {
         windows: (EvidenceId, EvidenceId),
     ) -> Result<CommandResult, ApiError>;
     /// Summarizes the change in a result between two windows.
-    async fn moved(&self, session: &Session, slug: &Slug, evidence: EvidenceId, windows: (Window, Window)) -> Result<String, ApiError>;
+    async fn moved(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        windows: (Window, Window),
+    ) -> Result<String, ApiError>;
     /// Cancels a queued or running query.
-    async fn cancel(&self, session: &Session, slug: &Slug, command_id: CommandId, evidence: EvidenceId) -> Result<(), ApiError>;
+    async fn cancel(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError>;
     /// Parses pasted text without contacting a source.
-    async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<ParsedPaste, ApiError>;
+    async fn read_paste(
+        &self,
+        session: &Session,
+        slug: Option<&Slug>,
+        text: &str,
+    ) -> Result<ParsedPaste, ApiError>;
     /// Returns the ratings visible to the caller.
     async fn ratings(&self, session: &Session, slug: &Slug) -> Result<Ratings, ApiError>;
-    async fn result(&self, session: &Session, slug: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError>;
+    async fn result(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<ResultView, ApiError>;
     /// Lists the timestamped entries in a piece of evidence that contain `words`.
-    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, words: &str) -> Result<TimestampedEntries, ApiError>;
+    async fn timed(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        words: &str,
+    ) -> Result<TimestampedEntries, ApiError>;
     /// Imports entries from evidence into the timeline.
     async fn take_over(
         &self,
@@ -117,9 +189,21 @@ pub trait Backend: Send + Sync + 'static {
         first: EvidenceId,
     ) -> Result<CommandResult, ApiError>;
     /// Analyzes partition leadership from the evidence in `state`.
-    async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipParams) -> Result<LeadershipPage, ApiError>;
+    async fn leadership(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        ask: LeadershipParams,
+    ) -> Result<LeadershipPage, ApiError>;
     /// Analyzes where requests spend their time from the evidence in `state`.
-    async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapParams) -> Result<QueueMapPage, ApiError>;
+    async fn queue_map(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        ask: QueueMapParams,
+    ) -> Result<QueueMapPage, ApiError>;
     /// Queues the queries for a queue map.
     async fn take_queue_map(
         &self,
@@ -148,19 +232,45 @@ pub trait Backend: Send + Sync + 'static {
         bytes: &[u8],
     ) -> Result<CommandResult, ApiError>;
     /// Creates a join link that expires after `hours`.
-    async fn join_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError>;
+    async fn join_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        role: Role,
+        hours: u32,
+    ) -> Result<JoinLink, ApiError>;
     /// Lists an incident's active join links, newest first.
-    async fn list_join_links(&self, _session: &Session, _slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
+    async fn list_join_links(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Vec<ActiveLink>, ApiError> {
         Ok(Vec::new())
     }
     /// Revokes a join link and signs out its guests.
-    async fn revoke_join_link(&self, _session: &Session, _slug: &Slug, _link: &str) -> Result<(), ApiError> {
+    async fn revoke_join_link(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _link: &str,
+    ) -> Result<(), ApiError> {
         Err(ApiError::Missing)
     }
     /// Creates an upload token that expires after `hours`.
-    async fn upload_token(&self, session: &Session, slug: &Slug, stream: &StreamKey, hours: u32) -> Result<UploadToken, ApiError>;
+    async fn upload_token(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        hours: u32,
+    ) -> Result<UploadToken, ApiError>;
     /// Revokes a stream's upload tokens and returns how many were still valid.
-    async fn end_upload_tokens(&self, session: &Session, slug: &Slug, stream: &StreamKey) -> Result<u64, ApiError>;
+    async fn end_upload_tokens(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<u64, ApiError>;
     /// Returns the session cookie's value.
     async fn sign_in(&self, name: &str, password: &str) -> Result<String, ApiError>;
     async fn sign_out(&self, cookie: &str);
@@ -171,7 +281,12 @@ pub trait Backend: Send + Sync + 'static {
         Err(ApiError::Missing)
     }
     /// Creates the first account with the secret of the setup link. Returns the session cookie.
-    async fn create_admin(&self, _secret: &str, _name: &str, _password: &str) -> Result<String, ApiError> {
+    async fn create_admin(
+        &self,
+        _secret: &str,
+        _name: &str,
+        _password: &str,
+    ) -> Result<String, ApiError> {
         Err(ApiError::Missing)
     }
     /// Whether browsers reach this server over HTTPS, so that cookies can be marked `Secure`.

@@ -11,10 +11,12 @@ pub mod plan {
 
 pub mod records {
     pub use crate::records::{
-        LeadershipParams as LeadershipAsk, LeadershipQueryForm as TakeForm, LeadershipSection as Sheet, MissingMinute as Missed,
-        ParsedPaste as PasteRead, QueueMapParams as QueueMapAsk, QueueMapQueryForm as TakeMapForm, QueueMapSubmission as MapTaken,
-        QueuedQuery as Waiting, RedactionScope as Redacted, ResultContent as Holds, SectionChart as SheetChart,
-        TimelineImportForm as TakeOverForm, TimestampedEntries as Timed, TimestampedRow as TimedRow,
+        LeadershipParams as LeadershipAsk, LeadershipQueryForm as TakeForm,
+        LeadershipSection as Sheet, MissingMinute as Missed, ParsedPaste as PasteRead,
+        QueueMapParams as QueueMapAsk, QueueMapQueryForm as TakeMapForm,
+        QueueMapSubmission as MapTaken, QueuedQuery as Waiting, RedactionScope as Redacted,
+        ResultContent as Holds, SectionChart as SheetChart, TimelineImportForm as TakeOverForm,
+        TimestampedEntries as Timed, TimestampedRow as TimedRow,
     };
 }
 

@@ -26,7 +26,8 @@ impl ApiError {
     /// The error for a write that failed for lack of disk space.
     pub fn disk_full() -> Self {
         let hint = "Ask the server's administrator to free some space, then try again.";
-        Refusal::new(RefusalKind::ReadOnly, "could not save", "the server's disk is full", hint).into()
+        Refusal::new(RefusalKind::ReadOnly, "could not save", "the server's disk is full", hint)
+            .into()
     }
 
     /// A suggested next step for the user.
@@ -35,15 +36,24 @@ impl ApiError {
             Self::SignIn => "Sign in and try again; what you typed is kept.".to_owned(),
             Self::Missing => "Check the URL, or ask the coordinator for a link.".to_owned(),
             Self::Refused { refusal } => refusal.todo.clone(),
-            Self::Failed { .. } => "Try again. If it fails again, give the reference to the server's administrator.".to_owned(),
-            Self::Unreached { .. } => "What you typed is kept. Try again when the connection is back.".to_owned(),
+            Self::Failed { .. } => {
+                "Try again. If it fails again, give the reference to the server's administrator."
+                    .to_owned()
+            }
+            Self::Unreached { .. } => {
+                "What you typed is kept. Try again when the connection is back.".to_owned()
+            }
         }
     }
 }
 
 impl From<Refusal> for ApiError {
     fn from(refusal: Refusal) -> Self {
-        if refusal.kind == RefusalKind::Missing && refusal.what.is_empty() { Self::Missing } else { Self::Refused { refusal } }
+        if refusal.kind == RefusalKind::Missing && refusal.what.is_empty() {
+            Self::Missing
+        } else {
+            Self::Refused { refusal }
+        }
     }
 }
 

@@ -5,7 +5,10 @@
 #[doc(hidden)]
 pub use crate::compat::plan::*;
 
-use evidence::time::{Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_timestamp, parse_window};
+use evidence::time::{
+    Micros, TimeError, Window, default_step, duration_text, parse_duration, parse_timestamp,
+    parse_window,
+};
 
 /// The target point count of a range query without an explicit step.
 pub const DEFAULT_POINTS: u32 = 250;
@@ -46,8 +49,17 @@ pub fn choose_step(window: Window, max_points: u32) -> u32 {
 ///
 /// # Errors
 /// [`TimeError`] if a time or the step is invalid.
-pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_points: u32) -> Result<Plan, TimeError> {
-    let or_default = |text: &str, fallback: &'static str| if text.trim().is_empty() { fallback.to_owned() } else { text.to_owned() };
+pub fn plan(
+    language: &str,
+    from: &str,
+    to: &str,
+    step: &str,
+    now: Micros,
+    max_points: u32,
+) -> Result<Plan, TimeError> {
+    let or_default = |text: &str, fallback: &'static str| {
+        if text.trim().is_empty() { fallback.to_owned() } else { text.to_owned() }
+    };
     let (from, to) = (or_default(from, "now-1h"), or_default(to, "now"));
     if language == "promql" && step.trim() == INSTANT {
         // An instant query uses only the end, so an invalid or later start is tolerated.
@@ -57,12 +69,20 @@ pub fn plan(language: &str, from: &str, to: &str, step: &str, now: Micros, max_p
     }
     let window = parse_window(&from, &to, now)?;
     let step = match (language, step.trim()) {
-        ("promql", "") => Step::Every { secs: choose_step(window, max_points), chosen: true, piece_secs: None },
+        ("promql", "") => {
+            Step::Every { secs: choose_step(window, max_points), chosen: true, piece_secs: None }
+        }
         ("promql", text) => {
             // Accept both "60 s" and "60s".
             let secs = |text: &str| parse_duration(&text.replace(' ', ""));
-            let (step, piece) = text.split_once(IN_PIECES).map_or((text, None), |(step, piece)| (step, Some(piece)));
-            Step::Every { secs: secs(step)?, chosen: false, piece_secs: piece.map(secs).transpose()? }
+            let (step, piece) = text
+                .split_once(IN_PIECES)
+                .map_or((text, None), |(step, piece)| (step, Some(piece)));
+            Step::Every {
+                secs: secs(step)?,
+                chosen: false,
+                piece_secs: piece.map(secs).transpose()?,
+            }
         }
         _ => Step::None,
     };
@@ -86,7 +106,9 @@ impl Plan {
             (Step::Every { secs, chosen, piece_secs }, Some(points)) => {
                 let chosen = if chosen { " (chosen)" } else { "" };
                 let noun = if points == 1 { "point" } else { "points" };
-                let pieces = piece_secs.map_or_else(String::new, |secs| format!(", in pieces of {}", duration_text(secs)));
+                let pieces = piece_secs.map_or_else(String::new, |secs| {
+                    format!(", in pieces of {}", duration_text(secs))
+                });
                 format!("{window}, step {secs} s{chosen}, {points} {noun}{pieces}")
             }
             (Step::Instant, _) => format!("{} UTC, one point", self.window.end.day_time()),
@@ -137,12 +159,18 @@ mod tests {
 
     #[test]
     fn a_window_over_midnight_names_both_days() {
-        assert_eq!(sentence("lucene", "2026-09-09 23:00", "2026-09-10 01:00", ""), "9 Sep 2026 23:00:00 to 10 Sep 2026 01:00:00 UTC");
+        assert_eq!(
+            sentence("lucene", "2026-09-09 23:00", "2026-09-10 01:00", ""),
+            "9 Sep 2026 23:00:00 to 10 Sep 2026 01:00:00 UTC"
+        );
     }
 
     #[test]
     fn an_instant_query_has_one_point_at_the_end() {
-        assert_eq!(sentence("promql", "2026-09-10 13:00", "2026-09-10 16:00", "instant"), "10 Sep 2026 16:00:00 UTC, one point");
+        assert_eq!(
+            sentence("promql", "2026-09-10 13:00", "2026-09-10 16:00", "instant"),
+            "10 Sep 2026 16:00:00 UTC, one point"
+        );
     }
 
     #[test]

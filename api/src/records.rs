@@ -9,7 +9,8 @@ mod timeline_import;
 
 pub use history::{AsOf, LogEnd};
 pub use leadership::{
-    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection, MissingMinute, NOTHING, SectionChart,
+    Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection,
+    MissingMinute, NOTHING, SectionChart,
 };
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
 pub use search::{Hit, Hits, RedactForm, RedactionScope};

@@ -13,7 +13,11 @@ pub fn span(micros: i64) -> String {
     let secs = micros.max(0) / 1_000_000;
     let (mins, hours, days) = (secs / 60, secs / 3_600, secs / 86_400);
     let two_units = |large: i64, unit: &str, small: i64, smaller: &str| {
-        if small == 0 { format!("{large}{NBSP}{unit}") } else { format!("{large}{NBSP}{unit} {small}{NBSP}{smaller}") }
+        if small == 0 {
+            format!("{large}{NBSP}{unit}")
+        } else {
+            format!("{large}{NBSP}{unit} {small}{NBSP}{smaller}")
+        }
     };
     match (days, hours, mins) {
         (0, 0, 0) => format!("{secs}{NBSP}s"),
@@ -32,7 +36,11 @@ pub fn countdown(micros: i64) -> String {
 
 /// Formats milliseconds as `340 ms` or `1.2 s`.
 pub fn millis(millis: u32) -> String {
-    if millis < 1_000 { format!("{millis}{NBSP}ms") } else { format!("{}.{}{NBSP}s", millis / 1_000, millis / 100 % 10) }
+    if millis < 1_000 {
+        format!("{millis}{NBSP}ms")
+    } else {
+        format!("{}.{}{NBSP}s", millis / 1_000, millis / 100 % 10)
+    }
 }
 
 /// Formats the time elapsed since `at`.
@@ -92,7 +100,14 @@ mod tests {
 
     #[test]
     fn a_duration_shows_its_two_largest_units() {
-        let cases = [(0, "0 s"), (59, "59 s"), (60, "1 min"), (3_600, "1 h"), (7_500, "2 h 5 min"), (354_000, "4 d 2 h")];
+        let cases = [
+            (0, "0 s"),
+            (59, "59 s"),
+            (60, "1 min"),
+            (3_600, "1 h"),
+            (7_500, "2 h 5 min"),
+            (354_000, "4 d 2 h"),
+        ];
         for (secs, expected) in cases {
             assert_eq!(span(secs * 1_000_000).replace(NBSP, " "), expected);
         }

@@ -54,15 +54,22 @@ pub fn keep_focus() {
 
 /// The browser's clock in microseconds since 1970, UTC.
 pub fn now_us() -> i64 {
-    #[expect(clippy::cast_possible_truncation, reason = "a clock in milliseconds is a whole number far below 2^53")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "a clock in milliseconds is a whole number far below 2^53"
+    )]
     let millis = js_sys::Date::now() as i64;
     millis.saturating_mul(1_000)
 }
 
 /// The zone of the browser's own clock, `Europe/Berlin`; empty if it does not say.
 pub fn own_zone() -> String {
-    let options = js_sys::Intl::DateTimeFormat::new(&js_sys::Array::new(), &js_sys::Object::new()).resolved_options();
-    js_sys::Reflect::get(&options, &JsValue::from_str("timeZone")).ok().and_then(|zone| zone.as_string()).unwrap_or_default()
+    let options = js_sys::Intl::DateTimeFormat::new(&js_sys::Array::new(), &js_sys::Object::new())
+        .resolved_options();
+    js_sys::Reflect::get(&options, &JsValue::from_str("timeZone"))
+        .ok()
+        .and_then(|zone| zone.as_string())
+        .unwrap_or_default()
 }
 
 /// Puts a text on the clipboard and says whether that worked.

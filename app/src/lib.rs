@@ -76,7 +76,9 @@ pub fn hydrate() {
     // Fails only if the executor is already running.
     let _ = any_spawner::Executor::init_wasm_bindgen();
     leptos::task::spawn_local(async {
-        let (Some(root), Some(body)) = (document().document_element(), document().body()) else { return };
+        let (Some(root), Some(body)) = (document().document_element(), document().body()) else {
+            return;
+        };
         leptos::mount::hydrate_from_async(body, App).await.forget();
         // By the next frame, the effects that attach listeners have run.
         request_animation_frame(move || drop(root.set_attribute("data-hydrated", "")));

@@ -59,7 +59,11 @@ impl RoomState {
 
     /// Whether a change after the one named touched one of the parts.
     fn changed_since(&self, number: u64, parts: Touched) -> bool {
-        self.changes.iter().rev().take_while(|(other, _)| *other > number).any(|(_, touched)| touched.intersects(parts))
+        self.changes
+            .iter()
+            .rev()
+            .take_while(|(other, _)| *other > number)
+            .any(|(_, touched)| touched.intersects(parts))
     }
 }
 
@@ -134,7 +138,10 @@ impl Default for Live {
 
 /// A view that follows the incident: the server's, and from the first live state on the one computed from it. `compute` answers `None`
 /// where the state has nothing to show; the last view then stays.
-pub fn live_view<V>(initial: V, compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static) -> Memo<V>
+pub fn live_view<V>(
+    initial: V,
+    compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static,
+) -> Memo<V>
 where
     V: Clone + PartialEq + Send + Sync + 'static,
 {
@@ -142,7 +149,11 @@ where
 }
 
 /// As [`live_view`], for a view that reads only some parts of the state: it is not computed again when others change.
-pub fn live_view_of<V>(parts: Touched, initial: V, compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static) -> Memo<V>
+pub fn live_view_of<V>(
+    parts: Touched,
+    initial: V,
+    compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static,
+) -> Memo<V>
 where
     V: Clone + PartialEq + Send + Sync + 'static,
 {
@@ -154,7 +165,10 @@ where
         let last = || before.cloned().unwrap_or_else(|| initial.clone());
         let Some(live) = live else { return last() };
         live.shown(|room| match room {
-            Some(room) if slug.as_ref() == Some(&room.slug) && room.changed_since(seen.get_value(), parts) => {
+            Some(room)
+                if slug.as_ref() == Some(&room.slug)
+                    && room.changed_since(seen.get_value(), parts) =>
+            {
                 seen.set_value(room.last_change());
                 compute(room).unwrap_or_else(last)
             }

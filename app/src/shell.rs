@@ -80,7 +80,10 @@ fn theme() -> Option<&'static str> {
 /// The lazily loaded wasm files that the requested page needs.
 fn lazy_modules() -> Vec<String> {
     let (parts, request) = (use_context::<Parts>(), use_context::<axum::http::request::Parts>());
-    parts.zip(request).map(|(parts, request)| parts.of(request.uri.path()).to_vec()).unwrap_or_default()
+    parts
+        .zip(request)
+        .map(|(parts, request)| parts.of(request.uri.path()).to_vec())
+        .unwrap_or_default()
 }
 
 /// Allows only scripts with this response's nonce and their imports, and same-origin styles. Charts

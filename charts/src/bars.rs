@@ -2,8 +2,8 @@
 
 use super::lines::point;
 use super::{
-    ChartParams, MAX_BARS, Omissions, axis, bottom_axis, colour, describe_time, describe_window, distinguishing_names, left_axis,
-    single_grid_chart,
+    ChartParams, MAX_BARS, Omissions, axis, bottom_axis, colour, describe_time, describe_window,
+    distinguishing_names, left_axis, single_grid_chart,
 };
 use charming::Chart;
 use charming::datatype::{CompositeValue, DataPoint};
@@ -21,10 +21,19 @@ const MAX_NAME: usize = 40;
 /// precedence over counts.
 pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
     let columns_with_role = |role: ColumnRole| -> Vec<usize> {
-        table.columns.iter().enumerate().filter(|(_, column)| column.role == role).map(|(index, _)| index).collect()
+        table
+            .columns
+            .iter()
+            .enumerate()
+            .filter(|(_, column)| column.role == role)
+            .map(|(index, _)| index)
+            .collect()
     };
-    let (keys, counts, values) =
-        (columns_with_role(ColumnRole::Key), columns_with_role(ColumnRole::Count), columns_with_role(ColumnRole::Value));
+    let (keys, counts, values) = (
+        columns_with_role(ColumnRole::Key),
+        columns_with_role(ColumnRole::Count),
+        columns_with_role(ColumnRole::Value),
+    );
     let [key] = keys[..] else { return None };
     let (drawn, counts_rows) = match (&values[..], &counts[..]) {
         ([value], _) => (*value, false),
@@ -38,13 +47,19 @@ pub(super) fn drawn_columns(table: &Table) -> Option<(usize, usize, bool)> {
 pub(super) fn table_chart(table: &Table, params: &ChartParams<'_>) -> Option<Chart> {
     let (key, drawn, counts_rows) = drawn_columns(table)?;
     let name = &table.columns.get(drawn)?.name;
-    let title = if params.unit.is_empty() { name.clone() } else { format!("{name}, {}", params.unit) };
+    let title =
+        if params.unit.is_empty() { name.clone() } else { format!("{name}, {}", params.unit) };
     let rows = table.rows.iter().filter_map(|row| Some((row.get(key)?, number(row.get(drawn)?))));
     if !table.is_over_time() {
-        return Some(bar_chart(&title, &describe_time(params.query), rows.map(|(key, value)| (cell_name(key), value)).collect()));
+        return Some(bar_chart(
+            &title,
+            &describe_time(params.query),
+            rows.map(|(key, value)| (cell_name(key), value)).collect(),
+        ));
     }
-    let rows: Vec<(Micros, Option<f64>)> =
-        rows.filter_map(|(key, value)| if let Cell::Time(at) = key { Some((*at, value)) } else { None }).collect();
+    let rows: Vec<(Micros, Option<f64>)> = rows
+        .filter_map(|(key, value)| if let Cell::Time(at) = key { Some((*at, value)) } else { None })
+        .collect();
     Some(time_chart(&title, counts_rows, &rows, params.query.window, params.step_secs))
 }
 
@@ -65,11 +80,20 @@ pub(super) fn instant_chart(series: &[Series], params: &ChartParams<'_>) -> Opti
 fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
     let drawn = rows.get(..MAX_BARS).unwrap_or(&rows);
     let not_finite = not_finite(drawn.iter().map(|row| row.1));
-    let omissions = Omissions { not_finite, unmarked: true, omitted: rows.len() - drawn.len(), noun: "rows" };
-    let caption = [title, at].into_iter().filter(|words| !words.is_empty()).collect::<Vec<_>>().join(", ");
-    let names = drawn.iter().map(|(name, _)| name.chars().take(MAX_NAME).collect()).collect::<Vec<String>>();
-    let data: Vec<DataPoint> =
-        drawn.iter().map(|(_, value)| DataPoint::from(CompositeValue::from(value.filter(|value| value.is_finite())))).collect();
+    let omissions =
+        Omissions { not_finite, unmarked: true, omitted: rows.len() - drawn.len(), noun: "rows" };
+    let caption =
+        [title, at].into_iter().filter(|words| !words.is_empty()).collect::<Vec<_>>().join(", ");
+    let names = drawn
+        .iter()
+        .map(|(name, _)| name.chars().take(MAX_NAME).collect())
+        .collect::<Vec<String>>();
+    let data: Vec<DataPoint> = drawn
+        .iter()
+        .map(|(_, value)| {
+            DataPoint::from(CompositeValue::from(value.filter(|value| value.is_finite())))
+        })
+        .collect();
     single_grid_chart()
         .x_axis(bottom_axis(&caption, &omissions).type_(AxisType::Value))
         .y_axis(axis("").type_(AxisType::Category).inverse(true).data(names))
@@ -80,13 +104,29 @@ fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
 ///
 /// Intervals without rows are not hatched, because the query succeeded and matched nothing. The
 /// axis extends beyond the window as needed to show whole bars.
-fn time_chart(title: &str, counts_rows: bool, rows: &[(Micros, Option<f64>)], window: Window, step_secs: Option<u32>) -> Chart {
-    let omissions = Omissions { not_finite: not_finite(rows.iter().map(|row| row.1)), unmarked: true, ..Omissions::default() };
-    let data: Vec<DataPoint> = rows.iter().map(|(at, value)| point(*at, value.filter(|value| value.is_finite()))).collect();
+fn time_chart(
+    title: &str,
+    counts_rows: bool,
+    rows: &[(Micros, Option<f64>)],
+    window: Window,
+    step_secs: Option<u32>,
+) -> Chart {
+    let omissions = Omissions {
+        not_finite: not_finite(rows.iter().map(|row| row.1)),
+        unmarked: true,
+        ..Omissions::default()
+    };
+    let data: Vec<DataPoint> = rows
+        .iter()
+        .map(|(at, value)| point(*at, value.filter(|value| value.is_finite())))
+        .collect();
     let half = if counts_rows { i64::from(step_secs.unwrap_or(0)) * 500_000 } else { 0 };
     let start = rows.iter().map(|(at, _)| Micros(at.0 - half)).fold(window.start, Micros::min);
     let end = rows.iter().map(|(at, _)| Micros(at.0 + half)).fold(window.end, Micros::max);
-    let bottom = bottom_axis(&describe_window(window, step_secs), &omissions).type_(AxisType::Time).min(start.millis()).max(end.millis());
+    let bottom = bottom_axis(&describe_window(window, step_secs), &omissions)
+        .type_(AxisType::Time)
+        .min(start.millis())
+        .max(end.millis());
     let chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(title));
     let paint = ItemStyle::new().color(colour(0));
     if counts_rows {

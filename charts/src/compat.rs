@@ -9,7 +9,7 @@ pub fn leadership_json(leadership: &Leadership) -> Option<String> {
 
 pub mod root {
     pub use crate::{
-        Annotation as Noted, ChartParams as Asked, distinguishing_names as telling_names, with_annotations as with_noted,
-        with_time_range as on_clock,
+        Annotation as Noted, ChartParams as Asked, distinguishing_names as telling_names,
+        with_annotations as with_noted, with_time_range as on_clock,
     };
 }

@@ -3,7 +3,8 @@
 use super::lines::{dash_line, legend, line};
 use super::overlays::{hatch_gaps, mark_not_finite, push};
 use super::{
-    Omissions, WIDTH, bottom_axis, colour, describe_window, distinguishing_names, left_axis, mark_line, single_grid_chart, to_option,
+    Omissions, WIDTH, bottom_axis, colour, describe_window, distinguishing_names, left_axis,
+    mark_line, single_grid_chart, to_option,
 };
 use charming::element::{AxisType, LineStyle, LineStyleType};
 use evidence::reading::Series;
@@ -45,16 +46,30 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
     if !values().any(f64::is_finite) {
         return None;
     }
-    let omissions = Omissions { not_finite: values().filter(|value| !value.is_finite()).count(), ..Omissions::default() };
+    let omissions = Omissions {
+        not_finite: values().filter(|value| !value.is_finite()).count(),
+        ..Omissions::default()
+    };
     let (start, end) = (before.window.start.min(effect.done), after.window.end);
-    let caption = format!("{} against {}", before.window.text(), describe_window(after.window, effect.step_secs));
-    let bottom = bottom_axis(&caption, &omissions).type_(AxisType::Time).min(start.millis()).max(end.millis());
+    let caption = format!(
+        "{} against {}",
+        before.window.text(),
+        describe_window(after.window, effect.step_secs)
+    );
+    let bottom = bottom_axis(&caption, &omissions)
+        .type_(AxisType::Time)
+        .min(start.millis())
+        .max(end.millis());
     let done = match effect.expected {
         Some(Direction::Up) => "done; expected to rise",
         Some(Direction::Down) => "done; expected to fall",
         None => "done",
     };
-    let done = mark_line(done, effect.done.millis(), LineStyle::new().color("var(--accent)").type_(LineStyleType::Solid));
+    let done = mark_line(
+        done,
+        effect.done.millis(),
+        LineStyle::new().color("var(--accent)").type_(LineStyleType::Solid),
+    );
     let is_single_series = is_single_series(before.series, after.series);
     let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(effect.unit));
     if !is_single_series {
@@ -62,10 +77,14 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
     }
     let names = distinguishing_names(all());
     // The name and style index of each line. Multiple series keep their styles across both windows.
-    let styles = names.iter().enumerate().map(|(index, name)| match (is_single_series, index < before.series.len()) {
-        (false, _) => (name.as_str(), names.iter().position(|other| other == name).unwrap_or(index)),
-        (true, true) => ("before", 2),
-        (true, false) => ("after", 0),
+    let styles = names.iter().enumerate().map(|(index, name)| {
+        match (is_single_series, index < before.series.len()) {
+            (false, _) => {
+                (name.as_str(), names.iter().position(|other| other == name).unwrap_or(index))
+            }
+            (true, true) => ("before", 2),
+            (true, false) => ("after", 0),
+        }
     });
     let styles: Vec<(&str, usize)> = styles.collect();
     for (index, (series, (name, style))) in all().zip(&styles).enumerate() {
@@ -93,15 +112,21 @@ const MAX_BANDED_LINES: usize = 3;
 /// `before`.
 pub fn as_small(option: String, before: Option<Window>) -> String {
     let Ok(mut value) = serde_json::from_str::<Value>(&option) else { return option };
-    let lines = value.get("series").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+    let lines =
+        value.get("series").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let bands = match before {
-        Some(before) if lines.len() <= MAX_BANDED_LINES => lines.iter().filter_map(|line| band(line, before)).collect(),
+        Some(before) if lines.len() <= MAX_BANDED_LINES => {
+            lines.iter().filter_map(|line| band(line, before)).collect()
+        }
         _ => Vec::new(),
     };
     push(&mut value, "markArea", json!({ "silent": true }), bands);
     if let Some(value) = value.as_object_mut() {
         value.remove("legend");
-        value.insert("grid".to_owned(), json!({ "left": 4, "right": 10, "top": 26, "bottom": 4, "containLabel": true }));
+        value.insert(
+            "grid".to_owned(),
+            json!({ "left": 4, "right": 10, "top": 26, "bottom": 4, "containLabel": true }),
+        );
     }
     for (axis, parts) in [("xAxis", 3), ("yAxis", 2)] {
         if let Some(axis) = value.get_mut(axis).and_then(Value::as_object_mut) {
@@ -117,20 +142,26 @@ pub fn as_small(option: String, before: Option<Window>) -> String {
 /// A line's value range within a window, or `None` if it has no values there.
 fn band(line: &Value, window: Window) -> Option<Value> {
     let inside = |at: i64| window.start.millis() <= at && at <= window.end.millis();
-    let samples = line.get("data")?.as_array()?.iter().filter(|sample| sample.get(0).and_then(Value::as_i64).is_some_and(inside));
+    let samples = line
+        .get("data")?
+        .as_array()?
+        .iter()
+        .filter(|sample| sample.get(0).and_then(Value::as_i64).is_some_and(inside));
     let values = samples.filter_map(|sample| sample.get(1)?.as_f64());
-    let (low, high) = values.fold((f64::MAX, f64::MIN), |(low, high), value| (low.min(value), high.max(value)));
+    let (low, high) =
+        values.fold((f64::MAX, f64::MIN), |(low, high), value| (low.min(value), high.max(value)));
     let style = json!({ "color": line.pointer("/itemStyle/color"), "opacity": 0.15 });
     (low <= high).then(|| json!([{ "yAxis": low, "itemStyle": style }, { "yAxis": high }]))
 }
 
 /// The mark areas for the noise band and the settling time.
 fn areas(effect: &EffectChart<'_>, greatest: f64) -> Vec<Value> {
-    let area = |axis: &str, [from, to]: [Value; 2], (name, position): (&str, Value), opacity: f64| {
-        let label = json!({ "show": true, "color": "var(--ink-2)", "position": position });
-        let style = json!({ "color": "var(--hatch)", "opacity": opacity });
-        json!([{ "name": name, axis: from, "itemStyle": style, "label": label }, { axis: to }])
-    };
+    let area =
+        |axis: &str, [from, to]: [Value; 2], (name, position): (&str, Value), opacity: f64| {
+            let label = json!({ "show": true, "color": "var(--ink-2)", "position": position });
+            let style = json!({ "color": "var(--hatch)", "opacity": opacity });
+            json!([{ "name": name, axis: from, "itemStyle": style, "label": label }, { axis: to }])
+        };
     let noise = effect.noise.map(|(low, high)| {
         // Put the label outside the band's left end, clear of any line, on the side with more
         // space.
@@ -139,6 +170,7 @@ fn areas(effect: &EffectChart<'_>, greatest: f64) -> Vec<Value> {
     });
     let settled = effect.after.window.start;
     let span = [json!(effect.done.millis()), json!(settled.millis())];
-    let settling = (effect.done < settled).then(|| area("xAxis", span, ("settling", json!("insideTop")), 0.12));
+    let settling = (effect.done < settled)
+        .then(|| area("xAxis", span, ("settling", json!("insideTop")), 0.12));
     noise.into_iter().chain(settling).collect()
 }

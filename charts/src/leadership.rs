@@ -12,14 +12,19 @@ pub fn distribution_json(distribution: &Distribution) -> Option<String> {
     let leadership = Some(distribution.counts()).filter(|counts| !counts.brokers.is_empty())?;
     let names: Vec<String> = leadership.brokers.iter().map(Broker::name).collect();
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
-    let led = |broker: &Broker| DataPoint::from(CompositeValue::from(broker.led.map(|led| led as f64)));
+    let led =
+        |broker: &Broker| DataPoint::from(CompositeValue::from(broker.led.map(|led| led as f64)));
     // The axis is inverted, so a label at the line's end would overlap the tick labels.
     let above = Label::new().position(LabelPosition::Start);
     let dashed = LineStyle::new().color("var(--ink-2)").type_(LineStyleType::Dashed);
-    let mut bars =
-        Bar::new().name("partitions led").item_style(ItemStyle::new().color(colour(0))).data(leadership.brokers.iter().map(led).collect());
+    let mut bars = Bar::new()
+        .name("partitions led")
+        .item_style(ItemStyle::new().color(colour(0)))
+        .data(leadership.brokers.iter().map(led).collect());
     if let Some(balanced) = distribution.totals().map(Totals::even_share) {
-        bars = bars.mark_line(mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above));
+        bars = bars.mark_line(
+            mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above),
+        );
     }
     let caption = match leadership.no_leader {
         _ if distribution.totals().is_none() => "partitions led (incomplete)".to_owned(),

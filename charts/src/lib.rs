@@ -24,8 +24,8 @@ use charming::Chart;
 use charming::component::{Axis, Grid};
 use charming::datatype::CompositeValue;
 use charming::element::{
-    AxisLabel, AxisType, Label, LineStyle, MarkLine, MarkLineData, MarkLineVariant, NameLocation, SplitLine, Symbol, TextStyle, Tooltip,
-    Trigger,
+    AxisLabel, AxisType, Label, LineStyle, MarkLine, MarkLineData, MarkLineVariant, NameLocation,
+    SplitLine, Symbol, TextStyle, Tooltip, Trigger,
 };
 use evidence::promql;
 use evidence::query::{Ask, Query};
@@ -63,9 +63,15 @@ const MAX_METRICS: usize = 3;
 /// Whether the result is worth plotting.
 pub fn has_chart(data: &Data) -> bool {
     match data {
-        Data::Series { series } => (series.len() > 1 || series.iter().any(|one| one.points.len() > 1)) && !is_mixed(series),
+        Data::Series { series } => {
+            (series.len() > 1 || series.iter().any(|one| one.points.len() > 1)) && !is_mixed(series)
+        }
         Data::Table(table) => bars::drawn_columns(table).is_some(),
-        Data::Nothing | Data::Total(_) | Data::Lines { .. } | Data::Names { .. } | Data::Text { .. } => false,
+        Data::Nothing
+        | Data::Total(_)
+        | Data::Lines { .. }
+        | Data::Names { .. }
+        | Data::Text { .. } => false,
     }
 }
 
@@ -108,7 +114,9 @@ pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {
             overlays::hatch(&mut option, vec![("not answered", left)]);
         }
         overlays::mark_not_finite(&mut option, series);
-        if let Some(option) = option.as_object_mut().filter(|_| lines::downsampling_secs(series, None).is_some()) {
+        if let Some(option) =
+            option.as_object_mut().filter(|_| lines::downsampling_secs(series, None).is_some())
+        {
             option.insert("thinned".to_owned(), json!(true));
         }
     }
@@ -124,7 +132,10 @@ fn to_option_json(chart: &Chart, description: &str) -> Option<String> {
 fn to_option(chart: &Chart, description: &str) -> Option<Value> {
     let mut option = serde_json::to_value(chart).ok()?;
     if let Some(option) = option.as_object_mut() {
-        option.insert("aria".to_owned(), json!({ "enabled": true, "label": { "description": description } }));
+        option.insert(
+            "aria".to_owned(),
+            json!({ "enabled": true, "label": { "description": description } }),
+        );
     }
     for side in ["xAxis", "yAxis"] {
         let axes = match option.get_mut(side) {
@@ -133,7 +144,10 @@ fn to_option(chart: &Chart, description: &str) -> Option<Value> {
             None => &mut [],
         };
         for axis in axes.iter_mut().filter_map(Value::as_object_mut) {
-            axis.insert("axisLine".to_owned(), json!({ "lineStyle": { "color": "var(--rule-2)" } }));
+            axis.insert(
+                "axisLine".to_owned(),
+                json!({ "lineStyle": { "color": "var(--rule-2)" } }),
+            );
             // Time labels would overlap on narrow screens.
             if let Some(label) = axis.get_mut("axisLabel").and_then(Value::as_object_mut) {
                 label.insert("hideOverlap".to_owned(), json!(true));
@@ -178,7 +192,9 @@ fn axis(name: &str) -> Axis {
 
 /// The title is left-aligned so that a long one is not clipped.
 fn left_axis(name: &str) -> Axis {
-    axis(name).name_text_style(TextStyle::new().color("var(--ink-2)").align("left")).type_(AxisType::Value)
+    axis(name)
+        .name_text_style(TextStyle::new().color("var(--ink-2)").align("left"))
+        .type_(AxisType::Value)
 }
 
 fn describe_window(window: Window, step_secs: Option<u32>) -> String {
@@ -190,7 +206,11 @@ fn describe_window(window: Window, step_secs: Option<u32>) -> String {
 fn describe_time(query: &Query) -> String {
     match &query.ask {
         Ask::PromqlInstant { .. } => format!("{} UTC", query.window.end.day_time()),
-        Ask::QueryDsl { time_field, .. } | Ask::Esql { time_field, .. } if time_field.is_empty() => String::new(),
+        Ask::QueryDsl { time_field, .. } | Ask::Esql { time_field, .. }
+            if time_field.is_empty() =>
+        {
+            String::new()
+        }
         _ => query.window.text(),
     }
 }
@@ -222,7 +242,9 @@ impl Omissions {
             (1, true) => parts.push("1 value that is NaN or infinite".to_owned()),
             (1, false) => parts.push("1 sample that is NaN or infinite, at \u{d7}".to_owned()),
             (count, true) => parts.push(format!("{count} values that are NaN or infinite")),
-            (count, false) => parts.push(format!("{count} samples that are NaN or infinite, from \u{d7} on")),
+            (count, false) => {
+                parts.push(format!("{count} samples that are NaN or infinite, from \u{d7} on"))
+            }
         }
         if self.omitted > 0 {
             parts.push(format!("{} further {}", self.omitted, self.noun));
@@ -239,7 +261,11 @@ impl Omissions {
 fn mark_line(name: &str, at: impl Into<CompositeValue>, stroke: LineStyle) -> MarkLine {
     let label = Label::new().show(true).formatter(name).color("var(--ink-2)");
     let data = MarkLineData::new().name(name).x_axis(at).label(label);
-    MarkLine::new().silent(true).symbol(vec![Symbol::None]).line_style(stroke.width(1.5)).data(vec![MarkLineVariant::Simple(data)])
+    MarkLine::new()
+        .silent(true)
+        .symbol(vec![Symbol::None])
+        .line_style(stroke.width(1.5))
+        .data(vec![MarkLineVariant::Simple(data)])
 }
 
 fn colour(index: usize) -> &'static str {
@@ -247,13 +273,20 @@ fn colour(index: usize) -> &'static str {
 }
 
 /// Names each series by the values of the labels that differ between the series.
-pub fn distinguishing_names<'a>(series: impl IntoIterator<Item = &'a Series> + Clone) -> Vec<String> {
+pub fn distinguishing_names<'a>(
+    series: impl IntoIterator<Item = &'a Series> + Clone,
+) -> Vec<String> {
     let differs = |key: &str| {
         let mut values = series.clone().into_iter().map(|one| one.label(key));
         let first = values.next().flatten();
         values.any(|value| value != first)
     };
-    let keys: BTreeSet<&str> = series.clone().into_iter().flat_map(|one| &one.labels).map(|(key, _)| key.as_str()).collect();
+    let keys: BTreeSet<&str> = series
+        .clone()
+        .into_iter()
+        .flat_map(|one| &one.labels)
+        .map(|(key, _)| key.as_str())
+        .collect();
     let differing: BTreeSet<&str> = keys.into_iter().filter(|key| differs(key)).collect();
     let name = |one: &Series| {
         let distinct = one.labels.iter().filter(|(key, _)| differing.contains(key.as_str()));

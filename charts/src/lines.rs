@@ -1,8 +1,8 @@
 //! Time series line charts.
 
 use super::{
-    COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, Omissions, WIDTH, bottom_axis, colour, describe_window, distinguishing_names, left_axis,
-    single_grid_chart,
+    COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, Omissions, WIDTH, bottom_axis, colour,
+    describe_window, distinguishing_names, left_axis, single_grid_chart,
 };
 use charming::Chart;
 use charming::component::{Legend, LegendType};
@@ -31,14 +31,32 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
     let ChartParams { query, step_secs, near, unit, .. } = *params;
     let window = query.window;
     let drawn = series.get(..MAX_SERIES).unwrap_or(series);
-    let not_finite = drawn.iter().flat_map(|one| &one.points).filter(|point| !point.value.value().is_finite()).count();
-    let omissions = Omissions { not_finite, omitted: series.len() - drawn.len(), noun: "series", ..Omissions::default() };
+    let not_finite = drawn
+        .iter()
+        .flat_map(|one| &one.points)
+        .filter(|point| !point.value.value().is_finite())
+        .count();
+    let omissions = Omissions {
+        not_finite,
+        omitted: series.len() - drawn.len(),
+        noun: "series",
+        ..Omissions::default()
+    };
     let width = width_per_line(drawn);
-    let thinned = downsampling_secs(drawn, near).map_or_else(String::new, |secs| format!(", lowest and highest of each {secs} s drawn"));
-    let filter_note = if promql::filters_result(query.ask.text()) { ", no line where nothing matched or nothing was read" } else { "" };
+    let thinned = downsampling_secs(drawn, near)
+        .map_or_else(String::new, |secs| format!(", lowest and highest of each {secs} s drawn"));
+    let filter_note = if promql::filters_result(query.ask.text()) {
+        ", no line where nothing matched or nothing was read"
+    } else {
+        ""
+    };
     let caption = format!("{}{filter_note}{thinned}", describe_window(window, step_secs));
-    let bottom = bottom_axis(&caption, &omissions).type_(AxisType::Time).min(window.start.millis()).max(window.end.millis());
-    let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(unit).scale(is_nearly_flat(drawn)));
+    let bottom = bottom_axis(&caption, &omissions)
+        .type_(AxisType::Time)
+        .min(window.start.millis())
+        .max(window.end.millis());
+    let mut chart =
+        single_grid_chart().x_axis(bottom).y_axis(left_axis(unit).scale(is_nearly_flat(drawn)));
     if (2..=MAX_DISTINCT_STYLES).contains(&drawn.len()) {
         chart = chart.legend(legend(60 + 7 * i32::try_from(unit.chars().count()).unwrap_or(3)));
     }
@@ -46,7 +64,10 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
     let thickness = if points > MANY_POINTS { 1.0 } else { 1.5 };
     for (index, (one, name)) in drawn.iter().zip(distinguishing_names(drawn)).enumerate() {
         let stroke = LineStyle::new().color(colour(index)).width(thickness);
-        let segments = near.map_or_else(|| reduce(one, width, step_secs), |near| reduce_near(one, width, step_secs, near));
+        let segments = near.map_or_else(
+            || reduce(one, width, step_secs),
+            |near| reduce_near(one, width, step_secs, near),
+        );
         chart = chart.series(segments_to_line(&name, &segments, stroke, colour(index)));
     }
     chart.color(COLOURS.to_vec())
@@ -54,14 +75,23 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
 
 /// `left` reserves space for the unit, in pixels.
 pub(super) fn legend(left: i32) -> Legend {
-    let names = Legend::new().type_(LegendType::Scroll).top(0).right(0).left(left).text_style(TextStyle::new().color("var(--ink-2)"));
+    let names = Legend::new()
+        .type_(LegendType::Scroll)
+        .top(0)
+        .right(0)
+        .left(left)
+        .text_style(TextStyle::new().color("var(--ink-2)"));
     // Wide enough for a dash pattern, and without a symbol that would cover it.
     names.item_width(36).item_style(ItemStyle::new().opacity(0))
 }
 
 /// Edits the serialized option, because charming has too few dash patterns.
 pub(super) fn dash(option: &mut Value) {
-    let Some(lines) = option.get_mut("series").and_then(Value::as_array_mut).filter(|lines| lines.len() <= MAX_DISTINCT_STYLES) else {
+    let Some(lines) = option
+        .get_mut("series")
+        .and_then(Value::as_array_mut)
+        .filter(|lines| lines.len() <= MAX_DISTINCT_STYLES)
+    else {
         return;
     };
     for (index, line) in lines.iter_mut().enumerate() {
@@ -70,7 +100,9 @@ pub(super) fn dash(option: &mut Value) {
 }
 
 pub(super) fn dash_line(line: &mut Value, index: usize) {
-    let Some(dash) = DASHES.get(index % DASHES.len()).filter(|dash| !dash.is_empty()) else { return };
+    let Some(dash) = DASHES.get(index % DASHES.len()).filter(|dash| !dash.is_empty()) else {
+        return;
+    };
     if let Some(style) = line.get_mut("lineStyle").and_then(Value::as_object_mut) {
         style.insert("type".to_owned(), json!(dash));
     }
@@ -79,7 +111,11 @@ pub(super) fn dash_line(line: &mut Value, index: usize) {
 /// Whether a zero-based axis would show a flat line. All other charts start at zero to preserve
 /// proportions.
 fn is_nearly_flat(series: &[Series]) -> bool {
-    let values = series.iter().flat_map(|one| &one.points).map(|point| point.value.value()).filter(|value| value.is_finite());
+    let values = series
+        .iter()
+        .flat_map(|one| &one.points)
+        .map(|point| point.value.value())
+        .filter(|value| value.is_finite());
     let range = values.fold(None, |range: Option<(f64, f64)>, value| {
         let (low, high) = range.unwrap_or((value, value));
         Some((low.min(value), high.max(value)))
@@ -105,7 +141,13 @@ pub(super) fn downsampling_secs(series: &[Series], near: Option<Window>) -> Opti
 }
 
 /// Plots a series with at most two points per pixel of `width`.
-pub(super) fn line(name: &str, series: &Series, (width, step_secs): (usize, Option<u32>), stroke: LineStyle, colour: &str) -> Line {
+pub(super) fn line(
+    name: &str,
+    series: &Series,
+    (width, step_secs): (usize, Option<u32>),
+    stroke: LineStyle,
+    colour: &str,
+) -> Line {
     segments_to_line(name, &reduce(series, width, step_secs), stroke, colour)
 }
 
@@ -138,5 +180,8 @@ fn segments_to_points(segments: &[Segment]) -> Vec<DataPoint> {
 }
 
 pub(super) fn point(at: Micros, value: Option<f64>) -> DataPoint {
-    DataPoint::from(CompositeValue::Array(vec![CompositeValue::from(at.millis()), CompositeValue::from(value)]))
+    DataPoint::from(CompositeValue::Array(vec![
+        CompositeValue::from(at.millis()),
+        CompositeValue::from(value),
+    ]))
 }

@@ -2,11 +2,15 @@
 
 use super::lines::point;
 use super::overlays::push;
-use super::{COLOURS, Omissions, axis, blank_chart, bottom_axis, colour, mark_line, to_option, to_option_json};
+use super::{
+    COLOURS, Omissions, axis, blank_chart, bottom_axis, colour, mark_line, to_option,
+    to_option_json,
+};
 use charming::component::Grid;
 use charming::datatype::{CompositeValue, DataPoint, DataPointItem};
 use charming::element::{
-    AxisType, ItemStyle, Label, LabelPosition, LineStyle, LineStyleType, MarkLine, MarkLineData, MarkLineVariant, Symbol,
+    AxisType, ItemStyle, Label, LabelPosition, LineStyle, LineStyleType, MarkLine, MarkLineData,
+    MarkLineVariant, Symbol,
 };
 use charming::series::{Bar, Line};
 use evidence::kafka::{Judgement, Stall};
@@ -36,7 +40,12 @@ pub struct Mark {
 /// Plots leader counts and a stall signal as two bar charts that share the broker axis.
 ///
 /// Returns the ECharts option as JSON, or `None` without brokers.
-pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, description: &str) -> Option<String> {
+pub fn ranking_json(
+    rows: &[RankingRow],
+    balanced: Option<f64>,
+    signal: &str,
+    description: &str,
+) -> Option<String> {
     if rows.is_empty() {
         return None;
     }
@@ -44,7 +53,9 @@ pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, de
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let led = rows.iter().map(|row| coloured_bar(row, row.led.map(|led| led as f64), 0));
     // Rounded for legibility. The evidence keeps the exact values.
-    let values = rows.iter().map(|row| coloured_bar(row, row.value.map(|value| (value * 100.0).round() / 100.0), 1));
+    let values = rows
+        .iter()
+        .map(|row| coloured_bar(row, row.value.map(|value| (value * 100.0).round() / 100.0), 1));
     let bar = |name: &str, index: usize| {
         let label = Label::new().show(true).position(LabelPosition::Right).color("var(--ink-2)");
         Bar::new().name(name).item_style(ItemStyle::new().color(colour(index))).label(label)
@@ -53,7 +64,9 @@ pub fn ranking_json(rows: &[RankingRow], balanced: Option<f64>, signal: &str, de
     if let Some(balanced) = balanced {
         let dashed = LineStyle::new().color("var(--ink-2)").type_(LineStyleType::Dashed);
         let above = Label::new().position(LabelPosition::Start);
-        first = first.mark_line(mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above));
+        first = first.mark_line(
+            mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above),
+        );
     }
     let category = || axis("").type_(AxisType::Category).inverse(true).data(names.clone());
     let none = Omissions::default();
@@ -101,14 +114,23 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
         end: broker.silent.iter().map(|gap| gap.end).fold(last, Micros::max),
     };
     // Break the line with a null point just before the first sample after a gap.
-    let gap_before = |at: Micros| broker.silent.iter().any(|gap| gap.end == at).then(|| point(Micros(at.0 - 1_000), None));
-    let drawn = |(at, value): (&Micros, Option<f64>)| gap_before(*at).into_iter().chain([point(*at, value)]).collect::<Vec<_>>();
+    let gap_before = |at: Micros| {
+        broker.silent.iter().any(|gap| gap.end == at).then(|| point(Micros(at.0 - 1_000), None))
+    };
+    let drawn = |(at, value): (&Micros, Option<f64>)| {
+        gap_before(*at).into_iter().chain([point(*at, value)]).collect::<Vec<_>>()
+    };
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let led = broker.led.iter().map(|led| led.map(|led| led as f64));
     let led: Vec<DataPoint> = broker.times.iter().zip(led).flat_map(drawn).collect();
-    let balanced: Vec<DataPoint> =
-        broker.times.iter().zip(broker.balanced.iter().map(|share| share.is_finite().then_some(*share))).flat_map(drawn).collect();
-    let thin = |colour: &str, dash: LineStyleType| LineStyle::new().color(colour).width(1.5).type_(dash);
+    let balanced: Vec<DataPoint> = broker
+        .times
+        .iter()
+        .zip(broker.balanced.iter().map(|share| share.is_finite().then_some(*share)))
+        .flat_map(drawn)
+        .collect();
+    let thin =
+        |colour: &str, dash: LineStyleType| LineStyle::new().color(colour).width(1.5).type_(dash);
     let mut line = Line::new()
         .name("led")
         .show_symbol(false)
@@ -123,7 +145,13 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
     let most = scale_end(broker.most) as f64;
     let chart = blank_chart()
         .grid(Grid::new().left(4).right(10).top(10).bottom(4).contain_label(true))
-        .x_axis(axis("").type_(AxisType::Time).min(time_range.start.millis()).max(time_range.end.millis()).split_number(3))
+        .x_axis(
+            axis("")
+                .type_(AxisType::Time)
+                .min(time_range.start.millis())
+                .max(time_range.end.millis())
+                .split_number(3),
+        )
         .y_axis(axis("").type_(AxisType::Value).min(0).max(most).split_number(2))
         .series(line)
         .series(
@@ -136,9 +164,18 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
         )
         .color(COLOURS.to_vec());
     let mut option = to_option(&chart, broker.description)?;
-    let stalls = broker.stalls.iter().filter(|stall| stall.window.overlaps(time_range)).map(|stall| stall_area(stall, time_range));
+    let stalls = broker
+        .stalls
+        .iter()
+        .filter(|stall| stall.window.overlaps(time_range))
+        .map(|stall| stall_area(stall, time_range));
     let hatched = |gap: &Window| json!([{ "xAxis": gap.start.millis(), "itemStyle": { "color": "hatch" } }, { "xAxis": gap.end.millis() }]);
-    push(&mut option, "markArea", json!({ "silent": true }), stalls.chain(broker.silent.iter().map(hatched)).collect());
+    push(
+        &mut option,
+        "markArea",
+        json!({ "silent": true }),
+        stalls.chain(broker.silent.iter().map(hatched)).collect(),
+    );
     Some(option.to_string())
 }
 
@@ -151,7 +188,8 @@ fn stall_area(stall: &Stall, time_range: Window) -> Value {
     };
     let padding = (time_range.end.0 - time_range.start.0) / 200;
     let at = |time: Micros| time.clamp(time_range.start, time_range.end).millis();
-    let (start, end) = (at(Micros(stall.window.start.0 - padding)), at(Micros(stall.window.end.0 + padding)));
+    let (start, end) =
+        (at(Micros(stall.window.start.0 - padding)), at(Micros(stall.window.end.0 + padding)));
     json!([{ "xAxis": start, "itemStyle": { "color": colour, "opacity": opacity } }, { "xAxis": end }])
 }
 
@@ -163,7 +201,11 @@ fn scale_end(most: u64) -> u64 {
 
 /// The lines are unlabelled for lack of space. The text next to the chart lists them.
 fn event_lines(marks: &[Mark]) -> MarkLine {
-    let line = |mark: &Mark| MarkLineVariant::Simple(MarkLineData::new().name(mark.id.to_string()).x_axis(mark.at.millis()));
+    let line = |mark: &Mark| {
+        MarkLineVariant::Simple(
+            MarkLineData::new().name(mark.id.to_string()).x_axis(mark.at.millis()),
+        )
+    };
     MarkLine::new()
         .silent(true)
         .symbol(vec![Symbol::None])

@@ -13,16 +13,33 @@ fn window() -> Window {
 }
 
 fn series(label: &str, samples: &[(i64, &str)]) -> Series {
-    let point = |(after, text): &(i64, &str)| Point { at: START.plus_secs(*after), value: Number::parse(text).unwrap() };
-    Series::new(vec![("job".into(), "kafka".into()), ("pod".into(), label.into())], samples.iter().map(point).collect(), 0)
+    let point = |(after, text): &(i64, &str)| Point {
+        at: START.plus_secs(*after),
+        value: Number::parse(text).unwrap(),
+    };
+    Series::new(
+        vec![("job".into(), "kafka".into()), ("pod".into(), label.into())],
+        samples.iter().map(point).collect(),
+        0,
+    )
 }
 
 fn range(text: &str) -> Query {
-    Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window: window() }
+    Query {
+        ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+        window: window(),
+    }
 }
 
 fn params(query: &Query) -> ChartParams<'_> {
-    ChartParams { query, step_secs: Some(60), unanswered: None, near: None, unit: "ms", description: "a sentence" }
+    ChartParams {
+        query,
+        step_secs: Some(60),
+        unanswered: None,
+        near: None,
+        unit: "ms",
+        description: "a sentence",
+    }
 }
 
 fn draw(data: &Data, params: &ChartParams<'_>) -> Value {
@@ -34,20 +51,30 @@ fn option(data: &Data) -> Value {
 }
 
 fn table(columns: &[(&str, ColumnRole)], rows: Vec<Vec<Cell>>) -> Data {
-    let columns = columns.iter().map(|(name, role)| Column { name: (*name).into(), role: *role }).collect();
+    let columns =
+        columns.iter().map(|(name, role)| Column { name: (*name).into(), role: *role }).collect();
     Data::Table(Table { columns, rows, total: None })
 }
 
 #[test]
 fn a_gap_is_a_point_without_a_value() {
-    let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2"), (600, "3"), (660, "4")])] };
-    let values: Vec<Value> = option(&data)["series"][0]["data"].as_array().unwrap().iter().map(|point| point[1].clone()).collect();
+    let data = Data::Series {
+        series: vec![series("broker-a", &[(0, "1"), (60, "2"), (600, "3"), (660, "4")])],
+    };
+    let values: Vec<Value> = option(&data)["series"][0]["data"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|point| point[1].clone())
+        .collect();
     assert_eq!(values, [json!(1.0), json!(2.0), Value::Null, json!(3.0), json!(4.0)]);
 }
 
 #[test]
 fn nan_and_infinity_are_left_out_and_counted() {
-    let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "NaN"), (120, "+Inf"), (180, "2")])] };
+    let data = Data::Series {
+        series: vec![series("broker-a", &[(0, "1"), (60, "NaN"), (120, "+Inf"), (180, "2")])],
+    };
     let option = option(&data);
     assert_eq!(option["series"][0]["data"][1], json!([1_789_045_260_000_i64, null]));
     assert_eq!(
@@ -69,27 +96,42 @@ fn wide_ranges_start_at_zero_and_mixed_metrics_have_no_chart() {
         one
     };
     assert!(has_chart(&Data::Series { series: (0..3).map(metric).collect() }));
-    assert!(!has_chart(&Data::Series { series: (0..4).map(metric).collect() }), "their numbers have no unit in common");
+    assert!(
+        !has_chart(&Data::Series { series: (0..4).map(metric).collect() }),
+        "their numbers have no unit in common"
+    );
 }
 
 #[test]
 fn the_time_axis_spans_the_query_window() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     let axis = &option(&data)["xAxis"];
-    assert_eq!((&axis["type"], &axis["min"], &axis["max"]), (&json!("time"), &json!(1_789_045_200_000_i64), &json!(1_789_056_000_000_i64)));
+    assert_eq!(
+        (&axis["type"], &axis["min"], &axis["max"]),
+        (&json!("time"), &json!(1_789_045_200_000_i64), &json!(1_789_056_000_000_i64))
+    );
 }
 
 #[test]
 fn at_most_two_hundred_series_are_drawn_and_the_rest_is_named() {
-    let many = (0..212).map(|index| series(&format!("pod-{index}"), &[(0, "1"), (60, "2")])).collect();
+    let many =
+        (0..212).map(|index| series(&format!("pod-{index}"), &[(0, "1"), (60, "2")])).collect();
     let option = option(&Data::Series { series: many });
     assert_eq!(option["series"].as_array().unwrap().len(), 200);
-    assert_eq!(option["xAxis"]["name"], "10 Sep 2026 13:00:00 to 16:00:00 UTC, a point every 60 s; not drawn: 12 further series");
+    assert_eq!(
+        option["xAxis"]["name"],
+        "10 Sep 2026 13:00:00 to 16:00:00 UTC, a point every 60 s; not drawn: 12 further series"
+    );
 }
 
 #[test]
 fn a_series_is_named_by_the_labels_that_differ() {
-    let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")]), series("broker-b", &[(0, "1"), (60, "2")])] };
+    let data = Data::Series {
+        series: vec![
+            series("broker-a", &[(0, "1"), (60, "2")]),
+            series("broker-b", &[(0, "1"), (60, "2")]),
+        ],
+    };
     assert_eq!(option(&data)["series"][1]["name"], "broker-b");
 }
 
@@ -102,7 +144,10 @@ fn colours_are_css_variables() {
 #[test]
 fn the_description_becomes_the_aria_label() {
     let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    assert_eq!(option(&data)["aria"], json!({ "enabled": true, "label": { "description": "a sentence" } }));
+    assert_eq!(
+        option(&data)["aria"],
+        json!({ "enabled": true, "label": { "description": "a sentence" } })
+    );
 }
 
 #[test]
@@ -121,10 +166,12 @@ fn long_series_are_reduced_to_two_points_a_pixel() {
 
 #[test]
 fn downsampling_keeps_extremes_and_is_noted_in_the_caption() {
-    let samples: Vec<(i64, &str)> = (0..2_000).map(|index| (index, if index == 777 { "9" } else { "1" })).collect();
+    let samples: Vec<(i64, &str)> =
+        (0..2_000).map(|index| (index, if index == 777 { "9" } else { "1" })).collect();
     let all = (0..200).map(|index| series(&format!("pod-{index}"), &samples)).collect();
     let option = option(&Data::Series { series: all });
-    let drawn: Vec<&Vec<Value>> = (0..200).map(|index| option["series"][index]["data"].as_array().unwrap()).collect();
+    let drawn: Vec<&Vec<Value>> =
+        (0..200).map(|index| option["series"][index]["data"].as_array().unwrap()).collect();
     assert!(drawn.iter().all(|data| data.len() <= 200 && data.iter().any(|point| point[1] == 9.0)));
     assert_eq!(option["series"][0]["lineStyle"]["width"], 1.0, "wider lines are slow to paint");
     // 1,999 s in 99 buckets, plus the first and last points.
@@ -135,15 +182,32 @@ fn downsampling_keeps_extremes_and_is_noted_in_the_caption() {
 #[test]
 fn colours_and_dashes_tell_30_lines_apart_and_more_have_no_legend() {
     let drawn = |lines: i64| {
-        option(&Data::Series { series: (0..lines).map(|index| series(&format!("pod-{index}"), &[(0, "1"), (60, "2")])).collect() })
+        option(&Data::Series {
+            series: (0..lines)
+                .map(|index| series(&format!("pod-{index}"), &[(0, "1"), (60, "2")]))
+                .collect(),
+        })
     };
     let styles = |option: &Value, first: usize, parts: &[&str]| {
-        let style = |line: &Value| parts.iter().map(|part| line["lineStyle"][part].to_string()).collect::<String>();
-        option["series"].as_array().unwrap().iter().take(first).map(style).collect::<BTreeSet<_>>().len()
+        let style = |line: &Value| {
+            parts.iter().map(|part| line["lineStyle"][part].to_string()).collect::<String>()
+        };
+        option["series"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .take(first)
+            .map(style)
+            .collect::<BTreeSet<_>>()
+            .len()
     };
     let with_legend = drawn(30);
     assert_eq!(
-        (styles(&with_legend, 30, &["color", "type"]), styles(&with_legend, 10, &["color"]), styles(&with_legend, 6, &["type"])),
+        (
+            styles(&with_legend, 30, &["color", "type"]),
+            styles(&with_legend, 10, &["color"]),
+            styles(&with_legend, 6, &["type"])
+        ),
         (30, 10, 6)
     );
     assert_eq!((with_legend["legend"].is_object(), drawn(31)["legend"].is_object()), (true, false));
@@ -151,9 +215,14 @@ fn colours_and_dashes_tell_30_lines_apart_and_more_have_no_legend() {
 
 #[test]
 fn an_instant_vector_has_one_bar_per_series() {
-    let data = Data::Series { series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])] };
+    let data = Data::Series {
+        series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])],
+    };
     let option = option(&data);
-    assert_eq!((&option["yAxis"]["data"], &option["series"][0]["data"]), (&json!(["broker-a", "broker-b"]), &json!([864.0, 771.0])));
+    assert_eq!(
+        (&option["yAxis"]["data"], &option["series"][0]["data"]),
+        (&json!(["broker-a", "broker-b"]), &json!([864.0, 771.0]))
+    );
 }
 
 #[test]
@@ -164,9 +233,15 @@ fn one_number_needs_no_chart() {
 #[test]
 fn counts_over_time_are_bars_and_a_missing_count_is_null() {
     let columns = [("per_minute", ColumnRole::Key), ("count", ColumnRole::Count)];
-    let rows = vec![vec![Cell::Time(START), Cell::Number(Number::count(3))], vec![Cell::Time(START.plus_secs(60)), Cell::None]];
+    let rows = vec![
+        vec![Cell::Time(START), Cell::Number(Number::count(3))],
+        vec![Cell::Time(START.plus_secs(60)), Cell::None],
+    ];
     let drawn = &option(&table(&columns, rows))["series"][0];
-    assert_eq!((&drawn["type"], &drawn["data"][1]), (&json!("bar"), &json!([1_789_045_260_000_i64, null])));
+    assert_eq!(
+        (&drawn["type"], &drawn["data"][1]),
+        (&json!("bar"), &json!([1_789_045_260_000_i64, null]))
+    );
 }
 
 /// Error counts in ten-minute buckets, starting `first` seconds after 13:00.
@@ -180,7 +255,10 @@ fn errors(first: i64) -> Value {
 #[test]
 fn a_time_table_spans_the_query_window() {
     let axis = &errors(1_800)["xAxis"];
-    assert_eq!((&axis["min"], &axis["max"]), (&json!(START.millis()), &json!(START.plus_secs(10_800).millis())));
+    assert_eq!(
+        (&axis["min"], &axis["max"]),
+        (&json!(START.millis()), &json!(START.plus_secs(10_800).millis()))
+    );
     assert_eq!(axis["name"], "10 Sep 2026 13:00:00 to 16:00:00 UTC, a point every 600 s");
 }
 
@@ -191,17 +269,25 @@ fn a_bucket_that_begins_before_the_window_has_its_whole_bar() {
 
 #[test]
 fn the_measured_column_is_drawn_rather_than_the_count() {
-    let columns = [("broker", ColumnRole::Key), ("count", ColumnRole::Count), ("p99", ColumnRole::Value)];
-    let row =
-        |name: &str, p99: &str| vec![Cell::Text(name.into()), Cell::Number(Number::count(7)), Cell::Number(Number::parse(p99).unwrap())];
+    let columns =
+        [("broker", ColumnRole::Key), ("count", ColumnRole::Count), ("p99", ColumnRole::Value)];
+    let row = |name: &str, p99: &str| {
+        vec![
+            Cell::Text(name.into()),
+            Cell::Number(Number::count(7)),
+            Cell::Number(Number::parse(p99).unwrap()),
+        ]
+    };
     let option = option(&table(&columns, vec![row("a", "7500"), row("b", "354")]));
     assert_eq!(option["series"][0]["data"], json!([7500.0, 354.0]));
 }
 
 #[test]
 fn a_table_with_two_keys_has_no_chart() {
-    let columns = [("broker", ColumnRole::Key), ("topic", ColumnRole::Key), ("count", ColumnRole::Count)];
-    let row = || vec![Cell::Text("a".into()), Cell::Text("t".into()), Cell::Number(Number::count(1))];
+    let columns =
+        [("broker", ColumnRole::Key), ("topic", ColumnRole::Key), ("count", ColumnRole::Count)];
+    let row =
+        || vec![Cell::Text("a".into()), Cell::Text("t".into()), Cell::Number(Number::count(1))];
     assert!(!has_chart(&table(&columns, vec![row(), row()])));
 }
 
@@ -212,7 +298,8 @@ fn json(option: Option<String>) -> Value {
 #[test]
 fn leadership_labels_out_of_sync_brokers_and_counts_leaderless_partitions() {
     let text = "\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1\n\tTopic: t\tPartition: 1\tLeader: none\tReplicas: 2\tIsr: ";
-    let option = json(leadership_json(&evidence::kafka::leadership(&evidence::kafka::partitions(text))));
+    let option =
+        json(leadership_json(&evidence::kafka::leadership(&evidence::kafka::partitions(text))));
     assert_eq!(option["yAxis"]["data"], json!(["1", "2 (not in any ISR)"]));
     assert_eq!(option["series"][0]["data"], json!([1.0, 0.0]));
     assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], json!(0.5));
@@ -241,11 +328,21 @@ fn effect<'a>(before: Side<'a>, after: Side<'a>) -> EffectChart<'a> {
 
 #[test]
 fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
-    let (before, after) = ([series("a", &[(0, "11870"), (60, "11400")])], [series("a", &[(300, "35900"), (360, "36300")])]);
+    let (before, after) = (
+        [series("a", &[(0, "11870"), (60, "11400")])],
+        [series("a", &[(300, "35900"), (360, "36300")])],
+    );
     let chart = effect(side(0, 60, &before), side(300, 360, &after));
-    let option = json(effect_json(&EffectChart { noise: Some((11_400.0, 11_870.0)), expected: Some(Direction::Up), ..chart }));
+    let option = json(effect_json(&EffectChart {
+        noise: Some((11_400.0, 11_870.0)),
+        expected: Some(Direction::Up),
+        ..chart
+    }));
     let drawn = &option["series"];
-    assert_eq!((drawn[0]["name"].as_str(), drawn[1]["name"].as_str()), (Some("before"), Some("after")));
+    assert_eq!(
+        (drawn[0]["name"].as_str(), drawn[1]["name"].as_str()),
+        (Some("before"), Some("after"))
+    );
     let [noise, settling] = [0, 1].map(|index| &drawn[0]["markArea"]["data"][index]);
     assert_eq!((&noise[0]["yAxis"], &noise[1]["yAxis"]), (&json!(11_400.0), &json!(11_870.0)));
     assert_eq!(noise[0]["name"], "range before");
@@ -259,9 +356,13 @@ fn an_effect_has_both_windows_the_noise_as_a_band_and_the_action_as_a_line() {
 #[test]
 fn the_noise_band_is_labelled_on_the_side_with_more_space() {
     let named = |low: &str, high: &str, later: &str| {
-        let (before, after) = ([series("a", &[(0, low), (60, high)])], [series("a", &[(300, later), (360, later)])]);
+        let (before, after) =
+            ([series("a", &[(0, low), (60, high)])], [series("a", &[(300, later), (360, later)])]);
         let noise = Some((low.parse().unwrap(), high.parse().unwrap()));
-        let option = json(effect_json(&EffectChart { noise, ..effect(side(0, 60, &before), side(300, 360, &after)) }));
+        let option = json(effect_json(&EffectChart {
+            noise,
+            ..effect(side(0, 60, &before), side(300, 360, &after))
+        }));
         option["series"][0]["markArea"]["data"][0][0]["label"]["position"].clone()
     };
     assert_eq!(named("11400", "11870", "36300"), json!([4, -16]), "above");
@@ -278,10 +379,15 @@ fn an_effect_caption_has_both_windows_and_the_step() {
 
 #[test]
 fn each_of_several_series_keeps_its_name_and_colour_after_an_action() {
-    let both = |from: i64| ["broker-d", "broker-e"].map(|name| series(name, &[(from, "1"), (from + 60, "2")]));
+    let both = |from: i64| {
+        ["broker-d", "broker-e"].map(|name| series(name, &[(from, "1"), (from + 60, "2")]))
+    };
     let (before, after) = (both(0), both(300));
     let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
-    let drawn: Vec<_> = (0..4).map(|index| &option["series"][index]).map(|one| (&one["name"], &one["lineStyle"])).collect();
+    let drawn: Vec<_> = (0..4)
+        .map(|index| &option["series"][index])
+        .map(|one| (&one["name"], &one["lineStyle"]))
+        .collect();
     assert_eq!(drawn[..2], drawn[2..]);
     assert_eq!((drawn[0].0, drawn[1].0), (&json!("broker-d"), &json!("broker-e")));
     assert_ne!(drawn[0].1["type"], drawn[1].1["type"], "the lines differ in greyscale");
@@ -289,7 +395,8 @@ fn each_of_several_series_keeps_its_name_and_colour_after_an_action() {
 
 #[test]
 fn an_effect_marks_nan_in_the_colour_of_its_line() {
-    let (before, after) = ([series("a", &[(0, "1"), (60, "2")])], [series("a", &[(300, "3"), (360, "NaN")])]);
+    let (before, after) =
+        ([series("a", &[(0, "1"), (60, "2")])], [series("a", &[(300, "3"), (360, "NaN")])]);
     let option = json(effect_json(&effect(side(0, 60, &before), side(300, 360, &after))));
     let (line, cross) = (&option["series"][1], &option["series"][1]["markPoint"]);
     assert_eq!(cross["data"][0]["xAxis"], json!(START.plus_secs(360).millis()));
@@ -301,9 +408,15 @@ fn an_effect_hatches_a_window_without_a_sample() {
     let before = [series("a", &[(0, "1"), (60, "2")])];
     let option = json(effect_json(&effect(side(0, 60, &before), side(300, 600, &[]))));
     let areas = option["series"][0]["markArea"]["data"].as_array().unwrap();
-    let silent: Vec<_> =
-        areas.iter().filter(|area| area[0]["name"] == "no sample").map(|area| (&area[0]["xAxis"], &area[1]["xAxis"])).collect();
-    assert_eq!(silent, [(&json!(START.plus_secs(300).millis()), &json!(START.plus_secs(600).millis()))]);
+    let silent: Vec<_> = areas
+        .iter()
+        .filter(|area| area[0]["name"] == "no sample")
+        .map(|area| (&area[0]["xAxis"], &area[1]["xAxis"]))
+        .collect();
+    assert_eq!(
+        silent,
+        [(&json!(START.plus_secs(300).millis()), &json!(START.plus_secs(600).millis()))]
+    );
 }
 
 #[test]
@@ -311,11 +424,15 @@ fn a_small_chart_has_the_range_of_each_line_before_an_action_as_a_band() {
     let busy = series("a", &[(0, "5"), (60, "7"), (120, "6"), (180, "90")]);
     let calm = series("b", &[(0, "1"), (60, "2"), (120, "NaN"), (180, "3")]);
     let before = Window { start: START, end: START.plus_secs(120) };
-    let small = as_small(option(&Data::Series { series: vec![busy, calm] }).to_string(), Some(before));
+    let small =
+        as_small(option(&Data::Series { series: vec![busy, calm] }).to_string(), Some(before));
     let small: Value = serde_json::from_str(&small).unwrap();
     let areas = small["series"][0]["markArea"]["data"].as_array().unwrap();
-    let bands: Vec<_> =
-        areas.iter().filter(|area| area[0]["yAxis"].is_number()).map(|area| [&area[0]["yAxis"], &area[1]["yAxis"]]).collect();
+    let bands: Vec<_> = areas
+        .iter()
+        .filter(|area| area[0]["yAxis"].is_number())
+        .map(|area| [&area[0]["yAxis"], &area[1]["yAxis"]])
+        .collect();
     assert_eq!(bands, [[&json!(5.0), &json!(7.0)], [&json!(1.0), &json!(2.0)]]);
 }
 
@@ -332,13 +449,22 @@ fn overlapping_axis_labels_are_hidden() {
 
 #[test]
 fn rankings_share_an_order_and_show_state_by_label_and_colour() {
-    let row = |name: &str, led, value, paint| RankingRow { name: name.to_owned(), led, value, paint };
-    let rows =
-        [row("a, blocked", Some(864), Some(83.996), Some("var(--stop)")), row("h", Some(77), None, None), row("i", None, None, None)];
+    let row =
+        |name: &str, led, value, paint| RankingRow { name: name.to_owned(), led, value, paint };
+    let rows = [
+        row("a, blocked", Some(864), Some(83.996), Some("var(--stop)")),
+        row("h", Some(77), None, None),
+        row("i", None, None, None),
+    ];
     let option = json(ranking_json(&rows, Some(474.2), "local time (ms)", "in words"));
     assert_eq!(option["yAxis"][0]["data"], json!(["a, blocked", "h", "i"]));
     let values = |series: usize| -> Vec<Value> {
-        option["series"][series]["data"].as_array().unwrap().iter().map(|point| point["value"].clone()).collect()
+        option["series"][series]["data"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|point| point["value"].clone())
+            .collect()
     };
     assert_eq!(values(0), [json!(864.0), json!(77.0), Value::Null]);
     assert_eq!(values(1), [json!(84.0), Value::Null, Value::Null]);
@@ -371,7 +497,11 @@ fn a_broker_over_time_has_a_gap_where_it_did_not_report_and_one_scale() {
     assert_eq!(option["series"][0]["connectNulls"], false);
     assert_eq!(option["yAxis"]["max"], 1_700.0);
     assert_eq!(option["series"][0]["markLine"]["data"][0]["xAxis"], START.plus_secs(300).millis());
-    assert_eq!(option["series"][0]["markArea"]["data"][0][1]["xAxis"], times[2].millis(), "the stall is clipped to the axis");
+    assert_eq!(
+        option["series"][0]["markArea"]["data"][0][1]["xAxis"],
+        times[2].millis(),
+        "the stall is clipped to the axis"
+    );
 }
 
 /// The exporter was unreachable between the second and the third reading, and after the last one.
@@ -391,20 +521,32 @@ fn broker_lines_break_where_no_broker_reported() {
     };
     let option = json(broker_json(&chart));
     for line in 0..2 {
-        let values: Vec<bool> = option["series"][line]["data"].as_array().unwrap().iter().map(|point| point[1].is_null()).collect();
+        let values: Vec<bool> = option["series"][line]["data"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|point| point[1].is_null())
+            .collect();
         assert_eq!(values, [false, false, true, false], "line {line}");
     }
     let areas = option["series"][0]["markArea"]["data"].as_array().unwrap();
-    let hatched: Vec<_> = areas.iter().map(|area| (&area[0]["itemStyle"]["color"], &area[0]["xAxis"], &area[1]["xAxis"])).collect();
+    let hatched: Vec<_> = areas
+        .iter()
+        .map(|area| (&area[0]["itemStyle"]["color"], &area[0]["xAxis"], &area[1]["xAxis"]))
+        .collect();
     let hatch = json!("hatch");
     let expected = silent.map(|gap| (json!(gap.start.millis()), json!(gap.end.millis())));
-    assert_eq!(hatched, expected.iter().map(|(start, end)| (&hatch, start, end)).collect::<Vec<_>>());
+    assert_eq!(
+        hatched,
+        expected.iter().map(|(start, end)| (&hatch, start, end)).collect::<Vec<_>>()
+    );
     assert_eq!(option["xAxis"]["max"], end.millis());
 }
 
 #[test]
 fn only_gaps_in_all_series_are_hatched() {
-    let minutes = |from: i64, to: i64| (from..to).map(|minute| (minute * 60, "1")).collect::<Vec<_>>();
+    let minutes =
+        |from: i64, to: i64| (from..to).map(|minute| (minute * 60, "1")).collect::<Vec<_>>();
     let whole = series("broker-a", &[minutes(0, 60), minutes(90, 181)].concat());
     let short = series("broker-b", &minutes(0, 20));
     let option = option(&Data::Series { series: vec![whole, short] });
@@ -414,13 +556,17 @@ fn only_gaps_in_all_series_are_hatched() {
         (&area[0][0]["xAxis"], &area[0][1]["xAxis"]),
         (&json!(START.plus_secs(3_540).millis()), &json!(START.plus_secs(5_400).millis()))
     );
-    assert_eq!((&area[0][0]["itemStyle"]["color"], &area[0][0]["name"]), (&json!("hatch"), &json!("no sample")));
+    assert_eq!(
+        (&area[0][0]["itemStyle"]["color"], &area[0][0]["name"]),
+        (&json!("hatch"), &json!("no sample"))
+    );
 }
 
 fn hatched(option: &Value) -> Vec<(&str, i64, i64)> {
     let areas = option["series"][0]["markArea"]["data"].as_array().map_or(&[][..], Vec::as_slice);
     let named = areas.iter().map(|area| {
-        let [from, to] = [0, 1].map(|end: usize| area[end]["xAxis"].as_i64().unwrap() / 1_000 - START.secs());
+        let [from, to] =
+            [0, 1].map(|end: usize| area[end]["xAxis"].as_i64().unwrap() / 1_000 - START.secs());
         (area[0]["name"].as_str().unwrap(), from, to)
     });
     named.collect()
@@ -429,7 +575,8 @@ fn hatched(option: &Value) -> Vec<(&str, i64, i64)> {
 #[test]
 fn a_filtering_query_hatches_only_failed_intervals() {
     let data = Data::Series { series: vec![series("broker-a", &[(3_600, "11"), (3_660, "12")])] };
-    let all = hatched(&option(&data)).into_iter().map(|(name, ..)| name.to_owned()).collect::<Vec<_>>();
+    let all =
+        hatched(&option(&data)).into_iter().map(|(name, ..)| name.to_owned()).collect::<Vec<_>>();
     assert_eq!(all, ["no sample", "no sample"]);
     let query = range("up > 10");
     let unanswered = Some(Window { start: START.plus_secs(7_200), end: START.plus_secs(10_800) });
@@ -441,7 +588,8 @@ fn a_filtering_query_hatches_only_failed_intervals() {
 
 #[test]
 fn zooming_restores_detail_and_keeps_the_scale() {
-    let samples: Vec<(i64, &str)> = (0..10_800).map(|second| (second, if second == 9_000 { "9" } else { "1" })).collect();
+    let samples: Vec<(i64, &str)> =
+        (0..10_800).map(|second| (second, if second == 9_000 { "9" } else { "1" })).collect();
     let data = Data::Series { series: vec![series("broker-a", &samples)] };
     let query = range("up");
     let whole = ChartParams { step_secs: Some(1), ..params(&query) };
@@ -449,7 +597,12 @@ fn zooming_restores_detail_and_keeps_the_scale() {
     let (far, close) = (draw(&data, &whole), draw(&data, &ChartParams { near, ..whole }));
     let within = |option: &Value| {
         let at = |point: &Value| point[0].as_i64().unwrap() / 1_000 - START.secs();
-        option["series"][0]["data"].as_array().unwrap().iter().filter(|point| (600..=900).contains(&at(point))).count()
+        option["series"][0]["data"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|point| (600..=900).contains(&at(point)))
+            .count()
     };
     assert!(within(&far) < 110, "{}", within(&far));
     assert_eq!(within(&close), 301);
@@ -461,46 +614,81 @@ fn zooming_restores_detail_and_keeps_the_scale() {
 #[test]
 fn bar_captions_show_the_applied_window_and_omitted_values() {
     let columns = [("broker", ColumnRole::Key), ("p99", ColumnRole::Value)];
-    let row = |name: &str, p99: &str| vec![Cell::Text(name.into()), Cell::Number(Number::parse(p99).unwrap())];
+    let row = |name: &str, p99: &str| {
+        vec![Cell::Text(name.into()), Cell::Number(Number::parse(p99).unwrap())]
+    };
     let data = table(&columns, vec![row("a", "7500"), row("b", "NaN")]);
     let caption = |time_field: &str| {
-        let ask = Ask::QueryDsl { index: "requests".into(), text: "{}".into(), time_field: time_field.into() };
+        let ask = Ask::QueryDsl {
+            index: "requests".into(),
+            text: "{}".into(),
+            time_field: time_field.into(),
+        };
         let query = Query { ask, window: window() };
         draw(&data, &params(&query))["xAxis"]["name"].as_str().unwrap().to_owned()
     };
-    assert_eq!(caption("@timestamp"), "p99, ms, 10 Sep 2026 13:00:00 to 16:00:00 UTC; not drawn: 1 value that is NaN or infinite");
+    assert_eq!(
+        caption("@timestamp"),
+        "p99, ms, 10 Sep 2026 13:00:00 to 16:00:00 UTC; not drawn: 1 value that is NaN or infinite"
+    );
     assert_eq!(caption(""), "p99, ms; not drawn: 1 value that is NaN or infinite");
 }
 
 /// Protanopia and deuteranopia by Machado, Oliveira and Fernandes 2009, distances by CIE 1976.
 #[test]
 fn the_first_eight_colours_differ_under_red_green_colour_blindness() {
-    const NO_RED: [[f64; 3]; 3] =
-        [[0.152_286, 1.052_583, -0.204_868], [0.114_503, 0.786_281, 0.099_216], [-0.003_882, -0.048_116, 1.051_998]];
-    const NO_GREEN: [[f64; 3]; 3] =
-        [[0.367_322, 0.860_646, -0.227_968], [0.280_085, 0.672_501, 0.047_413], [-0.011_820, 0.042_940, 0.968_881]];
-    const XYZ: [[f64; 3]; 3] = [[0.433_94, 0.376_21, 0.189_85], [0.212_67, 0.715_15, 0.072_18], [0.017_76, 0.109_47, 0.872_77]];
+    const NO_RED: [[f64; 3]; 3] = [
+        [0.152_286, 1.052_583, -0.204_868],
+        [0.114_503, 0.786_281, 0.099_216],
+        [-0.003_882, -0.048_116, 1.051_998],
+    ];
+    const NO_GREEN: [[f64; 3]; 3] = [
+        [0.367_322, 0.860_646, -0.227_968],
+        [0.280_085, 0.672_501, 0.047_413],
+        [-0.011_820, 0.042_940, 0.968_881],
+    ];
+    const XYZ: [[f64; 3]; 3] = [
+        [0.433_94, 0.376_21, 0.189_85],
+        [0.212_67, 0.715_15, 0.072_18],
+        [0.017_76, 0.109_47, 0.872_77],
+    ];
     let times = |matrix: [[f64; 3]; 3], by: [f64; 3]| {
-        matrix.map(|row| row.iter().zip(by).map(|(one, other)| one * other).sum::<f64>().clamp(0.0, 1.0))
+        matrix.map(|row| {
+            row.iter().zip(by).map(|(one, other)| one * other).sum::<f64>().clamp(0.0, 1.0)
+        })
     };
     let seen = |hex: &str, deficiency: [[f64; 3]; 3]| {
-        let part = |from: usize| f64::from(u8::from_str_radix(&hex[from..from + 2], 16).unwrap()) / 255.0;
-        let linear =
-            [1, 3, 5].map(|from| if part(from) <= 0.040_45 { part(from) / 12.92 } else { ((part(from) + 0.055) / 1.055).powf(2.4) });
-        let [x, y, z] =
-            times(XYZ, times(deficiency, linear)).map(|part| if part > 0.008_856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 });
+        let part =
+            |from: usize| f64::from(u8::from_str_radix(&hex[from..from + 2], 16).unwrap()) / 255.0;
+        let linear = [1, 3, 5].map(|from| {
+            if part(from) <= 0.040_45 {
+                part(from) / 12.92
+            } else {
+                ((part(from) + 0.055) / 1.055).powf(2.4)
+            }
+        });
+        let [x, y, z] = times(XYZ, times(deficiency, linear))
+            .map(|part| if part > 0.008_856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 });
         [116.0 * y - 16.0, 500.0 * (x - y), 200.0 * (y - z)]
     };
     let tokens = include_str!("../../style/tokens.css");
     for theme in [0, 1] {
         let colours: Vec<&str> = (1..=8)
-            .map(|number| tokens.split(&format!("--series-{number}: light-dark(")).nth(1).unwrap()[..16].split(", ").nth(theme).unwrap())
+            .map(|number| {
+                tokens.split(&format!("--series-{number}: light-dark(")).nth(1).unwrap()[..16]
+                    .split(", ")
+                    .nth(theme)
+                    .unwrap()
+            })
             .collect();
         for deficiency in [NO_RED, NO_GREEN] {
             for (index, one) in colours.iter().enumerate() {
                 for other in &colours[index + 1..] {
-                    let apart: f64 =
-                        seen(one, deficiency).iter().zip(seen(other, deficiency)).map(|(one, other)| (one - other).powi(2)).sum();
+                    let apart: f64 = seen(one, deficiency)
+                        .iter()
+                        .zip(seen(other, deficiency))
+                        .map(|(one, other)| (one - other).powi(2))
+                        .sum();
                     assert!(apart.sqrt() > 9.0, "{one} and {other} are {:.1} apart", apart.sqrt());
                 }
             }
@@ -512,17 +700,32 @@ fn the_first_eight_colours_differ_under_red_green_colour_blindness() {
 fn annotations_appear_only_on_time_charts() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
     let annotation = [
-        Annotation { id: "M-3".parse().unwrap(), at: START.plus_secs(60), until: None, series: String::new() },
-        Annotation { id: "M-4".parse().unwrap(), at: START, until: Some(START.plus_secs(120)), series: String::new() },
+        Annotation {
+            id: "M-3".parse().unwrap(),
+            at: START.plus_secs(60),
+            until: None,
+            series: String::new(),
+        },
+        Annotation {
+            id: "M-4".parse().unwrap(),
+            at: START,
+            until: Some(START.plus_secs(120)),
+            series: String::new(),
+        },
     ];
-    let drawn: Value = serde_json::from_str(&with_annotations(option(&over_time).to_string(), &annotation, 0)).unwrap();
+    let drawn: Value =
+        serde_json::from_str(&with_annotations(option(&over_time).to_string(), &annotation, 0))
+            .unwrap();
     let first = &drawn["series"][0];
     assert_eq!(
         (&first["markLine"]["data"][0]["name"], &first["markLine"]["data"][0]["xAxis"]),
         (&json!("M-3"), &json!(START.plus_secs(60).millis()))
     );
     assert_eq!(first["markArea"]["data"].as_array().unwrap().last().unwrap()[0]["name"], "M-4");
-    let bars = option(&Data::Series { series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])] }).to_string();
+    let bars = option(&Data::Series {
+        series: vec![series("broker-a", &[(0, "864")]), series("broker-b", &[(0, "771")])],
+    })
+    .to_string();
     assert_eq!(with_annotations(bars.clone(), &annotation, 0), bars);
 }
 
@@ -537,30 +740,64 @@ fn marks_too_close_for_their_labels_share_one() {
     };
     // Three hours span about 750 pixels, so the first two marks are 20 apart: less than a label.
     let marks = [annotation("M-24", 65), annotation("M-14", 60), annotation("A-1", 120)];
-    let drawn: Value = serde_json::from_str(&with_annotations(option(&over_time).to_string(), &marks, 5)).unwrap();
-    let labels: Vec<&Value> = (0..3).map(|mark| &drawn["series"][0]["markLine"]["data"][mark]["label"]).collect();
-    assert_eq!([&labels[1]["formatter"], &labels[2]["formatter"]], [&json!("M-14, M-24"), &json!("A-1")]);
-    assert!(drawn["xAxis"]["name"].as_str().unwrap().ends_with("; not drawn: 5 further marks"), "{}", drawn["xAxis"]["name"]);
+    let drawn: Value =
+        serde_json::from_str(&with_annotations(option(&over_time).to_string(), &marks, 5)).unwrap();
+    let labels: Vec<&Value> =
+        (0..3).map(|mark| &drawn["series"][0]["markLine"]["data"][mark]["label"]).collect();
+    assert_eq!(
+        [&labels[1]["formatter"], &labels[2]["formatter"]],
+        [&json!("M-14, M-24"), &json!("A-1")]
+    );
+    assert!(
+        drawn["xAxis"]["name"].as_str().unwrap().ends_with("; not drawn: 5 further marks"),
+        "{}",
+        drawn["xAxis"]["name"]
+    );
     assert_eq!(labels[0]["show"], false);
 }
 
 #[test]
 fn an_off_screen_mark_does_not_absorb_a_visible_label() {
     let over_time = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")])] };
-    let annotation =
-        |id: &str, secs: i64| Annotation { id: id.parse().unwrap(), at: START.plus_secs(secs), until: None, series: String::new() };
+    let annotation = |id: &str, secs: i64| Annotation {
+        id: id.parse().unwrap(),
+        at: START.plus_secs(secs),
+        until: None,
+        series: String::new(),
+    };
     let marks = [annotation("M-1", -3_600), annotation("M-7", 60)];
-    let drawn: Value = serde_json::from_str(&with_annotations(option(&over_time).to_string(), &marks, 0)).unwrap();
+    let drawn: Value =
+        serde_json::from_str(&with_annotations(option(&over_time).to_string(), &marks, 0)).unwrap();
     assert_eq!(drawn["series"][0]["markLine"]["data"][1]["label"]["formatter"], "M-7");
 }
 
 #[test]
 fn an_annotation_circles_its_sample() {
-    let data = Data::Series { series: vec![series("broker-a", &[(0, "1"), (60, "2")]), series("broker-b", &[(0, "7"), (60, "8")])] };
-    let annotation = |series: &str| Annotation { id: "M-3".parse().unwrap(), at: START.plus_secs(60), until: None, series: series.into() };
+    let data = Data::Series {
+        series: vec![
+            series("broker-a", &[(0, "1"), (60, "2")]),
+            series("broker-b", &[(0, "7"), (60, "8")]),
+        ],
+    };
+    let annotation = |series: &str| Annotation {
+        id: "M-3".parse().unwrap(),
+        at: START.plus_secs(60),
+        until: None,
+        series: series.into(),
+    };
     let rings = |series: &str| -> Value {
-        let drawn: Value = serde_json::from_str(&with_annotations(option(&data).to_string(), &[annotation(series)], 0)).unwrap();
-        drawn["series"].as_array().unwrap().iter().map(|one| one["markPoint"]["data"][0]["coord"].clone()).collect()
+        let drawn: Value = serde_json::from_str(&with_annotations(
+            option(&data).to_string(),
+            &[annotation(series)],
+            0,
+        ))
+        .unwrap();
+        drawn["series"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|one| one["markPoint"]["data"][0]["coord"].clone())
+            .collect()
     };
     assert_eq!(rings("broker-b"), json!([null, [START.plus_secs(60).millis(), 8.0]]));
     assert_eq!(rings("broker-c"), json!([null, null]), "the chart draws no such series");
@@ -572,6 +809,12 @@ fn the_time_range_can_be_overridden() {
     let visible = Window { start: START.plus_secs(-600), end: START.plus_secs(30) };
     let axis = |option: String| serde_json::from_str::<Value>(&option).unwrap()["xAxis"].clone();
     let moved = axis(with_time_range(option(&over_time).to_string(), Some(visible)));
-    assert_eq!((&moved["min"], &moved["max"]), (&json!(visible.start.millis()), &json!(visible.end.millis())));
-    assert_eq!(axis(with_time_range(option(&over_time).to_string(), None)), option(&over_time)["xAxis"]);
+    assert_eq!(
+        (&moved["min"], &moved["max"]),
+        (&json!(visible.start.millis()), &json!(visible.end.millis()))
+    );
+    assert_eq!(
+        axis(with_time_range(option(&over_time).to_string(), None)),
+        option(&over_time)["xAxis"]
+    );
 }

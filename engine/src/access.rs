@@ -16,8 +16,15 @@ impl Engine {
     pub async fn authenticate(&self, token: Option<&str>) -> Result<Session, ApiError> {
         let anonymous = Session { me: None, only: None, zone: None };
         let Some(token) = token else { return Ok(anonymous) };
-        let Some(visitor) = self.auth.session(token, self.clock.now()).await.map_err(failed)? else { return Ok(anonymous) };
-        Ok(Session { me: Some(Me { actor: visitor.actor, name: visitor.name }), only: visitor.only, zone: None })
+        let Some(visitor) = self.auth.session(token, self.clock.now()).await.map_err(failed)?
+        else {
+            return Ok(anonymous);
+        };
+        Ok(Session {
+            me: Some(Me { actor: visitor.actor, name: visitor.name }),
+            only: visitor.only,
+            zone: None,
+        })
     }
 
     /// Like [`authenticate`](Self::authenticate), for a connection that outlives its request: fails
@@ -30,18 +37,32 @@ impl Engine {
 
     /// Identifies who uploads to an incident: the holder of the upload token if there is one,
     /// otherwise the session.
-    pub async fn authenticate_upload(&self, session: &Session, slug: &Slug, token: Option<&str>) -> Result<(LedgerId, Actor), ApiError> {
+    pub async fn authenticate_upload(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        token: Option<&str>,
+    ) -> Result<(LedgerId, Actor), ApiError> {
         let Some(token) = token else {
             let (ledger, ..) = self.authorize_read(session, slug).await?;
             return Ok((ledger, signed_in(session)?.actor.clone()));
         };
-        let upload = self.auth.find_upload_token(token, self.clock.now()).await.map_err(failed)?.ok_or(ApiError::SignIn)?;
+        let upload = self
+            .auth
+            .find_upload_token(token, self.clock.now())
+            .await
+            .map_err(failed)?
+            .ok_or(ApiError::SignIn)?;
         let ledger = self.ledger_at(slug).await?;
         if upload.ledger == ledger { Ok((ledger, upload.actor)) } else { Err(ApiError::Missing) }
     }
 
     /// Every name for an account; only the incident's participants for a guest.
-    pub(super) async fn visible_names(&self, session: &Session, state: &State) -> Result<Names, ApiError> {
+    pub(super) async fn visible_names(
+        &self,
+        session: &Session,
+        state: &State,
+    ) -> Result<Names, ApiError> {
         let mut names = self.auth.names().await.map_err(failed)?;
         if session.only.is_some() {
             let participants = participants(state);
@@ -51,16 +72,27 @@ impl Engine {
     }
 
     /// Every source for an account; only the incident's sources for a guest.
-    pub(super) async fn visible_sources(&self, session: &Session) -> Result<Vec<SourceCard>, ApiError> {
+    pub(super) async fn visible_sources(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<SourceCard>, ApiError> {
         let Some(slug) = &session.only else { return Ok(self.list_sources(None)) };
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Ok(self.list_incident_sources(&ledger, slug, &state))
     }
 
     /// The visible sources with their URLs, for matching a pasted link.
-    pub(super) async fn visible_source_urls(&self, session: &Session) -> Result<Vec<KnownSource>, ApiError> {
+    pub(super) async fn visible_source_urls(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<KnownSource>, ApiError> {
         let visible = self.visible_sources(session).await?;
-        Ok(self.sources.known().into_iter().filter(|source| visible.iter().any(|card| card.name == source.name)).collect())
+        Ok(self
+            .sources
+            .known()
+            .into_iter()
+            .filter(|source| visible.iter().any(|card| card.name == source.name))
+            .collect())
     }
 }
 
@@ -70,5 +102,12 @@ fn participants(state: &State) -> BTreeSet<&ActorId> {
     let owners = state.streams.iter().filter_map(|stream| stream.owner.as_ref());
     let uploaders = state.evidence.values().map(|evidence| &evidence.recorded.by);
     let redactors = state.redactions.iter().map(|redaction| &redaction.stamp.by);
-    state.members.keys().chain(coordinator).chain(owners).chain(uploaders).chain(redactors).collect()
+    state
+        .members
+        .keys()
+        .chain(coordinator)
+        .chain(owners)
+        .chain(uploaders)
+        .chain(redactors)
+        .collect()
 }

@@ -108,7 +108,12 @@ impl Auth {
     }
 
     /// Creates an account. The password must have at least 10 characters.
-    pub async fn add_person(&self, new: NewPerson<'_>, password: &str, now: Micros) -> Result<ActorId, AuthError> {
+    pub async fn add_person(
+        &self,
+        new: NewPerson<'_>,
+        password: &str,
+        now: Micros,
+    ) -> Result<ActorId, AuthError> {
         let actor = new_actor();
         name::parse(new.name)?;
         let password_hash = self.passwords.hash(password).await?;
@@ -117,7 +122,12 @@ impl Auth {
     }
 
     /// Creates a demo account with a fixed ID and no usable password.
-    pub async fn add_without_password(&self, actor: &ActorId, new: NewPerson<'_>, now: Micros) -> Result<(), AuthError> {
+    pub async fn add_without_password(
+        &self,
+        actor: &ActorId,
+        new: NewPerson<'_>,
+        now: Micros,
+    ) -> Result<(), AuthError> {
         self.insert_person(actor, new, password::UNUSABLE.to_owned(), now).await
     }
 
@@ -138,13 +148,21 @@ impl Auth {
 
     /// Verifies a password and opens a session. Repeated failures delay the response by up to five
     /// seconds.
-    pub async fn sign_in(&self, name: &str, password: &str, now: Micros) -> Result<SignIn, AuthError> {
+    pub async fn sign_in(
+        &self,
+        name: &str,
+        password: &str,
+        now: Micros,
+    ) -> Result<SignIn, AuthError> {
         let name = name.trim();
         tokio::time::sleep(self.backoff.attempt(name, now)).await;
         let person = self.people.find_person_by_name(name).await?;
         // An unknown name takes as long as a wrong password, so timing does not reveal which names
         // exist.
-        let is_valid = self.passwords.verify(password, person.as_ref().map(|person| person.password_hash.as_str())).await?;
+        let is_valid = self
+            .passwords
+            .verify(password, person.as_ref().map(|person| person.password_hash.as_str()))
+            .await?;
         let Some(person) = person.filter(|_| is_valid) else { return Ok(SignIn::No) };
         let cookie = self.open_session(&person.actor, None, now, Micros(i64::MAX)).await?;
         // Checked after the session is stored, so that a concurrent password change either ends the
@@ -159,21 +177,31 @@ impl Auth {
 
     /// Opens a session without a password, for the demo. Returns the cookie value.
     pub async fn session_for(&self, actor: &ActorId, now: Micros) -> Result<String, AuthError> {
-        let person = self.people.find_person(actor).await?.ok_or_else(|| AuthError::NoSuchPerson { actor: actor.clone() })?;
+        let person = self
+            .people
+            .find_person(actor)
+            .await?
+            .ok_or_else(|| AuthError::NoSuchPerson { actor: actor.clone() })?;
         self.open_session(&person.actor, None, now, Micros(i64::MAX)).await
     }
 
     /// Resolves a cookie to its user and extends the session. `None` if it is unknown or expired.
     pub async fn session(&self, cookie: &str, now: Micros) -> Result<Option<Visitor>, AuthError> {
         let Some(sha256) = token::sha256_of(cookie) else { return Ok(None) };
-        let Some(session) = self.people.find_session(&sha256).await?.filter(|session| session.expires_at > now) else { return Ok(None) };
+        let Some(session) =
+            self.people.find_session(&sha256).await?.filter(|session| session.expires_at > now)
+        else {
+            return Ok(None);
+        };
         let (visitor, latest) = match &session.link {
             None => (self.find_account(&session.actor).await?, Micros(i64::MAX)),
             Some(link) => self.load_guest(&session.actor, link, now).await?,
         };
         if visitor.is_some() && now.0.saturating_sub(session.last_seen_at.0) >= EXTEND_INTERVAL_US {
             // Reading must keep working on a full disk. The next request tries again.
-            if let Err(error) = self.people.extend_session(&sha256, now, session_end(now, latest)).await {
+            if let Err(error) =
+                self.people.extend_session(&sha256, now, session_end(now, latest)).await
+            {
                 tracing::debug!(%error, "a session could not be extended");
             }
         }
@@ -190,25 +218,61 @@ impl Auth {
 
     /// Creates a join link for one ledger and role. Returns its secret, which cannot be retrieved
     /// later.
-    pub async fn make_link(&self, ledger: &LedgerId, role: Role, made_by: &ActorId, expires_at: Micros) -> Result<String, AuthError> {
+    pub async fn make_link(
+        &self,
+        ledger: &LedgerId,
+        role: Role,
+        made_by: &ActorId,
+        expires_at: Micros,
+    ) -> Result<String, AuthError> {
         let (secret, secret_sha256) = token::random()?;
-        self.people.add_link(&Uuid::now_v7().to_string(), &secret_sha256, ledger, role, made_by, expires_at).await?;
+        self.people
+            .add_link(
+                &Uuid::now_v7().to_string(),
+                &secret_sha256,
+                ledger,
+                role,
+                made_by,
+                expires_at,
+            )
+            .await?;
         Ok(secret)
     }
 
     /// Looks up an active join link.
-    pub async fn invitation(&self, secret: &str, now: Micros) -> Result<Option<Invitation>, AuthError> {
+    pub async fn invitation(
+        &self,
+        secret: &str,
+        now: Micros,
+    ) -> Result<Option<Invitation>, AuthError> {
         let link = self.find_active_link(secret, now).await?;
-        Ok(link.map(|link| Invitation { ledger: link.ledger, slug: link.slug, role: link.role, expires_at: link.expires_at }))
+        Ok(link.map(|link| Invitation {
+            ledger: link.ledger,
+            slug: link.slug,
+            role: link.role,
+            expires_at: link.expires_at,
+        }))
     }
 
     /// Creates a guest whose session lasts no longer than the link. `None` if the link is not
     /// active.
-    pub async fn enter_by_link(&self, secret: &str, name: &str, now: Micros) -> Result<Option<GuestSession>, AuthError> {
+    pub async fn enter_by_link(
+        &self,
+        secret: &str,
+        name: &str,
+        now: Micros,
+    ) -> Result<Option<GuestSession>, AuthError> {
         let name = name::parse(name)?;
         let Some(link) = self.find_active_link(secret, now).await? else { return Ok(None) };
         let actor = new_actor();
-        self.people.add_guest(&Guest { actor: actor.clone(), name, link: link.link.clone(), created_at: now }).await?;
+        self.people
+            .add_guest(&Guest {
+                actor: actor.clone(),
+                name,
+                link: link.link.clone(),
+                created_at: now,
+            })
+            .await?;
         let cookie = self.open_session(&actor, Some(link.link), now, link.expires_at).await?;
         Ok(Some(GuestSession { cookie, actor, ledger: link.ledger, role: link.role }))
     }
@@ -226,18 +290,29 @@ impl Auth {
         let expires_at = self.effective_expiry(made_by, latest).await?;
         let (token, token_sha256) = token::random()?;
         let (ledger, stream, made_by) = (ledger.clone(), stream.clone(), made_by.clone());
-        self.people.add_upload(&UploadRow { token_sha256, ledger, stream, made_by, expires_at }).await?;
+        self.people
+            .add_upload(&UploadRow { token_sha256, ledger, stream, made_by, expires_at })
+            .await?;
         Ok((token, expires_at))
     }
 
     /// Revokes all upload tokens of a stream, regardless of issuer. Returns how many had not
     /// expired.
-    pub async fn revoke_upload_tokens(&self, ledger: &LedgerId, stream: &StreamKey, now: Micros) -> Result<u64, AuthError> {
+    pub async fn revoke_upload_tokens(
+        &self,
+        ledger: &LedgerId,
+        stream: &StreamKey,
+        now: Micros,
+    ) -> Result<u64, AuthError> {
         Ok(self.people.remove_uploads(ledger, stream, now).await?)
     }
 
     /// Returns `None` if the token is unknown, expired or revoked.
-    pub async fn find_upload_token(&self, token: &str, now: Micros) -> Result<Option<Upload>, AuthError> {
+    pub async fn find_upload_token(
+        &self,
+        token: &str,
+        now: Micros,
+    ) -> Result<Option<Upload>, AuthError> {
         let Some(sha256) = token::sha256_of(token) else { return Ok(None) };
         let Some(upload) = self.people.find_upload(&sha256).await? else { return Ok(None) };
         if self.effective_expiry(&upload.made_by, upload.expires_at).await? <= now {
@@ -246,40 +321,88 @@ impl Auth {
         let issuer = self.people.find_person(&upload.made_by).await?;
         // Guests are always people, because agents need an account.
         let nature = issuer.as_ref().map_or(ActorKind::Person, nature_of);
-        let actor = Actor { id: upload.made_by, nature, via: AuthMethod::Upload { stream: upload.stream.clone() } };
+        let actor = Actor {
+            id: upload.made_by,
+            nature,
+            via: AuthMethod::Upload { stream: upload.stream.clone() },
+        };
         Ok(Some(Upload { actor, ledger: upload.ledger, stream: upload.stream }))
     }
 
-    async fn insert_person(&self, actor: &ActorId, new: NewPerson<'_>, password_hash: String, now: Micros) -> Result<(), AuthError> {
+    async fn insert_person(
+        &self,
+        actor: &ActorId,
+        new: NewPerson<'_>,
+        password_hash: String,
+        now: Micros,
+    ) -> Result<(), AuthError> {
         let name = name::parse(new.name)?;
-        let person =
-            Person { actor: actor.clone(), name: name.clone(), password_hash, admin: new.admin, agent: new.agent, created_at: now };
-        if self.people.add_person(&person).await? { Ok(()) } else { Err(AuthError::NameTaken { name }) }
+        let person = Person {
+            actor: actor.clone(),
+            name: name.clone(),
+            password_hash,
+            admin: new.admin,
+            agent: new.agent,
+            created_at: now,
+        };
+        if self.people.add_person(&person).await? {
+            Ok(())
+        } else {
+            Err(AuthError::NameTaken { name })
+        }
     }
 
-    async fn open_session(&self, actor: &ActorId, link: Option<String>, now: Micros, latest: Micros) -> Result<String, AuthError> {
+    async fn open_session(
+        &self,
+        actor: &ActorId,
+        link: Option<String>,
+        now: Micros,
+        latest: Micros,
+    ) -> Result<String, AuthError> {
         let (cookie, token_sha256) = token::random()?;
         // Sign-ins are rare enough to do the cleanup here.
         self.people.remove_expired(now).await?;
         let (actor, expires_at) = (actor.clone(), session_end(now, latest));
-        self.people.add_session(&SessionRow { token_sha256, actor, link, created_at: now, expires_at, last_seen_at: now }).await?;
+        self.people
+            .add_session(&SessionRow {
+                token_sha256,
+                actor,
+                link,
+                created_at: now,
+                expires_at,
+                last_seen_at: now,
+            })
+            .await?;
         Ok(cookie)
     }
 
     async fn find_account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
         Ok(self.people.find_enabled_person(actor).await?.map(|person| Visitor {
-            actor: Actor { id: person.actor.clone(), nature: nature_of(&person), via: AuthMethod::Account { admin: person.admin } },
+            actor: Actor {
+                id: person.actor.clone(),
+                nature: nature_of(&person),
+                via: AuthMethod::Account { admin: person.admin },
+            },
             name: Name { name: person.name, by_link: false, agent: person.agent },
             only: None,
         }))
     }
 
     /// Returns the guest, if their link is active, and the link's expiry.
-    async fn load_guest(&self, actor: &ActorId, link: &str, now: Micros) -> Result<(Option<Visitor>, Micros), AuthError> {
+    async fn load_guest(
+        &self,
+        actor: &ActorId,
+        link: &str,
+        now: Micros,
+    ) -> Result<(Option<Visitor>, Micros), AuthError> {
         let Some(link) = self.people.find_link(link).await? else { return Ok((None, now)) };
         let Some(link) = self.keep_if_active(link, now).await? else { return Ok((None, now)) };
         let visitor = self.people.find_guest(actor).await?.map(|guest| Visitor {
-            actor: Actor { id: guest.actor, nature: ActorKind::Person, via: AuthMethod::Link { role: link.role } },
+            actor: Actor {
+                id: guest.actor,
+                nature: ActorKind::Person,
+                via: AuthMethod::Link { role: link.role },
+            },
             name: Name { name: guest.name, by_link: true, agent: false },
             only: Some(link.slug),
         });

@@ -6,9 +6,11 @@ use crate::zones::zone;
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::error::ApiError;
 use api::records::{
-    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipPage, LeadershipParams,
-    LeadershipQueryForm, LogEnd, Me, ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery,
-    RedactForm, RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm, TimestampedEntries, UploadToken,
+    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink,
+    LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd, Me, ParsedPaste, QueueMapPage,
+    QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery, RedactForm, RedactionScope,
+    ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm, TimestampedEntries,
+    UploadToken,
 };
 use async_trait::async_trait;
 use evidence::paste::Pasted;
@@ -38,7 +40,12 @@ impl Backend for Engine {
 
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError> {
         let me = signed_in(session)?.clone();
-        let rows = self.list_summaries(session).await?.iter().map(|summary| (summary.row.slug.clone(), summary.row.clone())).collect();
+        let rows = self
+            .list_summaries(session)
+            .await?
+            .iter()
+            .map(|summary| (summary.row.slug.clone(), summary.row.clone()))
+            .collect();
         let demo = self.demo_people().await;
         Ok(Incidents {
             me,
@@ -50,7 +57,12 @@ impl Backend for Engine {
         })
     }
 
-    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<IncidentSnapshot, ApiError> {
+    async fn enter(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        at: Option<Micros>,
+    ) -> Result<IncidentSnapshot, ApiError> {
         let (ledger, now, names) = self.authorize_read(session, slug).await?;
         let me = signed_in(session)?.clone();
         let state = match at {
@@ -59,9 +71,14 @@ impl Backend for Engine {
         };
         let frame = Frame {
             slug: slug.clone(),
-            header: ledger::view::header::header(&state, &names, &me.actor.id).ok_or(ApiError::Missing)?,
+            header: ledger::view::header::header(&state, &names, &me.actor.id)
+                .ok_or(ApiError::Missing)?,
             me,
-            streams: state.streams.iter().map(|stream| (stream.key.clone(), stream.name.clone())).collect(),
+            streams: state
+                .streams
+                .iter()
+                .map(|stream| (stream.key.clone(), stream.name.clone()))
+                .collect(),
             seq: state.seq,
             as_of: at.map(|at| AsOf::new(at, &state, &now)),
             log: LogEnd { seq: now.seq, at: now.at },
@@ -75,17 +92,35 @@ impl Backend for Engine {
         Ok(IncidentSnapshot { frame, state, now, names: Arc::new(names) })
     }
 
-    async fn open(&self, session: &Session, command_id: CommandId, command: Command) -> Result<Slug, ApiError> {
+    async fn open(
+        &self,
+        session: &Session,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<Slug, ApiError> {
         let me = signed_in(session)?;
         self.open_incident(&me.actor, &command_id, &command).await
     }
 
-    async fn execute(&self, session: &Session, slug: &Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError> {
+    async fn execute(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        command: Command,
+    ) -> Result<CommandResult, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
-        Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
+        Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command)
+            .await?
+            .made)
     }
 
-    async fn state_after(&self, session: &Session, slug: &Slug, seq: u64) -> Result<State, ApiError> {
+    async fn state_after(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        seq: u64,
+    ) -> Result<State, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         Engine::state_after(self, &ledger, seq).await
     }
@@ -94,25 +129,51 @@ impl Backend for Engine {
         self.search_incidents(session, text).await
     }
 
-    async fn redaction(&self, session: &Session, slug: &Slug, form: RedactForm) -> Result<RedactionScope, ApiError> {
+    async fn redaction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         self.preview_redaction(&signed_in(session)?.actor, &ledger, &form).await
     }
 
-    async fn redact(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RedactForm) -> Result<RedactionScope, ApiError> {
+    async fn redact(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Pages reload during a redaction, which cancels the request. The redaction must still run
         // to its end.
-        tokio::spawn(async move { Engine::redact(&engine, &actor, &ledger, &command_id, &form).await }).await.map_err(failed)?
+        tokio::spawn(
+            async move { Engine::redact(&engine, &actor, &ledger, &command_id, &form).await },
+        )
+        .await
+        .map_err(failed)?
     }
 
-    async fn run(&self, session: &Session, slug: &Slug, command_id: CommandId, form: RunForm) -> Result<RunStarted, ApiError> {
+    async fn run(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RunForm,
+    ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::run(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
-    async fn effect(&self, session: &Session, slug: &Slug, form: EffectForm) -> Result<Effect, ApiError> {
+    async fn effect(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: EffectForm,
+    ) -> Result<Effect, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
         self.parse_effect(&state, &form)
     }
@@ -128,20 +189,39 @@ impl Backend for Engine {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
         let command = Command::Action(ActionCommand::Measure { action, before, after });
-        Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
+        Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command)
+            .await?
+            .made)
     }
 
-    async fn moved(&self, session: &Session, slug: &Slug, evidence: EvidenceId, windows: (Window, Window)) -> Result<String, ApiError> {
+    async fn moved(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        windows: (Window, Window),
+    ) -> Result<String, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         self.describe_change(&ledger, &state, evidence, windows).await
     }
 
-    async fn cancel(&self, session: &Session, slug: &Slug, command_id: CommandId, evidence: EvidenceId) -> Result<(), ApiError> {
+    async fn cancel(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         Engine::cancel(self, &signed_in(session)?.actor, &ledger, &command_id, evidence).await
     }
 
-    async fn read_paste(&self, session: &Session, slug: Option<&Slug>, text: &str) -> Result<ParsedPaste, ApiError> {
+    async fn read_paste(
+        &self,
+        session: &Session,
+        slug: Option<&Slug>,
+        text: &str,
+    ) -> Result<ParsedPaste, ApiError> {
         signed_in(session)?;
         let state = match slug {
             Some(slug) => Some(self.authorize_read(session, slug).await?.1),
@@ -150,15 +230,29 @@ impl Backend for Engine {
         let stream_of = |source: &Option<String>| {
             let state = state.as_ref()?;
             let source = source.as_ref()?;
-            state.streams.iter().find(|stream| stream.source.as_ref() == Some(source)).map(|stream| stream.key.clone())
+            state
+                .streams
+                .iter()
+                .find(|stream| stream.source.as_ref() == Some(source))
+                .map(|stream| stream.key.clone())
         };
         Ok(match self.translate_paste(session, text.to_owned()).await? {
-            Pasted::Query { source, query, note } => {
-                ParsedPaste::Query { stream: stream_of(&source), source, query: Box::new(query), notes: note }
-            }
+            Pasted::Query { source, query, note } => ParsedPaste::Query {
+                stream: stream_of(&source),
+                source,
+                query: Box::new(query),
+                notes: note,
+            },
             Pasted::Alert { title, onset, labels, query, source } => {
                 let (stream, query) = (stream_of(&source), query.map(Box::new));
-                ParsedPaste::Alert { title, onset, labels: labels.into_iter().collect(), source, stream, query }
+                ParsedPaste::Alert {
+                    title,
+                    onset,
+                    labels: labels.into_iter().collect(),
+                    source,
+                    stream,
+                    query,
+                }
             }
             Pasted::Link { url, why } => ParsedPaste::Link { url, why },
             Pasted::Text => ParsedPaste::Text,
@@ -170,12 +264,23 @@ impl Backend for Engine {
         self.ratings_for(&ledger, &signed_in(session)?.actor.id).await
     }
 
-    async fn result(&self, session: &Session, slug: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
+    async fn result(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<ResultView, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::result(self, &ledger, &state, evidence, &slug.0).await
     }
 
-    async fn timed(&self, session: &Session, slug: &Slug, evidence: EvidenceId, filter: &str) -> Result<TimestampedEntries, ApiError> {
+    async fn timed(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        filter: &str,
+    ) -> Result<TimestampedEntries, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         self.list_entries(&ledger, &state, evidence, filter).await
     }
@@ -199,10 +304,23 @@ impl Backend for Engine {
         first: EvidenceId,
     ) -> Result<CommandResult, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        Engine::feed_timeline(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, first).await
+        Engine::feed_timeline(
+            self,
+            &signed_in(session)?.actor,
+            (&ledger, &state),
+            &command_id,
+            first,
+        )
+        .await
     }
 
-    async fn leadership(&self, session: &Session, slug: &Slug, state: &State, ask: LeadershipParams) -> Result<LeadershipPage, ApiError> {
+    async fn leadership(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        ask: LeadershipParams,
+    ) -> Result<LeadershipPage, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         self.leadership_page(&ledger, state, ask).await
     }
@@ -215,10 +333,23 @@ impl Backend for Engine {
         form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        Engine::take_leadership(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
+        Engine::take_leadership(
+            self,
+            &signed_in(session)?.actor,
+            (&ledger, &state),
+            &command_id,
+            form,
+        )
+        .await
     }
 
-    async fn queue_map(&self, session: &Session, slug: &Slug, state: &State, ask: QueueMapParams) -> Result<QueueMapPage, ApiError> {
+    async fn queue_map(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        ask: QueueMapParams,
+    ) -> Result<QueueMapPage, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
         super::queue_map::page(self.bodies.as_ref(), &ledger, state, ask).await
     }
@@ -231,7 +362,14 @@ impl Backend for Engine {
         form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        Engine::take_queue_map(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
+        Engine::take_queue_map(
+            self,
+            &signed_in(session)?.actor,
+            (&ledger, &state),
+            &command_id,
+            form,
+        )
+        .await
     }
 
     async fn add_bytes(
@@ -248,8 +386,13 @@ impl Backend for Engine {
         let Command::AddEvidence { stream, title, material, question, .. } = command else {
             return Err(ApiError::Missing);
         };
-        let without_body =
-            Command::AddEvidence { stream: stream.clone(), title: title.clone(), material: material.clone(), raw: None, question };
+        let without_body = Command::AddEvidence {
+            stream: stream.clone(),
+            title: title.clone(),
+            material: material.clone(),
+            raw: None,
+            question,
+        };
         // Authorize before writing anything to disk.
         may(&state, actor, Act::Write(&without_body))?;
         let mut writer = self.bodies.begin(&ledger, media_type).await.map_err(failed)?;
@@ -259,41 +402,80 @@ impl Backend for Engine {
         Ok(Engine::execute(self, actor, &ledger, &command_id, &command).await?.made)
     }
 
-    async fn join_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
+    async fn join_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        role: Role,
+        hours: u32,
+    ) -> Result<JoinLink, ApiError> {
         self.create_link(session, slug, role, hours).await
     }
 
-    async fn list_join_links(&self, session: &Session, slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
+    async fn list_join_links(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<ActiveLink>, ApiError> {
         self.list_links(session, slug).await
     }
 
-    async fn revoke_join_link(&self, session: &Session, slug: &Slug, link: &str) -> Result<(), ApiError> {
+    async fn revoke_join_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        link: &str,
+    ) -> Result<(), ApiError> {
         self.revoke_link(session, slug, link).await
     }
 
-    async fn upload_token(&self, session: &Session, slug: &Slug, stream: &StreamKey, hours: u32) -> Result<UploadToken, ApiError> {
+    async fn upload_token(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        hours: u32,
+    ) -> Result<UploadToken, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         state.stream(stream).ok_or(ApiError::Missing)?;
         may(&state, actor, Act::MakeUploadToken(stream))?;
         if !(1..=MAX_TOKEN_HOURS).contains(&hours) {
-            return Err(refuse("create the token", "a token is valid for 1 to 720 hours", "Choose another duration."));
+            return Err(refuse(
+                "create the token",
+                "a token is valid for 1 to 720 hours",
+                "Choose another duration.",
+            ));
         }
         let latest = self.clock.now().plus_secs(i64::from(hours) * 3600);
-        let (token, expires) = self.auth.create_upload_token(&ledger, stream, &actor.id, latest).await.map_err(failed)?;
+        let (token, expires) = self
+            .auth
+            .create_upload_token(&ledger, stream, &actor.id, latest)
+            .await
+            .map_err(failed)?;
         let url = format!("{}/i/{slug}/s/{stream}/upload", self.public_url);
         Ok(UploadToken {
             curl: format!("curl -sS -T FILE -H 'Authorization: Bearer {token}' '{url}?name=FILE'"),
-            change: format!("curl -sS --data 'What was changed' -H 'Authorization: Bearer {token}' '{url}?name=change&timeline=changes'"),
+            change: format!(
+                "curl -sS --data 'What was changed' -H 'Authorization: Bearer {token}' '{url}?name=change&timeline=changes'"
+            ),
             alerts: format!(
                 "webhook_configs:\n- url: '{url}?name=alerts.json&timeline=alerts'\n  http_config: {{authorization: {{credentials: '{token}'}}}}"
             ),
-            command: format!("INQUEST_TOKEN={token} inquest add {slug} --stream {stream} --server {} FILE", self.public_url),
+            command: format!(
+                "INQUEST_TOKEN={token} inquest add {slug} --stream {stream} --server {} FILE",
+                self.public_url
+            ),
             expires,
         })
     }
 
-    async fn end_upload_tokens(&self, session: &Session, slug: &Slug, stream: &StreamKey) -> Result<u64, ApiError> {
+    async fn end_upload_tokens(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<u64, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
         self.auth.revoke_upload_tokens(&ledger, stream, self.clock.now()).await.map_err(failed)
@@ -303,7 +485,12 @@ impl Backend for Engine {
         self.sign_in_person(name, password).await
     }
 
-    async fn create_admin(&self, secret: &str, name: &str, password: &str) -> Result<String, ApiError> {
+    async fn create_admin(
+        &self,
+        secret: &str,
+        name: &str,
+        password: &str,
+    ) -> Result<String, ApiError> {
         self.redeem_setup_link(secret, name, password).await
     }
 
@@ -336,7 +523,11 @@ impl Backend for Engine {
 
 impl Engine {
     /// Loads an incident that the session may read. A forbidden incident is reported as `Missing`.
-    pub async fn authorize_read(&self, session: &Session, slug: &Slug) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
+    pub async fn authorize_read(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
         let me = signed_in(session)?;
         if session.only.as_ref().is_some_and(|only| only != slug) {
             return Err(ApiError::Missing);
@@ -349,8 +540,15 @@ impl Engine {
     }
 
     /// Lists the sources of an incident's streams, with that incident's queued queries.
-    pub fn list_incident_sources(&self, ledger: &LedgerId, slug: &Slug, state: &State) -> Vec<SourceCard> {
-        let is_used = |card: &SourceCard| state.streams.iter().any(|stream| stream.source.as_ref() == Some(&card.name));
+    pub fn list_incident_sources(
+        &self,
+        ledger: &LedgerId,
+        slug: &Slug,
+        state: &State,
+    ) -> Vec<SourceCard> {
+        let is_used = |card: &SourceCard| {
+            state.streams.iter().any(|stream| stream.source.as_ref() == Some(&card.name))
+        };
         self.list_sources(Some((ledger, slug))).into_iter().filter(is_used).collect()
     }
 
@@ -359,11 +557,22 @@ impl Engine {
     pub fn list_sources(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceCard> {
         let line = |source: &str| {
             let Some((ledger, slug)) = incident else { return Vec::new() };
-            let own = self.sources.list_queue(source).into_iter().filter(|waiting| waiting.ledger == *ledger);
+            let own = self
+                .sources
+                .list_queue(source)
+                .into_iter()
+                .filter(|waiting| waiting.ledger == *ledger);
             let own = own.filter_map(|waiting| {
                 let evidence = waiting.evidence.parse().ok()?;
                 let sources::QueuedQuery { stream, since, place, .. } = waiting;
-                Some(QueuedQuery { slug: slug.clone(), evidence, stream, since, place, unsaved: false })
+                Some(QueuedQuery {
+                    slug: slug.clone(),
+                    evidence,
+                    stream,
+                    since,
+                    place,
+                    unsaved: false,
+                })
             });
             own.chain(self.0.runs.unsaved(ledger, slug, source)).collect()
         };
@@ -388,10 +597,14 @@ impl Engine {
 fn health_of(health: &sources::Health) -> Health {
     match &health.state {
         HealthState::Unknown => Health::Unknown,
-        HealthState::Answers { millis } => {
-            Health::Answers { millis: *millis, at: health.checked_at.unwrap_or_default(), skew_millis: health.clock_skew_ms }
+        HealthState::Answers { millis } => Health::Answers {
+            millis: *millis,
+            at: health.checked_at.unwrap_or_default(),
+            skew_millis: health.clock_skew_ms,
+        },
+        HealthState::Fails { reason, since } => {
+            Health::Fails { reason: reason.clone(), since: *since }
         }
-        HealthState::Fails { reason, since } => Health::Fails { reason: reason.clone(), since: *since },
     }
 }
 

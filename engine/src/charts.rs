@@ -11,7 +11,10 @@ use super::{Engine, failed, leadership};
 use crate::drawing::{ChartRenderer, Size};
 use api::error::ApiError;
 use api::records::LeadershipParams;
-use charts::{Annotation, ChartParams, EffectChart, Side, chart_json, effect_json, with_annotations, with_time_range};
+use charts::{
+    Annotation, ChartParams, EffectChart, Side, chart_json, effect_json, with_annotations,
+    with_time_range,
+};
 use evidence::kafka;
 use evidence::promql;
 use evidence::query::Ask;
@@ -38,7 +41,12 @@ impl Engine {
     ) -> Result<String, ApiError> {
         let parse = build_option(self.bodies.as_ref(), ledger, state, id, zoom);
         let option = match id {
-            AnyId::EvidenceId(id) => self.0.charts.get_or_parse(ledger, state, id, zoom.map(|zoom| (zoom.start, zoom.end)), parse).await?,
+            AnyId::EvidenceId(id) => {
+                self.0
+                    .charts
+                    .get_or_parse(ledger, state, id, zoom.map(|zoom| (zoom.start, zoom.end)), parse)
+                    .await?
+            }
             _ => parse.await?,
         };
         let option = with_time_range(option, zoom);
@@ -47,7 +55,13 @@ impl Engine {
 
     /// The ECharts option of one series of a measured action's metric, with the noise of that
     /// series.
-    pub async fn series_chart(&self, ledger: &LedgerId, state: &State, id: ActionId, series: &str) -> Result<String, ApiError> {
+    pub async fn series_chart(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: ActionId,
+        series: &str,
+    ) -> Result<String, ApiError> {
         effect_option(self.bodies.as_ref(), ledger, state, id, Some(series)).await
     }
 
@@ -56,13 +70,24 @@ impl Engine {
     }
 
     /// See [`draw_all`].
-    pub async fn render_document_charts(&self, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
+    pub async fn render_document_charts(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        document: &Document,
+    ) -> Charts {
         draw_all(&self.0.renderer, self.bodies.as_ref(), ledger, state, document).await
     }
 }
 
 /// Renders every chart of a document. A chart that fails is omitted, leaving only its caption.
-pub async fn draw_all(renderer: &ChartRenderer, bodies: &dyn BlobStore, ledger: &LedgerId, state: &State, document: &Document) -> Charts {
+pub async fn draw_all(
+    renderer: &ChartRenderer,
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    document: &Document,
+) -> Charts {
     let mut charts = Charts::new();
     for id in charts_of(document) {
         // Rank brokers by leadership and stalls, as the leadership page does.
@@ -75,7 +100,9 @@ pub async fn draw_all(renderer: &ChartRenderer, bodies: &dyn BlobStore, ledger: 
         };
         let option = match ranking {
             Some(option) => Ok(option),
-            None => build_option(bodies, ledger, state, id, None).await.map(|option| annotate(state, id, option)),
+            None => build_option(bodies, ledger, state, id, None)
+                .await
+                .map(|option| annotate(state, id, option)),
         };
         let rendered = match option {
             Ok(option) => renderer.draw(option, Size::WIDE).await.map_err(failed),
@@ -95,7 +122,10 @@ pub async fn draw_all(renderer: &ChartRenderer, bodies: &dyn BlobStore, ledger: 
 /// Whether the evidence is an instant query of partition leadership.
 fn is_leadership_snapshot(state: &State, id: EvidenceId) -> bool {
     let run = state.evidence.get(&id).and_then(|record| query_of(record));
-    run.is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlInstant { .. }) && kafka::origin_of(query.ask.text()).is_some())
+    run.is_some_and(|(query, _)| {
+        matches!(query.ask, Ask::PromqlInstant { .. })
+            && kafka::origin_of(query.ask.text()).is_some()
+    })
 }
 
 /// Charts the result of evidence or the effect of a measured action; `Missing` if there is nothing
@@ -108,7 +138,12 @@ async fn build_option(
     zoom: Option<Window>,
 ) -> Result<String, ApiError> {
     match id {
-        AnyId::EvidenceId(id) => parse_evidence(bodies, ledger, state, id, move |record, bytes| evidence_option(record, bytes, zoom)).await,
+        AnyId::EvidenceId(id) => {
+            parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+                evidence_option(record, bytes, zoom)
+            })
+            .await
+        }
         AnyId::ActionId(id) => effect_option(bodies, ledger, state, id, None).await,
         _ => Err(ApiError::Missing),
     }
@@ -126,24 +161,35 @@ const MAX_MARKED_CHANGES: usize = 20;
 /// Lists the unretracted timeline entries that cite the evidence, then the actions and changes in
 /// its window. Also returns how many were omitted.
 fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Annotation>, usize) {
-    let window =
-        state.evidence.get(&id).and_then(|record| if let EvidenceKind::Run(run) = &record.what { Some(run.query.window) } else { None });
+    let window = state.evidence.get(&id).and_then(|record| {
+        if let EvidenceKind::Run(run) = &record.what { Some(run.query.window) } else { None }
+    });
     let inside = |at: Micros| window.is_some_and(|window| window.start < at && at < window.end);
     let is_active = |id: AnyId| !state.fallen.contains_key(&id);
     let cited_by = state.cited_by.get(&id.into());
     let cites = |id: AnyId| cited_by.is_some_and(|by| by.contains(&id));
-    let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change && !cites(moment.id.into()));
+    let changes = state
+        .moments
+        .values()
+        .filter(|moment| moment.kind == MomentKind::Change && !cites(moment.id.into()));
     let mark = |id: AnyId, at, until| Annotation { id, at, until, series: String::new() };
     let actions = state.actions.values().filter_map(|action| {
         let at = action.done.as_ref()?.at;
         // The band covers the settling time.
-        let settle_secs = action.expects.as_ref().map(|(_, effect)| i64::from(effect.settle_secs)).filter(|secs| *secs > 0);
+        let settle_secs = action
+            .expects
+            .as_ref()
+            .map(|(_, effect)| i64::from(effect.settle_secs))
+            .filter(|secs| *secs > 0);
         Some(mark(action.id.into(), at, settle_secs.map(|secs| at.plus_secs(secs))))
     });
     let changes = changes.map(|moment| mark(moment.id.into(), moment.occurred.at, None));
     let is_shown = |mark: &Annotation| inside(mark.at) && is_active(mark.id);
     let (shown, omitted) = limit_changes(actions.filter(is_shown), changes.filter(is_shown));
-    let moments = cited_by.into_iter().flatten().filter_map(|id| if let AnyId::MomentId(id) = id { state.moments.get(id) } else { None });
+    let moments = cited_by
+        .into_iter()
+        .flatten()
+        .filter_map(|id| if let AnyId::MomentId(id) = id { state.moments.get(id) } else { None });
     let moments = moments.map(|moment| Annotation {
         id: moment.id.into(),
         at: moment.occurred.at,
@@ -154,7 +200,10 @@ fn list_annotations(state: &State, id: EvidenceId) -> (Vec<Annotation>, usize) {
 }
 
 /// Applies the limit, preferring actions. Also returns how many were omitted.
-fn limit_changes(actions: impl Iterator<Item = Annotation>, changes: impl Iterator<Item = Annotation>) -> (Vec<Annotation>, usize) {
+fn limit_changes(
+    actions: impl Iterator<Item = Annotation>,
+    changes: impl Iterator<Item = Annotation>,
+) -> (Vec<Annotation>, usize) {
     let mut shown: Vec<Annotation> = actions.chain(changes).collect();
     let omitted = shown.len().saturating_sub(MAX_MARKED_CHANGES);
     shown.truncate(MAX_MARKED_CHANGES);
@@ -189,11 +238,15 @@ async fn effect_option(
     series: Option<&str>,
 ) -> Result<String, ApiError> {
     let action = state.actions.get(&id).ok_or(ApiError::Missing)?;
-    let (Some(done), Some((_, effect)), Some((_, before, after))) = (&action.done, &action.expects, &action.measured) else {
+    let (Some(done), Some((_, effect)), Some((_, before, after))) =
+        (&action.done, &action.expects, &action.measured)
+    else {
         return Err(ApiError::Missing);
     };
-    let mut first = parse_evidence(bodies, ledger, state, before.evidence, parse_series_result).await?;
-    let mut second = parse_evidence(bodies, ledger, state, after.evidence, parse_series_result).await?;
+    let mut first =
+        parse_evidence(bodies, ledger, state, before.evidence, parse_series_result).await?;
+    let mut second =
+        parse_evidence(bodies, ledger, state, after.evidence, parse_series_result).await?;
     let (before, after) = match series {
         None => (before, after),
         Some(series) => {
@@ -208,8 +261,14 @@ async fn effect_option(
         after: Side { window: second.window, series: &second.series },
         done: done.at,
         // Multiple series have no common noise band.
-        noise: before.low.parse().ok().zip(before.high.parse().ok()).filter(|_| before.series.is_empty()),
-        expected: (verdict_of(action) != Some(Verdict::StatedAfterwards)).then_some(effect.direction),
+        noise: before
+            .low
+            .parse()
+            .ok()
+            .zip(before.high.parse().ok())
+            .filter(|_| before.series.is_empty()),
+        expected: (verdict_of(action) != Some(Verdict::StatedAfterwards))
+            .then_some(effect.direction),
         unit: &first.unit,
         step_secs: first.step_secs,
         leaves_out: promql::filters_result(effect.ask.text()),
@@ -235,7 +294,12 @@ pub(super) struct SeriesResult {
 pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
     let (query, reading) = parse_measurement(record, bytes)?;
     let Data::Series { series } = reading.data else { return None };
-    Some(SeriesResult { window: query.window, series, unit: reading.headline.unit, step_secs: step_of(query) })
+    Some(SeriesResult {
+        window: query.window,
+        series,
+        unit: reading.headline.unit,
+        step_secs: step_of(query),
+    })
 }
 
 /// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
@@ -248,9 +312,12 @@ pub(super) async fn parse_evidence<T: Send + 'static>(
     parse: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
 ) -> Result<T, ApiError> {
     let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
-    let raw = raw_of(record).filter(|raw| !is_redacted(state, &raw.body)).ok_or(ApiError::Missing)?;
+    let raw =
+        raw_of(record).filter(|raw| !is_redacted(state, &raw.body)).ok_or(ApiError::Missing)?;
     let record = record.clone();
-    parse_body(bodies, ledger, raw, move |bytes| parse(&record, bytes)).await?.ok_or(ApiError::Missing)
+    parse_body(bodies, ledger, raw, move |bytes| parse(&record, bytes))
+        .await?
+        .ok_or(ApiError::Missing)
 }
 
 #[cfg(test)]

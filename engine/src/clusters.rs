@@ -12,27 +12,38 @@ use sources::LookupScope;
 use std::collections::BTreeSet;
 
 /// Labels that tell clusters apart where one Prometheus has several.
-const CLUSTER_LABELS: [&str; 6] = ["strimzi_io_cluster", "kafka_cluster", "cluster", "env", "namespace", "job"];
+const CLUSTER_LABELS: [&str; 6] =
+    ["strimzi_io_cluster", "kafka_cluster", "cluster", "env", "namespace", "job"];
 /// How far Prometheus looks back for a sample.
 const LOOK_BACK_SECS: i64 = 300;
 
 /// The matchers of the field "Only series with", without braces around them.
 pub(super) fn parse_matchers(text: &str) -> Result<&str, ApiError> {
     let text = text.trim();
-    let series = text.strip_prefix('{').and_then(|text| text.strip_suffix('}')).unwrap_or(text).trim();
+    let series =
+        text.strip_prefix('{').and_then(|text| text.strip_suffix('}')).unwrap_or(text).trim();
     if series.is_empty() || promql::are_matchers(series) {
         return Ok(series);
     }
     let why = format!("\"{series}\" is not a list of label matchers");
-    Err(refuse(QUERY_METRICS, why, "Write labels with their values as in PromQL: cluster=\"prod\"."))
+    Err(refuse(
+        QUERY_METRICS,
+        why,
+        "Write labels with their values as in PromQL: cluster=\"prod\".",
+    ))
 }
 
 /// Finds the evidence whose queries select a different cluster than `id`.
 pub(super) fn find_other_clusters(state: &State, id: EvidenceId) -> BTreeSet<EvidenceId> {
-    let text_of = |id: &EvidenceId| query_of(state.evidence.get(id)?).map(|(query, _)| query.ask.text());
-    let ours = CLUSTER_LABELS.map(|label| text_of(&id).map_or_else(Vec::new, |text| promql::exactly(text, label)));
+    let text_of =
+        |id: &EvidenceId| query_of(state.evidence.get(id)?).map(|(query, _)| query.ask.text());
+    let ours = CLUSTER_LABELS
+        .map(|label| text_of(&id).map_or_else(Vec::new, |text| promql::exactly(text, label)));
     let is_other = |text: &str| {
-        let mut named = CLUSTER_LABELS.iter().zip(&ours).filter(|(label, ours)| !ours.is_empty() && text.contains(**label));
+        let mut named = CLUSTER_LABELS
+            .iter()
+            .zip(&ours)
+            .filter(|(label, ours)| !ours.is_empty() && text.contains(**label));
         named.any(|(label, ours)| {
             let theirs = promql::exactly(text, label);
             !theirs.is_empty() && !theirs.iter().any(|cluster| ours.contains(cluster))
@@ -44,17 +55,29 @@ pub(super) fn find_other_clusters(state: &State, id: EvidenceId) -> BTreeSet<Evi
 impl Engine {
     /// Refuses if the series of these metrics come from several clusters. Labels that the scope's
     /// matchers name are not checked.
-    pub(super) async fn check_one_cluster(&self, scope: LookupScope<'_>, metrics: &[String]) -> Result<(), ApiError> {
+    pub(super) async fn check_one_cluster(
+        &self,
+        scope: LookupScope<'_>,
+        metrics: &[String],
+    ) -> Result<(), ApiError> {
         let (source, selector) = (scope.source, format!("up{{{}}}", scope.matchers));
         for label in CLUSTER_LABELS {
             if metrics.is_empty() || promql::has_matcher_on(&selector, label) {
                 continue;
             }
-            let clusters = self.sources.list_label_values(scope.looking_back(LOOK_BACK_SECS), label, metrics).await;
+            let clusters = self
+                .sources
+                .list_label_values(scope.looking_back(LOOK_BACK_SECS), label, metrics)
+                .await;
             let clusters = clusters.map_err(|reason| refuse_failed_lookup(source, reason))?;
             if let [first, _, ..] = clusters.as_slice() {
-                let why = format!("{source} has several clusters, which would be counted as one: {label} is {}", clusters.join(", "));
-                let hint = format!("Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster.");
+                let why = format!(
+                    "{source} has several clusters, which would be counted as one: {label} is {}",
+                    clusters.join(", ")
+                );
+                let hint = format!(
+                    "Under \"Only series with\", enter {label}=\"{first}\", or {label}=~\".*\" if they are one cluster."
+                );
                 return Err(refuse(QUERY_METRICS, why, &hint));
             }
         }

@@ -17,12 +17,21 @@ use std::sync::Arc;
 
 impl Engine {
     #[doc(hidden)]
-    pub async fn csv(&self, ledger: &LedgerId, state: &State, id: EvidenceId) -> Result<Vec<u8>, ApiError> {
+    pub async fn csv(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+    ) -> Result<Vec<u8>, ApiError> {
         self.stream_csv(ledger, state, id).await?.try_concat().await.map_err(failed)
     }
 
     #[doc(hidden)]
-    pub async fn readable(&self, session: &Session, slug: &Slug) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
+    pub async fn readable(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
         self.authorize_read(session, slug).await
     }
 
@@ -91,7 +100,12 @@ impl Engine {
 
 impl Auth {
     #[doc(hidden)]
-    pub async fn end_uploads(&self, ledger: &LedgerId, stream: &StreamKey, now: Micros) -> Result<u64, AuthError> {
+    pub async fn end_uploads(
+        &self,
+        ledger: &LedgerId,
+        stream: &StreamKey,
+        now: Micros,
+    ) -> Result<u64, AuthError> {
         self.revoke_upload_tokens(ledger, stream, now).await
     }
 
@@ -133,8 +147,8 @@ pub(crate) mod csv {
 
 pub(crate) mod drawing {
     pub use crate::drawing::{
-        ChartRenderer as Drawings, RenderError as NotDrawn, add_caption as captioned, add_title_and_caption as framed,
-        to_standalone_svg as as_file, to_themed_svg as as_picture,
+        ChartRenderer as Drawings, RenderError as NotDrawn, add_caption as captioned,
+        add_title_and_caption as framed, to_standalone_svg as as_file, to_themed_svg as as_picture,
     };
 }
 

@@ -19,7 +19,10 @@ impl Engine {
     ) -> Result<Option<Vec<CompletionItem>>, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::GetHelp(stream))?;
-        let source = state.stream(stream).and_then(|stream| stream.source.clone()).ok_or(ApiError::Missing)?;
+        let source = state
+            .stream(stream)
+            .and_then(|stream| stream.source.clone())
+            .ok_or(ApiError::Missing)?;
         Ok(self.sources.complete(&source, request).await.ok())
     }
 }

@@ -28,7 +28,10 @@ impl Engine {
         state: &State,
         id: EvidenceId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, ApiError> {
-        let spooled = parse_evidence(self.bodies.as_ref(), ledger, state, id, |record, bytes| spool(record, bytes).transpose()).await?;
+        let spooled = parse_evidence(self.bodies.as_ref(), ledger, state, id, |record, bytes| {
+            spool(record, bytes).transpose()
+        })
+        .await?;
         let mut file = spooled.and_then(zstd::Decoder::new).map_err(failed)?;
         Ok(stream_blocking(move || read_chunk(&mut file)))
     }
@@ -37,7 +40,8 @@ impl Engine {
 /// Writes the table to an unnamed compressed file, so that a slow download holds neither the parsed
 /// body nor a turn at parsing.
 fn spool(record: &Evidence, bytes: &[u8]) -> io::Result<Option<SpooledTempFile>> {
-    let mut writer = csv::Writer::from_writer(zstd::Encoder::new(SpooledTempFile::new(SPOOL_BYTES), 1)?);
+    let mut writer =
+        csv::Writer::from_writer(zstd::Encoder::new(SpooledTempFile::new(SPOOL_BYTES), 1)?);
     let mut written = Ok(());
     let table = visit_rows(record, bytes, |row| {
         if written.is_ok() {
@@ -68,9 +72,9 @@ fn visit_rows(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Vec<String>
         EvidenceKind::Run(_) => match parse_response(record, bytes)?.1.data {
             Data::Series { series } => format_series(&series).for_each(visit),
             Data::Table(table) => format_table(&table).into_iter().for_each(visit),
-            Data::Lines { lines, .. } => {
-                std::iter::once(line_header()).chain(lines.iter().map(|line| format_line(line, true))).for_each(visit)
-            }
+            Data::Lines { lines, .. } => std::iter::once(line_header())
+                .chain(lines.iter().map(|line| format_line(line, true)))
+                .for_each(visit),
             Data::Nothing | Data::Total(_) | Data::Names { .. } | Data::Text { .. } => return None,
         },
     }
@@ -84,15 +88,26 @@ pub(super) fn line_header() -> Vec<String> {
 /// Omits the UTC suffix if the time zone is unknown.
 pub(super) fn format_line(line: &Line, zoned: bool) -> Vec<String> {
     let time = if zoned { Micros::rfc3339 } else { Micros::day_time };
-    let fields = line.fields.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ");
-    vec![line.at.map_or_else(String::new, time), escape_formula(&fields), escape_formula(&line.message)]
+    let fields = line
+        .fields
+        .iter()
+        .map(|(name, value)| format!("{name}={value}"))
+        .collect::<Vec<_>>()
+        .join(" ");
+    vec![
+        line.at.map_or_else(String::new, time),
+        escape_formula(&fields),
+        escape_formula(&line.message),
+    ]
 }
 
 /// One row per sample. Gaps produce no rows.
 fn format_series(series: &[Series]) -> impl Iterator<Item = Vec<String>> {
     let rows = series.iter().flat_map(|one| {
         let name = escape_formula(&one.name());
-        one.points.iter().map(move |point| vec![point.at.rfc3339(), name.clone(), point.value.text().to_owned()])
+        one.points
+            .iter()
+            .map(move |point| vec![point.at.rfc3339(), name.clone(), point.value.text().to_owned()])
     });
     std::iter::once(["time", "series", "value"].map(str::to_owned).to_vec()).chain(rows)
 }
@@ -106,12 +121,18 @@ pub(super) fn format_table(table: &Table) -> Vec<Vec<String>> {
         Cell::None => String::new(),
     };
     let header = table.columns.iter().map(|column| escape_formula(&column.name)).collect();
-    std::iter::once(header).chain(table.rows.iter().map(|row| row.iter().map(cell).collect())).collect()
+    std::iter::once(header)
+        .chain(table.rows.iter().map(|row| row.iter().map(cell).collect()))
+        .collect()
 }
 
 /// Prefixes an apostrophe to text that a spreadsheet would evaluate as a formula (CWE-1236).
 pub fn escape_formula(value: &str) -> String {
-    if value.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{value}") } else { value.to_owned() }
+    if value.starts_with(['=', '+', '-', '@', '\t', '\r']) {
+        format!("'{value}")
+    } else {
+        value.to_owned()
+    }
 }
 
 #[cfg(test)]
@@ -121,13 +142,18 @@ mod tests {
     use evidence::reading::Point;
 
     fn series(pod: &str, points: &[(i64, &str)]) -> Series {
-        let point = |(at, value): &(i64, &str)| Point { at: Micros::from_secs(*at), value: Number::parse(value).unwrap() };
+        let point = |(at, value): &(i64, &str)| Point {
+            at: Micros::from_secs(*at),
+            value: Number::parse(value).unwrap(),
+        };
         Series::new(vec![("pod".to_owned(), pod.to_owned())], points.iter().map(point).collect(), 0)
     }
 
     #[test]
     fn each_sample_has_a_row_and_keeps_its_text() {
-        let rows: Vec<_> = format_series(&[series("a", &[(0, "1.50"), (60, "NaN")]), series("b", &[(60, "0")])]).collect();
+        let rows: Vec<_> =
+            format_series(&[series("a", &[(0, "1.50"), (60, "NaN")]), series("b", &[(60, "0")])])
+                .collect();
         assert_eq!(rows.len(), 4);
         assert_eq!(rows.get(1).unwrap(), &["1970-01-01T00:00:00Z", "{pod=\"a\"}", "1.50"]);
         assert_eq!(rows.get(3).unwrap(), &["1970-01-01T00:01:00Z", "{pod=\"b\"}", "0"]);

@@ -16,19 +16,39 @@ pub(crate) type ByteStream = BoxStream<'static, io::Result<Vec<u8>>>;
 
 impl Engine {
     /// Returns a body's declared, unverified media type and its content; `Missing` if redacted.
-    pub async fn download_raw(&self, session: &Session, slug: &Slug, evidence: EvidenceId) -> Result<(String, ByteStream), ApiError> {
+    pub async fn download_raw(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<(String, ByteStream), ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        let raw = raw_of(record).filter(|raw| !is_redacted(&state, &raw.body)).ok_or(ApiError::Missing)?;
+        let raw = raw_of(record)
+            .filter(|raw| !is_redacted(&state, &raw.body))
+            .ok_or(ApiError::Missing)?;
         let chunks = self.bodies.stream(&ledger, &raw.body).await.map_err(failed)?;
         Ok((raw.media_type.clone(), chunks))
     }
 
     /// Streams the incident bundle as JSON. Ratings are withheld until the incident is closed.
-    pub async fn download_bundle(&self, session: &Session, slug: &Slug) -> Result<BoxStream<'static, io::Result<String>>, ApiError> {
+    pub async fn download_bundle(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<BoxStream<'static, io::Result<String>>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let withhold_ratings = state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
-        let outline = load_outline(self.store.as_ref(), self.bodies.as_ref(), &ledger, slug, withhold_ratings).await.map_err(failed)?;
+        let withhold_ratings =
+            state.incident.as_ref().is_none_or(|incident| incident.closed.is_none());
+        let outline = load_outline(
+            self.store.as_ref(),
+            self.bodies.as_ref(),
+            &ledger,
+            slug,
+            withhold_ratings,
+        )
+        .await
+        .map_err(failed)?;
         Ok(stream_bundle(outline, self.bodies.clone()))
     }
 
@@ -50,7 +70,12 @@ impl Engine {
         self.read_without_ratings(&ledger, after, limit).await.map(Some)
     }
 
-    pub(crate) async fn read_without_ratings(&self, ledger: &LedgerId, after: u64, limit: u32) -> Result<Vec<Entry>, ApiError> {
+    pub(crate) async fn read_without_ratings(
+        &self,
+        ledger: &LedgerId,
+        after: u64,
+        limit: u32,
+    ) -> Result<Vec<Entry>, ApiError> {
         let records = self.store.read_after(ledger, after, limit).await.map_err(failed)?;
         Ok(records.iter().map(|record| without_rating(decode(record))).collect())
     }

@@ -92,13 +92,19 @@ impl ChartRenderer {
     /// Renders an ECharts option, given as JSON, to an SVG element. Colours and fonts remain CSS
     /// variables.
     pub async fn draw(&self, option: String, size: Size) -> Result<Arc<str>, RenderError> {
-        let key: Key = Sha256::new().chain_update(size.width.to_be_bytes()).chain_update(&option).finalize().into();
+        let key: Key = Sha256::new()
+            .chain_update(size.width.to_be_bytes())
+            .chain_update(&option)
+            .finalize()
+            .into();
         if let Some(svg) = self.cache().drawings.get(&key) {
             return Ok(svg.clone());
         }
         let (done, drawn) = oneshot::channel();
         self.send(Job { option, size, done })?;
-        let drawing = drawn.await.map_err(|_| RenderError::Failed("the drawing thread ended".to_owned()))??;
+        let drawing = drawn
+            .await
+            .map_err(|_| RenderError::Failed("the drawing thread ended".to_owned()))??;
         self.cache().insert(key, drawing.clone());
         Ok(drawing)
     }
@@ -120,7 +126,9 @@ impl ChartRenderer {
         };
         sender.try_send(job).map_err(|error| match error {
             mpsc::TrySendError::Full(_) => RenderError::Busy,
-            mpsc::TrySendError::Disconnected(_) => RenderError::Failed("the drawing thread ended".to_owned()),
+            mpsc::TrySendError::Disconnected(_) => {
+                RenderError::Failed("the drawing thread ended".to_owned())
+            }
         })
     }
 }
@@ -163,10 +171,17 @@ fn draw(interpreter: &mut Option<Interpreter>, job: &Job) -> Result<Arc<str>, Re
         None => interpreter.insert(load()?),
     };
     let started = Instant::now();
-    interpreter.runtime.set_interrupt_handler(Some(Box::new(move || started.elapsed() > RENDER_TIMEOUT)));
+    interpreter
+        .runtime
+        .set_interrupt_handler(Some(Box::new(move || started.elapsed() > RENDER_TIMEOUT)));
     let svg = interpreter.context.with(|ctx| {
-        let draw: Function<'_> = ctx.globals().get("draw").catch(&ctx).map_err(|error| RenderError::Failed(error.to_string()))?;
-        let drawn: Result<String, _> = draw.call((job.option.as_str(), job.size.width, job.size.height));
+        let draw: Function<'_> = ctx
+            .globals()
+            .get("draw")
+            .catch(&ctx)
+            .map_err(|error| RenderError::Failed(error.to_string()))?;
+        let drawn: Result<String, _> =
+            draw.call((job.option.as_str(), job.size.width, job.size.height));
         drawn.catch(&ctx).map_err(|error| RenderError::Failed(error.to_string()))
     })?;
     Ok(ledger::text::printable(&svg).collect::<String>().into())
@@ -174,13 +189,18 @@ fn draw(interpreter: &mut Option<Interpreter>, job: &Job) -> Result<Arc<str>, Re
 
 fn load() -> Result<Interpreter, RenderError> {
     let failed = |error: rquickjs::Error| RenderError::Failed(error.to_string());
-    let code = assets::chart_script()
-        .ok_or_else(|| RenderError::Failed("this build has no chart script; build it with `cargo xtask build`".to_owned()))?;
+    let code = assets::chart_script().ok_or_else(|| {
+        RenderError::Failed(
+            "this build has no chart script; build it with `cargo xtask build`".to_owned(),
+        )
+    })?;
     let runtime = Runtime::new().map_err(failed)?;
     runtime.set_memory_limit(MAX_MEMORY_BYTES);
     runtime.set_max_stack_size(MAX_STACK_BYTES);
     let context = Context::full(&runtime).map_err(failed)?;
-    context.with(|ctx| ctx.eval::<(), _>(code).catch(&ctx).map_err(|error| RenderError::Failed(error.to_string())))?;
+    context.with(|ctx| {
+        ctx.eval::<(), _>(code).catch(&ctx).map_err(|error| RenderError::Failed(error.to_string()))
+    })?;
     Ok(Interpreter { runtime, context })
 }
 
@@ -201,10 +221,21 @@ pub fn add_caption(drawing: &str, description: &str, source: &str) -> String {
 }
 
 /// Like [`add_caption`], with a title above the chart unless `title` is empty.
-pub fn add_title_and_caption(drawing: &str, title: &str, description: &str, source: &str) -> String {
+pub fn add_title_and_caption(
+    drawing: &str,
+    title: &str,
+    description: &str,
+    source: &str,
+) -> String {
     const LINE_HEIGHT: f64 = 18.0;
-    let size = drawing.split("viewBox=\"0 0 ").nth(1).and_then(|rest| rest.split('"').next()).and_then(|size| size.split_once(' '));
-    let Some((width, height)) = size.and_then(|(width, height)| Some((width.parse::<f64>().ok()?, height.parse::<f64>().ok()?))) else {
+    let size = drawing
+        .split("viewBox=\"0 0 ")
+        .nth(1)
+        .and_then(|rest| rest.split('"').next())
+        .and_then(|size| size.split_once(' '));
+    let Some((width, height)) = size.and_then(|(width, height)| {
+        Some((width.parse::<f64>().ok()?, height.parse::<f64>().ok()?))
+    }) else {
         return drawing.to_owned();
     };
     let typeset = |texts: &[&str], from: f64, weight: u16, char_width: f64| {
@@ -212,8 +243,13 @@ pub fn add_title_and_caption(drawing: &str, title: &str, description: &str, sour
         let mut markup = String::new();
         for line in texts.iter().flat_map(|text| wrap_text(text, width / char_width)) {
             y += LINE_HEIGHT;
-            let attributes = format!("font-size=\"12\" font-weight=\"{weight}\" font-family=\"sans-serif\" fill=\"var(--ink)\"");
-            markup.push_str(&format!("<text x=\"8\" y=\"{y}\" {attributes}>{}</text>", escape_html(&line)));
+            let attributes = format!(
+                "font-size=\"12\" font-weight=\"{weight}\" font-family=\"sans-serif\" fill=\"var(--ink)\""
+            );
+            markup.push_str(&format!(
+                "<text x=\"8\" y=\"{y}\" {attributes}>{}</text>",
+                escape_html(&line)
+            ));
         }
         (markup, y)
     };
@@ -229,7 +265,11 @@ pub fn add_title_and_caption(drawing: &str, title: &str, description: &str, sour
 }
 
 fn wrap_text(text: &str, max_chars: f64) -> Vec<String> {
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "letters that fit into a few hundred pixels")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "letters that fit into a few hundred pixels"
+    )]
     let max_chars = max_chars as usize;
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
@@ -252,7 +292,11 @@ pub fn to_standalone_svg(drawing: &str) -> String {
             rest = named;
             break;
         };
-        out.push_str(find_light_colour(name).unwrap_or(if name == "--sans" { "sans-serif" } else { "#000000" }));
+        out.push_str(find_light_colour(name).unwrap_or(if name == "--sans" {
+            "sans-serif"
+        } else {
+            "#000000"
+        }));
         rest = after;
     }
     out.push_str(rest);
@@ -279,7 +323,10 @@ mod tests {
     async fn a_chart_keeps_css_variables_and_escapes_labels() {
         let drawing = ChartRenderer::default().draw(OPTION.to_owned(), Size::WIDE).await.unwrap();
         assert!(drawing.starts_with("<svg") && drawing.ends_with("</svg>"), "{drawing}");
-        assert!(drawing.contains("var(--series-1)") && drawing.contains("a &lt;b&gt;&amp;"), "{drawing}");
+        assert!(
+            drawing.contains("var(--series-1)") && drawing.contains("a &lt;b&gt;&amp;"),
+            "{drawing}"
+        );
         assert!(!drawing.contains("<b>"), "{drawing}");
     }
 
@@ -293,7 +340,10 @@ mod tests {
     #[tokio::test]
     async fn the_renderer_recovers_from_an_invalid_option() {
         let drawings = ChartRenderer::default();
-        assert!(matches!(drawings.draw("{".to_owned(), Size::WIDE).await, Err(RenderError::Failed(_))));
+        assert!(matches!(
+            drawings.draw("{".to_owned(), Size::WIDE).await,
+            Err(RenderError::Failed(_))
+        ));
         assert!(drawings.draw(OPTION.to_owned(), Size::WIDE).await.is_ok());
     }
 
@@ -307,7 +357,9 @@ mod tests {
 
     #[tokio::test]
     async fn a_standalone_svg_has_no_css_variables() {
-        let file = to_standalone_svg(&ChartRenderer::default().draw(OPTION.to_owned(), Size::WIDE).await.unwrap());
+        let file = to_standalone_svg(
+            &ChartRenderer::default().draw(OPTION.to_owned(), Size::WIDE).await.unwrap(),
+        );
         assert!(file.contains("#1d4380") && !file.contains("var("), "{file}");
     }
 
@@ -316,7 +368,9 @@ mod tests {
         let drawing = ChartRenderer::default().draw(OPTION.to_owned(), Size::WIDE).await.unwrap();
         let file = add_caption(&drawing, &"a <word> ".repeat(60), "E-55 of lock-convoy");
         assert!(
-            file.starts_with("<svg xmlns") && file.contains("a &lt;word&gt; a") && file.contains(">E-55 of lock-convoy</text>"),
+            file.starts_with("<svg xmlns")
+                && file.contains("a &lt;word&gt; a")
+                && file.contains(">E-55 of lock-convoy</text>"),
             "{file}"
         );
         // 280 pixels of the drawing, five lines of text.
@@ -331,15 +385,18 @@ mod tests {
             "8 series.",
             "E-55 of lock-convoy",
         );
-        let places = ["F-3: Broker A leads most", "<path/>", "8 series.", "E-55 of lock-convoy"].map(|text| file.find(text).unwrap());
+        let places = ["F-3: Broker A leads most", "<path/>", "8 series.", "E-55 of lock-convoy"]
+            .map(|text| file.find(text).unwrap());
         assert!(places.is_sorted(), "{file}");
     }
 
     #[tokio::test]
     async fn a_chart_is_cached_until_the_cache_is_cleared() {
         let drawings = ChartRenderer::default();
-        let (first, second) =
-            (drawings.draw(OPTION.to_owned(), Size::WIDE).await.unwrap(), drawings.draw(OPTION.to_owned(), Size::WIDE).await.unwrap());
+        let (first, second) = (
+            drawings.draw(OPTION.to_owned(), Size::WIDE).await.unwrap(),
+            drawings.draw(OPTION.to_owned(), Size::WIDE).await.unwrap(),
+        );
         drawings.clear_cache();
         let third = drawings.draw(OPTION.to_owned(), Size::WIDE).await.unwrap();
         assert_eq!((Arc::ptr_eq(&first, &second), Arc::ptr_eq(&first, &third)), (true, false));

@@ -31,16 +31,28 @@ const MAX_MEASUREMENT_BYTES: usize = MAX_BODY_BYTES - 1_024;
 
 impl Engine {
     /// Validates the form that declares an action's expected effect.
-    pub(super) fn parse_effect(&self, state: &State, form: &EffectForm) -> Result<Effect, ApiError> {
+    pub(super) fn parse_effect(
+        &self,
+        state: &State,
+        form: &EffectForm,
+    ) -> Result<Effect, ApiError> {
         let source = source_of(state, &form.stream)?;
         if self.find_source(&source)?.kind != SourceKind::Prometheus {
             let why = format!("{source} does not support PromQL");
-            return Err(refuse("reading the metric of the action", why, "Choose a stream with a Prometheus source."));
+            return Err(refuse(
+                "reading the metric of the action",
+                why,
+                "Choose a stream with a Prometheus source.",
+            ));
         }
         Ok(Effect {
             stream: form.stream.clone(),
             source,
-            ask: Ask::PromqlRange { text: form.metric.trim().to_owned(), step_secs: STEP_SECS, piece_secs: None },
+            ask: Ask::PromqlRange {
+                text: form.metric.trim().to_owned(),
+                step_secs: STEP_SECS,
+                piece_secs: None,
+            },
             direction: form.direction,
             before_secs: parse_window_length(&form.before_mins)?,
             settle_secs: parse_minutes(&form.settle_mins, 0)?,
@@ -55,14 +67,26 @@ impl Engine {
         state: &State,
         (before, after): (EvidenceId, EvidenceId),
     ) -> Result<(Measurement, Measurement), ApiError> {
-        let (first, second) = (self.load_series(ledger, state, before).await?, self.load_series(ledger, state, after).await?);
-        let measured = tokio::task::spawn_blocking(move || compare_windows((before, &first), (after, &second))).await.map_err(failed)?;
+        let (first, second) = (
+            self.load_series(ledger, state, before).await?,
+            self.load_series(ledger, state, after).await?,
+        );
+        let measured = tokio::task::spawn_blocking(move || {
+            compare_windows((before, &first), (after, &second))
+        })
+        .await
+        .map_err(failed)?;
         check_fits(&measured)?;
         Ok(measured)
     }
 
     /// Returns no series if the evidence has no body.
-    async fn load_series(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId) -> Result<Vec<Series>, ApiError> {
+    async fn load_series(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<Vec<Series>, ApiError> {
         match parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse_series).await {
             Err(ApiError::Missing) if state.evidence.contains_key(&evidence) => Ok(Vec::new()),
             series => series,
@@ -77,10 +101,19 @@ impl Engine {
         evidence: EvidenceId,
         (before, after): (Window, Window),
     ) -> Result<String, ApiError> {
-        let series = parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse_series).await?;
+        let series =
+            parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse_series).await?;
         let compare = move || {
-            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS { spread } else { spread_without_range };
-            let (before, after) = compare_with(measure, (evidence, &within(&series, before)), (evidence, &within(&series, after)));
+            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
+                spread
+            } else {
+                spread_without_range
+            };
+            let (before, after) = compare_with(
+                measure,
+                (evidence, &within(&series, before)),
+                (evidence, &within(&series, after)),
+            );
             describe_change(&before, &after)
         };
         tokio::task::spawn_blocking(compare).await.map_err(failed)
@@ -98,16 +131,29 @@ pub fn series_of(data: Data) -> Vec<Series> {
 
 /// Clips series to a window.
 pub(super) fn within(series: &[Series], window: Window) -> Vec<Series> {
-    let part = |one: &Series| Series { points: reduce::within(&one.points, window).to_vec(), labels: one.labels.clone(), ..*one };
+    let part = |one: &Series| Series {
+        points: reduce::within(&one.points, window).to_vec(),
+        labels: one.labels.clone(),
+        ..*one
+    };
     series.iter().map(part).collect()
 }
 
 /// Returns a function that names a series, omitting the labels shared by all series of both
 /// windows.
-pub(super) fn series_namer(before: &[Series], after: &[Series]) -> impl Fn(&Series) -> String + use<> {
+pub(super) fn series_namer(
+    before: &[Series],
+    after: &[Series],
+) -> impl Fn(&Series) -> String + use<> {
     let all = || before.iter().chain(after);
     let is_common = |label: &(String, String)| all().all(|one| one.labels.contains(label));
-    let common: Vec<_> = all().next().into_iter().flat_map(|first| &first.labels).filter(|label| is_common(label)).cloned().collect();
+    let common: Vec<_> = all()
+        .next()
+        .into_iter()
+        .flat_map(|first| &first.labels)
+        .filter(|label| is_common(label))
+        .cloned()
+        .collect();
     move |one: &Series| {
         let distinguishing = one.labels.iter().filter(|label| !common.contains(label)).cloned();
         Series::new(distinguishing.collect(), Vec::new(), 0).name()
@@ -116,7 +162,10 @@ pub(super) fn series_namer(before: &[Series], after: &[Series]) -> impl Fn(&Seri
 
 /// Measures a metric in two windows. Multiple series are also measured individually, so that each
 /// is compared with itself.
-pub fn compare_windows(before: (EvidenceId, &[Series]), after: (EvidenceId, &[Series])) -> (Measurement, Measurement) {
+pub fn compare_windows(
+    before: (EvidenceId, &[Series]),
+    after: (EvidenceId, &[Series]),
+) -> (Measurement, Measurement) {
     compare_with(spread, before, after)
 }
 
@@ -128,10 +177,9 @@ fn compare_with(
     let is_single_series = is_single_series(before.1, after.1);
     let name_of = series_namer(before.1, after.1);
     let record = |(evidence, series): (EvidenceId, &[Series])| {
-        let each = series
-            .iter()
-            .filter(|_| !is_single_series)
-            .map(|one| (name_of(one), to_measurement(evidence, measure(std::slice::from_ref(one)))));
+        let each = series.iter().filter(|_| !is_single_series).map(|one| {
+            (name_of(one), to_measurement(evidence, measure(std::slice::from_ref(one))))
+        });
         Measurement { series: each.collect(), ..to_measurement(evidence, measure(series)) }
     };
     (record(before), record(after))
@@ -148,14 +196,18 @@ fn check_fits(measured: &(Measurement, Measurement)) -> Result<(), ApiError> {
 }
 
 fn to_measurement(evidence: EvidenceId, spread: Option<Spread>) -> Measurement {
-    let number = |pick: fn(Spread) -> f64| spread.map_or_else(String::new, |spread| pick(spread).to_string());
+    let number = |pick: fn(Spread) -> f64| {
+        spread.map_or_else(String::new, |spread| pick(spread).to_string())
+    };
     Measurement {
         evidence,
         points: spread.map_or(0, |spread| spread.points),
         low: number(|spread| spread.low),
         median: number(|spread| spread.median),
         high: number(|spread| spread.high),
-        median_range: spread.and_then(|spread| spread.median_range).map(|(low, high)| [low, high].map(|value| value.to_string())),
+        median_range: spread
+            .and_then(|spread| spread.median_range)
+            .map(|(low, high)| [low, high].map(|value| value.to_string())),
         series: BTreeMap::new(),
     }
 }
@@ -166,7 +218,11 @@ fn parse_minutes(minutes: &str, default: u32) -> Result<u32, ApiError> {
     }
     let secs = minutes.trim().parse::<u32>().ok().and_then(|minutes| minutes.checked_mul(60));
     secs.ok_or_else(|| {
-        refuse("reading the windows of the action", format!("\"{minutes}\" is not a number of minutes"), "Give whole minutes, such as 10.")
+        refuse(
+            "reading the windows of the action",
+            format!("\"{minutes}\" is not a number of minutes"),
+            "Give whole minutes, such as 10.",
+        )
     })
 }
 
@@ -175,8 +231,13 @@ fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
     if secs >= MIN_WINDOW_SECS {
         return Ok(secs);
     }
-    let why = format!("{} minutes give too few points to distinguish a change from noise", secs / 60);
-    Err(refuse("reading the windows of the action", why, "Give at least 4 minutes before and after it."))
+    let why =
+        format!("{} minutes give too few points to distinguish a change from noise", secs / 60);
+    Err(refuse(
+        "reading the windows of the action",
+        why,
+        "Give at least 4 minutes before and after it.",
+    ))
 }
 
 #[cfg(test)]
@@ -190,13 +251,29 @@ mod tests {
     /// Ten minutes of one metric for `count` pods, with typical Kubernetes labels.
     fn pods(count: usize) -> Vec<Series> {
         let labels = |pod: usize| {
-            let default =
-                ["container", "endpoint", "instance_type", "job", "namespace", "prometheus", "region", "service", "strimzi_io_cluster"];
-            let default = default.map(|name| (name.to_owned(), "a-value-that-all-of-them-have-in-common".to_owned()));
-            [("__name__".to_owned(), "up".to_owned()), ("pod".to_owned(), format!("kafka-{pod}"))].into_iter().chain(default).collect()
+            let default = [
+                "container",
+                "endpoint",
+                "instance_type",
+                "job",
+                "namespace",
+                "prometheus",
+                "region",
+                "service",
+                "strimzi_io_cluster",
+            ];
+            let default = default.map(|name| {
+                (name.to_owned(), "a-value-that-all-of-them-have-in-common".to_owned())
+            });
+            [("__name__".to_owned(), "up".to_owned()), ("pod".to_owned(), format!("kafka-{pod}"))]
+                .into_iter()
+                .chain(default)
+                .collect()
         };
         let value = |at: i64| Number::parse(&format!("0.{}", 123_456_789 + at)).unwrap();
-        let points = || (0..20).map(|at| Point { at: Micros::from_secs(30 * at), value: value(at) }).collect();
+        let points = || {
+            (0..20).map(|at| Point { at: Micros::from_secs(30 * at), value: value(at) }).collect()
+        };
         (0..count).map(|pod| Series::new(labels(pod), points(), 0)).collect()
     }
 
@@ -219,7 +296,10 @@ mod tests {
     fn series_are_named_by_their_distinguishing_labels() {
         let all = pods(2);
         let (before, after) = compare(&all, &all[1..]);
-        assert_eq!(before.series.into_keys().collect::<Vec<_>>(), [r#"{pod="kafka-0"}"#, r#"{pod="kafka-1"}"#]);
+        assert_eq!(
+            before.series.into_keys().collect::<Vec<_>>(),
+            [r#"{pod="kafka-0"}"#, r#"{pod="kafka-1"}"#]
+        );
         assert_eq!(after.series.into_keys().collect::<Vec<_>>(), [r#"{pod="kafka-1"}"#]);
     }
 
@@ -240,6 +320,9 @@ mod tests {
     fn too_many_series_are_refused_with_a_hint_to_aggregate() {
         let all = pods(400);
         let refused = check_fits(&compare(&all, &all)).unwrap_err();
-        assert!(refused.to_string().contains("400 series") && refused.hint().contains("max by (pod)"), "{refused}");
+        assert!(
+            refused.to_string().contains("400 series") && refused.hint().contains("max by (pod)"),
+            "{refused}"
+        );
     }
 }

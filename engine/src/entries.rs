@@ -12,7 +12,10 @@ use crate::zones::zone;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 use edits::{Messages, is_newer};
-use evidence::entries::{Entries, Entry, Overview, Unread, of_lines, of_sentence, of_series, of_table, scan_entries, slack_channel};
+use evidence::entries::{
+    Entries, Entry, Overview, Unread, of_lines, of_sentence, of_series, of_table, scan_entries,
+    slack_channel,
+};
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
 use ledger::actor::Actor;
@@ -40,7 +43,15 @@ impl Engine {
             let overview = visit_entries(record, bytes, |entry| matches.add(entry, &filter))?;
             Some(overview.map(|overview| (overview, matches)))
         };
-        let (overview, matches) = self.parse_entries(ledger, state, evidence, &format!("read the times in {evidence}"), search).await?;
+        let (overview, matches) = self
+            .parse_entries(
+                ledger,
+                state,
+                evidence,
+                &format!("read the times in {evidence}"),
+                search,
+            )
+            .await?;
         let existing = TimelineIndex::new(state, false);
         let row = |entry: &Entry| TimestampedRow {
             index: entry.index,
@@ -70,12 +81,13 @@ impl Engine {
         parse: impl FnOnce(&Evidence, &[u8]) -> Option<Result<T, Unread>> + Send + 'static,
     ) -> Result<T, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
-        let (why, hint) = match parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse).await {
-            Ok(Ok(found)) => return Ok(found),
-            Ok(Err(unread)) => (unread.to_string(), unread.todo().to_owned()),
-            Err(ApiError::Missing) => explain_no_entries(record),
-            Err(other) => return Err(other),
-        };
+        let (why, hint) =
+            match parse_evidence(self.bodies.as_ref(), ledger, state, evidence, parse).await {
+                Ok(Ok(found)) => return Ok(found),
+                Ok(Err(unread)) => (unread.to_string(), unread.todo().to_owned()),
+                Err(ApiError::Missing) => explain_no_entries(record),
+                Err(other) => return Err(other),
+            };
         Err(refuse(operation, &why, &hint))
     }
 
@@ -95,23 +107,39 @@ impl Engine {
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
         let operation = format!("put entries of {} on the timeline", form.evidence);
         let invalid = |why: &str, hint: &str| refuse(operation.as_str(), why, hint);
-        let found = match self.parse_entries(ledger, &state, form.evidence, &operation, collect_entries).await {
+        let found = match self
+            .parse_entries(ledger, &state, form.evidence, &operation, collect_entries)
+            .await
+        {
             // An empty result is normal when a feed is refreshed.
             Err(ApiError::Refused { .. }) if form.all && is_complete_result(record) => {
-                return Ok(CommandResult { seq: state.seq, hint: Some("Nothing new.".to_owned()), ..CommandResult::default() });
+                return Ok(CommandResult {
+                    seq: state.seq,
+                    hint: Some("Nothing new.".to_owned()),
+                    ..CommandResult::default()
+                });
             }
             found => found?,
         };
         let channel = match form.channel.trim() {
             "" => String::new(),
-            text => slack_channel(text)
-                .ok_or_else(|| invalid("the link is not a Slack channel URL", "Example: https://example.slack.com/archives/C012AB3CD."))?,
+            text => slack_channel(text).ok_or_else(|| {
+                invalid(
+                    "the link is not a Slack channel URL",
+                    "Example: https://example.slack.com/archives/C012AB3CD.",
+                )
+            })?,
         };
         let zone_name = if found.zoned() { "" } else { form.zone.trim() };
         let around = found.entries.first().map_or(Micros(0), |entry| entry.at);
-        let time_zone = read_zone(zone_name, |name| zone(name, around))
-            .ok_or_else(|| invalid("the time zone is not recognized", "Write +02:00 or Europe/Berlin, or leave it empty for UTC."))?;
-        let chosen: BTreeSet<u32> = form.lines.split([',', ' ']).filter_map(|number| number.trim().parse().ok()).collect();
+        let time_zone = read_zone(zone_name, |name| zone(name, around)).ok_or_else(|| {
+            invalid(
+                "the time zone is not recognized",
+                "Write +02:00 or Europe/Berlin, or leave it empty for UTC.",
+            )
+        })?;
+        let chosen: BTreeSet<u32> =
+            form.lines.split([',', ' ']).filter_map(|number| number.trim().parse().ok()).collect();
         if chosen.is_empty() && !form.all {
             return Err(invalid("no entries are selected", "Select the entries to import."));
         }
@@ -119,19 +147,26 @@ impl Engine {
         let _import_guard = incident.import_lock.lock().await;
         let state = self.state(ledger).await?;
         let is_wanted = |entry: &&Entry| form.all || chosen.contains(&entry.index);
-        let (existing, messages) = (TimelineIndex::new(&state, form.all), Messages::new(&state, form.all));
+        let (existing, messages) =
+            (TimelineIndex::new(&state, form.all), Messages::new(&state, form.all));
         let whole = matches!(record.what, EvidenceKind::Run(_))
-            && found.entries.iter().all(|entry| is_wanted(&entry) || existing.lines.contains_key(&(form.evidence, entry.index)));
+            && found.entries.iter().all(|entry| {
+                is_wanted(&entry) || existing.lines.contains_key(&(form.evidence, entry.index))
+            });
         let now = self.clock.now();
         // A span that includes the first sample may have started before the window.
         let second_point = match &record.what {
-            EvidenceKind::Run(run) => step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step))),
+            EvidenceKind::Run(run) => {
+                step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step)))
+            }
             EvidenceKind::Material { .. } => None,
         };
-        let (mut moments, mut ended, mut edited, mut known) = (Vec::new(), Vec::new(), Vec::new(), 0);
+        let (mut moments, mut ended, mut edited, mut known) =
+            (Vec::new(), Vec::new(), Vec::new(), 0);
         for entry in found.entries.iter().filter(is_wanted) {
-            let entry = apply_zone(entry, &time_zone)
-                .map_err(|error| invalid(&error.to_string(), "Choose the others, and add this one by hand."))?;
+            let entry = apply_zone(entry, &time_zone).map_err(|error| {
+                invalid(&error.to_string(), "Choose the others, and add this one by hand.")
+            })?;
             let occurred = occurred(&entry, now);
             let may_continue = second_point.is_some_and(|second| entry.at < second);
             let Some(moment) = existing.find(form.evidence, &entry, may_continue) else {
@@ -139,8 +174,14 @@ impl Engine {
                     known += 1;
                     if is_newer(&entry, moment) && !state.fallen.contains_key(&moment.id.into()) {
                         let text = quote_unknown_ids(&entry.text, |id| state.has(id));
-                        let revised = NewMoment { text, ..with_line(&state, moment, (form.evidence, entry.index)) };
-                        let edit = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) });
+                        let revised = NewMoment {
+                            text,
+                            ..with_line(&state, moment, (form.evidence, entry.index))
+                        };
+                        let edit = Command::Moment(MomentCommand::Correct {
+                            moment: moment.id,
+                            anew: Box::new(revised),
+                        });
                         if may(&state, actor, Act::Write(&edit)).is_ok() {
                             edited.push((moment.id, edit));
                         }
@@ -148,20 +189,40 @@ impl Engine {
                     continue;
                 }
                 let link = entry.link_in(&channel);
-                let zone = if entry.local && !zone_name.is_empty() { time_zone.name.clone() } else { String::new() };
+                let zone = if entry.local && !zone_name.is_empty() {
+                    time_zone.name.clone()
+                } else {
+                    String::new()
+                };
                 moments.push(NewMoment {
                     stream: Some(form.stream.clone()).filter(|stream| !stream.0.is_empty()),
                     evidence: vec![(form.evidence, Some(entry.index))],
                     kind: form.kind,
-                    told: Provenance { who: entry.who, link, edited: entry.edited, zone, id: entry.id, whole, ..Provenance::default() },
+                    told: Provenance {
+                        who: entry.who,
+                        link,
+                        edited: entry.edited,
+                        zone,
+                        id: entry.id,
+                        whole,
+                        ..Provenance::default()
+                    },
                     ..NewMoment::at(occurred, quote_unknown_ids(&entry.text, |id| state.has(id)))
                 });
                 continue;
             };
             known += 1;
-            if let Some(occurred) = update_span(moment, occurred).filter(|_| !state.fallen.contains_key(&moment.id.into())) {
-                let revised = NewMoment { occurred, ..with_line(&state, moment, (form.evidence, entry.index)) };
-                let end = Command::Moment(MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) });
+            if let Some(occurred) = update_span(moment, occurred)
+                .filter(|_| !state.fallen.contains_key(&moment.id.into()))
+            {
+                let revised = NewMoment {
+                    occurred,
+                    ..with_line(&state, moment, (form.evidence, entry.index))
+                };
+                let end = Command::Moment(MomentCommand::Correct {
+                    moment: moment.id,
+                    anew: Box::new(revised),
+                });
                 // An upload token may update only the entries of its own stream.
                 if may(&state, actor, Act::Write(&end)).is_ok() {
                     ended.push((moment.id, end));
@@ -169,29 +230,50 @@ impl Engine {
             }
         }
         if moments.len() > MAX_MOMENTS {
-            let why = format!("{} of its entries are new, but at most {MAX_MOMENTS} can be imported at once", moments.len());
+            let why = format!(
+                "{} of its entries are new, but at most {MAX_MOMENTS} can be imported at once",
+                moments.len()
+            );
             return Err(invalid(&why, "Select the relevant entries on the evidence page."));
         }
         let mut summary = match (moments.is_empty(), found.zoned()) {
             (true, _) => "Nothing new.".to_owned(),
             (false, true) => format!("{}.", NewMoment::format_confirmation(&moments)),
             (false, false) => {
-                format!("{}; times without a zone were read as {}.", NewMoment::format_confirmation(&moments), time_zone.name)
+                format!(
+                    "{}; times without a zone were read as {}.",
+                    NewMoment::format_confirmation(&moments),
+                    time_zone.name
+                )
             }
         };
-        for (count, label) in [(known, "Already there"), (ended.len(), "Updated"), (edited.len(), "Edited since")] {
+        for (count, label) in
+            [(known, "Already there"), (ended.len(), "Updated"), (edited.len(), "Edited since")]
+        {
             if count > 0 {
                 summary.push_str(&format!(" {label}: {count}."));
             }
         }
         for (moment, revised) in ended.into_iter().chain(edited) {
-            self.execute(actor, ledger, &ids::derive_command(command_id, &moment.to_string()), &revised).await?;
+            self.execute(
+                actor,
+                ledger,
+                &ids::derive_command(command_id, &moment.to_string()),
+                &revised,
+            )
+            .await?;
         }
         if moments.is_empty() {
-            return Ok(CommandResult { seq: state.seq, hint: Some(summary), ..CommandResult::default() });
+            return Ok(CommandResult {
+                seq: state.seq,
+                hint: Some(summary),
+                ..CommandResult::default()
+            });
         }
-        let done = self.execute(actor, ledger, command_id, &Command::AddMoments { moments }).await?;
-        let summary = if done.repeated { "These entries were already imported.".to_owned() } else { summary };
+        let done =
+            self.execute(actor, ledger, command_id, &Command::AddMoments { moments }).await?;
+        let summary =
+            if done.repeated { "These entries were already imported.".to_owned() } else { summary };
         Ok(CommandResult { hint: Some(summary), ..done.made })
     }
 }
@@ -209,7 +291,10 @@ struct Matches {
 impl Matches {
     fn add(&mut self, entry: Entry, lowercase_text: &str) {
         self.by_channel |= !entry.place.is_empty();
-        if [&entry.text, &entry.who].iter().any(|field| field.to_lowercase().contains(lowercase_text)) {
+        if [&entry.text, &entry.who]
+            .iter()
+            .any(|field| field.to_lowercase().contains(lowercase_text))
+        {
             self.total += 1;
             if self.first.len() < MAX_MOMENTS {
                 self.first.push(entry);
@@ -222,22 +307,34 @@ impl Matches {
 fn is_complete_result(record: &Evidence) -> bool {
     let EvidenceKind::Run(run) = &record.what else { return false };
     let Progress::Answered(answered) = &run.progress else { return false };
-    matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero | Outcome::NoData) && answered.summary.missing.is_empty()
+    matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero | Outcome::NoData)
+        && answered.summary.missing.is_empty()
 }
 
 fn collect_entries(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Unread>> {
     let mut entries = Vec::new();
     let overview = visit_entries(record, bytes, |entry| entries.push(entry))?;
-    Some(overview.map(|overview| Entries { form: overview.form, entries, left_out: overview.left_out }))
+    Some(overview.map(|overview| Entries {
+        form: overview.form,
+        entries,
+        left_out: overview.left_out,
+    }))
 }
 
 /// Like [`collect_entries`], passing each entry to `visit` instead of keeping it.
-fn visit_entries(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Entry)) -> Option<Result<Overview, Unread>> {
+fn visit_entries(
+    record: &Evidence,
+    bytes: &[u8],
+    mut visit: impl FnMut(Entry),
+) -> Option<Result<Overview, Unread>> {
     let found = match &record.what {
         EvidenceKind::Material { .. } => {
             let (text, recorded) = (std::str::from_utf8(bytes).ok()?, record.recorded.at);
             let scanned = scan_entries(text, recorded, &mut visit);
-            let Some(sentence) = scanned.is_err().then(|| of_sentence(text, recorded)).flatten() else { return Some(scanned) };
+            let Some(sentence) = scanned.is_err().then(|| of_sentence(text, recorded)).flatten()
+            else {
+                return Some(scanned);
+            };
             sentence
         }
         EvidenceKind::Run(_) => {
@@ -289,8 +386,11 @@ struct TimelineIndex<'a> {
 impl<'a> TimelineIndex<'a> {
     fn new(state: &'a State, include_retracted: bool) -> Self {
         let mut existing = Self::default();
-        let (retracted, active): (Vec<&Moment>, Vec<&Moment>) =
-            state.moments.values().map(AsRef::as_ref).partition(|moment| state.fallen.contains_key(&moment.id.into()));
+        let (retracted, active): (Vec<&Moment>, Vec<&Moment>) = state
+            .moments
+            .values()
+            .map(AsRef::as_ref)
+            .partition(|moment| state.fallen.contains_key(&moment.id.into()));
         // Active entries are inserted last, so they win over retracted duplicates.
         for moment in retracted.into_iter().filter(|_| include_retracted).chain(active) {
             for cite in &moment.cites {
@@ -313,13 +413,28 @@ impl<'a> TimelineIndex<'a> {
         let key = (entry.at, identify(&entry.id, &entry.text));
         let is_same_span = |((at, name), moment): &(&(Micros, String), &&'a Moment)| {
             // Also consider the span as it was before a manual correction.
-            let uncorrected = moment.earlier.last().filter(|_| is_manually_corrected(moment)).map(|(_, occurred, _)| occurred);
+            let uncorrected = moment
+                .earlier
+                .last()
+                .filter(|_| is_manually_corrected(moment))
+                .map(|(_, occurred, _)| occurred);
             let mut known = uncorrected.into_iter().chain([&moment.occurred]);
-            let lasts = |occurred: &Occurred| occurred.open || occurred.until.is_some_and(|until| until >= entry.at);
+            let lasts = |occurred: &Occurred| {
+                occurred.open || occurred.until.is_some_and(|until| until >= entry.at)
+            };
             *at < entry.at && *name == key.1 && known.any(lasts)
         };
-        let earlier = || may_continue.then(|| self.versions.iter().rev().find(is_same_span)).flatten().map(|(_, moment)| moment);
-        self.lines.get(&(evidence, entry.index)).or_else(|| self.versions.get(&key)).or_else(earlier).copied()
+        let earlier = || {
+            may_continue
+                .then(|| self.versions.iter().rev().find(is_same_span))
+                .flatten()
+                .map(|(_, moment)| moment)
+        };
+        self.lines
+            .get(&(evidence, entry.index))
+            .or_else(|| self.versions.get(&key))
+            .or_else(earlier)
+            .copied()
     }
 }
 
@@ -331,8 +446,13 @@ fn identify(id: &str, text: &str) -> String {
 
 /// Copies a timeline entry, adding a citation of one line.
 fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)) -> NewMoment {
-    let supporting = moment.cites.iter().filter(|cite| cite.how == CitationKind::RestsOn && !state.fallen.contains_key(&cite.id));
-    let cited = supporting.filter_map(|cite| if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None });
+    let supporting = moment
+        .cites
+        .iter()
+        .filter(|cite| cite.how == CitationKind::RestsOn && !state.fallen.contains_key(&cite.id));
+    let cited = supporting.filter_map(|cite| {
+        if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None }
+    });
     let evidence = cited.chain([(evidence, Some(line))]).collect();
     NewMoment { evidence, kind: moment.kind, ..NewMoment::at(moment.occurred, moment.text.clone()) }
 }
@@ -344,11 +464,18 @@ fn explain_no_entries(record: &Evidence) -> (String, String) {
             Progress::Pending => ("the query is still running", "Wait for its result."),
             Progress::Ended { why, .. } => (why.as_str(), "Run the query again."),
             Progress::Answered(answered) => match &answered.summary.reason {
-                Some(reason) => return (format!("the query failed: {}", reason.what), reason.todo.clone()),
-                None => ("the result has no timestamps", "Query timestamped documents, or a series over a window."),
+                Some(reason) => {
+                    return (format!("the query failed: {}", reason.what), reason.todo.clone());
+                }
+                None => (
+                    "the result has no timestamps",
+                    "Query timestamped documents, or a series over a window.",
+                ),
             },
         },
-        EvidenceKind::Material { .. } => ("it has no recognizable timestamps", "Add the timeline entries manually."),
+        EvidenceKind::Material { .. } => {
+            ("it has no recognizable timestamps", "Add the timeline entries manually.")
+        }
     };
     (why.to_owned(), hint.to_owned())
 }

@@ -30,20 +30,33 @@ pub struct Executed {
 
 impl Engine {
     /// Authorizes, validates and executes a command. On success, its events are durable.
-    pub async fn execute(&self, actor: &Actor, ledger: &LedgerId, command_id: &CommandId, command: &Command) -> Result<Executed, ApiError> {
+    pub async fn execute(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        command: &Command,
+    ) -> Result<Executed, ApiError> {
         check_command_id(command_id)?;
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
         for _ in 0..MAX_ATTEMPTS {
             if let Some(span) = self.store.find_command(ledger, command_id).await.map_err(failed)? {
-                return Ok(Executed { made: self.load_previous_result(ledger, &folded.state, span).await?, repeated: true });
+                return Ok(Executed {
+                    made: self.load_previous_result(ledger, &folded.state, span).await?,
+                    repeated: true,
+                });
             }
             let at = folded.state.at.max(self.clock.now());
             let permit = may(&folded.state, actor, Act::Write(command))?;
             self.check_external_rules(&folded.state, command).await?;
             let decision = decide(&folded.state, &permit, command, at)?;
             // A command that changes nothing produces no events.
-            if decision.events.is_empty() || self.append(&incident, &mut folded, &actor.id, command_id, at, &decision.events).await? {
+            if decision.events.is_empty()
+                || self
+                    .append(&incident, &mut folded, &actor.id, command_id, at, &decision.events)
+                    .await?
+            {
                 let mut made = summarize_events(&folded.state, &decision.events);
                 made.hint = decision.hint;
                 return Ok(Executed { made, repeated: false });
@@ -57,7 +70,9 @@ impl Engine {
     async fn check_external_rules(&self, state: &State, command: &Command) -> Result<(), ApiError> {
         match command {
             Command::HandOver { to } => self.check_can_coordinate(to).await,
-            Command::Watch(WatchCommand::Pin { evidence, .. }) => self.check_watchable(state, *evidence),
+            Command::Watch(WatchCommand::Pin { evidence, .. }) => {
+                self.check_watchable(state, *evidence)
+            }
             _ => Ok(()),
         }
     }
@@ -65,16 +80,29 @@ impl Engine {
     async fn check_can_coordinate(&self, actor: &ActorId) -> Result<(), ApiError> {
         let names = self.auth.names().await.map_err(failed)?;
         if names.0.get(actor).is_some_and(|name| name.agent) {
-            return Err(refuse("hand over command", "an agent does not coordinate", "Hand it over to a person."));
+            return Err(refuse(
+                "hand over command",
+                "an agent does not coordinate",
+                "Hand it over to a person.",
+            ));
         }
         Ok(())
     }
 
     /// Creates a ledger and executes its first command. A slug that is taken gets a numeric suffix.
-    pub async fn open_incident(&self, actor: &Actor, command_id: &CommandId, command: &Command) -> Result<Slug, ApiError> {
+    pub async fn open_incident(
+        &self,
+        actor: &Actor,
+        command_id: &CommandId,
+        command: &Command,
+    ) -> Result<Slug, ApiError> {
         check_command_id(command_id)?;
         let Command::OpenIncident(NewIncident { title, .. }) = command else {
-            return Err(refuse("open an incident", "the command does not open one", "Submit the new incident form."));
+            return Err(refuse(
+                "open an incident",
+                "the command does not open one",
+                "Submit the new incident form.",
+            ));
         };
         // Validate against an empty state first, so that a refusal leaves no empty ledger behind.
         let permit = may(&State::default(), actor, Act::Write(command))?;
@@ -84,7 +112,14 @@ impl Engine {
             slug => slug,
         };
         let ledger = crate::ids::ledger_of(&actor.id, command_id);
-        if let Some(row) = self.store.list_ledgers().await.map_err(failed)?.into_iter().find(|row| row.ledger == ledger) {
+        if let Some(row) = self
+            .store
+            .list_ledgers()
+            .await
+            .map_err(failed)?
+            .into_iter()
+            .find(|row| row.ledger == ledger)
+        {
             self.execute(actor, &ledger, command_id, command).await?;
             return Ok(row.slug);
         }
@@ -100,7 +135,11 @@ impl Engine {
 
     /// Creates an empty incident ledger. Returns `false` if the slug is taken.
     pub async fn create(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, ApiError> {
-        let created = self.store.create_ledger(ledger, LedgerKind::Incident, slug, self.clock.now()).await.map_err(failed)?;
+        let created = self
+            .store
+            .create_ledger(ledger, LedgerKind::Incident, slug, self.clock.now())
+            .await
+            .map_err(failed)?;
         Ok(created == store::Created::Yes)
     }
 
@@ -114,7 +153,9 @@ impl Engine {
         loop {
             let at = folded.state.at.max(self.clock.now());
             let events = decide_system(&folded.state, command);
-            if events.is_empty() || self.append(&incident, &mut folded, &actor.id, &command_id, at, &events).await? {
+            if events.is_empty()
+                || self.append(&incident, &mut folded, &actor.id, &command_id, at, &events).await?
+            {
                 return Ok(());
             }
             self.catch_up(&incident, &mut folded).await?;
@@ -150,7 +191,12 @@ impl Engine {
             prev = record.hash;
             records.push(record);
         }
-        match self.store.append(&incident.ledger, expected, command_id, &records).await.map_err(failed)? {
+        match self
+            .store
+            .append(&incident.ledger, expected, command_id, &records)
+            .await
+            .map_err(failed)?
+        {
             Appended::Written => {
                 incident.advance(folded, &records);
                 self.0.watches.sync(&incident.ledger, &folded.state);
@@ -160,14 +206,22 @@ impl Engine {
         }
     }
 
-    async fn load_previous_result(&self, ledger: &LedgerId, state: &State, (first, last): (u64, u64)) -> Result<CommandResult, ApiError> {
+    async fn load_previous_result(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        (first, last): (u64, u64),
+    ) -> Result<CommandResult, ApiError> {
         let count = u32::try_from(last.saturating_sub(first) + 1).unwrap_or(u32::MAX);
-        let records = self.store.read_after(ledger, first.saturating_sub(1), count).await.map_err(failed)?;
+        let records =
+            self.store.read_after(ledger, first.saturating_sub(1), count).await.map_err(failed)?;
         let events: Vec<Event> = records
             .iter()
             .filter_map(|record| match decode(record).event {
                 ledger::apply::Content::Event(event) => Some(event),
-                ledger::apply::Content::Redacted | ledger::apply::Content::Unreadable { .. } => None,
+                ledger::apply::Content::Redacted | ledger::apply::Content::Unreadable { .. } => {
+                    None
+                }
             })
             .collect();
         Ok(summarize_events(state, &events))
@@ -176,11 +230,16 @@ impl Engine {
 
 /// Inquest itself as an actor.
 pub(super) fn system_actor() -> Actor {
-    Actor { id: ActorId::from(crate::ids::SYSTEM), nature: ActorKind::System, via: AuthMethod::CommandLine }
+    Actor {
+        id: ActorId::from(crate::ids::SYSTEM),
+        nature: ActorKind::System,
+        via: AuthMethod::CommandLine,
+    }
 }
 
 pub(super) fn check_command_id(command_id: &CommandId) -> Result<(), ApiError> {
-    let is_valid = (8..=80).contains(&command_id.0.len()) && command_id.0.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+    let is_valid = (8..=80).contains(&command_id.0.len())
+        && command_id.0.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     if is_valid {
         return Ok(());
     }

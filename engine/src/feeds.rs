@@ -32,8 +32,15 @@ pub(super) struct PendingImport {
 impl PendingImport {
     pub async fn run(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
         let Self { actor, command_id, kind, stream, reply } = self;
-        let form =
-            TimelineImportForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
+        let form = TimelineImportForm {
+            evidence,
+            lines: String::new(),
+            all: true,
+            kind,
+            zone: String::new(),
+            channel: String::new(),
+            stream,
+        };
         let imported = engine.import_entries(&actor, ledger, &command_id, &form).await;
         if let Err(Err(error)) = reply.send(imported) {
             // The result is stored, so it can still be imported from its page.
@@ -52,8 +59,11 @@ impl Engine {
         command_id: &CommandId,
         first: EvidenceId,
     ) -> Result<CommandResult, ApiError> {
-        let feed = feeds(state).into_iter().find(|feed| feed.first == first).ok_or(ApiError::Missing)?;
-        let Some(EvidenceKind::Run(run)) = state.evidence.get(&feed.evidence).map(|record| &record.what) else {
+        let feed =
+            feeds(state).into_iter().find(|feed| feed.first == first).ok_or(ApiError::Missing)?;
+        let Some(EvidenceKind::Run(run)) =
+            state.evidence.get(&feed.evidence).map(|record| &record.what)
+        else {
             return Err(ApiError::Missing);
         };
         let (reply, imported) = oneshot::channel();
@@ -64,14 +74,23 @@ impl Engine {
             stream: feed.stream.clone(),
             reply,
         };
-        let mut query = Query { ask: run.query.ask.clone(), window: Window { start: feed.from, end: self.clock.now() } };
+        let mut query = Query {
+            ask: run.query.ask.clone(),
+            window: Window { start: feed.from, end: self.clock.now() },
+        };
         if let Ask::PromqlRange { piece_secs, .. } = &mut query.ask {
             *piece_secs = None;
         }
         // A long window may need several requests, which are recorded as one run.
         if let Some(not_sent) = self.find_refusal(&run.source, &query).await? {
-            let in_pieces = |offer: &Query| matches!(offer.ask, Ask::PromqlRange { piece_secs: Some(_), .. });
-            query = not_sent.offers.into_iter().map(|offer| offer.query).find(in_pieces).unwrap_or(query);
+            let in_pieces =
+                |offer: &Query| matches!(offer.ask, Ask::PromqlRange { piece_secs: Some(_), .. });
+            query = not_sent
+                .offers
+                .into_iter()
+                .map(|offer| offer.query)
+                .find(in_pieces)
+                .unwrap_or(query);
         }
         let request = RunRequest {
             stream: feed.stream,
@@ -85,20 +104,29 @@ impl Engine {
         };
         let evidence = match self.enqueue(actor, (ledger, state), command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,
-            RunStarted::NotSent { reason, .. } => return Err(refuse("rerun the query", &reason.what, &reason.todo)),
+            RunStarted::NotSent { reason, .. } => {
+                return Err(refuse("rerun the query", &reason.what, &reason.todo));
+            }
         };
         let mut made = match tokio::time::timeout(REPLY_TIMEOUT, imported).await {
             Ok(Ok(made)) => made?,
             // The query is still pending, or this is a retry and the original request gets the
             // reply.
             Ok(Err(_)) | Err(_) => {
-                let hint =
-                    format!("Queued as {evidence}, which has no result yet. New entries will appear here; if it fails, its page says why.");
-                return Ok(CommandResult { seq: state.seq, hint: Some(hint), ..CommandResult::default() });
+                let hint = format!(
+                    "Queued as {evidence}, which has no result yet. New entries will appear here; if it fails, its page says why."
+                );
+                return Ok(CommandResult {
+                    seq: state.seq,
+                    hint: Some(hint),
+                    ..CommandResult::default()
+                });
             }
         };
         let now = self.state(ledger).await?;
-        if let Some(at) = feeds(&now).into_iter().find(|feed| feed.first == first).and_then(|feed| feed.crowded) {
+        if let Some(at) =
+            feeds(&now).into_iter().find(|feed| feed.first == first).and_then(|feed| feed.crowded)
+        {
             let more = format!(
                 " {evidence} reached its size limit with lines from {} UTC, and there may be more: search that time with a larger size. The next run begins after it.",
                 at.day_time()

@@ -10,7 +10,8 @@ pub use crate::compat::ids::*;
 /// Derives a new ledger's ID from its opening command, so that a retry does not open a second
 /// incident.
 pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
-    let digest = Sha256::new().chain_update(&actor.0).chain_update([0]).chain_update(&command.0).finalize();
+    let digest =
+        Sha256::new().chain_update(&actor.0).chain_update([0]).chain_update(&command.0).finalize();
     let mut bytes = [0; 16];
     bytes.iter_mut().zip(digest.iter()).for_each(|(byte, from)| *byte = *from);
     LedgerId(uuid::Builder::from_custom_bytes(bytes).into_uuid().to_string())

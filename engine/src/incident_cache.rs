@@ -80,7 +80,9 @@ impl Tail {
     pub fn after(&self, seq: u64) -> Option<Vec<(u64, Arc<str>)>> {
         let lines = self.lines.lock().unwrap_or_else(PoisonError::into_inner);
         match lines.front() {
-            Some((first, _)) if *first <= seq + 1 => Some(lines.iter().filter(|(at, _)| *at > seq).cloned().collect()),
+            Some((first, _)) if *first <= seq + 1 => {
+                Some(lines.iter().filter(|(at, _)| *at > seq).cloned().collect())
+            }
             _ if *self.last.borrow() <= seq => Some(Vec::new()),
             _ => None,
         }
@@ -166,10 +168,15 @@ impl Engine {
     }
 
     /// Replays a ledger while `include` accepts the next record and the current sequence number.
-    async fn replay_while(&self, ledger: &LedgerId, include: impl Fn(&Record, u64) -> bool + Send + Sync) -> Result<State, ApiError> {
+    async fn replay_while(
+        &self,
+        ledger: &LedgerId,
+        include: impl Fn(&Record, u64) -> bool + Send + Sync,
+    ) -> Result<State, ApiError> {
         let mut state = State::default();
         loop {
-            let records = self.store.read_after(ledger, state.seq, PAGE_SIZE).await.map_err(failed)?;
+            let records =
+                self.store.read_after(ledger, state.seq, PAGE_SIZE).await.map_err(failed)?;
             for record in &records {
                 if !include(record, state.seq) {
                     return Ok(state);
@@ -183,16 +190,28 @@ impl Engine {
     }
 
     /// The ratings that one user may see.
-    pub async fn ratings_for(&self, ledger: &LedgerId, viewer: &ActorId) -> Result<Ratings, ApiError> {
+    pub async fn ratings_for(
+        &self,
+        ledger: &LedgerId,
+        viewer: &ActorId,
+    ) -> Result<Ratings, ApiError> {
         let incident = self.load_incident(ledger).await?;
         let ratings = incident.lock().await.ratings.clone();
         Ok(ratings.visible_to(viewer))
     }
 
     /// Applies the stored events that are newer than the cached state.
-    pub(super) async fn catch_up(&self, incident: &CachedIncident, folded: &mut FoldedState) -> Result<(), ApiError> {
+    pub(super) async fn catch_up(
+        &self,
+        incident: &CachedIncident,
+        folded: &mut FoldedState,
+    ) -> Result<(), ApiError> {
         loop {
-            let records = self.store.read_after(&incident.ledger, folded.state.seq, PAGE_SIZE).await.map_err(failed)?;
+            let records = self
+                .store
+                .read_after(&incident.ledger, folded.state.seq, PAGE_SIZE)
+                .await
+                .map_err(failed)?;
             incident.advance(folded, &records);
             if records.len() < PAGE_SIZE as usize {
                 return Ok(());
@@ -222,12 +241,19 @@ impl Engine {
     /// subscribers.
     fn evict_idle_incidents(&self, just_used: &LedgerId) {
         let mut incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
-        let size = |entry: &CacheEntry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed);
+        let size =
+            |entry: &CacheEntry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed);
         while incidents.values().map(size).sum::<usize>() > CACHE_BYTES {
-            let idle = incidents
-                .iter()
-                .filter(|(id, entry)| *id != just_used && entry.incident.tail.readers() == 0 && Arc::strong_count(&entry.incident) == 1);
-            let Some(oldest) = idle.min_by_key(|(_, entry)| entry.last_used).map(|(id, _)| id.clone()) else { return };
+            let idle = incidents.iter().filter(|(id, entry)| {
+                *id != just_used
+                    && entry.incident.tail.readers() == 0
+                    && Arc::strong_count(&entry.incident) == 1
+            });
+            let Some(oldest) =
+                idle.min_by_key(|(_, entry)| entry.last_used).map(|(id, _)| id.clone())
+            else {
+                return;
+            };
             incidents.remove(&oldest);
         }
     }
@@ -236,14 +262,24 @@ impl Engine {
     pub fn cache_metrics(&self) -> (usize, usize) {
         let incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
         let readers = incidents.values().map(|entry| entry.incident.tail.readers()).sum();
-        (readers, incidents.values().map(|entry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed)).sum())
+        (
+            readers,
+            incidents
+                .values()
+                .map(|entry| entry.incident.bytes.load(std::sync::atomic::Ordering::Relaxed))
+                .sum(),
+        )
     }
 
     /// Picks up other processes' writes to incidents that have subscribers.
     pub async fn refresh_live_incidents(&self) {
         let live: Vec<LedgerId> = {
             let incidents = self.0.cache.incidents.lock().unwrap_or_else(PoisonError::into_inner);
-            incidents.iter().filter(|(_, entry)| entry.incident.tail.readers() > 0).map(|(id, _)| id.clone()).collect()
+            incidents
+                .iter()
+                .filter(|(_, entry)| entry.incident.tail.readers() > 0)
+                .map(|(id, _)| id.clone())
+                .collect()
         };
         for ledger in live {
             if let Err(error) = self.load_incident(&ledger).await {

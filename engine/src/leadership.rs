@@ -22,7 +22,9 @@ mod views;
 pub(super) use self::chart::ranking_option;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::findings_on;
-use self::kinds::{counts_leaderless, is_names, is_scrapes, is_signal, is_text, lacks_followers, shows_stalls};
+use self::kinds::{
+    counts_leaderless, is_names, is_scrapes, is_signal, is_text, lacks_followers, shows_stalls,
+};
 use self::ranked::PerBroker;
 use self::reading::LeadershipReading;
 use self::views::View;
@@ -34,7 +36,8 @@ use super::selection::{format_label, query_of, series_of};
 use api::error::ApiError;
 use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection};
 use evidence::kafka::{
-    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest, origin_of, stalls, worst_per_broker,
+    Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, join, largest,
+    origin_of, stalls, worst_per_broker,
 };
 use evidence::number::Number;
 use evidence::query::{Ask, Query};
@@ -71,7 +74,9 @@ async fn page(
     let readings = loader.readings().await;
     let typed = ask.clone();
     let ((view, mut sentences), unread) = match loader.view(ask, &readings, now).await {
-        Err(refused @ ApiError::Refused { .. }) => (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused)),
+        Err(refused @ ApiError::Refused { .. }) => {
+            (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused))
+        }
         view => (view?, None),
     };
     let dumps = match &view {
@@ -81,10 +86,17 @@ async fn page(
     let shown_by = findings_on(state, &dumps);
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     let pick = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
-        state.evidence.values().rev().filter(|one| is_active(state, one.id) && wanted(one)).map(choice).collect()
+        state
+            .evidence
+            .values()
+            .rev()
+            .filter(|one| is_active(state, one.id) && wanted(one))
+            .map(choice)
+            .collect()
     };
     let (signals, names) = (pick(is_signal), pick(is_names));
-    let readings: Vec<Choice> = readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
+    let readings: Vec<Choice> =
+        readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
     let shown = |sheet: &LeadershipSection| {
         let mut sheet = sheet.clone();
         if let Some(table) = &mut sheet.table {
@@ -92,22 +104,47 @@ async fn page(
         }
         sheet
     };
-    let sheets: Vec<LeadershipSection> = view.iter().flat_map(|view| &view.sheets).map(shown).collect();
+    let sheets: Vec<LeadershipSection> =
+        view.iter().flat_map(|view| &view.sheets).map(shown).collect();
     let cited = sheets.iter().flat_map(|sheet| &sheet.cites);
     let offered = readings.iter().map(|choice| &choice.id);
     let marked = sheets.iter().flat_map(|sheet| &sheet.marked).map(|(id, ..)| *id);
     let chosen = view.as_ref().map(|view| &view.chosen);
-    let ended_with = chosen.map(|chosen| headline::ended_with(state, chosen.stalls())).unwrap_or_default();
+    let ended_with =
+        chosen.map(|chosen| headline::ended_with(state, chosen.stalls())).unwrap_or_default();
     let evidence = cited.chain(offered).chain(&dumps).map(|id| AnyId::from(*id));
-    let ids: BTreeSet<AnyId> = evidence.chain(marked).chain(shown_by.iter().chain(&ended_with).copied()).collect();
-    let chips = ids.into_iter().filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
-    let stream = chosen.and_then(|chosen| state.evidence.get(&chosen.of.id)).map(|record| record.stream.clone());
+    let ids: BTreeSet<AnyId> =
+        evidence.chain(marked).chain(shown_by.iter().chain(&ended_with).copied()).collect();
+    let chips =
+        ids.into_iter().filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
+    let stream = chosen
+        .and_then(|chosen| state.evidence.get(&chosen.of.id))
+        .map(|record| record.stream.clone());
     sentences.extend(chosen.into_iter().flat_map(headline::summarize));
-    let (said, advice) = (sentences.join(" "), chosen.map_or_else(|| headline::advise_without_data(&sentences), headline::advise));
-    let (ask, missed) = chosen.map(|chosen| (chosen.ask.clone(), chosen.missed)).unwrap_or_default();
+    let (said, advice) = (
+        sentences.join(" "),
+        chosen.map_or_else(|| headline::advise_without_data(&sentences), headline::advise),
+    );
+    let (ask, missed) =
+        chosen.map(|chosen| (chosen.ask.clone(), chosen.missed)).unwrap_or_default();
     let ask = if unread.is_some() { typed } else { ask };
     Ok((
-        LeadershipPage { ask, unread, missed, said, advice, dumps, shown_by, ended_with, readings, signals, names, sheets, stream, chips },
+        LeadershipPage {
+            ask,
+            unread,
+            missed,
+            said,
+            advice,
+            dumps,
+            shown_by,
+            ended_with,
+            readings,
+            signals,
+            names,
+            sheets,
+            stream,
+            chips,
+        },
         view,
     ))
 }
@@ -152,17 +189,23 @@ pub(super) async fn stalls_in(
     window: Window,
 ) -> Option<Stalled> {
     let score = |record: &Arc<Evidence>| {
-        let counts = is_active(state, record.id) && !apart.contains(&record.id) && shows_stalls(record);
+        let counts =
+            is_active(state, record.id) && !apart.contains(&record.id) && shows_stalls(record);
         let (query, series) = query_of(record).filter(|_| counts)?;
         let shared = query.window.end.min(window.end).0 - query.window.start.max(window.start).0;
-        Some((u64::try_from(shared).ok()?.saturating_mul(series), record.id)).filter(|(score, _)| *score > 0)
+        Some((u64::try_from(shared).ok()?.saturating_mul(series), record.id))
+            .filter(|(score, _)| *score > 0)
     };
-    let candidates: BTreeSet<(u64, EvidenceId)> = state.evidence.values().filter_map(score).collect();
+    let candidates: BTreeSet<(u64, EvidenceId)> =
+        state.evidence.values().filter_map(score).collect();
     let mut without_stalls = None;
     for (_, id) in candidates.into_iter().rev().take(MAX_SIGNALS_TRIED) {
-        let Ok((query, series)) = parse_evidence(bodies, ledger, state, id, series_of).await else { continue };
+        let Ok((query, series)) = parse_evidence(bodies, ledger, state, id, series_of).await else {
+            continue;
+        };
         let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
-        let stalled = Stalled { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
+        let stalled =
+            Stalled { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
         if !stalled.stalls.is_empty() {
             return Some(stalled);
         }
@@ -192,8 +235,15 @@ impl<'a> Loader<'a> {
 
     /// The page's content, or `None` without leader data, and notices about readings that could not
     /// be shown.
-    async fn view(&self, ask: LeadershipParams, readings: &[EvidenceId], now: Micros) -> Result<(Option<View>, Vec<String>), ApiError> {
-        let selection = self.select_reading(chosen::parse_id(&ask.of)?, chosen::parse_time(&ask.at, now)?, readings).await?;
+    async fn view(
+        &self,
+        ask: LeadershipParams,
+        readings: &[EvidenceId],
+        now: Micros,
+    ) -> Result<(Option<View>, Vec<String>), ApiError> {
+        let selection = self
+            .select_reading(chosen::parse_id(&ask.of)?, chosen::parse_time(&ask.at, now)?, readings)
+            .await?;
         let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
         let (mut chosen, loader) = self.choose(reading, ask, readings, now).await?;
         chosen.disagreements = loader.find_disagreements(&chosen, readings).await;
@@ -214,7 +264,9 @@ impl<'a> Loader<'a> {
         let mut pastes = 0;
         for record in self.state.evidence.values().rev() {
             let is_one = match &record.what {
-                EvidenceKind::Run(run) => match query_of(record).filter(|(query, _)| origin_of(query.ask.text()).is_some()) {
+                EvidenceKind::Run(run) => match query_of(record)
+                    .filter(|(query, _)| origin_of(query.ask.text()).is_some())
+                {
                     // A single series may be a total or one broker's count, and NaN padding may be
                     // all there is.
                     Some((_, series)) if series == 1 || run.query.ask.text().contains("NaN") => {
@@ -224,8 +276,12 @@ impl<'a> Loader<'a> {
                 },
                 EvidenceKind::Material { .. } if pastes < MAX_PASTES && is_text(record) => {
                     pastes += 1;
-                    let is_listing = |_: &Evidence, bytes: &[u8]| Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(());
-                    parse_evidence(self.bodies, self.ledger, self.state, record.id, is_listing).await.is_ok()
+                    let is_listing = |_: &Evidence, bytes: &[u8]| {
+                        Listing::recognizes(&String::from_utf8_lossy(bytes)).then_some(())
+                    };
+                    parse_evidence(self.bodies, self.ledger, self.state, record.id, is_listing)
+                        .await
+                        .is_ok()
                 }
                 EvidenceKind::Material { .. } => false,
             };
@@ -239,13 +295,16 @@ impl<'a> Loader<'a> {
 
     /// The reading to draw over time: the selected one if it has a history, else the first that
     /// has.
-    async fn first_history(&self, ids: &[EvidenceId], selected: LeadershipReading) -> Option<LeadershipReading> {
+    async fn first_history(
+        &self,
+        ids: &[EvidenceId],
+        selected: LeadershipReading,
+    ) -> Option<LeadershipReading> {
         if selected.times().len() >= HISTORY {
             return Some(selected);
         }
         for id in ids.iter().filter(|id| !self.apart.contains(id)) {
-            let ranges =
-                |record: &Arc<Evidence>| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
+            let ranges = |record: &Arc<Evidence>| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
             if !self.state.evidence.get(id).is_some_and(ranges) {
                 continue;
             }
@@ -271,8 +330,16 @@ impl<'a> Loader<'a> {
         largest(&series, at).filter(|(of, _)| is_close(*of, at)).map(|(_, count)| (id, count))
     }
 
-    async fn lacking(&self, leadership: &Leadership, known: &KnownBrokers, at: Micros) -> Option<Lacking> {
-        let read = self.closest_signal(at, lacks_followers, 2).await.filter(|read| is_close(read.at, at))?;
+    async fn lacking(
+        &self,
+        leadership: &Leadership,
+        known: &KnownBrokers,
+        at: Micros,
+    ) -> Option<Lacking> {
+        let read = self
+            .closest_signal(at, lacks_followers, 2)
+            .await
+            .filter(|read| is_close(read.at, at))?;
         let missing = Missing::of(query_of(self.state.evidence.get(&read.id)?)?.0.ask.text())?;
         Some(Lacking { id: read.id, missing, rows: join(leadership, &read.values, known).0 })
     }
@@ -281,22 +348,33 @@ impl<'a> Loader<'a> {
     fn closest(&self, at: Micros, wanted: fn(&Evidence) -> bool) -> Vec<EvidenceId> {
         let distance = |window: Window| {
             let to = |other: Micros| other.0.saturating_sub(at.0).saturating_abs();
-            if window.start <= at && at <= window.end { 0 } else { to(window.start).min(to(window.end)) }
+            if window.start <= at && at <= window.end {
+                0
+            } else {
+                to(window.start).min(to(window.end))
+            }
         };
-        let wanted = self
-            .state
-            .evidence
-            .values()
-            .filter(|record| is_active(self.state, record.id) && !self.apart.contains(&record.id) && wanted(record));
-        let mut found: Vec<_> = wanted.filter_map(|record| Some((distance(query_of(record)?.0.window), record.id))).collect();
+        let wanted = self.state.evidence.values().filter(|record| {
+            is_active(self.state, record.id) && !self.apart.contains(&record.id) && wanted(record)
+        });
+        let mut found: Vec<_> = wanted
+            .filter_map(|record| Some((distance(query_of(record)?.0.window), record.id)))
+            .collect();
         found.sort_unstable();
         found.into_iter().map(|(_, id)| id).collect()
     }
 
     /// The closest evidence of a kind with values for at least `brokers` brokers.
-    async fn closest_signal(&self, at: Micros, wanted: fn(&Evidence) -> bool, brokers: usize) -> Option<PerBroker> {
+    async fn closest_signal(
+        &self,
+        at: Micros,
+        wanted: fn(&Evidence) -> bool,
+        brokers: usize,
+    ) -> Option<PerBroker> {
         for id in self.closest(at, wanted).into_iter().take(MAX_SIGNALS_TRIED) {
-            if let Some(read) = self.per_broker(id, at).await.filter(|read| read.values.len() >= brokers) {
+            if let Some(read) =
+                self.per_broker(id, at).await.filter(|read| read.values.len() >= brokers)
+            {
                 return Some(read);
             }
         }

@@ -18,11 +18,23 @@ const MAX_LINK_HOURS: u32 = 7 * 24;
 const JOIN_FAILED: &str = "could not join";
 
 impl Engine {
-    pub(super) async fn create_link(&self, session: &Session, slug: &Slug, role: Role, hours: u32) -> Result<JoinLink, ApiError> {
+    pub(super) async fn create_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        role: Role,
+        hours: u32,
+    ) -> Result<JoinLink, ApiError> {
         let ledger = self.authorize_link_management(session, slug).await?;
         if role == Role::Coordinator || !(1..=MAX_LINK_HOURS).contains(&hours) {
-            let why = format!("a link admits investigators, responders or readers, for 1 to {MAX_LINK_HOURS} hours");
-            return Err(refuse("could not create the link", &why, "Choose another role or duration."));
+            let why = format!(
+                "a link admits investigators, responders or readers, for 1 to {MAX_LINK_HOURS} hours"
+            );
+            return Err(refuse(
+                "could not create the link",
+                &why,
+                "Choose another role or duration.",
+            ));
         }
         let issuer = &signed_in(session)?.actor.id;
         let requested = self.clock.now().plus_secs(i64::from(hours) * 3600);
@@ -31,44 +43,85 @@ impl Engine {
         Ok(JoinLink { address: format!("{}/join/{secret}", self.public_url), role, expires })
     }
 
-    pub(super) async fn list_links(&self, session: &Session, slug: &Slug) -> Result<Vec<ActiveLink>, ApiError> {
+    pub(super) async fn list_links(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<ActiveLink>, ApiError> {
         let ledger = self.authorize_link_management(session, slug).await?;
         let links = self.auth.list_active_links(&ledger, self.clock.now()).await.map_err(failed)?;
         let names = self.auth.names().await.map_err(failed)?;
         let links = links.into_iter().map(|(link, guests)| {
-            let created_by = names.0.get(&link.made_by).map_or(&link.made_by.0, |name| &name.name).clone();
-            ActiveLink { id: link.link, role: link.role, created_by, expires: link.expires_at, guests }
+            let created_by =
+                names.0.get(&link.made_by).map_or(&link.made_by.0, |name| &name.name).clone();
+            ActiveLink {
+                id: link.link,
+                role: link.role,
+                created_by,
+                expires: link.expires_at,
+                guests,
+            }
         });
         Ok(links.collect())
     }
 
-    pub(super) async fn revoke_link(&self, session: &Session, slug: &Slug, link: &str) -> Result<(), ApiError> {
+    pub(super) async fn revoke_link(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        link: &str,
+    ) -> Result<(), ApiError> {
         let ledger = self.authorize_link_management(session, slug).await?;
-        if self.auth.revoke_link(&ledger, link).await.map_err(failed)? { Ok(()) } else { Err(ApiError::Missing) }
+        if self.auth.revoke_link(&ledger, link).await.map_err(failed)? {
+            Ok(())
+        } else {
+            Err(ApiError::Missing)
+        }
     }
 
     /// Creates a guest with the link's role. Returns their session token and the incident.
-    pub(super) async fn admit_guest(&self, secret: &str, name: &str) -> Result<(String, Slug), ApiError> {
+    pub(super) async fn admit_guest(
+        &self,
+        secret: &str,
+        name: &str,
+    ) -> Result<(String, Slug), ApiError> {
         let link = self.require_active_link(secret).await?;
         self.check_admits_guests(&link).await?;
         let guest = match self.auth.enter_by_link(secret, name, self.clock.now()).await {
-            Err(error @ AuthError::BadName { .. }) => return Err(refuse(JOIN_FAILED, error.to_string(), "Enter another name.")),
+            Err(error @ AuthError::BadName { .. }) => {
+                return Err(refuse(JOIN_FAILED, error.to_string(), "Enter another name."));
+            }
             entered => entered.map_err(failed)?.ok_or_else(inactive_link)?,
         };
-        let actor = Actor { id: guest.actor, nature: ActorKind::Person, via: AuthMethod::Link { role: guest.role } };
-        self.execute(&actor, &guest.ledger, &crate::ids::command(), &Command::Join { role: guest.role }).await?;
+        let actor = Actor {
+            id: guest.actor,
+            nature: ActorKind::Person,
+            via: AuthMethod::Link { role: guest.role },
+        };
+        self.execute(
+            &actor,
+            &guest.ledger,
+            &crate::ids::command(),
+            &Command::Join { role: guest.role },
+        )
+        .await?;
         Ok((guest.cookie, link.slug))
     }
 
     /// A link never changes an account's rights. An invitation to contribute makes it a member, as
     /// its first write would.
-    pub(super) async fn admit_account(&self, session: &Session, secret: &str) -> Result<Slug, ApiError> {
+    pub(super) async fn admit_account(
+        &self,
+        session: &Session,
+        secret: &str,
+    ) -> Result<Slug, ApiError> {
         let actor = &session.account().ok_or(ApiError::SignIn)?.actor;
         let link = self.require_active_link(secret).await?;
         let state = self.state(&link.ledger).await?;
         let role = may(&state, actor, Act::ReadIncident)?.role();
         if link.role != Role::Reader && !state.members.contains_key(&actor.id) {
-            self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role }).await?;
+            self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role })
+                .await?;
         }
         Ok(link.slug)
     }
@@ -78,17 +131,31 @@ impl Engine {
     async fn check_admits_guests(&self, link: &LinkRow) -> Result<(), ApiError> {
         let state = self.state(&link.ledger).await?;
         let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
-        if closed.is_some_and(|(closed, _)| link.created_at().is_none_or(|created| created <= closed.at)) {
-            return Err(refuse(JOIN_FAILED, "the incident is closed", "Ask the coordinator for a new link."));
+        if closed
+            .is_some_and(|(closed, _)| link.created_at().is_none_or(|created| created <= closed.at))
+        {
+            return Err(refuse(
+                JOIN_FAILED,
+                "the incident is closed",
+                "Ask the coordinator for a new link.",
+            ));
         }
         Ok(())
     }
 
     async fn require_active_link(&self, secret: &str) -> Result<LinkRow, ApiError> {
-        self.auth.find_active_link(secret, self.clock.now()).await.map_err(failed)?.ok_or_else(inactive_link)
+        self.auth
+            .find_active_link(secret, self.clock.now())
+            .await
+            .map_err(failed)?
+            .ok_or_else(inactive_link)
     }
 
-    async fn authorize_link_management(&self, session: &Session, slug: &Slug) -> Result<LedgerId, ApiError> {
+    async fn authorize_link_management(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<LedgerId, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeLink)?;
         Ok(ledger)
@@ -96,5 +163,9 @@ impl Engine {
 }
 
 fn inactive_link() -> ApiError {
-    refuse(JOIN_FAILED, "the link is unknown, expired or revoked", "Ask the coordinator for a new link.")
+    refuse(
+        JOIN_FAILED,
+        "the link is unknown, expired or revoked",
+        "Ask the coordinator for a new link.",
+    )
 }

@@ -37,7 +37,10 @@ impl Summaries {
     }
 
     fn get_current(&self, stored: &LedgerRow) -> Option<Arc<Summary>> {
-        self.lock().get(&stored.ledger).filter(|summary| summary.seq >= stored.last_seq && summary.row.slug == stored.slug).cloned()
+        self.lock()
+            .get(&stored.ledger)
+            .filter(|summary| summary.seq >= stored.last_seq && summary.row.slug == stored.slug)
+            .cloned()
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Arc<Summary>>> {
@@ -47,10 +50,15 @@ impl Summaries {
 
 impl Engine {
     /// Lists the incidents within the session's scope, newest first.
-    pub(super) async fn list_summaries(&self, session: &Session) -> Result<Vec<Arc<Summary>>, ApiError> {
+    pub(super) async fn list_summaries(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<Arc<Summary>>, ApiError> {
         let mut summaries = Vec::new();
         for stored in self.store.list_ledgers().await.map_err(failed)? {
-            if stored.kind == LedgerKind::Incident && session.only.as_ref().is_none_or(|only| *only == stored.slug) {
+            if stored.kind == LedgerKind::Incident
+                && session.only.as_ref().is_none_or(|only| *only == stored.slug)
+            {
                 match self.0.summaries.get_current(&stored) {
                     Some(summary) => summaries.push(summary),
                     None => summaries.extend(self.summarize(stored).await?),
@@ -64,7 +72,12 @@ impl Engine {
     async fn summarize(&self, stored: LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
         let state = self.state(&stored.ledger).await?;
         let Some(row) = incident_row(&stored.slug, &state) else { return Ok(None) };
-        let summary = Arc::new(Summary { ledger: stored.ledger.clone(), row, seq: state.seq, last_ids: find_last_ids(&state) });
+        let summary = Arc::new(Summary {
+            ledger: stored.ledger.clone(),
+            row,
+            seq: state.seq,
+            last_ids: find_last_ids(&state),
+        });
         self.0.summaries.lock().insert(stored.ledger, summary.clone());
         Ok(Some(summary))
     }

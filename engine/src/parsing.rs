@@ -55,11 +55,23 @@ struct Key<P> {
 /// Values of type `V` derived from the body of a piece of evidence and from parameters `P`.
 pub(super) struct ParseCache<P, V>(Cache<Key<P>, V>);
 
-impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Serialize + Send + Sync + 'static> ParseCache<P, V> {
+impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Serialize + Send + Sync + 'static>
+    ParseCache<P, V>
+{
     pub fn new() -> Self {
-        let weigh =
-            |_: &Key<P>, value: &V| serde_json::to_vec(value).ok().and_then(|json| u32::try_from(json.len()).ok()).unwrap_or(u32::MAX);
-        Self(Cache::builder().max_capacity(CACHE_BYTES).eviction_policy(EvictionPolicy::lru()).weigher(weigh).build())
+        let weigh = |_: &Key<P>, value: &V| {
+            serde_json::to_vec(value)
+                .ok()
+                .and_then(|json| u32::try_from(json.len()).ok())
+                .unwrap_or(u32::MAX)
+        };
+        Self(
+            Cache::builder()
+                .max_capacity(CACHE_BYTES)
+                .eviction_policy(EvictionPolicy::lru())
+                .weigher(weigh)
+                .build(),
+        )
     }
 
     /// Concurrent callers share one run of `parse`. Errors are not cached.
@@ -71,7 +83,12 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Serialize + Send + Sync + 
         parameters: P,
         parse: impl Future<Output = Result<V, ApiError>>,
     ) -> Result<V, ApiError> {
-        let key = Key { ledger: ledger.clone(), evidence, redactions: state.redactions.len(), parameters };
+        let key = Key {
+            ledger: ledger.clone(),
+            evidence,
+            redactions: state.redactions.len(),
+            parameters,
+        };
         self.0.try_get_with(key, Box::pin(parse)).await.map_err(Arc::unwrap_or_clone)
     }
 

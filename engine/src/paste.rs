@@ -9,13 +9,21 @@ use evidence::query::SourceKind;
 
 impl Engine {
     /// Parses on a blocking thread, because the text can be large.
-    pub(super) async fn translate_paste(&self, session: &Session, text: String) -> Result<Pasted, ApiError> {
-        let (sources, cards) = (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
+    pub(super) async fn translate_paste(
+        &self,
+        session: &Session,
+        text: String,
+    ) -> Result<Pasted, ApiError> {
+        let (sources, cards) =
+            (self.visible_source_urls(session).await?, self.visible_sources(session).await?);
         let (zone, now) = (session.zone.clone(), self.clock.now());
         let translate = move || {
             let mut context = Context::new(&sources, now);
             for card in cards.into_iter().filter(|card| card.kind == SourceKind::Search) {
-                context.search_defaults.insert(card.name, SearchDefaults { index: card.index, time_field: card.time_field });
+                context.search_defaults.insert(
+                    card.name,
+                    SearchDefaults { index: card.index, time_field: card.time_field },
+                );
             }
             context.zone = zone.and_then(|name| zones::zone(&name, now));
             context.find_zone = zones::zone;

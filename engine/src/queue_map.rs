@@ -27,11 +27,19 @@ const MAX_CLIENT_CHOICES: usize = 40;
 
 /// Builds the page. Windows that `ask` leaves open are chosen here and reported in the page's own
 /// `ask`.
-pub(super) async fn page(bodies: &dyn BlobStore, ledger: &LedgerId, state: &State, ask: QueueMapParams) -> Result<QueueMapPage, ApiError> {
+pub(super) async fn page(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    ask: QueueMapParams,
+) -> Result<QueueMapPage, ApiError> {
     let loader = Loader { bodies, ledger, state };
     let candidates = loader.list_candidates();
     let mut page = build_empty_page(state, &candidates, ask);
-    if let Some(status) = loader.describe_unavailable(&page.ask.of).or_else(|| loader.describe_unavailable(&page.ask.healthy)) {
+    if let Some(status) = loader
+        .describe_unavailable(&page.ask.of)
+        .or_else(|| loader.describe_unavailable(&page.ask.healthy))
+    {
         return Ok(QueueMapPage { about: status, ..page });
     }
     let Some(mut pair) = loader.load_pair(&page.ask, candidates).await? else { return Ok(page) };
@@ -39,24 +47,49 @@ pub(super) async fn page(bodies: &dyn BlobStore, ledger: &LedgerId, state: &Stat
         pair.incident.metrics.set_nearby_scrapes(scrapes);
     }
     let (incident, healthy) = (&pair.incident, pair.healthy.as_ref());
-    let client = loader.load_client_latency(&page.ask, incident.window, healthy.map(|healthy| healthy.window)).await?;
+    let client = loader
+        .load_client_latency(&page.ask, incident.window, healthy.map(|healthy| healthy.window))
+        .await?;
     let broker = Some(page.ask.broker.trim()).filter(|broker| !broker.is_empty());
-    let Some(map) = queue_map(broker, &incident.metrics, healthy.map(|healthy| &healthy.metrics), client.as_ref()) else {
+    let Some(map) = queue_map(
+        broker,
+        &incident.metrics,
+        healthy.map(|healthy| &healthy.metrics),
+        client.as_ref(),
+    ) else {
         return match broker {
-            Some(broker) => Err(invalid_parameter("the broker", PAGE, &format!("{} has no timer of \"{broker}\"", incident.id))),
-            None => Ok(QueueMapPage { about: format!("Not enough data. No broker has samples in {}.", incident.window.text()), ..page }),
+            Some(broker) => Err(invalid_parameter(
+                "the broker",
+                PAGE,
+                &format!("{} has no timer of \"{broker}\"", incident.id),
+            )),
+            None => Ok(QueueMapPage {
+                about: format!(
+                    "Not enough data. No broker has samples in {}.",
+                    incident.window.text()
+                ),
+                ..page
+            }),
         };
     };
     add_windows(&mut page, &pair);
     add_related_items(&mut page, &loader, incident, &map).await;
-    Ok(QueueMapPage { brokers: map.coverage.iter().map(|samples| samples.broker.clone()).collect(), map: Some(map), ..page })
+    Ok(QueueMapPage {
+        brokers: map.coverage.iter().map(|samples| samples.broker.clone()).collect(),
+        map: Some(map),
+        ..page
+    })
 }
 
 fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams) -> QueueMapPage {
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     QueueMapPage {
         ask,
-        readings: candidates.iter().filter_map(|candidate| state.evidence.get(&candidate.id)).map(choice).collect(),
+        readings: candidates
+            .iter()
+            .filter_map(|candidate| state.evidence.get(&candidate.id))
+            .map(choice)
+            .collect(),
         clients: state
             .evidence
             .values()
@@ -79,8 +112,17 @@ fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams
 }
 
 fn add_windows(page: &mut QueueMapPage, Pair { incident, healthy, is_assumed }: &Pair) {
-    let describe = |loaded: &Loaded| format!("{}{}", loaded.window.text(), if loaded.is_partial { " (partial result)" } else { "" });
-    let baseline = healthy.as_ref().map_or_else(|| "no healthy window".to_owned(), |healthy| format!("healthy {}", describe(healthy)));
+    let describe = |loaded: &Loaded| {
+        format!(
+            "{}{}",
+            loaded.window.text(),
+            if loaded.is_partial { " (partial result)" } else { "" }
+        )
+    };
+    let baseline = healthy.as_ref().map_or_else(
+        || "no healthy window".to_owned(),
+        |healthy| format!("healthy {}", describe(healthy)),
+    );
     page.about = format!("Incident {}; {baseline}.", describe(incident));
     page.ask.of = incident.id.to_string();
     match healthy {
@@ -89,11 +131,20 @@ fn add_windows(page: &mut QueueMapPage, Pair { incident, healthy, is_assumed }: 
         Some(healthy) => page.ask.healthy = healthy.id.to_string(),
         None => {}
     }
-    let clients: BTreeSet<EvidenceId> = [&page.ask.client, &page.ask.client_healthy].into_iter().filter_map(|id| id.parse().ok()).collect();
-    page.cites = std::iter::once(incident).chain(healthy).map(|loaded| loaded.id).chain(clients).collect();
+    let clients: BTreeSet<EvidenceId> = [&page.ask.client, &page.ask.client_healthy]
+        .into_iter()
+        .filter_map(|id| id.parse().ok())
+        .collect();
+    page.cites =
+        std::iter::once(incident).chain(healthy).map(|loaded| loaded.id).chain(clients).collect();
 }
 
-async fn add_related_items(page: &mut QueueMapPage, loader: &Loader<'_>, incident: &Loaded, map: &QueueMap) {
+async fn add_related_items(
+    page: &mut QueueMapPage,
+    loader: &Loader<'_>,
+    incident: &Loaded,
+    map: &QueueMap,
+) {
     let Loader { bodies, ledger, state } = *loader;
     let checks = map.separating.as_ref().map_or(&[][..], |separating| &separating.checks);
     page.filed = find_filed_questions(state, checks);
@@ -105,21 +156,32 @@ async fn add_related_items(page: &mut QueueMapPage, loader: &Loader<'_>, inciden
         page.cites.push(id);
     }
     let evidence = page.cites.iter().chain(&page.dumps).map(|id| AnyId::from(*id));
-    let ids: BTreeSet<AnyId> = evidence.chain(page.filed.iter().map(|(_, id)| AnyId::from(*id))).collect();
+    let ids: BTreeSet<AnyId> =
+        evidence.chain(page.filed.iter().map(|(_, id)| AnyId::from(*id))).collect();
     page.chips = ids.into_iter().filter_map(|id| Some((id, chip(state, id)?))).collect();
 }
 
 /// Recorded stalls outside the incident window.
-async fn describe_other_stalls(loader: &Loader<'_>, incident: &Loaded) -> Option<(EvidenceId, String)> {
+async fn describe_other_stalls(
+    loader: &Loader<'_>,
+    incident: &Loaded,
+) -> Option<(EvidenceId, String)> {
     let Loader { bodies, ledger, state } = *loader;
     let always = Window { start: Micros(0), end: Micros(i64::MAX) };
-    let Stalled { id, stalls, .. } = stalls_in(bodies, ledger, state, &find_other_clusters(state, incident.id), always).await?;
-    let others: Vec<Stall> = stalls.into_iter().filter(|stall| !stall.window.overlaps(incident.window)).collect();
+    let Stalled { id, stalls, .. } =
+        stalls_in(bodies, ledger, state, &find_other_clusters(state, incident.id), always).await?;
+    let others: Vec<Stall> =
+        stalls.into_iter().filter(|stall| !stall.window.overlaps(incident.window)).collect();
     (!others.is_empty()).then(|| (id, describe_stalls(&others)))
 }
 
 fn find_filed_questions(state: &State, checks: &[Check]) -> Vec<(String, QuestionId)> {
-    let find = |check: &Check| Some((check.ask.clone(), state.questions.values().find(|question| question.text == check.ask)?.id));
+    let find = |check: &Check| {
+        Some((
+            check.ask.clone(),
+            state.questions.values().find(|question| question.text == check.ask)?.id,
+        ))
+    };
     checks.iter().filter_map(find).collect()
 }
 
@@ -127,10 +189,22 @@ fn find_filed_questions(state: &State, checks: &[Check]) -> Vec<(String, Questio
 /// a stream without a source, preferring the last to have received a file.
 fn choose_manual_stream(state: &State, checks: &[Check]) -> Option<StreamKey> {
     let needs_dumps = checks.iter().any(|check| check.ask.contains("thread dumps"));
-    let for_dumps = state.streams.iter().find(|stream| needs_dumps && stream.name.to_lowercase().contains("dump"));
+    let for_dumps = state
+        .streams
+        .iter()
+        .find(|stream| needs_dumps && stream.name.to_lowercase().contains("dump"));
     let manual = || state.streams.iter().filter(|stream| stream.source.is_none());
-    let is_file = |record: &&Arc<Evidence>| matches!(&record.what, EvidenceKind::Material { material: Material::File { .. }, .. });
-    let with_file = || state.evidence.values().rev().filter(is_file).find_map(|record| manual().find(|stream| stream.key == record.stream));
+    let is_file = |record: &&Arc<Evidence>| {
+        matches!(&record.what, EvidenceKind::Material { material: Material::File { .. }, .. })
+    };
+    let with_file = || {
+        state
+            .evidence
+            .values()
+            .rev()
+            .filter(is_file)
+            .find_map(|record| manual().find(|stream| stream.key == record.stream))
+    };
     for_dumps.or_else(with_file).or_else(|| manual().next()).map(|stream| stream.key.clone())
 }
 

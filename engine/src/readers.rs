@@ -29,7 +29,8 @@ pub(crate) trait ParsedFile {
 
     /// Passes the header and every row to `visit`; `None` if there is no table. Readers of large
     /// formats can scan `file` again instead of keeping all rows.
-    fn visit_csv_rows(&self, file: &TextFile<'_>, visit: &mut dyn FnMut(Vec<String>)) -> Option<()>;
+    fn visit_csv_rows(&self, file: &TextFile<'_>, visit: &mut dyn FnMut(Vec<String>))
+    -> Option<()>;
 
     /// The chart as an ECharts option in JSON.
     fn chart(&self) -> Option<String> {
@@ -49,9 +50,16 @@ pub(crate) struct TextFile<'a> {
 impl<'a> TextFile<'a> {
     /// Returns `None` for query results, evidence without a body, and content that is not UTF-8.
     pub fn new(record: &'a Evidence, bytes: &'a [u8]) -> Option<Self> {
-        let EvidenceKind::Material { title, material, raw: Some(_) } = &record.what else { return None };
+        let EvidenceKind::Material { title, material, raw: Some(_) } = &record.what else {
+            return None;
+        };
         let name = if let Material::File { name } = material { name.as_str() } else { "" };
-        Some(Self { text: std::str::from_utf8(bytes).ok()?, title, name, recorded_at: record.recorded.at })
+        Some(Self {
+            text: std::str::from_utf8(bytes).ok()?,
+            title,
+            name,
+            recorded_at: record.recorded.at,
+        })
     }
 
     /// Returns `None` if no reader recognizes the format.
@@ -73,10 +81,18 @@ impl ParsedFile for TableReport {
     }
 
     fn preview(&self) -> ResultContent {
-        ResultContent::Table { table: self.table.clone(), total: self.table.rows.len() as u64, chart: self.chart.is_some() }
+        ResultContent::Table {
+            table: self.table.clone(),
+            total: self.table.rows.len() as u64,
+            chart: self.chart.is_some(),
+        }
     }
 
-    fn visit_csv_rows(&self, _file: &TextFile<'_>, visit: &mut dyn FnMut(Vec<String>)) -> Option<()> {
+    fn visit_csv_rows(
+        &self,
+        _file: &TextFile<'_>,
+        visit: &mut dyn FnMut(Vec<String>),
+    ) -> Option<()> {
         format_table(&self.table).into_iter().for_each(visit);
         Some(())
     }
@@ -98,12 +114,18 @@ mod tests {
     #[test]
     fn a_partition_listing_has_a_row_per_broker_and_a_chart() {
         let text = "\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: a\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
-        assert!(matches!(file("", text).parse().unwrap().preview(), ResultContent::Table { total: 2, chart: true, .. }));
+        assert!(matches!(
+            file("", text).parse().unwrap().preview(),
+            ResultContent::Table { total: 2, chart: true, .. }
+        ));
     }
 
     #[test]
     fn an_empty_request_log_is_recognized_by_its_name() {
-        assert!(matches!(file("kafka-request.log", "\n").parse().unwrap().preview(), ResultContent::Table { chart: false, .. }));
+        assert!(matches!(
+            file("kafka-request.log", "\n").parse().unwrap().preview(),
+            ResultContent::Table { chart: false, .. }
+        ));
         assert!(file("server.log", "\n").parse().is_none());
     }
 
@@ -112,7 +134,9 @@ mod tests {
         let text = "2026-09-10T12:00:00Z blocked\n".repeat(250);
         let log = file("server.log", &text);
         let parsed = log.parse().unwrap();
-        assert!(matches!(parsed.preview(), ResultContent::Lines { lines, total: Total::Exact(250), .. } if lines.len() == 200));
+        assert!(
+            matches!(parsed.preview(), ResultContent::Lines { lines, total: Total::Exact(250), .. } if lines.len() == 200)
+        );
         let mut rows = 0;
         parsed.visit_csv_rows(&log, &mut |_| rows += 1).unwrap();
         assert_eq!(rows, 251);

@@ -44,11 +44,17 @@ struct RedactionPlan {
 
 impl Engine {
     /// Reports the affected events and evidence without changing them.
-    pub(super) async fn preview_redaction(&self, actor: &Actor, ledger: &LedgerId, form: &RedactForm) -> Result<RedactionScope, ApiError> {
+    pub(super) async fn preview_redaction(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        form: &RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
         let state = self.state(ledger).await?;
         may(&state, actor, Act::Redact)?;
         check_form(form)?;
-        let evidence = self.find_affected_evidence(ledger, &state, form, &mut HashSet::new()).await?;
+        let evidence =
+            self.find_affected_evidence(ledger, &state, form, &mut HashSet::new()).await?;
         Ok(summarize(&self.plan_redaction(ledger, evidence, form).await?))
     }
 
@@ -91,10 +97,15 @@ impl Engine {
             return self.confirm_purged().await.map(|()| RedactionScope::default());
         }
         evidence.retain(|(_, body)| !is_redacted(&folded.state, body));
-        evidence.extend(self.find_affected_evidence(ledger, &folded.state, form, &mut scanned).await?);
+        evidence
+            .extend(self.find_affected_evidence(ledger, &folded.state, form, &mut scanned).await?);
         let plan = self.plan_redaction(ledger, evidence, form).await?;
         let event = Event::TextRedacted {
-            rewritten: plan.records.iter().map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) }).collect(),
+            rewritten: plan
+                .records
+                .iter()
+                .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
+                .collect(),
             bodies: plan.evidence.iter().map(|(_, body)| body.clone()).collect(),
             why: why.to_owned(),
         };
@@ -108,10 +119,17 @@ impl Engine {
             actor: actor.id.clone(),
             command: command_id.clone(),
         };
-        let record = seal(envelope, &event, crate::ids::nonce().map_err(failed)?).map_err(|error| too_large(&error))?;
+        let record = seal(envelope, &event, crate::ids::nonce().map_err(failed)?)
+            .map_err(|error| too_large(&error))?;
         // First, so that a redaction interrupted between the two steps can be repeated.
         self.redact_slug(ledger, &form.text).await?;
-        if self.store.redact(ledger, expected, command_id, &[record], &plan.records).await.map_err(failed)? != Appended::Written {
+        if self
+            .store
+            .redact(ledger, expected, command_id, &[record], &plan.records)
+            .await
+            .map_err(failed)?
+            != Appended::Written
+        {
             return Err(write_conflict().into());
         }
         // The cached state, buffered events and charts still contain the text.
@@ -142,13 +160,21 @@ impl Engine {
         let mut records = Vec::new();
         for record in read_all(self.store.as_ref(), ledger).await.map_err(failed)? {
             let rewritten = redact(&record, &form.text).map_err(|error| {
-                refuse(REDACTION_FAILED, error.to_string(), "Enter a longer text that is not an id or the name of a stream or source.")
+                refuse(
+                    REDACTION_FAILED,
+                    error.to_string(),
+                    "Enter a longer text that is not an id or the name of a stream or source.",
+                )
             })?;
             records.extend(rewritten);
         }
         if records.is_empty() && evidence.is_empty() {
             let why = "no event, query result or file of this incident contains it";
-            return Err(refuse(REDACTION_FAILED, why, "Check the spelling: the search is exact, upper and lower case included."));
+            return Err(refuse(
+                REDACTION_FAILED,
+                why,
+                "Check the spelling: the search is exact, upper and lower case included.",
+            ));
         }
         Ok(RedactionPlan { records, evidence })
     }
@@ -164,21 +190,35 @@ impl Engine {
     ) -> Result<Vec<(EvidenceId, BodyId)>, ApiError> {
         let mut found = Vec::new();
         for (id, evidence) in &state.evidence {
-            let Some(raw) = raw_of(evidence).filter(|raw| !is_redacted(state, &raw.body)) else { continue };
+            let Some(raw) = raw_of(evidence).filter(|raw| !is_redacted(state, &raw.body)) else {
+                continue;
+            };
             if !scanned.insert(raw.body.clone()) {
                 continue;
             }
-            if form.evidence == Some(*id) || !form.text.is_empty() && self.body_contains(ledger, &raw.body, &form.text).await? {
+            if form.evidence == Some(*id)
+                || !form.text.is_empty()
+                    && self.body_contains(ledger, &raw.body, &form.text).await?
+            {
                 found.push((*id, raw.body.clone()));
             }
         }
         Ok(found)
     }
 
-    async fn body_contains(&self, ledger: &LedgerId, body: &BodyId, text: &str) -> Result<bool, ApiError> {
+    async fn body_contains(
+        &self,
+        ledger: &LedgerId,
+        body: &BodyId,
+        text: &str,
+    ) -> Result<bool, ApiError> {
         let bytes = self.bodies.read(ledger, body).await.map_err(failed)?;
         let text = text.to_owned();
-        tokio::task::spawn_blocking(move || contains_unescaped(&String::from_utf8_lossy(&bytes), &text)).await.map_err(failed)
+        tokio::task::spawn_blocking(move || {
+            contains_unescaped(&String::from_utf8_lossy(&bytes), &text)
+        })
+        .await
+        .map_err(failed)
     }
 }
 
@@ -187,7 +227,8 @@ impl Engine {
 fn contains_unescaped(body: &str, text: &str) -> bool {
     #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests below")]
     // Match runs of escapes, because a surrogate pair takes two.
-    static ESCAPES: LazyLock<Regex> = LazyLock::new(|| Regex::new(r#"(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+"#).unwrap());
+    static ESCAPES: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r#"(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+"#).unwrap());
     let mut body = Cow::Borrowed(body);
     for _ in 0..MAX_ESCAPE_DEPTH {
         if body.contains(text) {
@@ -206,10 +247,16 @@ fn contains_unescaped(body: &str, text: &str) -> bool {
 fn check_form(form: &RedactForm) -> Result<(), ApiError> {
     let length = form.text.chars().count();
     if form.text.is_empty() && form.evidence.is_none() {
-        return Err(refuse(REDACTION_FAILED, "no text or evidence is specified", "Enter the text or the evidence to redact."));
+        return Err(refuse(
+            REDACTION_FAILED,
+            "no text or evidence is specified",
+            "Enter the text or the evidence to redact.",
+        ));
     }
     if !form.text.is_empty() && !(MIN_TEXT_CHARS..=MAX_TEXT_CHARS).contains(&length) {
-        let why = format!("the text has {length} characters; {MIN_TEXT_CHARS} to {MAX_TEXT_CHARS} can be redacted");
+        let why = format!(
+            "the text has {length} characters; {MIN_TEXT_CHARS} to {MAX_TEXT_CHARS} can be redacted"
+        );
         return Err(refuse(REDACTION_FAILED, &why, "Enter the whole secret and nothing else."));
     }
     Ok(())

@@ -28,7 +28,13 @@ const RAW_PREVIEW_BYTES: usize = 4096;
 
 impl Engine {
     /// Builds the preview of a piece of evidence.
-    pub async fn result(&self, ledger: &LedgerId, state: &State, evidence: EvidenceId, slug: &str) -> Result<ResultView, ApiError> {
+    pub async fn result(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+        slug: &str,
+    ) -> Result<ResultView, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?.clone();
         let raw = raw_of(&record).cloned();
         if raw.as_ref().is_some_and(|raw| is_redacted(state, &raw.body)) {
@@ -48,12 +54,18 @@ impl Engine {
             EvidenceKind::Run(run) => self.sources.preview_request(&run.source, &run.query),
             EvidenceKind::Material { .. } => None,
         };
-        let (curl, link_out) = shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
+        let (curl, link_out) =
+            shown.map_or((None, None), |shown| (Some(shown.curl), shown.link_out));
         let image_url = format!("/i/{slug}/{evidence}/raw");
-        let Some(raw) = raw else { return Ok(ResultView { curl, link_out, ..parse_result(&record, &[], image_url) }) };
+        let Some(raw) = raw else {
+            return Ok(ResultView { curl, link_out, ..parse_result(&record, &[], image_url) });
+        };
         let parse = async {
             let sha256 = Some(self.bodies.facts(ledger, &raw.body).await.map_err(failed)?.sha256);
-            let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| parse_result(&record, bytes, image_url)).await?;
+            let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| {
+                parse_result(&record, bytes, image_url)
+            })
+            .await?;
             Ok(ResultView { curl, link_out, sha256, ..view })
         };
         self.0.results.get_or_parse(ledger, state, evidence, Slug(slug.to_owned()), parse).await
@@ -67,11 +79,24 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
     let holds = match &record.what {
         EvidenceKind::Run(_) => preview_response(record, bytes),
         EvidenceKind::Material { raw: None, .. } => ResultContent::Nothing,
-        EvidenceKind::Material { material: Material::Picture { .. }, .. } => ResultContent::Picture { address: image_url },
-        EvidenceKind::Material { .. } => parsed.map_or(ResultContent::Text, |parsed| parsed.preview()),
+        EvidenceKind::Material { material: Material::Picture { .. }, .. } => {
+            ResultContent::Picture { address: image_url }
+        }
+        EvidenceKind::Material { .. } => {
+            parsed.map_or(ResultContent::Text, |parsed| parsed.preview())
+        }
     };
     let (raw_head, raw_bytes) = (text_head(bytes, RAW_PREVIEW_BYTES), bytes.len() as u64);
-    ResultView { evidence: record.id, holds, sentence, raw_head, raw_bytes, curl: None, link_out: None, sha256: None }
+    ResultView {
+        evidence: record.id,
+        holds,
+        sentence,
+        raw_head,
+        raw_bytes,
+        curl: None,
+        link_out: None,
+        sha256: None,
+    }
 }
 
 /// The reference to the evidence's stored body, if it has one.
@@ -86,16 +111,31 @@ pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
 }
 
 /// Parses a stored response; `None` unless the evidence is an answered query.
-pub(super) fn parse_response<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
+pub(super) fn parse_response<'a>(
+    record: &'a Evidence,
+    bytes: &[u8],
+) -> Option<(&'a Query, Reading)> {
     let EvidenceKind::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
-    Some((&run.query, sources::parse_response(&run.query, answered.status.unwrap_or(200), media_type, bytes, usize::MAX)))
+    Some((
+        &run.query,
+        sources::parse_response(
+            &run.query,
+            answered.status.unwrap_or(200),
+            media_type,
+            bytes,
+            usize::MAX,
+        ),
+    ))
 }
 
 /// Like [`parse_response`], without the context series that leadership queries add, such as sample
 /// times and baselines.
-pub(super) fn parse_measurement<'a>(record: &'a Evidence, bytes: &[u8]) -> Option<(&'a Query, Reading)> {
+pub(super) fn parse_measurement<'a>(
+    record: &'a Evidence,
+    bytes: &[u8],
+) -> Option<(&'a Query, Reading)> {
     let (query, mut reading) = parse_response(record, bytes)?;
     if evidence::kafka::has_context(query.ask.text()) {
         evidence::kafka::reduce_to_measurement(&mut reading, query.ask.text());
@@ -104,10 +144,14 @@ pub(super) fn parse_measurement<'a>(record: &'a Evidence, bytes: &[u8]) -> Optio
 }
 
 fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
-    let Some((query, mut reading)) = parse_response(record, bytes) else { return ResultContent::Nothing };
+    let Some((query, mut reading)) = parse_response(record, bytes) else {
+        return ResultContent::Nothing;
+    };
     let total = reading.data.counts().0;
     let rows: Vec<SeriesRow> = match &reading.data {
-        Data::Series { series } => series.iter().take(MAX_PREVIEW_ROWS).map(|one| series_row(one, query)).collect(),
+        Data::Series { series } => {
+            series.iter().take(MAX_PREVIEW_ROWS).map(|one| series_row(one, query)).collect()
+        }
         _ => Vec::new(),
     };
     // The rest describes the chart, which may show only part of the result.
@@ -145,7 +189,8 @@ fn pivot_by_time(series: &[Series]) -> (Option<Table>, u64) {
     if series.len() > MAX_PIVOT_SERIES {
         return (None, 0);
     }
-    let times: BTreeSet<Micros> = series.iter().flat_map(|one| &one.points).map(|point| point.at).collect();
+    let times: BTreeSet<Micros> =
+        series.iter().flat_map(|one| &one.points).map(|point| point.at).collect();
     if times.len() < 2 {
         return (None, 0);
     }
@@ -157,16 +202,21 @@ fn pivot_by_time(series: &[Series]) -> (Option<Table>, u64) {
         let values = series.iter().map(|one| value(one, *at).unwrap_or(Cell::None));
         std::iter::once(Cell::Time(*at)).chain(values).collect()
     };
-    let mut rows: Vec<Vec<Cell>> = times.iter().rev().step_by(times.len().div_ceil(MAX_PIVOT_ROWS)).map(row).collect();
+    let mut rows: Vec<Vec<Cell>> =
+        times.iter().rev().step_by(times.len().div_ceil(MAX_PIVOT_ROWS)).map(row).collect();
     rows.reverse();
-    let names = distinguishing_names(series).into_iter().map(|name| Column::new(name, ColumnRole::Value));
+    let names =
+        distinguishing_names(series).into_iter().map(|name| Column::new(name, ColumnRole::Value));
     let columns = std::iter::once(Column::new("time", ColumnRole::Key)).chain(names).collect();
     (Some(Table { columns, rows, total: None }), times.len() as u64)
 }
 
 fn series_row(series: &Series, query: &Query) -> SeriesRow {
-    let finite = || series.points.iter().map(|point| &point.value).filter(|value| value.value().is_finite());
-    let text = |number: Option<&Number>| number.map_or_else(String::new, |number| number.text().to_owned());
+    let finite =
+        || series.points.iter().map(|point| &point.value).filter(|value| value.value().is_finite());
+    let text = |number: Option<&Number>| {
+        number.map_or_else(String::new, |number| number.text().to_owned())
+    };
     let by_value = |a: &&Number, b: &&Number| a.value().total_cmp(&b.value());
     let step_secs = step_of(query);
     SeriesRow {
@@ -176,7 +226,8 @@ fn series_row(series: &Series, query: &Query) -> SeriesRow {
         highest: text(finite().max_by(by_value)),
         last: text(series.points.last().map(|point| &point.value)),
         odd: series.points.iter().filter(|point| !point.value.value().is_finite()).count() as u64,
-        gaps: (evidence::reduce::reduce(series, usize::MAX, step_secs).len() as u64).saturating_sub(1),
+        gaps: (evidence::reduce::reduce(series, usize::MAX, step_secs).len() as u64)
+            .saturating_sub(1),
     }
 }
 
@@ -205,8 +256,15 @@ mod tests {
     #[test]
     fn the_pivot_ends_at_the_newest_time_and_leaves_gaps_empty() {
         let series = |pod: &str, from: i64| {
-            let point = |minute: i64| Point { at: Micros::from_secs(60 * minute), value: Number::count(minute.unsigned_abs()) };
-            Series::new(vec![("pod".to_owned(), pod.to_owned())], (from..=100).map(point).collect(), 0)
+            let point = |minute: i64| Point {
+                at: Micros::from_secs(60 * minute),
+                value: Number::count(minute.unsigned_abs()),
+            };
+            Series::new(
+                vec![("pod".to_owned(), pod.to_owned())],
+                (from..=100).map(point).collect(),
+                0,
+            )
         };
         let (table, times) = pivot_by_time(&[series("a", 1), series("b", 90)]);
         let table = table.unwrap();
@@ -215,6 +273,9 @@ mod tests {
         assert_eq!((names, table.rows.len(), times), (vec!["time", "a", "b"], 25, 100));
         let at = |minute: i64| Cell::Time(Micros::from_secs(60 * minute));
         assert_eq!(table.rows.first().unwrap(), &[at(4), Cell::count(Some(4)), Cell::None]);
-        assert_eq!(table.rows.last().unwrap(), &[at(100), Cell::count(Some(100)), Cell::count(Some(100))]);
+        assert_eq!(
+            table.rows.last().unwrap(),
+            &[at(100), Cell::count(Some(100)), Cell::count(Some(100))]
+        );
     }
 }

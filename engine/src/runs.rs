@@ -56,7 +56,9 @@ impl Runs {
     /// Lists a source's finished but unsaved runs as queue entries.
     pub fn unsaved(&self, ledger: &LedgerId, slug: &Slug, source: &str) -> Vec<QueuedQuery> {
         let open = self.open();
-        let own = open.iter().filter(|((run_ledger, _), run)| run_ledger == ledger && run.source == source);
+        let own = open
+            .iter()
+            .filter(|((run_ledger, _), run)| run_ledger == ledger && run.source == source);
         let to_queue_entry = |((_, evidence), run): (&(LedgerId, EvidenceId), &OpenRun)| {
             Some(QueuedQuery {
                 slug: slug.clone(),
@@ -96,7 +98,16 @@ impl Engine {
         let source = source_of(state, &form.stream)?;
         let query = self.resolve_query(&form, &source)?;
         let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
-        let query_request = RunRequest { stream, source, query, question, rerun_of, control_of, expects, then: None };
+        let query_request = RunRequest {
+            stream,
+            source,
+            query,
+            question,
+            rerun_of,
+            control_of,
+            expects,
+            then: None,
+        };
         self.enqueue(actor, (ledger, state), command_id, query_request).await
     }
 
@@ -108,8 +119,15 @@ impl Engine {
         command_id: &CommandId,
         query_request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
-        let RunRequest { stream, source, query, question, rerun_of, control_of, expects, then } = query_request;
-        let policy = self.find_source(&source)?.policy.iter().map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ");
+        let RunRequest { stream, source, query, question, rerun_of, control_of, expects, then } =
+            query_request;
+        let policy = self
+            .find_source(&source)?
+            .policy
+            .iter()
+            .map(|(name, value)| format!("{name} {value}"))
+            .collect::<Vec<_>>()
+            .join(", ");
         let ask = Command::AskQuery {
             stream: stream.clone(),
             source: source.clone(),
@@ -124,13 +142,27 @@ impl Engine {
         may(state, actor, Act::Write(&ask))?;
         if let Some(not_sent) = self.find_refusal(&source, &query).await? {
             let reason = not_sent.reason.clone();
-            self.execute(actor, ledger, command_id, &Command::KeepTry { stream, source, query, reason, question }).await?;
-            let offers = not_sent.offers.into_iter().map(|offer| Offer { words: offer.words, query: offer.query }).collect();
+            self.execute(
+                actor,
+                ledger,
+                command_id,
+                &Command::KeepTry { stream, source, query, reason, question },
+            )
+            .await?;
+            let offers = not_sent
+                .offers
+                .into_iter()
+                .map(|offer| Offer { words: offer.words, query: offer.query })
+                .collect();
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let Executed { made, repeated } = self.execute(actor, ledger, command_id, &ask).await?;
-        let created = made.ids.iter().find_map(|id| if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None });
-        let evidence = created.ok_or_else(|| failed(std::io::Error::other("an accepted query made no evidence id")))?;
+        let created = made.ids.iter().find_map(|id| {
+            if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None }
+        });
+        let evidence = created.ok_or_else(|| {
+            failed(std::io::Error::other("an accepted query made no evidence id"))
+        })?;
         if !repeated {
             let request = QueryRequest {
                 source,
@@ -147,13 +179,25 @@ impl Engine {
 
     /// Checks a query against its source's policy. This parses the query, so it runs on a blocking
     /// thread.
-    pub(super) async fn find_refusal(&self, source: &str, query: &Query) -> Result<Option<QueryRejection>, ApiError> {
+    pub(super) async fn find_refusal(
+        &self,
+        source: &str,
+        query: &Query,
+    ) -> Result<Option<QueryRejection>, ApiError> {
         let (sources, source, query) = (self.sources.clone(), source.to_owned(), query.clone());
-        tokio::task::spawn_blocking(move || sources.check(&source, &query).err()).await.map_err(failed)
+        tokio::task::spawn_blocking(move || sources.check(&source, &query).err())
+            .await
+            .map_err(failed)
     }
 
     /// Records a cancellation, and aborts the run if it belongs to this process.
-    pub async fn cancel(&self, actor: &Actor, ledger: &LedgerId, command_id: &CommandId, evidence: EvidenceId) -> Result<(), ApiError> {
+    pub async fn cancel(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError> {
         // Record first, so that a response that still arrives is marked as late.
         self.execute(actor, ledger, command_id, &Command::CancelQuery { evidence }).await?;
         if let Some(run) = self.0.runs.open().get(&(ledger.clone(), evidence)) {
@@ -165,7 +209,12 @@ impl Engine {
     fn start(&self, evidence: EvidenceId, request: QueryRequest, then: Option<PendingImport>) {
         let key = (request.ledger.clone(), evidence);
         let cancel = CancellationToken::new();
-        let run = OpenRun { source: request.source.clone(), stream: request.stream.clone(), cancel: cancel.clone(), unsaved: None };
+        let run = OpenRun {
+            source: request.source.clone(),
+            stream: request.stream.clone(),
+            cancel: cancel.clone(),
+            unsaved: None,
+        };
         self.0.runs.open().insert(key.clone(), run);
         let engine = self.clone();
         self.0.runs.tasks.spawn(async move {
@@ -180,9 +229,11 @@ impl Engine {
                     source_build: answer.source_build,
                     replayed: answer.replayed,
                 },
-                QueryOutcome::Cancelled => {
-                    SystemCommand::EndQuery { evidence, how: QueryEnd::Cancelled, why: "stopped before an answer came".to_owned() }
-                }
+                QueryOutcome::Cancelled => SystemCommand::EndQuery {
+                    evidence,
+                    how: QueryEnd::Cancelled,
+                    why: "stopped before an answer came".to_owned(),
+                },
                 QueryOutcome::ServerStopped => SystemCommand::EndQuery {
                     evidence,
                     how: QueryEnd::ServerStopped,
@@ -220,10 +271,12 @@ impl Engine {
     pub(super) fn end_orphans(&self, ledger: &LedgerId, state: &State) {
         let open = self.0.runs.open();
         let pending = |evidence: &&Arc<Evidence>| matches!(&evidence.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
-        let keys = state.evidence.values().filter(pending).map(|evidence| (ledger.clone(), evidence.id));
+        let keys =
+            state.evidence.values().filter(pending).map(|evidence| (ledger.clone(), evidence.id));
         for key in keys.filter(|key| !open.contains_key(key)) {
             let why = "the server stopped while it waited or ran; run it again".to_owned();
-            let command = SystemCommand::EndQuery { evidence: key.1, how: QueryEnd::ServerStopped, why };
+            let command =
+                SystemCommand::EndQuery { evidence: key.1, how: QueryEnd::ServerStopped, why };
             let engine = self.clone();
             self.0.runs.tasks.spawn(async move { engine.record_end(&key, &command).await });
         }
@@ -238,12 +291,19 @@ impl Engine {
     pub async fn wait_for_runs(&self, limit: Duration) {
         self.0.runs.tasks.close();
         if tokio::time::timeout(limit, self.0.runs.tasks.wait()).await.is_err() {
-            tracing::warn!(open = self.open_runs(), "runs were left open; the next start ends them");
+            tracing::warn!(
+                open = self.open_runs(),
+                "runs were left open; the next start ends them"
+            );
         }
     }
 
     pub(super) fn find_source(&self, source: &str) -> Result<SourceCard, ApiError> {
-        self.sources.cards().into_iter().find(|card| card.name == source).ok_or_else(|| no_source(source))
+        self.sources
+            .cards()
+            .into_iter()
+            .find(|card| card.name == source)
+            .ok_or_else(|| no_source(source))
     }
 
     /// Resolves relative times and defaults. The result is exactly the query that is shown and
@@ -253,12 +313,18 @@ impl Engine {
         let card = self.find_source(source)?;
         // The form's preview uses the same function.
         let plan = plan(&form.language, &form.from, &form.to, &form.step, now, card.max_points)
-            .map_err(|error| refuse("read the window and the step", error.to_string(), CORRECT_AND_RETRY))?;
+            .map_err(|error| {
+                refuse("read the window and the step", error.to_string(), CORRECT_AND_RETRY)
+            })?;
         let text = form.text.clone();
         if text.trim().is_empty() {
             return Err(refuse("run the query", "it is empty", CORRECT_AND_RETRY));
         }
-        let index = if form.index.trim().is_empty() { card.index.clone() } else { form.index.trim().to_owned() };
+        let index = if form.index.trim().is_empty() {
+            card.index.clone()
+        } else {
+            form.index.trim().to_owned()
+        };
         let time_field = match form.time_field.trim() {
             "" => card.time_field.clone(),
             // Send the body as pasted, without adding a time filter.
@@ -267,22 +333,32 @@ impl Engine {
         };
         let ask = match (card.kind, form.language.as_str()) {
             (SourceKind::Prometheus, "promql") => match plan.step {
-                Step::Every { secs, piece_secs, .. } => Ask::PromqlRange { text, step_secs: secs, piece_secs },
+                Step::Every { secs, piece_secs, .. } => {
+                    Ask::PromqlRange { text, step_secs: secs, piece_secs }
+                }
                 Step::Instant | Step::None => Ask::PromqlInstant { text },
             },
             (SourceKind::Search, "dsl") => Ask::QueryDsl { index, text, time_field },
             (SourceKind::Search, "lucene") => {
                 let size = match form.size.trim() {
                     "" => 20,
-                    size => size
-                        .parse()
-                        .map_err(|_| refuse("read the number of lines", format!("\"{size}\" is not a number"), CORRECT_AND_RETRY))?,
+                    size => size.parse().map_err(|_| {
+                        refuse(
+                            "read the number of lines",
+                            format!("\"{size}\" is not a number"),
+                            CORRECT_AND_RETRY,
+                        )
+                    })?,
                 };
                 Ask::QueryString { index, text, time_field, size }
             }
             (SourceKind::Search, "esql") => Ask::Esql { text, time_field },
             (_, language) => {
-                return Err(refuse("run the query", format!("{source} does not support the language \"{language}\""), CORRECT_AND_RETRY));
+                return Err(refuse(
+                    "run the query",
+                    format!("{source} does not support the language \"{language}\""),
+                    CORRECT_AND_RETRY,
+                ));
             }
         };
         Ok(Query { ask, window: plan.window })
@@ -292,12 +368,20 @@ impl Engine {
 pub(super) fn source_of(state: &State, stream: &StreamKey) -> Result<String, ApiError> {
     let stream = state.stream(stream).ok_or_else(|| {
         let todo = "Choose one of the incident's streams.".to_owned();
-        Refusal { kind: RefusalKind::Missing, what: "run the query".to_owned(), why: format!("there is no stream {stream}"), todo }
+        Refusal {
+            kind: RefusalKind::Missing,
+            what: "run the query".to_owned(),
+            why: format!("there is no stream {stream}"),
+            todo,
+        }
     })?;
-    stream
-        .source
-        .clone()
-        .ok_or_else(|| refuse("run the query", format!("the stream {} has no source to query", stream.name), CORRECT_AND_RETRY))
+    stream.source.clone().ok_or_else(|| {
+        refuse(
+            "run the query",
+            format!("the stream {} has no source to query", stream.name),
+            CORRECT_AND_RETRY,
+        )
+    })
 }
 
 fn no_source(source: &str) -> ApiError {

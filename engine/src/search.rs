@@ -23,25 +23,43 @@ const EXCERPT_CHARS: usize = 200;
 
 impl Engine {
     /// Finds the items that contain every search word, best match first.
-    pub(super) async fn search_incidents(&self, session: &Session, text: &str) -> Result<Hits, ApiError> {
+    pub(super) async fn search_incidents(
+        &self,
+        session: &Session,
+        text: &str,
+    ) -> Result<Hits, ApiError> {
         let actor = &signed_in(session)?.actor;
         if let Ok(id) = text.trim().to_uppercase().parse::<AnyId>() {
             return self.find_by_id(session, actor, id).await;
         }
-        let words: Vec<String> = text.chars().take(MAX_QUERY_CHARS).collect::<String>().split_whitespace().map(str::to_owned).collect();
+        let words: Vec<String> = text
+            .chars()
+            .take(MAX_QUERY_CHARS)
+            .collect::<String>()
+            .split_whitespace()
+            .map(str::to_owned)
+            .collect();
         if !words.iter().any(|word| word.chars().count() >= MIN_WORD_CHARS) {
             return Ok(Hits { too_short: !words.is_empty(), ..Hits::default() });
         }
         let found = self.store.search(&words, MAX_CANDIDATES).await.map_err(failed)?;
         let more = found.len() >= MAX_CANDIDATES as usize;
-        let slugs: BTreeMap<_, _> =
-            self.store.list_ledgers().await.map_err(failed)?.into_iter().map(|row| (row.ledger.clone(), row.slug)).collect();
+        let slugs: BTreeMap<_, _> = self
+            .store
+            .list_ledgers()
+            .await
+            .map_err(failed)?
+            .into_iter()
+            .map(|row| (row.ledger.clone(), row.slug))
+            .collect();
         let mut states: BTreeMap<_, Option<std::sync::Arc<State>>> = BTreeMap::new();
         let mut seen = BTreeSet::new();
         let mut hits = Vec::new();
         for candidate in found {
             let Some(slug) = slugs.get(&candidate.ledger) else { continue };
-            if session.only.as_ref().is_some_and(|only| only != slug) || !contains_all(&candidate.text, &words) {
+            if session.only.as_ref().is_some_and(|only| only != slug)
+                || !contains_all(&candidate.text, &words)
+            {
                 continue;
             }
             if !states.contains_key(&candidate.ledger) {
@@ -52,10 +70,17 @@ impl Engine {
             let Some(Some(state)) = states.get(&candidate.ledger) else { continue };
             let Some(incident) = &state.incident else { continue };
             // Report each item once, even if several of its texts match.
-            if !seen.insert((candidate.ledger.clone(), candidate.thing.map_or_else(|| candidate.seq.to_string(), |id| id.to_string()))) {
+            if !seen.insert((
+                candidate.ledger.clone(),
+                candidate.thing.map_or_else(|| candidate.seq.to_string(), |id| id.to_string()),
+            )) {
                 continue;
             }
-            let line = candidate.text.lines().find(|line| contains_all(line, &words)).unwrap_or(&candidate.text);
+            let line = candidate
+                .text
+                .lines()
+                .find(|line| contains_all(line, &words))
+                .unwrap_or(&candidate.text);
             let chip = candidate.thing.and_then(|id| chip(state, id));
             hits.push(build_hit(slug, incident, candidate.thing, chip, line));
             if hits.len() == MAX_HITS {
@@ -66,7 +91,12 @@ impl Engine {
     }
 
     /// IDs are unique only within an incident, so this returns one hit per incident, newest first.
-    async fn find_by_id(&self, session: &Session, actor: &Actor, id: AnyId) -> Result<Hits, ApiError> {
+    async fn find_by_id(
+        &self,
+        session: &Session,
+        actor: &Actor,
+        id: AnyId,
+    ) -> Result<Hits, ApiError> {
         let mut hits = Vec::new();
         let mut candidates = self.list_summaries(session).await?;
         candidates.retain(|summary| summary.may_contain(id));
@@ -88,7 +118,13 @@ impl Engine {
     }
 }
 
-fn build_hit(slug: &Slug, incident: &Incident, thing: Option<AnyId>, chip: Option<Chip>, text: &str) -> Hit {
+fn build_hit(
+    slug: &Slug,
+    incident: &Incident,
+    thing: Option<AnyId>,
+    chip: Option<Chip>,
+    text: &str,
+) -> Hit {
     Hit {
         slug: slug.clone(),
         title: incident.title.clone(),

@@ -13,7 +13,8 @@ pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
     let EvidenceKind::Run(run) = &record.what else { return None };
     let Progress::Answered(answered) = &run.progress else { return None };
     let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
-    let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero) && answered.raw.is_some();
+    let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
+        && answered.raw.is_some();
     (is_promql && has_data).then_some((&run.query, answered.summary.series))
 }
 
@@ -32,7 +33,11 @@ pub(super) fn format_label(record: &Evidence) -> String {
             let query = &run.query;
             let text = ledger::text::one_line(&format!("`{}`", query.ask.text()), 90);
             // Times first: long queries are cut, and often begin alike.
-            let when = if query.window.secs() == 0 { query.window.end.short() } else { query.window.text() };
+            let when = if query.window.secs() == 0 {
+                query.window.end.short()
+            } else {
+                query.window.text()
+            };
             format!("{}, {when}: {text}", record.id)
         }
     }

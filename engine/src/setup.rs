@@ -26,19 +26,39 @@ impl Engine {
     }
 
     /// Creates the administrator and returns their session cookie. The link survives a rejected name or password.
-    pub(crate) async fn redeem_setup_link(&self, secret: &str, name: &str, password: &str) -> Result<String, ApiError> {
+    pub(crate) async fn redeem_setup_link(
+        &self,
+        secret: &str,
+        name: &str,
+        password: &str,
+    ) -> Result<String, ApiError> {
         // Held until the account exists, so that concurrent requests cannot both succeed.
         let expected = self.0.setup_link.0.lock().await;
-        if *expected != Some(Sha256::digest(secret).into()) || self.auth.has_accounts().await.map_err(failed)? {
-            return Err(refuse(ACTION, "this setup link is no longer valid", "Sign in, or use the link that the server printed last."));
+        if *expected != Some(Sha256::digest(secret).into())
+            || self.auth.has_accounts().await.map_err(failed)?
+        {
+            return Err(refuse(
+                ACTION,
+                "this setup link is no longer valid",
+                "Sign in, or use the link that the server printed last.",
+            ));
         }
         let now = self.clock.now();
-        let created = self.auth.add_person(NewPerson { name, admin: true, agent: false }, password, now).await;
+        let created = self
+            .auth
+            .add_person(NewPerson { name, admin: true, agent: false }, password, now)
+            .await;
         let actor = created.map_err(|error| match error {
             AuthError::Store(_) | AuthError::Random(_) => failed(error),
             _ => refuse(ACTION, error.to_string(), "Correct it and try again."),
         })?;
-        system_ledger::append(self.store.as_ref(), now, &SystemEvent::PersonAdded { actor: actor.clone() }).await.map_err(failed)?;
+        system_ledger::append(
+            self.store.as_ref(),
+            now,
+            &SystemEvent::PersonAdded { actor: actor.clone() },
+        )
+        .await
+        .map_err(failed)?;
         self.auth.session_for(&actor, now).await.map_err(failed)
     }
 }

@@ -7,10 +7,18 @@ use api::error::ApiError;
 
 impl Engine {
     /// Verifies a password and returns the session cookie's value.
-    pub(super) async fn sign_in_person(&self, name: &str, password: &str) -> Result<String, ApiError> {
+    pub(super) async fn sign_in_person(
+        &self,
+        name: &str,
+        password: &str,
+    ) -> Result<String, ApiError> {
         match self.auth.sign_in(name, password, self.clock.now()).await.map_err(failed)? {
             SignIn::Yes { cookie } => Ok(cookie),
-            SignIn::No => Err(refuse("sign in", "the name or password is incorrect", "Check both. `inquest user add` creates an account.")),
+            SignIn::No => Err(refuse(
+                "sign in",
+                "the name or password is incorrect",
+                "Check both. `inquest user add` creates an account.",
+            )),
         }
     }
 

@@ -14,7 +14,11 @@ impl Engine {
     pub async fn record_start(&self, config_digest: &str) -> Result<(), ApiError> {
         let sources = self.sources.cards().into_iter().map(|card| card.name).collect();
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        let event = SystemEvent::ServerStarted { version, config_digest: config_digest.to_owned(), sources };
+        let event = SystemEvent::ServerStarted {
+            version,
+            config_digest: config_digest.to_owned(),
+            sources,
+        };
         append(self.store.as_ref(), self.clock.now(), &event).await.map_err(failed)
     }
 
@@ -24,7 +28,8 @@ impl Engine {
         for row in self.store.list_ledgers().await.map_err(failed)? {
             let mut after = 0;
             loop {
-                let records = self.store.read_after(&row.ledger, after, 1000).await.map_err(failed)?;
+                let records =
+                    self.store.read_after(&row.ledger, after, 1000).await.map_err(failed)?;
                 let Some(last) = records.last() else { break };
                 after = last.seq;
                 for record in &records {

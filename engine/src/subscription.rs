@@ -41,11 +41,20 @@ pub enum SubscriptionEnd {
 
 impl Engine {
     /// Subscribes to an incident that the session may read.
-    pub async fn subscribe(&self, session_token: Option<&str>, slug: &Slug) -> Result<Subscription, ApiError> {
+    pub async fn subscribe(
+        &self,
+        session_token: Option<&str>,
+        slug: &Slug,
+    ) -> Result<Subscription, ApiError> {
         let session = self.authenticate(session_token).await?;
         let (ledger, ..) = self.authorize_read(&session, slug).await?;
         let incident = self.load_incident(&ledger).await?;
-        Ok(Subscription { engine: self.clone(), session_token: session_token.map(str::to_owned), slug: slug.clone(), incident })
+        Ok(Subscription {
+            engine: self.clone(),
+            session_token: session_token.map(str::to_owned),
+            slug: slug.clone(),
+            incident,
+        })
     }
 }
 
@@ -78,7 +87,9 @@ impl Subscription {
 
     async fn read_from_store(&self, seq: u64) -> Result<EventBatch, ApiError> {
         let mut events = EventBatch::new();
-        for entry in self.engine.read_without_ratings(&self.incident.ledger, seq, CATCH_UP_EVENTS).await? {
+        for entry in
+            self.engine.read_without_ratings(&self.incident.ledger, seq, CATCH_UP_EVENTS).await?
+        {
             events.push((entry.seq, serde_json::to_string(&entry).map_err(failed)?.into()));
         }
         Ok(events)
@@ -87,7 +98,9 @@ impl Subscription {
     async fn check_access(&self) -> Result<Session, SubscriptionEnd> {
         let session = self.engine.reauthenticate(self.session_token.as_deref()).await?;
         if self.engine.ledger_at(&self.slug).await == Err(ApiError::Missing) {
-            return Err(SubscriptionEnd::Moved(self.engine.find_slug(&self.incident.ledger).await?));
+            return Err(SubscriptionEnd::Moved(
+                self.engine.find_slug(&self.incident.ledger).await?,
+            ));
         }
         Ok(session)
     }

@@ -26,7 +26,11 @@ pub enum SystemLedgerError {
 }
 
 /// Appends an event, creating the ledger on first use. Nothing is appended on error.
-pub async fn append(store: &dyn Ledgers, now: Micros, event: &SystemEvent) -> Result<(), SystemLedgerError> {
+pub async fn append(
+    store: &dyn Ledgers,
+    now: Micros,
+    event: &SystemEvent,
+) -> Result<(), SystemLedgerError> {
     let ledger = LedgerId::from(ID);
     // Does nothing if the ledger exists.
     store.create_ledger(&ledger, LedgerKind::House, &Slug::from(SLUG), now).await?;

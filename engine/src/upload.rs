@@ -42,7 +42,9 @@ pub struct UploadReceipt {
 
 #[derive(Debug, thiserror::Error)]
 pub enum UploadError {
-    #[error("The file is larger than 32 MiB; nothing was kept. Split or compress it and send it again.")]
+    #[error(
+        "The file is larger than 32 MiB; nothing was kept. Split or compress it and send it again."
+    )]
     TooLarge,
     #[error("The upload was interrupted; nothing was kept. Send it again.")]
     Interrupted,
@@ -54,17 +56,28 @@ pub enum UploadError {
 
 impl NewUpload {
     fn parse_capture_time(&self, now: Micros) -> Result<Option<Micros>, UploadError> {
-        (!self.taken_at.trim().is_empty()).then(|| parse_timestamp(&self.taken_at, now)).transpose().map_err(UploadError::CaptureTime)
+        (!self.taken_at.trim().is_empty())
+            .then(|| parse_timestamp(&self.taken_at, now))
+            .transpose()
+            .map_err(UploadError::CaptureTime)
     }
 
     fn to_command(&self, taken_at: Option<Micros>, raw: Option<BodyRef>) -> Command {
         let material = if self.is_image {
-            Material::Picture { shows: non_blank(&self.title).unwrap_or("a picture from the clipboard").to_owned() }
+            Material::Picture {
+                shows: non_blank(&self.title).unwrap_or("a picture from the clipboard").to_owned(),
+            }
         } else {
             Material::File { name: self.name.clone() }
         };
         let title = non_blank(&self.title).or(non_blank(&self.name)).unwrap_or("a file").to_owned();
-        Command::AddEvidence { stream: self.stream.clone(), title: capture_time::append(title, taken_at), material, raw, question: None }
+        Command::AddEvidence {
+            stream: self.stream.clone(),
+            title: capture_time::append(title, taken_at),
+            material,
+            raw,
+            question: None,
+        }
     }
 }
 
@@ -87,25 +100,48 @@ impl Engine {
         let taken_at = upload.parse_capture_time(self.clock.now())?;
         let state = self.state(&ledger).await?;
         // Authorize before writing anything to disk.
-        may(&state, &actor, Act::Write(&upload.to_command(taken_at, None))).map_err(ApiError::from)?;
+        may(&state, &actor, Act::Write(&upload.to_command(taken_at, None)))
+            .map_err(ApiError::from)?;
         let (raw, sha256) = self.store_body(&ledger, &upload.media_type, chunks).await?;
         // Alertmanager retries until it succeeds, and resends unchanged alerts every few hours.
         let duplicate = match upload.import_as {
-            Some(MomentKind::Alert) => self.find_duplicate(&ledger, &upload.stream, &raw, &sha256).await?,
+            Some(MomentKind::Alert) => {
+                self.find_duplicate(&ledger, &upload.stream, &raw, &sha256).await?
+            }
             _ => None,
         };
         let evidence = if let Some(evidence) = duplicate {
             self.bodies.remove(&ledger, &raw.body).await.map_err(failed)?;
             evidence
         } else {
-            let created = self.execute(&actor, &ledger, &upload.command_id, &upload.to_command(taken_at, Some(raw))).await?.made.ids;
-            created.into_iter().find_map(|id| if let AnyId::EvidenceId(id) = id { Some(id) } else { None }).ok_or(ApiError::Missing)?
+            let created = self
+                .execute(
+                    &actor,
+                    &ledger,
+                    &upload.command_id,
+                    &upload.to_command(taken_at, Some(raw)),
+                )
+                .await?
+                .made
+                .ids;
+            created
+                .into_iter()
+                .find_map(|id| if let AnyId::EvidenceId(id) = id { Some(id) } else { None })
+                .ok_or(ApiError::Missing)?
         };
-        Ok(UploadReceipt { evidence, import_summary: self.import_upload(&actor, &ledger, evidence, upload).await })
+        Ok(UploadReceipt {
+            evidence,
+            import_summary: self.import_upload(&actor, &ledger, evidence, upload).await,
+        })
     }
 
     /// Returns the body's reference and its SHA-256 in hex.
-    async fn store_body(&self, ledger: &LedgerId, media_type: &str, mut chunks: ByteStream) -> Result<(BodyRef, String), UploadError> {
+    async fn store_body(
+        &self,
+        ledger: &LedgerId,
+        media_type: &str,
+        mut chunks: ByteStream,
+    ) -> Result<(BodyRef, String), UploadError> {
         let mut writer = self.bodies.begin(ledger, media_type).await.map_err(failed)?;
         let mut size = 0;
         while let Some(chunk) = chunks.next().await {
@@ -129,7 +165,9 @@ impl Engine {
     ) -> Result<Option<EvidenceId>, ApiError> {
         let state = self.state(ledger).await?;
         for record in state.evidence.values().filter(|record| record.stream == *stream) {
-            let Some(known) = raw_of(record).filter(|known| known.size_bytes == raw.size_bytes && !is_redacted(&state, &known.body)) else {
+            let Some(known) = raw_of(record).filter(|known| {
+                known.size_bytes == raw.size_bytes && !is_redacted(&state, &known.body)
+            }) else {
                 continue;
             };
             if self.bodies.facts(ledger, &known.body).await.map_err(failed)?.sha256 == sha256 {
@@ -139,12 +177,31 @@ impl Engine {
         Ok(None)
     }
 
-    async fn import_upload(&self, actor: &Actor, ledger: &LedgerId, evidence: EvidenceId, upload: NewUpload) -> Option<String> {
+    async fn import_upload(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        evidence: EvidenceId,
+        upload: NewUpload,
+    ) -> Option<String> {
         let NewUpload { command_id, stream, import_as, zone, .. } = upload;
-        let form = TimelineImportForm { evidence, lines: String::new(), all: true, kind: import_as?, zone, channel: String::new(), stream };
-        Some(match self.import_entries(actor, ledger, &ids::derive_command(&command_id, "timeline"), &form).await {
-            Ok(result) => result.hint.unwrap_or_default(),
-            Err(error) => format!("Nothing went on the timeline: {error}"),
-        })
+        let form = TimelineImportForm {
+            evidence,
+            lines: String::new(),
+            all: true,
+            kind: import_as?,
+            zone,
+            channel: String::new(),
+            stream,
+        };
+        Some(
+            match self
+                .import_entries(actor, ledger, &ids::derive_command(&command_id, "timeline"), &form)
+                .await
+            {
+                Ok(result) => result.hint.unwrap_or_default(),
+                Err(error) => format!("Nothing went on the timeline: {error}"),
+            },
+        )
     }
 }

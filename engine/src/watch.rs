@@ -36,10 +36,13 @@ impl Watches {
         match state.watch.as_ref().filter(|_| open) {
             None => drop(due.remove(ledger)),
             Some(watch) => {
-                let last = watch.readings.last().map_or(watch.pinned.at, |reading| reading.executed_at);
+                let last =
+                    watch.readings.last().map_or(watch.pinned.at, |reading| reading.executed_at);
                 let next = last.plus_secs(i64::from(watch.every_secs));
                 let first = watch.readings.is_empty();
-                let entry = due.entry(ledger.clone()).or_insert((watch.evidence, if first { watch.pinned.at } else { next }));
+                let entry = due
+                    .entry(ledger.clone())
+                    .or_insert((watch.evidence, if first { watch.pinned.at } else { next }));
                 if entry.0 != watch.evidence {
                     *entry = (watch.evidence, watch.pinned.at);
                 } else if entry.1 != RUNNING {
@@ -70,8 +73,15 @@ impl Watches {
 
 impl Engine {
     /// Refuses to watch a source that is marked as stressed.
-    pub(super) fn check_watchable(&self, state: &State, evidence: EvidenceId) -> Result<(), ApiError> {
-        let Some(EvidenceKind::Run(run)) = state.evidence.get(&evidence).map(|found| &found.what) else { return Ok(()) };
+    pub(super) fn check_watchable(
+        &self,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<(), ApiError> {
+        let Some(EvidenceKind::Run(run)) = state.evidence.get(&evidence).map(|found| &found.what)
+        else {
+            return Ok(());
+        };
         if !self.sources.is_stressed(&run.source) {
             return Ok(());
         }
@@ -103,7 +113,11 @@ impl Engine {
                     if let Err(error) = engine.read_watch(&ledger, evidence).await {
                         tracing::warn!(%ledger, %evidence, %error, "the watch could not be read");
                         // Otherwise the watch would stop without anyone noticing.
-                        engine.0.watches.reschedule(&ledger, evidence, engine.clock.now().plus_secs(RETRY_DELAY_SECS));
+                        engine.0.watches.reschedule(
+                            &ledger,
+                            evidence,
+                            engine.clock.now().plus_secs(RETRY_DELAY_SECS),
+                        );
                     }
                 });
             }
@@ -126,12 +140,15 @@ impl Engine {
                 stream: found.stream.clone(),
                 who: watch.pinned.by.clone(),
             };
-            if let QueryOutcome::Answered(answer) = self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await {
+            if let QueryOutcome::Answered(answer) =
+                self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await
+            {
                 if let Some(raw) = &answer.raw {
                     self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
                 }
                 let (executed_at, summary) = (answer.executed_at, Box::new(answer.summary));
-                self.record(ledger, &SystemCommand::ReadWatch { evidence, executed_at, summary }).await?;
+                self.record(ledger, &SystemCommand::ReadWatch { evidence, executed_at, summary })
+                    .await?;
             }
         }
         self.0.watches.reschedule(ledger, evidence, next);

@@ -12,7 +12,9 @@ pub fn zone(name: &str, around: Micros) -> Option<Zone> {
     let zone: Tz = name.trim().parse().ok()?;
     // Clocks change on a full minute.
     let middle = DateTime::from_timestamp(around.secs().div_euclid(60) * 60, 0)?;
-    let offset = |at: DateTime<Utc>| zone.offset_from_utc_datetime(&at.naive_utc()).fix().local_minus_utc() / 60;
+    let offset = |at: DateTime<Utc>| {
+        zone.offset_from_utc_datetime(&at.naive_utc()).fix().local_minus_utc() / 60
+    };
     let mut at = middle.checked_sub_signed(TimeDelta::weeks(WEEKS))?;
     let mut offsets = vec![(Micros(at.timestamp_micros()), offset(at))];
     for _ in 0..2 * WEEKS {
@@ -27,7 +29,11 @@ pub fn zone(name: &str, around: Micros) -> Option<Zone> {
 }
 
 /// The first minute of the new offset.
-fn find_transition(mut before: DateTime<Utc>, mut after: DateTime<Utc>, offset: impl Fn(DateTime<Utc>) -> i32) -> DateTime<Utc> {
+fn find_transition(
+    mut before: DateTime<Utc>,
+    mut after: DateTime<Utc>,
+    offset: impl Fn(DateTime<Utc>) -> i32,
+) -> DateTime<Utc> {
     while after - before > TimeDelta::minutes(1) {
         let middle = before + TimeDelta::minutes((after - before).num_minutes() / 2);
         if offset(middle) == offset(before) { before = middle } else { after = middle }
@@ -49,7 +55,10 @@ mod tests {
         assert_eq!(berlin.day_time(AT), "10 Sep 2026 15:18:00 +02:00");
         // 25 October 2026, 01:00 UTC: summer time ends in the European Union.
         let end = Micros(1_792_890_000_000_000);
-        assert_eq!((berlin.offset(Micros(end.0 - 1)).as_str(), berlin.offset(end).as_str()), ("+02:00", "+01:00"));
+        assert_eq!(
+            (berlin.offset(Micros(end.0 - 1)).as_str(), berlin.offset(end).as_str()),
+            ("+02:00", "+01:00")
+        );
         assert_eq!(zone("Asia/Kolkata", AT).expect("a zone").offset(AT), "+05:30");
         assert_eq!(zone("Mars/Base", AT), None);
     }
@@ -58,10 +67,20 @@ mod tests {
     fn ambiguous_and_skipped_local_times_are_rejected() {
         let berlin = zone("Europe/Berlin", AT).expect("a zone");
         assert_eq!(berlin.read("15:18", AT), Ok(AT));
-        assert_eq!(berlin.read("15:19", AT), Ok(AT.plus_secs(60 - 86_400)), "a later time of day means yesterday");
+        assert_eq!(
+            berlin.read("15:19", AT),
+            Ok(AT.plus_secs(60 - 86_400)),
+            "a later time of day means yesterday"
+        );
         assert_eq!(berlin.read("2026-09-10 15:18:00", AT), Ok(AT));
-        assert_eq!(berlin.read("2026-10-25 02:30", AT), Err(LocalError::Twice("Europe/Berlin".into())));
-        assert_eq!(berlin.read("2026-03-29 02:30", AT), Err(LocalError::Skipped("Europe/Berlin".into())));
+        assert_eq!(
+            berlin.read("2026-10-25 02:30", AT),
+            Err(LocalError::Twice("Europe/Berlin".into()))
+        );
+        assert_eq!(
+            berlin.read("2026-03-29 02:30", AT),
+            Err(LocalError::Skipped("Europe/Berlin".into()))
+        );
         assert!(matches!(berlin.read("noon", AT), Err(LocalError::Text(_))));
     }
 }

@@ -16,7 +16,13 @@ pub(crate) struct Api {
 const MAX_EXCERPT: usize = 300;
 
 /// Classifies a body that is not a JSON object or array.
-pub(crate) fn classify_unparsable(api: &Api, error: &ParseError, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
+pub(crate) fn classify_unparsable(
+    api: &Api,
+    error: &ParseError,
+    status: u16,
+    content_type: Option<&str>,
+    body: &[u8],
+) -> Reading {
     let text = String::from_utf8_lossy(body.get(..65_536).unwrap_or(body));
     let text = text.trim_start_matches('\u{feff}').trim();
     if text.is_empty() {
@@ -37,17 +43,25 @@ pub(crate) fn classify_unparsable(api: &Api, error: &ParseError, status: u16, co
             excerpt(text),
             "Retry. If it happens again, request less data: a proxy or size limit is truncating the response.",
         ),
-        ParseError::Malformed(message) if is_json && (200..300).contains(&status) => Reading::failed(
-            "malformed",
-            "the response is not valid JSON",
-            message.as_str(),
-            format!("Check the raw response. {} does not send invalid JSON, so a proxy may have modified it.", api.name),
-        ),
+        ParseError::Malformed(message) if is_json && (200..300).contains(&status) => {
+            Reading::failed(
+                "malformed",
+                "the response is not valid JSON",
+                message.as_str(),
+                format!(
+                    "Check the raw response. {} does not send invalid JSON, so a proxy may have modified it.",
+                    api.name
+                ),
+            )
+        }
         _ if (200..300).contains(&status) => Reading::failed(
             api.code,
             format!("the response is not from {}", api.name),
             excerpt(text),
-            format!("Check the URL in the configuration: {} usually listens on port {}.", api.name, api.default_port),
+            format!(
+                "Check the URL in the configuration: {} usually listens on port {}.",
+                api.name, api.default_port
+            ),
         ),
         _ => classify_status(api, status, excerpt(text)),
     }
@@ -63,7 +77,10 @@ pub(crate) fn classify_unexpected_json(api: &Api, status: u16, body: &[u8]) -> R
         api.code,
         format!("the JSON is not a valid {} response to this request", api.name),
         excerpt(&text),
-        format!("Check the URL in the configuration: {} usually listens on port {}.", api.name, api.default_port),
+        format!(
+            "Check the URL in the configuration: {} usually listens on port {}.",
+            api.name, api.default_port
+        ),
     )
 }
 
@@ -112,7 +129,10 @@ fn classify_empty(api: &Api, status: u16) -> Reading {
             "empty_body",
             "the response is empty",
             format!("status {status}, empty body"),
-            format!("Check that the URL points to {}, which never sends an empty response, then retry.", api.name),
+            format!(
+                "Check that the URL points to {}, which never sends an empty response, then retry.",
+                api.name
+            ),
         );
     }
     classify_status(api, status, format!("status {status}, empty body"))
@@ -124,22 +144,30 @@ fn classify_html(api: &Api, status: u16, text: &str) -> Reading {
     let title_lower = title.to_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| lower.contains(word));
     if title_lower.contains("exporter")
-        || (has(&["href=\"/metrics\"", "href='/metrics'", "href=\"metrics\""]) && !title_lower.contains("prometheus"))
+        || (has(&["href=\"/metrics\"", "href='/metrics'", "href=\"metrics\""])
+            && !title_lower.contains("prometheus"))
     {
         return report_exporter(api, status, &title);
     }
     if matches!(status, 502..=504)
-        || ["bad gateway", "gateway time", "service unavailable", "service temporarily"].iter().any(|word| title_lower.contains(word))
+        || ["bad gateway", "gateway time", "service unavailable", "service temporarily"]
+            .iter()
+            .any(|word| title_lower.contains(word))
     {
         return Reading::failed(
             "proxy_error",
             format!("a proxy responded instead of {}", api.name),
             describe_page(status, &title, text),
-            format!("Check that {} is running and check the proxy's timeout, then retry with a smaller query.", api.name),
+            format!(
+                "Check that {} is running and check the proxy's timeout, then retry with a smaller query.",
+                api.name
+            ),
         );
     }
     if has(&["type=\"password\"", "type='password'", "type=password"])
-        || ["log in", "login", "sign in", "sign-in", "single sign"].iter().any(|word| title_lower.contains(word))
+        || ["log in", "login", "sign in", "sign-in", "single sign"]
+            .iter()
+            .any(|word| title_lower.contains(word))
     {
         return Reading::failed(
             "login_page",
@@ -155,7 +183,10 @@ fn classify_html(api: &Api, status: u16, text: &str) -> Reading {
         api.code,
         format!("the response is a web page, not the {} API", api.name),
         describe_page(status, &title, text),
-        format!("Check the URL in the configuration: {} usually listens on port {}.", api.name, api.default_port),
+        format!(
+            "Check the URL in the configuration: {} usually listens on port {}.",
+            api.name, api.default_port
+        ),
     )
 }
 
@@ -169,7 +200,11 @@ fn report_exporter(api: &Api, status: u16, text: &str) -> Reading {
 }
 
 fn describe_page(status: u16, title: &str, text: &str) -> String {
-    if title.is_empty() { format!("status {status}: {}", excerpt(text)) } else { format!("status {status}, page \"{title}\"") }
+    if title.is_empty() {
+        format!("status {status}: {}", excerpt(text))
+    } else {
+        format!("status {status}, page \"{title}\"")
+    }
 }
 
 /// The text between `<title>` and `</title>`.

@@ -8,8 +8,9 @@ pub(crate) mod kafka {
     pub use crate::kafka::ranking::rank;
     use crate::kafka::{Coverage, Distribution, Leadership, ReplicaHealth, Totals};
     pub use crate::kafka::{
-        describe_requests as requests_sentence, describe_scrapes as scrapes_sentence, describe_stalls as stalls_sentence,
-        is_moves_query as asks_for_moves, is_scrapes_query as asks_for_scrapes, reduce_to_measurement as led_alone,
+        describe_requests as requests_sentence, describe_scrapes as scrapes_sentence,
+        describe_stalls as stalls_sentence, is_moves_query as asks_for_moves,
+        is_scrapes_query as asks_for_scrapes, reduce_to_measurement as led_alone,
     };
     use crate::reading::Table;
 
@@ -50,14 +51,20 @@ pub(crate) mod kafka {
     }
 
     /// Selects the request metrics without a time range. Superseded by [`crate::kafka::RequestSelection`].
-    pub fn request_metrics_query(names: &[String], requests: &[&str], series: &str) -> Option<String> {
+    pub fn request_metrics_query(
+        names: &[String],
+        requests: &[&str],
+        series: &str,
+    ) -> Option<String> {
         let selection = crate::kafka::RequestSelection::new(names, requests, series)?;
         Some(format!("{{__name__=~\"{}\",{}}}", selection.names.join("|"), selection.matchers))
     }
 }
 
 pub mod moments {
-    pub use crate::timeline::{BadLine, PastedEntry as PastedMoment, parse_entries as read_moments};
+    pub use crate::timeline::{
+        BadLine, PastedEntry as PastedMoment, parse_entries as read_moments,
+    };
 }
 
 #[cfg(feature = "readers")]
@@ -90,7 +97,12 @@ pub(crate) mod time {
 
 impl Reading {
     #[doc(hidden)]
-    pub fn could_not_ask(code: &str, summary: impl Into<String>, detail: impl Into<String>, hint: impl Into<String>) -> Self {
+    pub fn could_not_ask(
+        code: &str,
+        summary: impl Into<String>,
+        detail: impl Into<String>,
+        hint: impl Into<String>,
+    ) -> Self {
         Self::failed(code, summary, detail, hint)
     }
 

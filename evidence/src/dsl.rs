@@ -6,7 +6,8 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Map, Value, json};
 
 /// The characters to percent-encode in an index name.
-const INDEX: AsciiSet = NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b',').remove(b'*').remove(b':');
+const INDEX: AsciiSet =
+    NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b',').remove(b'*').remove(b':');
 
 /// Why a query cannot be sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -24,7 +25,9 @@ pub enum DslError {
     #[error("the body of a search is an object, such as {{\"query\": {{\"match_all\": {{}}}}}}")]
     NotAnObject,
     /// The index name is missing or invalid.
-    #[error("\"{0}\" names no index; write a name, a list such as a,b or a pattern such as kafka-*")]
+    #[error(
+        "\"{0}\" names no index; write a name, a list such as a,b or a pattern such as kafka-*"
+    )]
     Index(String),
     /// The query is for another kind of source.
     #[error("{0} cannot be sent to a search engine; choose a source of the other kind")]
@@ -71,7 +74,10 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
             body.insert("size".to_owned(), json!(size));
             body.insert("query".to_owned(), json!({ "bool": bool_query }));
             if *size > 0 && !time_field.is_empty() {
-                body.insert("sort".to_owned(), json!([{ (time_field.as_str()): { "order": "asc" } }]));
+                body.insert(
+                    "sort".to_owned(),
+                    json!([{ (time_field.as_str()): { "order": "asc" } }]),
+                );
             }
             Ok((search_path(index)?, Value::Object(body)))
         }
@@ -83,7 +89,9 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
             }
             Ok(("/_query".to_owned(), Value::Object(body)))
         }
-        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => Err(DslError::WrongLanguage(ask.language())),
+        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } => {
+            Err(DslError::WrongLanguage(ask.language()))
+        }
     }
 }
 
@@ -93,9 +101,9 @@ pub fn bucket_secs(text: &str) -> Option<u32> {
     fn interval(part: &Value) -> Option<&str> {
         match part {
             Value::Object(fields) => match fields.get("date_histogram") {
-                Some(histogram) => {
-                    ["fixed_interval", "calendar_interval", "interval"].iter().find_map(|name| histogram.get(*name)?.as_str())
-                }
+                Some(histogram) => ["fixed_interval", "calendar_interval", "interval"]
+                    .iter()
+                    .find_map(|name| histogram.get(*name)?.as_str()),
                 None => fields.values().find_map(interval),
             },
             Value::Array(items) => items.iter().find_map(interval),
@@ -111,7 +119,10 @@ pub(crate) fn parse(text: &str) -> Result<Map<String, Value>, DslError> {
         Ok(_) => Err(DslError::NotAnObject),
         Err(error) => {
             let message = error.to_string();
-            let message = message.split_once(" at line ").map_or(message.as_str(), |(message, _)| message).to_owned();
+            let message = message
+                .split_once(" at line ")
+                .map_or(message.as_str(), |(message, _)| message)
+                .to_owned();
             Err(DslError::Syntax { line: error.line(), column: error.column(), message })
         }
     }

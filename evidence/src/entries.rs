@@ -58,7 +58,9 @@ impl Unread {
     /// How the user can fix the input.
     pub fn todo(&self) -> &'static str {
         match self {
-            Self::Untimed => "Write times like 2026-09-10 13:18, 10.09.2026 13:18, Sep 10 13:18:05 or 1789046280 and add it again.",
+            Self::Untimed => {
+                "Write times like 2026-09-10 13:18, 10.09.2026 13:18, Sep 10 13:18:05 or 1789046280 and add it again."
+            }
             Self::Unsure(_) => "Write the days like 2026-09-10 and add it again.",
         }
     }
@@ -133,9 +135,24 @@ impl Entry {
     /// Converts the entry to a line that can be shown and cited like a search hit.
     pub fn to_line(&self) -> Line {
         let time = |at: Option<Micros>| at.map(Micros::rfc3339).unwrap_or_default();
-        let fields = [("who", self.who.clone()), ("until", time(self.until)), ("edited", time(self.edited)), ("link", self.link.clone())];
-        let fields = fields.into_iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value)).collect();
-        Line { index: self.index, at: Some(self.at), message: self.text.clone(), fields, origin: (String::new(), String::new()) }
+        let fields = [
+            ("who", self.who.clone()),
+            ("until", time(self.until)),
+            ("edited", time(self.edited)),
+            ("link", self.link.clone()),
+        ];
+        let fields = fields
+            .into_iter()
+            .filter(|(_, value)| !value.is_empty())
+            .map(|(name, value)| (name.to_owned(), value))
+            .collect();
+        Line {
+            index: self.index,
+            at: Some(self.at),
+            message: self.text.clone(),
+            fields,
+            origin: (String::new(), String::new()),
+        }
     }
 }
 
@@ -143,7 +160,8 @@ impl Entry {
 type Reader = fn(&str, Days, &mut dyn FnMut(Entry)) -> Option<usize>;
 
 /// The formats, in the order in which they are tried.
-const READERS: [(&str, Reader); 3] = [("chat export or list", json::read), ("CSV", table::read), ("log", log::read)];
+const READERS: [(&str, Reader); 3] =
+    [("chat export or list", json::read), ("CSV", table::read), ("log", log::read)];
 
 /// Parses a text. A date without a year resolves to its last occurrence before `recorded`.
 ///
@@ -151,7 +169,8 @@ const READERS: [(&str, Reader); 3] = [("chat export or list", json::read), ("CSV
 /// [`Unread`] if the text has no timestamps or its dates are ambiguous.
 pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
     let mut entries = Vec::new();
-    let Overview { form, left_out, .. } = scan_entries(text, recorded, |entry| entries.push(entry))?;
+    let Overview { form, left_out, .. } =
+        scan_entries(text, recorded, |entry| entries.push(entry))?;
     Ok(Entries { form, entries, left_out })
 }
 
@@ -159,7 +178,11 @@ pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
 ///
 /// # Errors
 /// The same as [`entries`]. Nothing has been visited then.
-pub fn scan_entries(text: &str, recorded: Micros, mut visit: impl FnMut(Entry)) -> Result<Overview, Unread> {
+pub fn scan_entries(
+    text: &str,
+    recorded: Micros,
+    mut visit: impl FnMut(Entry),
+) -> Result<Overview, Unread> {
     let text = text.trim_start_matches('\u{feff}').trim();
     let days = Days::of(text, recorded);
     let read = READERS.into_iter().find_map(|(form, read)| {
@@ -170,7 +193,9 @@ pub fn scan_entries(text: &str, recorded: Micros, mut visit: impl FnMut(Entry)) 
         })?;
         (overview.count > 0).then_some(overview)
     });
-    read.ok_or_else(|| days.unsure(text).map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned())))
+    read.ok_or_else(|| {
+        days.unsure(text).map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned()))
+    })
 }
 
 /// Converts a sentence to an entry at its leading timestamp, or else at `recorded`. `None` if it
@@ -179,12 +204,18 @@ pub fn of_sentence(text: &str, recorded: Micros) -> Option<Entries> {
     let text = text.trim();
     let days = Days::of(text, recorded);
     let is_unsure = days.unsure(text).is_some_and(|day| text.starts_with(day));
-    let is_sentence = !text.is_empty() && text.len() <= MAX_TEXT_CHARS && text.lines().count() == 1 && !is_unsure;
+    let is_sentence =
+        !text.is_empty() && text.len() <= MAX_TEXT_CHARS && text.lines().count() == 1 && !is_unsure;
     let timed = days.leading(text).and_then(|(stamp, rest)| {
         let content = short(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
         (!content.is_empty()).then(|| Entry { index: 1, text: content, ..stamp.entry() })
     });
-    let entry = timed.unwrap_or_else(|| Entry { index: 1, at: recorded, text: short(text), ..Entry::default() });
+    let entry = timed.unwrap_or_else(|| Entry {
+        index: 1,
+        at: recorded,
+        text: short(text),
+        ..Entry::default()
+    });
     is_sentence.then(|| Entries { form: "sentence", entries: vec![entry], left_out: 0 })
 }
 
@@ -196,7 +227,13 @@ pub fn of_lines(lines: &[Line]) -> Entries {
             Some(value.as_str()).filter(|value| !matches!(*value, "" | "null"))
         };
         let who = short(ORIGINS.iter().find_map(value).unwrap_or_default());
-        Some(Entry { index: line.index, at: line.at?, text: short(&line.message), who, ..Entry::default() })
+        Some(Entry {
+            index: line.index,
+            at: line.at?,
+            text: short(&line.message),
+            who,
+            ..Entry::default()
+        })
     });
     let entries: Vec<Entry> = timed.filter(|entry| !entry.text.is_empty()).collect();
     Entries { form: "documents", left_out: lines.len() - entries.len(), entries }
@@ -219,7 +256,13 @@ pub fn of_table(table: &Table) -> Entries {
                 Cell::None => {}
             }
         }
-        Line { index, at, message: message_of(&mut fields), fields, origin: (String::new(), String::new()) }
+        Line {
+            index,
+            at,
+            message: message_of(&mut fields),
+            fields,
+            origin: (String::new(), String::new()),
+        }
     };
     Entries { form: "rows", ..of_lines(&(1..).zip(&table.rows).map(row).collect::<Vec<_>>()) }
 }
@@ -240,8 +283,16 @@ pub fn of_series(series: &[Series], step_secs: u32, now: Option<Micros>) -> Entr
         }
         stretches.extend(current);
         entries.extend(stretches.into_iter().map(|(at, last)| {
-            let open = now.is_some_and(|now| now.0.saturating_sub(last.0) < i64::from(step_secs).saturating_mul(1_000_000));
-            Entry { at, until: (!open && last > at).then_some(last), open, text: short(&describe_series(one)), ..Entry::default() }
+            let open = now.is_some_and(|now| {
+                now.0.saturating_sub(last.0) < i64::from(step_secs).saturating_mul(1_000_000)
+            });
+            Entry {
+                at,
+                until: (!open && last > at).then_some(last),
+                open,
+                text: short(&describe_series(one)),
+                ..Entry::default()
+            }
         }));
     }
     entries.sort_by_key(|entry| entry.at);
@@ -258,22 +309,35 @@ fn holds(value: &Number) -> bool {
 /// Describes an alert by name and subject, a change by its description, and any other series by its
 /// labels.
 fn describe_series(series: &Series) -> String {
-    let value = |name: &str| series.labels.iter().find(|(label, _)| label == name).map(|(_, value)| value.as_str());
-    let Some(alert) = value("alertname") else { return value(CHANGE_LABEL).map_or_else(|| series.name(), str::to_owned) };
+    let value = |name: &str| {
+        series.labels.iter().find(|(label, _)| label == name).map(|(_, value)| value.as_str())
+    };
+    let Some(alert) = value("alertname") else {
+        return value(CHANGE_LABEL).map_or_else(|| series.name(), str::to_owned);
+    };
     let about = about(series.labels.iter().map(|(name, value)| (name.as_str(), value.as_str())));
     let state = value("alertstate").unwrap_or("firing");
-    if about.is_empty() { format!("Alert {alert} {state}") } else { format!("Alert {alert} {state}: {about}") }
+    if about.is_empty() {
+        format!("Alert {alert} {state}")
+    } else {
+        format!("Alert {alert} {state}: {about}")
+    }
 }
 
 /// Formats an alert's labels, except its name and state: `broker A, severity page`.
 fn about<'a>(labels: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let about = labels.filter(|(name, _)| !matches!(*name, "__name__" | "alertname" | "alertstate"));
+    let about =
+        labels.filter(|(name, _)| !matches!(*name, "__name__" | "alertname" | "alertstate"));
     about.map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns the text if it is a web URL, otherwise an empty string.
 fn address(text: &str) -> String {
-    if text.starts_with("https://") || text.starts_with("http://") { text.to_owned() } else { String::new() }
+    if text.starts_with("https://") || text.starts_with("http://") {
+        text.to_owned()
+    } else {
+        String::new()
+    }
 }
 
 /// Collapses the text to one line and truncates it.

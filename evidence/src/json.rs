@@ -58,18 +58,30 @@ fn read(text: &str, depth: usize) -> Result<Json, serde_json::Error> {
     Ok(match text.bytes().next() {
         Some(b'{') => {
             let entries: Entries<'_> = serde_json::from_str(text)?;
-            let read_entry = |(key, raw): (Cow<'_, str>, &RawValue)| Ok((key.into_owned(), read(raw.get(), depth + 1)?));
-            Json::Object(entries.0.into_iter().map(read_entry).collect::<Result<_, serde_json::Error>>()?)
+            let read_entry = |(key, raw): (Cow<'_, str>, &RawValue)| {
+                Ok((key.into_owned(), read(raw.get(), depth + 1)?))
+            };
+            Json::Object(
+                entries.0.into_iter().map(read_entry).collect::<Result<_, serde_json::Error>>()?,
+            )
         }
         Some(b'[') => {
             let items: Vec<&RawValue> = serde_json::from_str(text)?;
-            Json::List(items.into_iter().map(|raw| read(raw.get(), depth + 1)).collect::<Result<_, _>>()?)
+            Json::List(
+                items
+                    .into_iter()
+                    .map(|raw| read(raw.get(), depth + 1))
+                    .collect::<Result<_, _>>()?,
+            )
         }
         Some(b'"') => Json::Text(serde_json::from_str(text)?),
         Some(b't') => Json::Bool(true),
         Some(b'f') => Json::Bool(false),
         Some(b'n') => Json::Null,
-        _ => Json::Number(Number::parse(text).ok_or_else(|| serde_json::Error::custom(format!("not a number: {text}")))?),
+        _ => Json::Number(
+            Number::parse(text)
+                .ok_or_else(|| serde_json::Error::custom(format!("not a number: {text}")))?,
+        ),
     })
 }
 
@@ -165,7 +177,12 @@ impl fmt::Display for Json {
             }
             Self::Object(entries) => {
                 for (index, (key, value)) in entries.iter().enumerate() {
-                    write!(formatter, "{}{}:{value}", if index == 0 { "{" } else { "," }, quote(key))?;
+                    write!(
+                        formatter,
+                        "{}{}:{value}",
+                        if index == 0 { "{" } else { "," },
+                        quote(key)
+                    )?;
                 }
                 formatter.write_str(if entries.is_empty() { "{}" } else { "}" })
             }

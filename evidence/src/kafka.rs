@@ -73,9 +73,9 @@ pub use metrics::{Led, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
 pub use per_broker::reduce_to_measurement;
 pub use queue_map::{
-    Agreement, BrokerSamples, Check, ClientLatency, Conclusion, EXPORTER_RULES, MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap,
-    REQUESTS, RequestMetrics, RequestRow, SampleShortfall, ScrapeTimes, Separating, SlowStage, Spread, Stage, StageCell, State, Tag,
-    Verdict, queue_map,
+    Agreement, BrokerSamples, Check, ClientLatency, Conclusion, EXPORTER_RULES, MORE_REQUESTS,
+    Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow, SampleShortfall,
+    ScrapeTimes, Separating, SlowStage, Spread, Stage, StageCell, State, Tag, Verdict, queue_map,
 };
 #[cfg(feature = "readers")]
 pub use queue_map::{RequestQueryKind, RequestSelection};
@@ -99,7 +99,17 @@ pub use stalls::{Stall, describe_stalls, stalls};
 pub use topics::{Partition, partitions};
 
 /// Labels that identify a broker, in order of preference.
-const BROKER_LABELS: [&str; 9] = ["pod", "kubernetes_pod_name", "broker", "broker_id", "node_id", "id", "instance", "host", "server"];
+const BROKER_LABELS: [&str; 9] = [
+    "pod",
+    "kubernetes_pod_name",
+    "broker",
+    "broker_id",
+    "node_id",
+    "id",
+    "instance",
+    "host",
+    "server",
+];
 
 /// The greatest idle share of network processors. It is measured, so it can be a little above 1.
 const MAX_PROCESSOR_IDLE: f64 = 1.02;

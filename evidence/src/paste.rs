@@ -117,7 +117,12 @@ pub fn read(text: &str, sources: &[KnownSource], now: Micros) -> Pasted {
 pub fn read_with(text: &str, context: &Context<'_>) -> Pasted {
     // Chat clients wrap URLs in angle brackets, and commands are often copied with their prompt.
     let text = text.trim();
-    let text = text.strip_prefix('<').and_then(|text| text.strip_suffix('>')).or_else(|| text.strip_prefix("$ ")).unwrap_or(text).trim();
+    let text = text
+        .strip_prefix('<')
+        .and_then(|text| text.strip_suffix('>'))
+        .or_else(|| text.strip_prefix("$ "))
+        .unwrap_or(text)
+        .trim();
     if text.len() > MAX_TEXT_BYTES {
         return Pasted::Text;
     }
@@ -128,7 +133,9 @@ pub fn read_with(text: &str, context: &Context<'_>) -> Pasted {
         return curl::read(arguments, context).unwrap_or(Pasted::Text);
     }
     match Url::parse(text) {
-        Ok(url) if !text.contains(char::is_whitespace) && matches!(url.scheme(), "http" | "https") => {
+        Ok(url)
+            if !text.contains(char::is_whitespace) && matches!(url.scheme(), "http" | "https") =>
+        {
             translate_or_link(&url, |notes| translate_url(&url, context, notes))
         }
         _ => Pasted::Text,
@@ -165,7 +172,10 @@ impl From<TimeError> for Untranslatable {
     }
 }
 
-fn translate_or_link(url: &Url, translate: impl FnOnce(&mut Vec<String>) -> Result<Translation>) -> Pasted {
+fn translate_or_link(
+    url: &Url,
+    translate: impl FnOnce(&mut Vec<String>) -> Result<Translation>,
+) -> Pasted {
     let mut notes = Vec::new();
     match translate(&mut notes) {
         Ok(Translation { source, query }) => Pasted::Query { source, query, note: notes },

@@ -46,15 +46,22 @@ pub enum Endpoint {
 pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
     let envelope = match json::entries(body) {
         Ok(entries) => Envelope(entries),
-        Err(_) if json::parse(body).is_ok() => return body::classify_unexpected_json(&API, status, body),
+        Err(_) if json::parse(body).is_ok() => {
+            return body::classify_unexpected_json(&API, status, body);
+        }
         Err(error) => return body::classify_unparsable(&API, &error, status, content_type, body),
     };
     let mut reading = match envelope.text("status").as_deref() {
         Some("success") if (200..300).contains(&status) => match envelope.raw("data") {
-            Some(data) => read_data(endpoint, data).unwrap_or_else(|| body::classify_unexpected_json(&API, status, body)),
+            Some(data) => read_data(endpoint, data)
+                .unwrap_or_else(|| body::classify_unexpected_json(&API, status, body)),
             None => body::classify_unexpected_json(&API, status, body),
         },
-        Some("error") => error::read(status, &envelope.text("errorType").unwrap_or_default(), &envelope.text("error").unwrap_or_default()),
+        Some("error") => error::read(
+            status,
+            &envelope.text("errorType").unwrap_or_default(),
+            &envelope.text("error").unwrap_or_default(),
+        ),
         _ => body::classify_unexpected_json(&API, status, body),
     };
     annotate(&mut reading, &envelope);
@@ -68,7 +75,8 @@ pub fn apply_query_context(reading: &mut Reading, query: &Query) {
     if has_numbers && reading.headline.unit.is_empty() {
         reading.headline.unit = promql::unit_of(query.ask.text());
     }
-    if let Some(reason) = reading.reason.as_mut().filter(|reason| reason.code == "too_many_points") {
+    if let Some(reason) = reading.reason.as_mut().filter(|reason| reason.code == "too_many_points")
+    {
         reason.todo = error::suggest_step(query.window, error::parse_points_limit(&reason.detail));
     }
 }
@@ -100,19 +108,28 @@ fn read_data(endpoint: Endpoint, data: &RawValue) -> Option<Reading> {
 /// Copies warnings and infos to the reading, and marks it partial or truncated accordingly.
 fn annotate(reading: &mut Reading, envelope: &Envelope<'_>) {
     if envelope.raw("isPartial").is_some_and(|raw| raw.get() == "true") {
-        reading.missing.push("the source reported a partial response: some of its storage nodes did not respond".to_owned());
+        reading.missing.push(
+            "the source reported a partial response: some of its storage nodes did not respond"
+                .to_owned(),
+        );
     }
     for text in envelope.texts("warnings") {
         if text.contains("truncated") {
             let (series, items) = reading.data.counts();
-            let returned = if matches!(reading.data, Data::Series { .. }) { format!("{series} series") } else { format!("{items} items") };
+            let returned = if matches!(reading.data, Data::Series { .. }) {
+                format!("{series} series")
+            } else {
+                format!("{items} items")
+            };
             reading.truncated = Some(format!("limited to {returned}"));
         } else if indicates_partial_result(&text) {
             reading.missing.push(format!("the source warns: {text}"));
         }
         reading.remarks.push(Remark { level: RemarkLevel::Warning, text });
     }
-    reading.remarks.extend(envelope.texts("infos").into_iter().map(|text| Remark { level: RemarkLevel::Info, text }));
+    reading.remarks.extend(
+        envelope.texts("infos").into_iter().map(|text| Remark { level: RemarkLevel::Info, text }),
+    );
 }
 
 /// Whether a warning indicates missing data. PromQL evaluation warnings do not.

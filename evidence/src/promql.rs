@@ -49,9 +49,16 @@ pub fn metric_names(text: &str) -> Vec<String> {
 pub fn listed(text: &str, label: &str) -> Vec<String> {
     let mut values = Vec::new();
     for selector in parse(text).map_or_else(|_| Vec::new(), |expr| selectors(&expr)) {
-        let lists = selector.matchers.matchers.iter().filter(|matcher| matcher.name == label && matches!(matcher.op, MatchOp::Re(_)));
+        let lists = selector
+            .matchers
+            .matchers
+            .iter()
+            .filter(|matcher| matcher.name == label && matches!(matcher.op, MatchOp::Re(_)));
         let listed = lists.flat_map(|matcher| matcher.value.split('|'));
-        let is_plain = |value: &&str| !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_:".contains(&byte));
+        let is_plain = |value: &&str| {
+            !value.is_empty()
+                && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_:".contains(&byte))
+        };
         for value in listed.filter(is_plain) {
             if !values.iter().any(|known| known == value) {
                 values.push(value.to_owned());
@@ -65,14 +72,19 @@ pub fn listed(text: &str, label: &str) -> Vec<String> {
 pub fn exactly(text: &str, label: &str) -> Vec<String> {
     let selectors = parse(text).map_or_else(|_| Vec::new(), |expr| selectors(&expr));
     let matchers = selectors.iter().flat_map(|selector| &selector.matchers.matchers);
-    matchers.filter(|matcher| is_equality(matcher, label)).map(|matcher| matcher.value.clone()).collect()
+    matchers
+        .filter(|matcher| is_equality(matcher, label))
+        .map(|matcher| matcher.value.clone())
+        .collect()
 }
 
 /// Whether `text` is a list of matchers, such as `cluster="prod",job=~"kafka.*"`, that is safe to insert into a selector.
 pub fn are_matchers(text: &str) -> bool {
     // Text that closes the brace or starts a comment would hide this sentinel.
     const LAST: &str = "after_these_matchers";
-    let has_last = |selector: &VectorSelector| selector.matchers.matchers.iter().any(|matcher| matcher.name == LAST);
+    let has_last = |selector: &VectorSelector| {
+        selector.matchers.matchers.iter().any(|matcher| matcher.name == LAST)
+    };
     let whole = parse(&format!("up{{{text},{LAST}=\"\"}}"));
     whole.is_ok_and(|expr| matches!(&expr, Expr::VectorSelector(selector) if has_last(selector)))
 }
@@ -82,7 +94,8 @@ pub fn component(text: &str) -> Option<String> {
     let selectors = selectors(&parse(text).ok()?);
     let matchers = || selectors.iter().flat_map(|selector| &selector.matchers.matchers);
     for label in COMPONENT_LABELS {
-        let mut values = matchers().filter(|matcher| is_equality(matcher, label)).map(|matcher| &matcher.value);
+        let mut values =
+            matchers().filter(|matcher| is_equality(matcher, label)).map(|matcher| &matcher.value);
         if let Some(first) = values.next() {
             return values.all(|value| value == first).then(|| first.clone());
         }
@@ -92,7 +105,9 @@ pub fn component(text: &str) -> Option<String> {
 
 /// Whether any selector has a matcher on `label`.
 pub fn has_matcher_on(text: &str, label: &str) -> bool {
-    let chooses = |selector: &VectorSelector| selector.matchers.matchers.iter().any(|matcher| matcher.name == label);
+    let chooses = |selector: &VectorSelector| {
+        selector.matchers.matchers.iter().any(|matcher| matcher.name == label)
+    };
     parse(text).is_ok_and(|expr| selectors(&expr).iter().any(chooses))
 }
 
@@ -104,7 +119,10 @@ pub fn keeps_counts(text: &str) -> bool {
             Expr::Paren(paren) => keeps(&paren.expr),
             // topk and bottomk drop series, and quantile interpolates.
             Expr::Aggregate(aggregate) => {
-                matches!(aggregate.op.to_string().as_str(), "sum" | "min" | "max" | "count" | "count_values") && keeps(&aggregate.expr)
+                matches!(
+                    aggregate.op.to_string().as_str(),
+                    "sum" | "min" | "max" | "count" | "count_values"
+                ) && keeps(&aggregate.expr)
             }
             Expr::Call(call) => {
                 matches!(call.func.name, "sort" | "sort_desc" | "label_replace" | "label_join")
@@ -123,10 +141,12 @@ pub fn counted_label(text: &str) -> Option<String> {
     fn label(expr: &Expr) -> Option<String> {
         match expr {
             Expr::Paren(paren) => label(&paren.expr),
-            Expr::Aggregate(aggregate) if aggregate.op.to_string() == "count_values" => match aggregate.param.as_deref() {
-                Some(Expr::StringLiteral(name)) => Some(name.val.clone()),
-                _ => None,
-            },
+            Expr::Aggregate(aggregate) if aggregate.op.to_string() == "count_values" => {
+                match aggregate.param.as_deref() {
+                    Some(Expr::StringLiteral(name)) => Some(name.val.clone()),
+                    _ => None,
+                }
+            }
             Expr::Aggregate(aggregate) => label(&aggregate.expr),
             Expr::Call(call) => call.args.args.first().and_then(|argument| label(argument)),
             Expr::Binary(binary) => label(&binary.lhs),
@@ -150,9 +170,10 @@ pub fn request(ask: &Ask, window: Window) -> Option<(String, Vec<(String, String
                 pair("step", step_secs.to_string()),
             ],
         )),
-        Ask::PromqlInstant { text } => {
-            Some(("/api/v1/query".to_owned(), vec![pair("query", text.clone()), pair("time", format_time(window.end))]))
-        }
+        Ask::PromqlInstant { text } => Some((
+            "/api/v1/query".to_owned(),
+            vec![pair("query", text.clone()), pair("time", format_time(window.end))],
+        )),
         Ask::QueryDsl { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => None,
     }
 }
@@ -169,7 +190,13 @@ fn format_time(at: Micros) -> String {
 
 /// The metric that a selector names.
 fn name_of(selector: &VectorSelector) -> Option<&str> {
-    let by_label = || selector.matchers.matchers.iter().find(|matcher| matcher.name == "__name__" && matcher.op == MatchOp::Equal);
+    let by_label = || {
+        selector
+            .matchers
+            .matchers
+            .iter()
+            .find(|matcher| matcher.name == "__name__" && matcher.op == MatchOp::Equal)
+    };
     selector.name.as_deref().or_else(|| by_label().map(|matcher| matcher.value.as_str()))
 }
 
@@ -183,7 +210,8 @@ fn selectors(expr: &Expr) -> Vec<VectorSelector> {
         Expr::VectorSelector(selector) => vec![selector.clone()],
         Expr::MatrixSelector(selector) => vec![selector.vs.clone()],
         Expr::Aggregate(aggregate) => {
-            let mut found = aggregate.param.as_ref().map_or_else(Vec::new, |param| selectors(param));
+            let mut found =
+                aggregate.param.as_ref().map_or_else(Vec::new, |param| selectors(param));
             found.extend(selectors(&aggregate.expr));
             found
         }
@@ -195,7 +223,9 @@ fn selectors(expr: &Expr) -> Vec<VectorSelector> {
         Expr::Unary(unary) => selectors(&unary.expr),
         Expr::Paren(paren) => selectors(&paren.expr),
         Expr::Subquery(subquery) => selectors(&subquery.expr),
-        Expr::Call(call) => call.args.args.iter().flat_map(|argument| selectors(argument)).collect(),
+        Expr::Call(call) => {
+            call.args.args.iter().flat_map(|argument| selectors(argument)).collect()
+        }
         Expr::NumberLiteral(_) | Expr::StringLiteral(_) | Expr::Extension(_) => Vec::new(),
     }
 }

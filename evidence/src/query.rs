@@ -79,14 +79,17 @@ impl Query {
     /// once. At most [`MAX_PIECES`] + 1 pieces are returned, which lets callers detect an exceeded
     /// limit.
     pub fn pieces(&self) -> Vec<Self> {
-        let Ask::PromqlRange { text, step_secs, piece_secs: Some(piece_secs) } = &self.ask else { return vec![self.clone()] };
+        let Ask::PromqlRange { text, step_secs, piece_secs: Some(piece_secs) } = &self.ask else {
+            return vec![self.clone()];
+        };
         let step = i64::from((*step_secs).max(1));
         let length = i64::from(*piece_secs) / step * step;
         let mut pieces = Vec::new();
         let mut start = self.window.start;
         while start <= self.window.end && pieces.len() <= MAX_PIECES {
             let end = start.plus_secs(length).min(self.window.end);
-            let ask = Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: None };
+            let ask =
+                Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: None };
             pieces.push(Self { ask, window: Window { start, end } });
             start = start.plus_secs(length + step);
         }
@@ -128,7 +131,9 @@ impl Ask {
     pub fn source_kind(&self) -> SourceKind {
         match self {
             Self::PromqlRange { .. } | Self::PromqlInstant { .. } => SourceKind::Prometheus,
-            Self::QueryDsl { .. } | Self::QueryString { .. } | Self::Esql { .. } => SourceKind::Search,
+            Self::QueryDsl { .. } | Self::QueryString { .. } | Self::Esql { .. } => {
+                SourceKind::Search
+            }
         }
     }
 }

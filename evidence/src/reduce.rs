@@ -40,11 +40,22 @@ pub fn spread_without_range(series: &[Series]) -> Option<Spread> {
 fn summarize(mut values: Vec<f64>) -> Option<Spread> {
     let median = median(&mut values)?;
     let (low, high) = (*values.first()?, *values.last()?);
-    Some(Spread { points: u32::try_from(values.len()).unwrap_or(u32::MAX), low, median, high, median_range: None })
+    Some(Spread {
+        points: u32::try_from(values.len()).unwrap_or(u32::MAX),
+        low,
+        median,
+        high,
+        median_range: None,
+    })
 }
 
 fn collect_finite(series: &[Series]) -> Vec<f64> {
-    series.iter().flat_map(|series| &series.points).map(|point| point.value.value()).filter(|value| value.is_finite()).collect()
+    series
+        .iter()
+        .flat_map(|series| &series.points)
+        .map(|point| point.value.value())
+        .filter(|value| value.is_finite())
+        .collect()
 }
 
 /// Whether the two results contain at most one distinct series, so that a comparison need not name
@@ -117,14 +128,21 @@ pub fn reduce(series: &Series, width: usize, step_secs: Option<u32>) -> Vec<Segm
 /// Like [`reduce`], for a chart zoomed in on `near`. That window gets the full width. The parts
 /// before and after it get a quarter each, so that the value scale is stable and lines reach both
 /// edges.
-pub fn reduce_near(series: &Series, width: usize, step_secs: Option<u32>, near: Window) -> Vec<Segment> {
+pub fn reduce_near(
+    series: &Series,
+    width: usize,
+    step_secs: Option<u32>,
+    near: Window,
+) -> Vec<Segment> {
     let points = &series.points;
     let from = points.partition_point(|point| point.at < near.start);
     let to = from + within(points, near).len();
     let parts = [(0..from, width / 4), (from..to, width), (to..points.len(), width / 4)];
     let kept = parts.into_iter().flat_map(|(part, width)| {
         let first = part.start;
-        downsample(points.get(part).unwrap_or_default(), width).into_iter().map(move |(index, point)| (first + index, point))
+        downsample(points.get(part).unwrap_or_default(), width)
+            .into_iter()
+            .map(move |(index, point)| (first + index, point))
     });
     split_at_gaps(series, kept, step_secs)
 }
@@ -136,8 +154,13 @@ pub fn within(points: &[Point], window: Window) -> &[Point] {
     points.get(from..to).unwrap_or_default()
 }
 
-fn split_at_gaps<'a>(series: &Series, kept: impl IntoIterator<Item = (usize, &'a Point)>, step_secs: Option<u32>) -> Vec<Segment> {
-    let step_us = step_secs.map_or_else(|| infer_step(&series.points), |secs| i64::from(secs) * 1_000_000);
+fn split_at_gaps<'a>(
+    series: &Series,
+    kept: impl IntoIterator<Item = (usize, &'a Point)>,
+    step_secs: Option<u32>,
+) -> Vec<Segment> {
+    let step_us =
+        step_secs.map_or_else(|| infer_step(&series.points), |secs| i64::from(secs) * 1_000_000);
     let mut segments: Vec<Segment> = Vec::new();
     let mut last = None;
     for (index, point) in kept {
@@ -173,7 +196,9 @@ fn infer_step(points: &[Point]) -> i64 {
     intervals.sort_unstable();
     intervals
         .chunk_by(|a, b| a == b)
-        .fold((0, 0), |best, run| if run.len() > best.0 { (run.len(), run.first().copied().unwrap_or(0)) } else { best })
+        .fold((0, 0), |best, run| {
+            if run.len() > best.0 { (run.len(), run.first().copied().unwrap_or(0)) } else { best }
+        })
         .1
 }
 
@@ -187,18 +212,23 @@ fn downsample(points: &[Point], width: usize) -> Vec<(usize, &Point)> {
     // Use one bucket fewer than there are pixels, to leave room for the first and last points.
     let buckets = i128::try_from(max_points / 2 - 1).unwrap_or(i128::MAX);
     let length = i128::from(last.at.0) - i128::from(first.at.0) + 1;
-    let bucket_of = |point: &Point| (i128::from(point.at.0) - i128::from(first.at.0)) * buckets / length;
+    let bucket_of =
+        |point: &Point| (i128::from(point.at.0) - i128::from(first.at.0)) * buckets / length;
 
     let mut kept = vec![0];
     let indexed: Vec<(usize, &Point)> = points.iter().enumerate().collect();
     for bucket in indexed.chunk_by(|a, b| bucket_of(a.1) == bucket_of(b.1)) {
-        let mut finite = bucket.iter().map(|(index, point)| (*index, point.value.value())).filter(|(_, value)| value.is_finite());
+        let mut finite = bucket
+            .iter()
+            .map(|(index, point)| (*index, point.value.value()))
+            .filter(|(_, value)| value.is_finite());
         let Some(start) = finite.next() else {
             kept.extend(bucket.first().map(|(index, _)| *index));
             continue;
         };
-        let (low, high) = finite
-            .fold((start, start), |(low, high), next| (if next.1 < low.1 { next } else { low }, if next.1 > high.1 { next } else { high }));
+        let (low, high) = finite.fold((start, start), |(low, high), next| {
+            (if next.1 < low.1 { next } else { low }, if next.1 > high.1 { next } else { high })
+        });
         kept.extend([low.0.min(high.0), low.0.max(high.0)]);
     }
     kept.push(points.len() - 1);

@@ -29,12 +29,16 @@ pub fn curl(base_url: &str, method: &str, path: &str, payload: Payload<'_>) -> S
     match payload {
         Payload::Params(params) => {
             for (key, value) in params {
-                command.push_str(&format!(" --data-urlencode {}", shell_quote(&format!("{key}={value}"))));
+                command.push_str(&format!(
+                    " --data-urlencode {}",
+                    shell_quote(&format!("{key}={value}"))
+                ));
             }
         }
-        Payload::Json(body) => {
-            command.push_str(&format!(" -H 'Content-Type: application/json' --data-raw {}", shell_quote(&body.to_string())))
-        }
+        Payload::Json(body) => command.push_str(&format!(
+            " -H 'Content-Type: application/json' --data-raw {}",
+            shell_quote(&body.to_string())
+        )),
     }
     command
 }
@@ -48,8 +52,12 @@ pub fn build_source_link(kind: SourceKind, page_url: &str, query: &Query) -> Opt
         (SourceKind::Prometheus, Ask::PromqlRange { text, step_secs, .. }) => {
             build_graph_url(page_url, text, Some(*step_secs), query.window)
         }
-        (SourceKind::Prometheus, Ask::PromqlInstant { text }) => build_graph_url(page_url, text, None, query.window),
-        (SourceKind::Search, Ask::QueryString { text, .. }) => build_discover_url(page_url, text, query.window),
+        (SourceKind::Prometheus, Ask::PromqlInstant { text }) => {
+            build_graph_url(page_url, text, None, query.window)
+        }
+        (SourceKind::Search, Ask::QueryString { text, .. }) => {
+            build_discover_url(page_url, text, query.window)
+        }
         _ => None,
     }
 }
@@ -58,21 +66,34 @@ pub fn build_source_link(kind: SourceKind, page_url: &str, query: &Query) -> Opt
 fn build_discover_url(page_url: &str, text: &str, window: Window) -> Option<String> {
     let rison = |text: &str| text.replace('!', "!!").replace('\'', "!'");
     let encode = |state: &str| utf8_percent_encode(state, NON_ALPHANUMERIC).to_string();
-    let global = encode(&format!("(time:(from:'{}',to:'{}'))", window.start.rfc3339(), window.end.rfc3339()));
+    let global = encode(&format!(
+        "(time:(from:'{}',to:'{}'))",
+        window.start.rfc3339(),
+        window.end.rfc3339()
+    ));
     let app = encode(&format!("(query:(language:lucene,query:'{}'))", rison(text)));
     let mut url = Url::parse(&format!("{}/app/discover", strip_credentials(page_url))).ok()?;
     url.set_fragment(Some(&format!("/?_g={global}&_a={app}")));
     Some(url.into())
 }
 
-fn build_graph_url(page_url: &str, text: &str, step_secs: Option<u32>, window: Window) -> Option<String> {
+fn build_graph_url(
+    page_url: &str,
+    text: &str,
+    step_secs: Option<u32>,
+    window: Window,
+) -> Option<String> {
     let mut url = Url::parse(&format!("{}/graph", strip_credentials(page_url))).ok()?;
     let end = window.end.rfc3339();
     let end = end.trim_end_matches('Z').replace('T', " ");
     let range_secs = u32::try_from(window.secs()).unwrap_or(u32::MAX).max(1);
     let mut pairs = url.query_pairs_mut();
-    pairs.append_pair("g0.expr", text).append_pair("g0.tab", if step_secs.is_some() { "0" } else { "1" });
-    pairs.append_pair("g0.range_input", &duration_text(range_secs)).append_pair("g0.end_input", &end);
+    pairs
+        .append_pair("g0.expr", text)
+        .append_pair("g0.tab", if step_secs.is_some() { "0" } else { "1" });
+    pairs
+        .append_pair("g0.range_input", &duration_text(range_secs))
+        .append_pair("g0.end_input", &end);
     match step_secs {
         Some(step_secs) => pairs.append_pair("g0.step_input", &step_secs.to_string()),
         None => pairs.append_pair("g0.moment_input", &end),

@@ -21,7 +21,8 @@ pub(crate) use hits::message_of;
 #[doc(hidden)]
 pub use crate::compat::search::*;
 
-const API: Api = Api { name: "Elasticsearch or OpenSearch", code: "not_search", default_port: 9_200 };
+const API: Api =
+    Api { name: "Elasticsearch or OpenSearch", code: "not_search", default_port: 9_200 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
@@ -86,7 +87,9 @@ pub(crate) fn guess_endpoint(body: &[u8]) -> Endpoint {
         Endpoint::FieldCaps
     } else if has("version") && has("tagline") {
         Endpoint::Root
-    } else if !entries.is_empty() && entries.iter().all(|(_, index)| index.get("mappings").is_some()) {
+    } else if !entries.is_empty()
+        && entries.iter().all(|(_, index)| index.get("mappings").is_some())
+    {
         Endpoint::Mapping
     } else {
         Endpoint::Search
@@ -104,10 +107,16 @@ fn read_search(response: &Json) -> Option<Reading> {
         return None;
     }
     let total = completeness.adjust_total(found.map_or(Total::Unknown, hits::total));
-    let lines = found.and_then(|found| found.get("hits")).map_or_else(Vec::new, |list| hits::lines(list.items()));
+    let lines = found
+        .and_then(|found| found.get("hits"))
+        .map_or_else(Vec::new, |list| hits::lines(list.items()));
     let mut reading = match aggregations {
         Some(aggregations) => read_aggregations(aggregations, total, lines.len()),
-        None if !lines.is_empty() => Reading::succeeded(Outcome::Value, Headline::of_total(total), Data::Lines { total, lines }),
+        None if !lines.is_empty() => Reading::succeeded(
+            Outcome::Value,
+            Headline::of_total(total),
+            Data::Lines { total, lines },
+        ),
         None => read_total(total),
     };
     // A search that timed out might have found matches later, so it is not a zero.
@@ -144,7 +153,9 @@ fn read_aggregations(aggregations: &Json, total: Total, lines: usize) -> Reading
     let mut reading = Reading::succeeded(outcome, headline, Data::Table(found.table));
     reading.remarks = found.remarks;
     if lines > 0 {
-        found.truncations.push(format!("{lines} hits returned with the aggregations are only in the raw response"));
+        found.truncations.push(format!(
+            "{lines} hits returned with the aggregations are only in the raw response"
+        ));
     }
     reading.truncated = (!found.truncations.is_empty()).then(|| found.truncations.join("; "));
     reading
@@ -171,7 +182,8 @@ fn read_count(response: &Json) -> Option<Reading> {
     if let Some(failure) = completeness.detect_total_failure() {
         return Some(failure);
     }
-    let mut reading = read_total(completeness.adjust_total(Total::Exact(response.get("count")?.count()?)));
+    let mut reading =
+        read_total(completeness.adjust_total(Total::Exact(response.get("count")?.count()?)));
     completeness.annotate(&mut reading);
     Some(reading)
 }

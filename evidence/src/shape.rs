@@ -12,10 +12,16 @@ impl Query {
     /// component proves nothing about another.
     pub fn shape(&self) -> String {
         match &self.ask {
-            Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } => format!("promql {}", collapse_whitespace(text)),
-            Ask::QueryString { index, text, .. } => format!("lucene {} {}", mask_date(index), collapse_whitespace(text)),
+            Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } => {
+                format!("promql {}", collapse_whitespace(text))
+            }
+            Ask::QueryString { index, text, .. } => {
+                format!("lucene {} {}", mask_date(index), collapse_whitespace(text))
+            }
             Ask::Esql { text, .. } => format!("esql {}", collapse_whitespace(text)),
-            Ask::QueryDsl { index, text, time_field } => format!("dsl {} {}", mask_date(index), normalize_dsl(text, time_field)),
+            Ask::QueryDsl { index, text, time_field } => {
+                format!("dsl {} {}", mask_date(index), normalize_dsl(text, time_field))
+            }
         }
     }
 }
@@ -48,7 +54,9 @@ fn mask_date(index: &str) -> String {
     let mut rest = index.trim();
     let mut kept = String::new();
     while let Some(ch) = rest.chars().next() {
-        match date_prefix_len(rest).filter(|_| !kept.ends_with(|before: char| before.is_ascii_digit())) {
+        match date_prefix_len(rest)
+            .filter(|_| !kept.ends_with(|before: char| before.is_ascii_digit()))
+        {
             Some(length) => {
                 kept.push('*');
                 rest = rest.get(length..).unwrap_or_default();
@@ -64,9 +72,14 @@ fn mask_date(index: &str) -> String {
 
 /// The length in bytes of the date at the start of `text`.
 fn date_prefix_len(text: &str) -> Option<usize> {
-    let digits = |from: usize, to: usize| text.get(from..to).is_some_and(|part| part.bytes().all(|byte| byte.is_ascii_digit()));
-    let separated = |at: usize| text.get(at..=at).is_some_and(|part| matches!(part, "." | "-" | "_"));
-    let ends = |at: usize| !text.get(at..=at).is_some_and(|next| next.bytes().all(|byte| byte.is_ascii_digit()));
+    let digits = |from: usize, to: usize| {
+        text.get(from..to).is_some_and(|part| part.bytes().all(|byte| byte.is_ascii_digit()))
+    };
+    let separated =
+        |at: usize| text.get(at..=at).is_some_and(|part| matches!(part, "." | "-" | "_"));
+    let ends = |at: usize| {
+        !text.get(at..=at).is_some_and(|next| next.bytes().all(|byte| byte.is_ascii_digit()))
+    };
     if digits(0, 4) && separated(4) && digits(5, 7) && separated(7) && digits(8, 10) && ends(10) {
         Some(10)
     } else if text.starts_with("20") && digits(0, 8) && ends(8) {
@@ -78,7 +91,9 @@ fn date_prefix_len(text: &str) -> Option<usize> {
 
 /// Returns the body's `query` without time ranges. Invalid JSON is treated as plain text.
 fn normalize_dsl(body: &str, time_field: &str) -> String {
-    let Ok(mut body) = serde_json::from_str::<Value>(body) else { return collapse_whitespace(body) };
+    let Ok(mut body) = serde_json::from_str::<Value>(body) else {
+        return collapse_whitespace(body);
+    };
     let mut query = body.get_mut("query").map_or(Value::Null, Value::take);
     drop_time_ranges(&mut query, time_field);
     to_canonical_json(&query)
@@ -87,7 +102,9 @@ fn normalize_dsl(body: &str, time_field: &str) -> String {
 fn drop_time_ranges(value: &mut Value, time_field: &str) {
     let is_time = |clause: &Value| {
         let fields = clause.get("range").and_then(Value::as_object);
-        fields.is_some_and(|fields| fields.keys().any(|field| field == time_field || field == "@timestamp"))
+        fields.is_some_and(|fields| {
+            fields.keys().any(|field| field == time_field || field == "@timestamp")
+        })
     };
     match value {
         Value::Array(items) => {
@@ -111,11 +128,20 @@ fn to_canonical_json(value: &Value) -> String {
         Value::Object(fields) => {
             let mut keys: Vec<&String> = fields.keys().collect();
             keys.sort();
-            let parts: Vec<String> =
-                keys.iter().map(|key| format!("{key:?}:{}", fields.get(*key).map(to_canonical_json).unwrap_or_default())).collect();
+            let parts: Vec<String> = keys
+                .iter()
+                .map(|key| {
+                    format!(
+                        "{key:?}:{}",
+                        fields.get(*key).map(to_canonical_json).unwrap_or_default()
+                    )
+                })
+                .collect();
             format!("{{{}}}", parts.join(","))
         }
-        Value::Array(items) => format!("[{}]", items.iter().map(to_canonical_json).collect::<Vec<_>>().join(",")),
+        Value::Array(items) => {
+            format!("[{}]", items.iter().map(to_canonical_json).collect::<Vec<_>>().join(","))
+        }
         other => other.to_string(),
     }
 }
@@ -134,12 +160,18 @@ mod tests {
     }
 
     fn dsl(index: &str, text: &str) -> String {
-        shape(Ask::QueryDsl { index: index.to_owned(), text: text.to_owned(), time_field: "@timestamp".to_owned() })
+        shape(Ask::QueryDsl {
+            index: index.to_owned(),
+            text: text.to_owned(),
+            time_field: "@timestamp".to_owned(),
+        })
     }
 
     #[test]
     fn shape_ignores_the_step() {
-        let range = |step_secs| shape(Ask::PromqlRange { text: "up".to_owned(), step_secs, piece_secs: None });
+        let range = |step_secs| {
+            shape(Ask::PromqlRange { text: "up".to_owned(), step_secs, piece_secs: None })
+        };
         assert_eq!(range(15), range(60));
         assert_eq!(range(15), promql("up"));
     }
@@ -148,7 +180,11 @@ mod tests {
     fn whitespace_is_preserved_only_inside_quotes() {
         assert_eq!(promql("sum( up )"), promql("sum(\n  up )"));
         assert_ne!(promql(r#"up{job="a  b"}"#), promql(r#"up{job="a b"}"#));
-        assert_ne!(promql(r#"up{job="a\"  b"}"#), promql(r#"up{job="a\" b"}"#), "an escaped quote does not end the string");
+        assert_ne!(
+            promql(r#"up{job="a\"  b"}"#),
+            promql(r#"up{job="a\" b"}"#),
+            "an escaped quote does not end the string"
+        );
     }
 
     #[test]

@@ -4,7 +4,9 @@ mod parse;
 pub(crate) mod written;
 mod zone;
 
-pub use parse::{TimeError, default_step, duration_text, parse_duration, parse_timestamp, parse_window};
+pub use parse::{
+    TimeError, default_step, duration_text, parse_duration, parse_timestamp, parse_window,
+};
 pub use written::{read_offset, read_zone};
 pub use zone::{LocalError, Zone};
 
@@ -15,7 +17,9 @@ use serde::{Deserialize, Serialize};
 pub use crate::compat::time::*;
 
 /// A timestamp in microseconds since the Unix epoch.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,
+)]
 #[serde(transparent)]
 pub struct Micros(pub i64);
 
@@ -31,7 +35,10 @@ impl Micros {
         let micros = (secs * 1_000_000.0).round();
         // 2^62 µs is in the year 148,108. Every rounded `f64` up to it fits in an `i64`.
         let limit = 4_611_686_018_427_387_904.0;
-        #[expect(clippy::cast_possible_truncation, reason = "the range is checked, and the value is rounded")]
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "the range is checked, and the value is rounded"
+        )]
         (-limit..=limit).contains(&micros).then_some(Self(micros as i64))
     }
 
@@ -53,7 +60,10 @@ impl Micros {
 
     /// RFC 3339 in UTC with as many digits as needed: `2026-09-10T13:30:00Z`.
     pub fn rfc3339(self) -> String {
-        self.utc().map_or_else(|| format!("{} us", self.0), |time| time.to_rfc3339_opts(SecondsFormat::AutoSi, true))
+        self.utc().map_or_else(
+            || format!("{} us", self.0),
+            |time| time.to_rfc3339_opts(SecondsFormat::AutoSi, true),
+        )
     }
 
     /// `10 Sep 2026 13:30:00`, UTC, without the zone.
@@ -105,7 +115,8 @@ impl Window {
 
     /// `10 Sep 2026 13:00:00 to 16:00:00 UTC`, with both days where they differ.
     pub fn text(self) -> String {
-        let end = if self.start.day() == self.end.day() { self.end.clock() } else { self.end.day_time() };
+        let end =
+            if self.start.day() == self.end.day() { self.end.clock() } else { self.end.day_time() };
         format!("{} to {end} UTC", self.start.day_time())
     }
 

@@ -52,8 +52,20 @@ pub struct BadLine {
 ///
 /// # Errors
 /// Returns all invalid lines, and no entries, if any line is invalid.
-pub fn parse_entries(text: &str, day: Option<NaiveDate>, zone: &Zone, now: Micros) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
-    let mut parser = LineParser { zone, order: DateOrder::of(text), now, base_date: day, previous: None, meridiem: None };
+pub fn parse_entries(
+    text: &str,
+    day: Option<NaiveDate>,
+    zone: &Zone,
+    now: Micros,
+) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
+    let mut parser = LineParser {
+        zone,
+        order: DateOrder::of(text),
+        now,
+        base_date: day,
+        previous: None,
+        meridiem: None,
+    };
     let mut entries = Vec::new();
     let mut errors = Vec::new();
     for (line, text) in (1..).zip(text.lines()) {
@@ -63,7 +75,10 @@ pub fn parse_entries(text: &str, day: Option<NaiveDate>, zone: &Zone, now: Micro
             continue;
         }
         if entries.len() >= MAX_LINES {
-            errors.push(BadLine { line, why: format!("more than {MAX_LINES} lines; paste the rest separately") });
+            errors.push(BadLine {
+                line,
+                why: format!("more than {MAX_LINES} lines; paste the rest separately"),
+            });
             break;
         }
         match parser.parse(&text) {
@@ -96,8 +111,13 @@ impl LineParser<'_> {
     /// Returns `None` for a line that contains only a date.
     fn parse(&mut self, line: &str) -> Result<Option<PastedEntry>, String> {
         let lowercase = line.to_ascii_lowercase();
-        let about = ["about ", "ca. ", "ca ", "~", "circa "].into_iter().find(|word| lowercase.starts_with(word));
-        let rest = about.and_then(|word| line.get(word.len()..)).unwrap_or(line).trim_start_matches(BULLETS);
+        let about = ["about ", "ca. ", "ca ", "~", "circa "]
+            .into_iter()
+            .find(|word| lowercase.starts_with(word));
+        let rest = about
+            .and_then(|word| line.get(word.len()..))
+            .unwrap_or(line)
+            .trim_start_matches(BULLETS);
         let day = written::day(rest, self.latest_day(), self.order);
         if let Some((day, rest)) = day
             && rest.trim_start_matches(SEPARATORS).is_empty()
@@ -105,12 +125,16 @@ impl LineParser<'_> {
             (self.base_date, self.previous) = (Some(day), None);
             return Ok(None);
         }
-        let (day, rest, is_iso) = match day.and_then(|(day, rest)| Some((day, rest, written::after_day(rest)?))) {
-            Some((day, gap, rest)) => (Some(day), rest, gap.starts_with(['T', 't'])),
-            None => (None, rest, false),
-        };
+        let (day, rest, is_iso) =
+            match day.and_then(|(day, rest)| Some((day, rest, written::after_day(rest)?))) {
+                Some((day, gap, rest)) => (Some(day), rest, gap.starts_with(['T', 't'])),
+                None => (None, rest, false),
+            };
         let Some(time) = TimePrefix::parse(rest, is_iso)? else {
-            return Err(format!("\"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18", excerpt(line)));
+            return Err(format!(
+                "\"{}\" does not begin with a time such as 13:18 or 2026-09-10 13:18",
+                excerpt(line)
+            ));
         };
         let hour = time.start.time.hour();
         let is_ambiguous = match self.meridiem {
@@ -121,11 +145,18 @@ impl LineParser<'_> {
         if time.start.has_meridiem {
             self.meridiem = Some(if hour < 12 { Meridiem::Am } else { Meridiem::Pm });
         } else if is_ambiguous && day.is_none() {
-            return Err(format!("\"{}\" may be AM or PM; specify which, as in the previous lines", excerpt(line)));
+            return Err(format!(
+                "\"{}\" may be AM or PM; specify which, as in the previous lines",
+                excerpt(line)
+            ));
         }
         // In `13:18 -20% traffic`, the dash is a minus sign.
-        let is_minus = time.text.strip_prefix(" -").is_some_and(|rest| rest.starts_with(|ch: char| ch.is_ascii_digit()));
-        let text = if is_minus { time.text.trim() } else { time.text.trim_start_matches(SEPARATORS) };
+        let is_minus = time
+            .text
+            .strip_prefix(" -")
+            .is_some_and(|rest| rest.starts_with(|ch: char| ch.is_ascii_digit()));
+        let text =
+            if is_minus { time.text.trim() } else { time.text.trim_start_matches(SEPARATORS) };
         if text.is_empty() {
             return Err(format!("\"{}\" has a time but no description", excerpt(line)));
         }
@@ -133,25 +164,37 @@ impl LineParser<'_> {
         let zone = explicit_zone.as_ref().unwrap_or(self.zone);
         let start = match (day, self.base_date) {
             (Some(day), _) => day.and_time(time.start.time),
-            (None, Some(base_date)) => next_occurrence(self.earliest(base_date, zone), time.start.time),
+            (None, Some(base_date)) => {
+                next_occurrence(self.earliest(base_date, zone), time.start.time)
+            }
             (None, None) => {
-                return Err(format!("\"{}\" has no date; enter the date of the first line, or write 2026-09-10 13:18", excerpt(line)));
+                return Err(format!(
+                    "\"{}\" has no date; enter the date of the first line, or write 2026-09-10 13:18",
+                    excerpt(line)
+                ));
             }
         };
         let at = to_utc(start, zone)?;
-        let until = time.end.map(|end| to_utc(next_occurrence(start, end.time), zone)).transpose()?;
+        let until =
+            time.end.map(|end| to_utc(next_occurrence(start, end.time), zone)).transpose()?;
         (self.base_date, self.previous) = (day.or(self.base_date), Some(at));
-        let (about, seconds, zoned) = (about.is_some(), time.start.within_secs == 1, explicit_zone.is_some());
+        let (about, seconds, zoned) =
+            (about.is_some(), time.start.within_secs == 1, explicit_zone.is_some());
         Ok(Some(PastedEntry { at, until, about, seconds, zoned, text: text.to_owned() }))
     }
 
     /// The upper bound for a date without a year. Around New Year, previous lines determine the
     /// year.
     fn latest_day(&self) -> NaiveDate {
-        let previous = self.previous.and_then(|previous| to_local(self.zone, previous)).map(|previous| previous.date()).or(self.base_date);
+        let previous = self
+            .previous
+            .and_then(|previous| to_local(self.zone, previous))
+            .map(|previous| previous.date())
+            .or(self.base_date);
         // An out-of-order line is at most two months earlier, and no line is in the future.
         let horizon = previous.and_then(|previous| previous.checked_add_days(Days::new(300)));
-        let today = to_local(self.zone, self.now.plus_secs(MAX_ZONE_LEAD_SECS)).map(|now| now.date());
+        let today =
+            to_local(self.zone, self.now.plus_secs(MAX_ZONE_LEAD_SECS)).map(|now| now.date());
         horizon.into_iter().chain(today).min().unwrap_or_default()
     }
 
@@ -178,7 +221,10 @@ impl<'a> TimePrefix<'a> {
     fn parse(text: &'a str, is_iso: bool) -> Result<Option<Self>, String> {
         let Some((start, rest)) = written::clock(text) else { return Ok(None) };
         let (offset_mins, rest) = parse_zone(start, rest, is_iso)?;
-        let dash = rest.trim_start().strip_prefix(['-', '\u{2013}', '\u{2014}']).or_else(|| rest.strip_prefix(" to "));
+        let dash = rest
+            .trim_start()
+            .strip_prefix(['-', '\u{2013}', '\u{2014}'])
+            .or_else(|| rest.strip_prefix(" to "));
         let end = dash.map(str::trim_start);
         if end.is_some_and(|end| end.starts_with("24:")) {
             return Err("24:00 is not a valid time; write 00:00 or 23:59".to_owned());
@@ -191,9 +237,15 @@ impl<'a> TimePrefix<'a> {
         }
         let (explicit_zone, rest) = parse_zone(end, rest, false)?;
         if offset_mins.is_some() && explicit_zone.is_some() && offset_mins != explicit_zone {
-            return Err("the start and end have different time zones; use the same zone for both".to_owned());
+            return Err("the start and end have different time zones; use the same zone for both"
+                .to_owned());
         }
-        Ok(Some(Self { start, end: Some(end), offset_mins: offset_mins.or(explicit_zone), text: rest }))
+        Ok(Some(Self {
+            start,
+            end: Some(end),
+            offset_mins: offset_mins.or(explicit_zone),
+            text: rest,
+        }))
     }
 }
 
@@ -202,16 +254,27 @@ fn parse_zone(time: Clock, text: &str, is_iso: bool) -> Result<(Option<i32>, &st
     let rest = text.trim_start();
     let word = rest.split(|ch: char| !ch.is_alphanumeric()).next().unwrap_or_default();
     if AMBIGUOUS_ZONES.contains(&word) {
-        return Err(format!("{word} is an ambiguous time zone; write the offset instead, such as +02:00"));
+        return Err(format!(
+            "{word} is an ambiguous time zone; write the offset instead, such as +02:00"
+        ));
     }
     // `+1000 requests` is a count, `13:18-15:49` is a range, and `09:18:05-04:00` has an offset.
-    let is_count = !is_iso && rest.strip_prefix(['+', '-']).is_some_and(|rest| !rest.starts_with('0') && rest.get(2..3) != Some(":"));
-    let end = rest.strip_prefix('-').and_then(written::clock).map(|(end, _)| end).filter(|_| !is_iso);
-    let is_span = rest.len() == text.len() && end.is_some_and(|end| end.within_secs == time.within_secs);
-    let Some((mins, remaining)) = written::zone(rest).filter(|_| !is_count && !is_span) else { return Ok((None, text)) };
+    let is_count = !is_iso
+        && rest
+            .strip_prefix(['+', '-'])
+            .is_some_and(|rest| !rest.starts_with('0') && rest.get(2..3) != Some(":"));
+    let end =
+        rest.strip_prefix('-').and_then(written::clock).map(|(end, _)| end).filter(|_| !is_iso);
+    let is_span =
+        rest.len() == text.len() && end.is_some_and(|end| end.within_secs == time.within_secs);
+    let Some((mins, remaining)) = written::zone(rest).filter(|_| !is_count && !is_span) else {
+        return Ok((None, text));
+    };
     if let Some(end) = end.filter(|end| end.time > time.time) {
         let (end, offset) = (end.time.format("%H:%M"), Zone::fixed(mins).name);
-        return Err(format!("{offset} could be a UTC offset or an end time; write UTC{offset}, or to {end}"));
+        return Err(format!(
+            "{offset} could be a UTC offset or an end time; write UTC{offset}, or to {end}"
+        ));
     }
     Ok((Some(mins), remaining))
 }
@@ -219,7 +282,11 @@ fn parse_zone(time: Clock, text: &str, is_iso: bool) -> Result<(Option<i32>, &st
 /// The first occurrence of `time` at or after `earliest`.
 fn next_occurrence(earliest: NaiveDateTime, time: NaiveTime) -> NaiveDateTime {
     let day = earliest.date();
-    if time < earliest.time() { day.succ_opt().unwrap_or(day).and_time(time) } else { day.and_time(time) }
+    if time < earliest.time() {
+        day.succ_opt().unwrap_or(day).and_time(time)
+    } else {
+        day.and_time(time)
+    }
 }
 
 fn to_local(zone: &Zone, at: Micros) -> Option<NaiveDateTime> {

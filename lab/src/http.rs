@@ -14,7 +14,13 @@ const MAX_ERROR_CHARS: usize = 500;
 
 /// Creates a client that ignores proxy environment variables.
 pub fn client() -> Agent {
-    Agent::new_with_config(Agent::config_builder().http_status_as_error(false).timeout_global(Some(TIMEOUT)).proxy(None).build())
+    Agent::new_with_config(
+        Agent::config_builder()
+            .http_status_as_error(false)
+            .timeout_global(Some(TIMEOUT))
+            .proxy(None)
+            .build(),
+    )
 }
 
 /// Whether a GET of `url` returns 200.
@@ -23,14 +29,28 @@ pub fn is_ready(client: &Agent, url: &str) -> bool {
 }
 
 /// Sends JSON or NDJSON and returns the body of a successful response.
-pub fn send(client: &Agent, method: &str, url: &str, body: &str, attempt: &'static str) -> Result<String, LabError> {
-    let request = ureq::http::Request::builder().method(method).uri(url).header("content-type", "application/x-ndjson");
+pub fn send(
+    client: &Agent,
+    method: &str,
+    url: &str,
+    body: &str,
+    attempt: &'static str,
+) -> Result<String, LabError> {
+    let request = ureq::http::Request::builder()
+        .method(method)
+        .uri(url)
+        .header("content-type", "application/x-ndjson");
     let failed = |answer: String| LabError::Request { attempt, url: url.to_owned(), answer };
     let request = request.body(body).map_err(|problem| failed(problem.to_string()))?;
-    let mut answer: Response<ureq::Body> = client.run(request).map_err(|problem| failed(problem.to_string()))?;
+    let mut answer: Response<ureq::Body> =
+        client.run(request).map_err(|problem| failed(problem.to_string()))?;
     let text = answer.body_mut().read_to_string().map_err(|problem| failed(problem.to_string()))?;
     if answer.status().is_success() {
         return Ok(text);
     }
-    Err(failed(format!("{}: {}", answer.status(), text.chars().take(MAX_ERROR_CHARS).collect::<String>())))
+    Err(failed(format!(
+        "{}: {}",
+        answer.status(),
+        text.chars().take(MAX_ERROR_CHARS).collect::<String>()
+    )))
 }

@@ -45,7 +45,12 @@ impl Lab {
             (prometheus.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), search)
         });
         let (prometheus, search) = (prometheus?, search?);
-        Ok(Self { prometheus_url: prometheus.url.clone(), search_url: search.url.clone(), _prometheus: prometheus, _search: search })
+        Ok(Self {
+            prometheus_url: prometheus.url.clone(),
+            search_url: search.url.clone(),
+            _prometheus: prometheus,
+            _search: search,
+        })
     }
 
     /// Returns the part of Inquest's configuration that names these servers as sources.

@@ -24,7 +24,11 @@ fn serve(folder: &Path) -> Result<Infallible, Box<dyn Error>> {
     fs::write(&config, lab.config_toml())?;
     println!("\nPrometheus:     {}\nSearch engine:  {}", lab.prometheus_url, lab.search_url);
     println!("\nTo run Inquest on these sources, in another terminal:");
-    println!("  cargo run --package server -- serve --config {} --data {}", config.display(), folder.join("inquest").display());
+    println!(
+        "  cargo run --package server -- serve --config {} --data {}",
+        config.display(),
+        folder.join("inquest").display()
+    );
     println!("\nCtrl-C stops both servers.");
     loop {
         // The servers end with this process.

@@ -18,7 +18,8 @@ const TAIL_BYTES: usize = 2_000;
 
 /// Runs a program until stdin closes. The OS closes that pipe however this process exits, so even a
 /// killed test leaves no server behind.
-const WATCHDOG_SCRIPT: &str = r#"exec 3<&0; (cat <&3 >/dev/null; kill $$) & exec "$@" </dev/null 3<&-"#;
+const WATCHDOG_SCRIPT: &str =
+    r#"exec 3<&0; (cat <&3 >/dev/null; kill $$) & exec "$@" </dev/null 3<&-"#;
 
 /// A server's log file, locked while the server has it open.
 ///
@@ -33,12 +34,19 @@ pub struct Log {
 impl Log {
     /// Locks and truncates the log, waiting briefly for a previous server to exit.
     pub fn claim(server: &'static str, path: PathBuf) -> Result<Self, LabError> {
-        let failed = |source, path: &Path| LabError::File { attempt: "open", path: path.to_owned(), source };
-        let file = File::options().create(true).append(true).open(&path).map_err(|source| failed(source, &path))?;
+        let failed =
+            |source, path: &Path| LabError::File { attempt: "open", path: path.to_owned(), source };
+        let file = File::options()
+            .create(true)
+            .append(true)
+            .open(&path)
+            .map_err(|source| failed(source, &path))?;
         let started = Instant::now();
         while let Err(refused) = file.try_lock() {
             match refused {
-                TryLockError::WouldBlock if started.elapsed() > SHUTDOWN_GRACE => return Err(LabError::InUse { server, log: path }),
+                TryLockError::WouldBlock if started.elapsed() > SHUTDOWN_GRACE => {
+                    return Err(LabError::InUse { server, log: path });
+                }
                 TryLockError::WouldBlock => thread::sleep(POLL_INTERVAL),
                 TryLockError::Error(source) => return Err(failed(source, &path)),
             }
@@ -59,16 +67,31 @@ pub struct Server {
 impl Server {
     /// Starts `command` with its output in `log`.
     pub fn start(name: &'static str, command: &Command, log: Log) -> Result<Self, LabError> {
-        let errors = log.file.try_clone().map_err(|source| LabError::File { attempt: "open", path: log.path.clone(), source })?;
+        let errors = log.file.try_clone().map_err(|source| LabError::File {
+            attempt: "open",
+            path: log.path.clone(),
+            source,
+        })?;
         let mut watchdog = Command::new("sh");
-        watchdog.args(["-c", WATCHDOG_SCRIPT, "lab"]).arg(command.get_program()).args(command.get_args());
+        watchdog
+            .args(["-c", WATCHDOG_SCRIPT, "lab"])
+            .arg(command.get_program())
+            .args(command.get_args());
         watchdog.stdin(Stdio::piped()).stdout(log.file).stderr(errors);
-        let child = watchdog.spawn().map_err(|source| LabError::Program { program: "sh", hint: "install a POSIX shell", source })?;
+        let child = watchdog.spawn().map_err(|source| LabError::Program {
+            program: "sh",
+            hint: "install a POSIX shell",
+            source,
+        })?;
         Ok(Self { name, child, log: log.path })
     }
 
     /// Polls `ready` for at most `limit`.
-    pub fn wait_until(&mut self, limit: Duration, ready: impl Fn() -> bool) -> Result<(), LabError> {
+    pub fn wait_until(
+        &mut self,
+        limit: Duration,
+        ready: impl Fn() -> bool,
+    ) -> Result<(), LabError> {
         let started = Instant::now();
         while !ready() {
             if let Ok(Some(status)) = self.child.try_wait() {
@@ -80,7 +103,12 @@ impl Server {
                 });
             }
             if started.elapsed() > limit {
-                return Err(LabError::NotReady { server: self.name, waited: limit, log: self.log.clone(), output: tail(&self.log) });
+                return Err(LabError::NotReady {
+                    server: self.name,
+                    waited: limit,
+                    log: self.log.clone(),
+                    output: tail(&self.log),
+                });
             }
             thread::sleep(POLL_INTERVAL);
         }
@@ -106,8 +134,17 @@ impl Drop for Server {
 }
 
 /// Runs a setup step to completion.
-pub fn run(step: &'static str, command: &mut Command, program: &'static str, hint: &'static str) -> Result<(), LabError> {
-    let output = command.stdin(Stdio::null()).output().map_err(|source| LabError::Program { program, hint, source })?;
+pub fn run(
+    step: &'static str,
+    command: &mut Command,
+    program: &'static str,
+    hint: &'static str,
+) -> Result<(), LabError> {
+    let output = command.stdin(Stdio::null()).output().map_err(|source| LabError::Program {
+        program,
+        hint,
+        source,
+    })?;
     if output.status.success() {
         return Ok(());
     }
@@ -122,7 +159,11 @@ pub fn free_port() -> Result<u16, LabError> {
 }
 
 pub fn create_folder(path: &Path) -> Result<(), LabError> {
-    std::fs::create_dir_all(path).map_err(|source| LabError::File { attempt: "create the folder", path: path.to_owned(), source })
+    std::fs::create_dir_all(path).map_err(|source| LabError::File {
+        attempt: "create the folder",
+        path: path.to_owned(),
+        source,
+    })
 }
 
 /// Removes a folder recursively, if it exists.
@@ -136,16 +177,28 @@ pub fn remove_folder(path: &Path) -> Result<(), LabError> {
 }
 
 pub fn write_file(path: &Path, content: &str) -> Result<(), LabError> {
-    std::fs::write(path, content).map_err(|source| LabError::File { attempt: "write", path: path.to_owned(), source })
+    std::fs::write(path, content).map_err(|source| LabError::File {
+        attempt: "write",
+        path: path.to_owned(),
+        source,
+    })
 }
 
 /// Creates or truncates a file.
 pub fn create_file(path: &Path) -> Result<File, LabError> {
-    File::create(path).map_err(|source| LabError::File { attempt: "write", path: path.to_owned(), source })
+    File::create(path).map_err(|source| LabError::File {
+        attempt: "write",
+        path: path.to_owned(),
+        source,
+    })
 }
 
 pub fn remove_file(path: &Path) -> Result<(), LabError> {
-    std::fs::remove_file(path).map_err(|source| LabError::File { attempt: "remove", path: path.to_owned(), source })
+    std::fs::remove_file(path).map_err(|source| LabError::File {
+        attempt: "remove",
+        path: path.to_owned(),
+        source,
+    })
 }
 
 pub fn file_equals(path: &Path, content: &str) -> bool {
@@ -153,7 +206,10 @@ pub fn file_equals(path: &Path, content: &str) -> bool {
 }
 
 fn tail(log: &Path) -> String {
-    std::fs::read(log).map_or_else(|problem| format!("(the log cannot be read: {problem})"), |bytes| end_of(&bytes))
+    std::fs::read(log).map_or_else(
+        |problem| format!("(the log cannot be read: {problem})"),
+        |bytes| end_of(&bytes),
+    )
 }
 
 fn end_of(bytes: &[u8]) -> String {
@@ -170,7 +226,8 @@ mod tests {
     /// A log in a temporary folder, which is deleted when the `TempDir` is dropped.
     fn log() -> (TempDir, Log) {
         let folder = TempDir::new().expect("a temporary folder");
-        let log = Log::claim("a server", folder.path().join("server.log")).expect("a log of its own");
+        let log =
+            Log::claim("a server", folder.path().join("server.log")).expect("a log of its own");
         (folder, log)
     }
 
@@ -200,9 +257,16 @@ mod tests {
     #[test]
     fn an_early_exit_is_reported_with_the_log_tail() {
         let (_folder, log) = log();
-        let mut server = Server::start("a server", &shell("echo the disk is full; exit 3"), log).expect("a shell");
-        let problem = server.wait_until(SHUTDOWN_GRACE, || false).expect_err("it never gets ready").to_string();
-        assert!(problem.contains("exit status: 3") && problem.contains("the disk is full"), "{problem}");
+        let mut server = Server::start("a server", &shell("echo the disk is full; exit 3"), log)
+            .expect("a shell");
+        let problem = server
+            .wait_until(SHUTDOWN_GRACE, || false)
+            .expect_err("it never gets ready")
+            .to_string();
+        assert!(
+            problem.contains("exit status: 3") && problem.contains("the disk is full"),
+            "{problem}"
+        );
     }
 
     #[test]
@@ -215,7 +279,12 @@ mod tests {
 
     #[test]
     fn a_missing_program_error_includes_an_install_hint() {
-        let problem = run("a step", &mut Command::new("no-such-program"), "no-such-program", "install it").expect_err("it is missing");
-        assert_eq!(problem.to_string(), "cannot run `no-such-program`; install it, then start the lab again");
+        let problem =
+            run("a step", &mut Command::new("no-such-program"), "no-such-program", "install it")
+                .expect_err("it is missing");
+        assert_eq!(
+            problem.to_string(),
+            "cannot run `no-such-program`; install it, then start the lab again"
+        );
     }
 }

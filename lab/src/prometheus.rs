@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use crate::data::metrics::openmetrics;
 use crate::error::LabError;
-use crate::process::{Log, Server, create_folder, file_equals, free_port, remove_file, remove_folder, run, write_file};
+use crate::process::{
+    Log, Server, create_folder, file_equals, free_port, remove_file, remove_folder, run, write_file,
+};
 use crate::{digest, http};
 
 const HINT: &str = "install it with `apt-get install prometheus`";
@@ -46,7 +48,12 @@ impl Prometheus {
             .arg("--storage.tsdb.retention.time=100y")
             .arg(format!("--web.listen-address={address}"));
         // Check that the program exists; otherwise the shell's error would only appear in the log.
-        run("checking the Prometheus version", Command::new("prometheus").arg("--version"), "prometheus", HINT)?;
+        run(
+            "checking the Prometheus version",
+            Command::new("prometheus").arg("--version"),
+            "prometheus",
+            HINT,
+        )?;
         let mut server = Server::start("Prometheus", &command, log)?;
         let (url, client) = (format!("http://{address}"), http::client());
         server.wait_until(TIMEOUT, || http::is_ready(&client, &format!("{url}/-/ready")))?;
@@ -68,7 +75,10 @@ fn backfill(folder: &Path) -> Result<PathBuf, LabError> {
     let source = folder.join("series.om");
     write_file(&source, &text)?;
     let mut command = Command::new("promtool");
-    command.args(["tsdb", "create-blocks-from", BLOCK, "openmetrics", "--quiet"]).arg(&source).arg(&series);
+    command
+        .args(["tsdb", "create-blocks-from", BLOCK, "openmetrics", "--quiet"])
+        .arg(&source)
+        .arg(&series);
     run("loading the series with promtool", &mut command, "promtool", HINT)?;
     remove_file(&source)?;
     write_file(&digest_file, &digest)?;

@@ -10,7 +10,9 @@ use ureq::Agent;
 
 use crate::data::logs;
 use crate::error::LabError;
-use crate::process::{Log, Server, create_file, create_folder, file_equals, free_port, remove_folder, run, write_file};
+use crate::process::{
+    Log, Server, create_file, create_folder, file_equals, free_port, remove_folder, run, write_file,
+};
 use crate::{digest, http};
 
 const SOURCES: [(&str, &str); 4] = [
@@ -19,7 +21,8 @@ const SOURCES: [(&str, &str); 4] = [
     ("BundledPlugins.java", include_str!("../search/BundledPlugins.java")),
     ("GreetingPlugin.java", include_str!("../search/GreetingPlugin.java")),
 ];
-const JDK_HINT: &str = "install a JDK 17 or newer, such as `apt-get install openjdk-17-jdk-headless`";
+const JDK_HINT: &str =
+    "install a JDK 17 or newer, such as `apt-get install openjdk-17-jdk-headless`";
 const MAVEN_HINT: &str = "install it with `apt-get install maven`";
 /// How long the node may take to become ready: it starts in seconds on a quiet machine, in minutes
 /// on a busy one.
@@ -63,7 +66,9 @@ impl Search {
         run("checking the Java version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
         let port = free_port()?;
         let mut command = Command::new("java");
-        command.args(["-Xms256m", "-Xmx512m", "-cp"]).arg(format!("{0}/classes:{0}/jars/*", program.display()));
+        command
+            .args(["-Xms256m", "-Xmx512m", "-cp"])
+            .arg(format!("{0}/classes:{0}/jars/*", program.display()));
         command.arg("org.elasticsearch.node.LabNode").arg(port.to_string()).arg(&node);
         let mut server = Server::start("the search engine", &command, log)?;
         let (url, client) = (format!("http://127.0.0.1:{port}"), http::client());
@@ -98,29 +103,52 @@ fn compile() -> Result<PathBuf, LabError> {
         write_file(&sources.join(name), text)?;
     }
     let mut fetch = Command::new("mvn");
-    fetch.args(["--quiet", "--batch-mode", "--file"]).arg(sources.join("pom.xml")).arg("dependency:copy-dependencies");
+    fetch
+        .args(["--quiet", "--batch-mode", "--file"])
+        .arg(sources.join("pom.xml"))
+        .arg("dependency:copy-dependencies");
     fetch.arg(format!("-DoutputDirectory={}", program.join("jars").display()));
     run("fetching the search engine with Maven", &mut fetch, "mvn", MAVEN_HINT)?;
     let mut javac = Command::new("javac");
-    javac.arg("-d").arg(program.join("classes")).arg("-cp").arg(format!("{}/jars/*", program.display()));
-    javac.args(SOURCES.iter().map(|(name, _)| sources.join(name)).filter(|path| path.extension().is_some_and(|end| end == "java")));
+    javac
+        .arg("-d")
+        .arg(program.join("classes"))
+        .arg("-cp")
+        .arg(format!("{}/jars/*", program.display()));
+    javac.args(
+        SOURCES
+            .iter()
+            .map(|(name, _)| sources.join(name))
+            .filter(|path| path.extension().is_some_and(|end| end == "java")),
+    );
     run("compiling the search engine's launcher", &mut javac, "javac", JDK_HINT)?;
     write_file(&digest_file, &digest)?;
     Ok(program)
 }
 
-#[expect(clippy::disallowed_methods, reason = "the cache location is the lab's only environment setting")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the cache location is the lab's only environment setting"
+)]
 fn cache_folder() -> Result<PathBuf, LabError> {
-    let named = std::env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
-    named.or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache"))).ok_or(LabError::NoCache)
+    let named =
+        std::env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
+    named
+        .or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache")))
+        .ok_or(LabError::NoCache)
 }
 
 /// Builds the bulk request bodies. Document IDs are sequential within each index.
 fn build_bulk_bodies() -> Vec<String> {
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
     let numbered = logs::lines().into_iter().map(|line| {
-        let number = numbers.entry(line.index.clone()).and_modify(|number| *number += 1).or_insert(1);
-        format!("{}\n{}\n", json!({"index": {"_index": line.index, "_id": number.to_string()}}), line.document)
+        let number =
+            numbers.entry(line.index.clone()).and_modify(|number| *number += 1).or_insert(1);
+        format!(
+            "{}\n{}\n",
+            json!({"index": {"_index": line.index, "_id": number.to_string()}}),
+            line.document
+        )
     });
     numbered.collect::<Vec<_>>().chunks(BULK_LINES).map(<[String]>::concat).collect()
 }
@@ -131,14 +159,24 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
             "index_patterns": [format!("{family}-*")],
             "template": {"settings": {"number_of_shards": 1, "number_of_replicas": 0}, "mappings": mappings},
         });
-        http::send(client, "PUT", &format!("{url}/_index_template/{family}"), &template.to_string(), "create the index template")?;
+        http::send(
+            client,
+            "PUT",
+            &format!("{url}/_index_template/{family}"),
+            &template.to_string(),
+            "create the index template",
+        )?;
     }
     for bulk in bulks {
         let bulk_url = format!("{url}/_bulk");
         let answer = http::send(client, "POST", &bulk_url, bulk, "load log lines")?;
         // A bulk request returns success even if individual documents are rejected.
         if let Some(reason) = first_bulk_error(&answer) {
-            return Err(LabError::Request { attempt: "load log lines", url: bulk_url, answer: reason });
+            return Err(LabError::Request {
+                attempt: "load log lines",
+                url: bulk_url,
+                answer: reason,
+            });
         }
     }
     http::send(client, "POST", &format!("{url}/_flush"), "", "flush the indices")?;
@@ -148,8 +186,11 @@ fn load(client: &Agent, url: &str, bulks: &[String]) -> Result<(), LabError> {
 
 /// Returns the first document error in a bulk response.
 fn first_bulk_error(answer: &str) -> Option<String> {
-    let answer: Value =
-        serde_json::from_str(answer).unwrap_or_else(|problem| json!({"items": [{"index": {"error": problem.to_string()}}]}));
+    let answer: Value = serde_json::from_str(answer)
+        .unwrap_or_else(|problem| json!({"items": [{"index": {"error": problem.to_string()}}]}));
     let items = answer.get("items").and_then(Value::as_array)?;
-    items.iter().find_map(|item| item.pointer("/index/error")).map(|error| format!("a log line was rejected: {error}"))
+    items
+        .iter()
+        .find_map(|item| item.pointer("/index/error"))
+        .map(|error| format!("a log line was rejected: {error}"))
 }

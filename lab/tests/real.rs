@@ -2,7 +2,12 @@
 //!
 //! All tests share one lab, which stops when this process exits.
 
-#![expect(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests report failures by panicking")]
+#![expect(
+    clippy::expect_used,
+    clippy::panic,
+    clippy::indexing_slicing,
+    reason = "tests report failures by panicking"
+)]
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,12 +29,20 @@ fn lab() -> &'static Lab {
 /// Runs an instant query. Each value is keyed by its `labels`, joined with a slash.
 fn query_instant(query: &str, at: i64, labels: &[&str]) -> BTreeMap<String, f64> {
     let url = format!("{}/api/v1/query", lab().prometheus_url);
-    let mut response = ureq::get(url).query("query", query).query("time", at.to_string()).call().expect("Prometheus answers 200");
-    let response: Value = serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON");
+    let mut response = ureq::get(url)
+        .query("query", query)
+        .query("time", at.to_string())
+        .call()
+        .expect("Prometheus answers 200");
+    let response: Value =
+        serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON");
     let series = response["data"]["result"].as_array().expect("a vector").iter();
     series
         .map(|series| {
-            let name: Vec<_> = labels.iter().map(|label| series["metric"][label].as_str().unwrap_or_default()).collect();
+            let name: Vec<_> = labels
+                .iter()
+                .map(|label| series["metric"][label].as_str().unwrap_or_default())
+                .collect();
             (name.join("/"), number(&series["value"][1]))
         })
         .collect()
@@ -37,10 +50,15 @@ fn query_instant(query: &str, at: i64, labels: &[&str]) -> BTreeMap<String, f64>
 
 /// Runs a single-series query for every minute of the experiment.
 fn query_experiment(query: &str) -> Vec<f64> {
-    let request = ureq::get(format!("{}/api/v1/query_range", lab().prometheus_url)).query("query", query).query("step", "60");
-    let request = request.query("start", sep(10, 17, 40).to_string()).query("end", sep(10, 17, 49).to_string());
+    let request = ureq::get(format!("{}/api/v1/query_range", lab().prometheus_url))
+        .query("query", query)
+        .query("step", "60");
+    let request = request
+        .query("start", sep(10, 17, 40).to_string())
+        .query("end", sep(10, 17, 49).to_string());
     let mut response = request.call().expect("Prometheus answers 200");
-    let response: Value = serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON");
+    let response: Value =
+        serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON");
     let values = response["data"]["result"][0]["values"].as_array().expect("one series");
     values.iter().map(|sample| number(&sample[1])).collect()
 }
@@ -50,7 +68,8 @@ fn number(text: &Value) -> f64 {
 }
 
 fn search(index: &str, body: &Value) -> Value {
-    let request = ureq::post(format!("{}/{index}/_search", lab().search_url)).content_type("application/json");
+    let request = ureq::post(format!("{}/{index}/_search", lab().search_url))
+        .content_type("application/json");
     let mut response = request.send(&body.to_string()).expect("the search engine answers 200");
     serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON")
 }
@@ -70,16 +89,26 @@ fn failures_by_duration(index: &str, range: &Value) -> BTreeMap<u64, f64> {
         }),
     );
     let buckets = response["aggregations"]["durations"]["buckets"].as_array().expect("buckets");
-    buckets.iter().map(|bucket| (bucket["key"].as_u64().expect("a key"), bucket["executions"]["value"].as_f64().expect("a sum"))).collect()
+    buckets
+        .iter()
+        .map(|bucket| {
+            (
+                bucket["key"].as_u64().expect("a key"),
+                bucket["executions"]["value"].as_f64().expect("a sum"),
+            )
+        })
+        .collect()
 }
 
-const FOLLOWER_LOCAL_P75: &str =
-    r#"histogram_quantile(0.75, sum by (pod, le) (rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m])))"#;
+const FOLLOWER_LOCAL_P75: &str = r#"histogram_quantile(0.75, sum by (pod, le) (rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m])))"#;
 
 #[test]
 fn follower_local_time_marks_the_blocked_and_the_elevated_brokers() {
     let p75 = query_instant(&format!("{FOLLOWER_LOCAL_P75} > 10"), sep(10, 13, 30), &["pod"]);
-    assert_eq!(p75.keys().collect::<Vec<_>>(), ["broker-a", "broker-b", "broker-c", "broker-d", "broker-e", "broker-f"]);
+    assert_eq!(
+        p75.keys().collect::<Vec<_>>(),
+        ["broker-a", "broker-b", "broker-c", "broker-d", "broker-e", "broker-f"]
+    );
     assert!((10.0..=90.0).contains(&p75["broker-a"]), "{p75:?}");
     // Counts are whole numbers, so the interpolation is off by up to a tenth of a millisecond.
     assert!(p75.iter().skip(1).all(|(_, p75_ms)| (16.9..=47.1).contains(p75_ms)), "{p75:?}");
@@ -95,31 +124,47 @@ fn follower_local_time_is_at_most_2_ms_on_the_clean_brokers() {
 fn follower_local_time_falls_to_1_ms_when_the_consumers_stop() {
     let before = query_instant(FOLLOWER_LOCAL_P75, sep(10, 17, 40), &["pod"])["broker-d"];
     let after = query_instant(FOLLOWER_LOCAL_P75, sep(10, 17, 46), &["pod"])["broker-d"];
-    assert!((12.0..=15.0).contains(&before) && (after - 1.0).abs() < 0.01, "{before} became {after}");
+    assert!(
+        (12.0..=15.0).contains(&before) && (after - 1.0).abs() < 0.01,
+        "{before} became {after}"
+    );
 }
 
 #[test]
 fn only_the_client_listener_of_the_blocked_broker_has_no_idle_thread() {
-    let idle = query_instant("min by (pod, listener) (kafka_network_processor_idle_percent) < 0.2", sep(10, 13, 30), &["pod", "listener"]);
+    let idle = query_instant(
+        "min by (pod, listener) (kafka_network_processor_idle_percent) < 0.2",
+        sep(10, 13, 30),
+        &["pod", "listener"],
+    );
     assert_eq!(idle, BTreeMap::from([("broker-a/client".to_owned(), 0.0)]));
 }
 
 #[test]
 fn the_request_queue_of_the_blocked_broker_reads_zero() {
-    let queue = query_instant("kafka_network_requestchannel_requestqueuesize", sep(10, 13, 30), &["pod"]);
+    let queue =
+        query_instant("kafka_network_requestchannel_requestqueuesize", sep(10, 13, 30), &["pod"]);
     assert_eq!(queue["broker-a"], 0.0);
 }
 
 #[test]
 fn a_full_request_queue_is_visible_on_a_non_controller() {
-    let queue = query_instant("kafka_network_requestchannel_requestqueuesize >= 450", sep(10, 17, 40), &["pod"]);
+    let queue = query_instant(
+        "kafka_network_requestchannel_requestqueuesize >= 450",
+        sep(10, 17, 40),
+        &["pod"],
+    );
     assert_eq!(queue, BTreeMap::from([("broker-d".to_owned(), 500.0)]));
 }
 
 #[test]
 fn the_produce_purgatory_is_above_400_on_the_blocked_broker_only() {
-    let query = r#"kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="Produce"} > 400"#;
-    assert_eq!(query_instant(query, sep(10, 13, 30), &["pod"]).into_keys().collect::<Vec<_>>(), ["broker-a"]);
+    let query =
+        r#"kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="Produce"} > 400"#;
+    assert_eq!(
+        query_instant(query, sep(10, 13, 30), &["pod"]).into_keys().collect::<Vec<_>>(),
+        ["broker-a"]
+    );
 }
 
 #[test]
@@ -148,7 +193,8 @@ fn eight_groups_read_4742_partitions_with_one_member_each() {
     let query = "count by (consumergroup) (kafka_consumergroup_lag) \
                  / on (consumergroup) sum by (consumergroup) (kafka_consumergroup_members) > 300";
     let width = query_instant(query, sep(10, 13, 30), &["consumergroup"]);
-    let expected: BTreeMap<_, _> = (1..=8).map(|number| (format!("replicator-{number}"), 4_742.0)).collect();
+    let expected: BTreeMap<_, _> =
+        (1..=8).map(|number| (format!("replicator-{number}"), 4_742.0)).collect();
     assert_eq!(width, expected);
 }
 
@@ -162,38 +208,61 @@ fn all_eight_groups_are_in_the_first_retained_sample() {
 
 #[test]
 fn leader_counts_at_13_30_match_the_report() {
-    let led = query_instant(r#"count_values("broker", kafka_topic_partition_leader)"#, sep(10, 13, 30), &["broker"]);
+    let led = query_instant(
+        r#"count_values("broker", kafka_topic_partition_leader)"#,
+        sep(10, 13, 30),
+        &["broker"],
+    );
     let expected = [864, 771, 756, 739, 674, 603, 258, 77];
-    let expected: BTreeMap<_, _> = (1..).zip(expected).map(|(id, led)| (i32::to_string(&id), f64::from(led))).collect();
+    let expected: BTreeMap<_, _> =
+        (1..).zip(expected).map(|(id, led)| (i32::to_string(&id), f64::from(led))).collect();
     assert_eq!(led, expected);
 }
 
 #[test]
 fn partitions_led_are_balanced_after_the_rebalancing() {
-    let led = query_instant(r#"count_values("broker", kafka_topic_partition_leader)"#, sep(10, 15, 50), &["broker"]);
+    let led = query_instant(
+        r#"count_values("broker", kafka_topic_partition_leader)"#,
+        sep(10, 15, 50),
+        &["broker"],
+    );
     assert_eq!((led.len(), led["1"]), (10, 470.0));
 }
 
 #[test]
 fn produce_rates_match_the_report() {
-    let expected = [11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0, 33_100.0, 33_100.0];
-    let by_counter = query_experiment(r#"round(sum(rate(kafka_network_requestmetrics_requests_total{request="Produce"}[1m])))"#);
+    let expected = [
+        11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0, 33_100.0,
+        33_100.0,
+    ];
+    let by_counter = query_experiment(
+        r#"round(sum(rate(kafka_network_requestmetrics_requests_total{request="Produce"}[1m])))"#,
+    );
     assert_eq!(by_counter, expected);
     assert_eq!(query_experiment("cluster:produce_requests:rate1m"), expected);
 }
 
 #[test]
 fn the_highest_p99_per_minute_matches_the_report() {
-    let p99 = query_experiment(r#"max(kafka_network_requestmetrics_totaltimems{request="Produce", quantile="0.99"})"#);
+    let p99 = query_experiment(
+        r#"max(kafka_network_requestmetrics_totaltimems{request="Produce", quantile="0.99"})"#,
+    );
     assert_eq!(p99, [354.0, 366.0, 368.0, 344.0, 299.0, 120.0, 71.0, 60.0, 81.0, 55.0]);
 }
 
 #[test]
 fn messages_triple_at_1_02_per_request() {
-    let messages = query_experiment("sum(rate(kafka_server_brokertopicmetrics_messagesin_total[1m]))");
+    let messages =
+        query_experiment("sum(rate(kafka_server_brokertopicmetrics_messagesin_total[1m]))");
     assert!((2.95..=3.2).contains(&(messages[6] / messages[0])), "{messages:?}");
     let requests = query_experiment("cluster:produce_requests:rate1m");
-    assert!(messages.iter().zip(&requests).all(|(messages, requests)| (messages / requests - 1.02).abs() < 0.001), "{messages:?}");
+    assert!(
+        messages
+            .iter()
+            .zip(&requests)
+            .all(|(messages, requests)| (messages / requests - 1.02).abs() < 0.001),
+        "{messages:?}"
+    );
 }
 
 const ERRORS: &str = r#"sum(rate(kafka_network_requestmetrics_errors_total{request="Produce", error="NOT_ENOUGH_REPLICAS"}[3m]))"#;
@@ -213,7 +282,10 @@ fn the_same_error_query_finds_440_a_second_while_the_node_is_lost() {
 fn offline_brokers_are_down_and_have_no_leader_count() {
     let down = query_instant(r#"up{job="kafka"} == 0"#, sep(10, 13, 30), &["pod"]);
     assert_eq!(down.into_keys().collect::<Vec<_>>(), ["broker-i", "broker-j"]);
-    assert_eq!(query_instant("kafka_server_replicamanager_leadercount", sep(10, 13, 30), &["pod"]).len(), 8);
+    assert_eq!(
+        query_instant("kafka_server_replicamanager_leadercount", sep(10, 13, 30), &["pod"]).len(),
+        8
+    );
 }
 
 #[test]
@@ -224,7 +296,10 @@ fn failures_take_exactly_120_seconds_while_that_is_the_budget() {
 
 #[test]
 fn the_tail_takes_exactly_240_seconds() {
-    let failures = failures_by_duration("app-logs-2026.09.10", &json!({"gte": "2026-09-10T15:33:00Z", "lte": "2026-09-10T16:48:00Z"}));
+    let failures = failures_by_duration(
+        "app-logs-2026.09.10",
+        &json!({"gte": "2026-09-10T15:33:00Z", "lte": "2026-09-10T16:48:00Z"}),
+    );
     assert_eq!(failures, BTreeMap::from([(240_000, 22_500.0)]));
 }
 
@@ -281,7 +356,8 @@ fn a_host_name_is_three_tokens() {
 #[test]
 fn the_search_engine_reports_its_version() {
     let mut response = ureq::get(&lab().search_url).call().expect("the search engine answers 200");
-    let greeting: Value = serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON");
+    let greeting: Value =
+        serde_json::from_str(&response.body_mut().read_to_string().expect("a text")).expect("JSON");
     assert_eq!(greeting["version"]["number"], "8.19.0");
 }
 
@@ -296,10 +372,16 @@ fn the_configuration_names_both_servers() {
 fn rows(heading: &str) -> Vec<[String; 4]> {
     let readme = include_str!("../README.md");
     let part = readme.split("\n## ").find(|part| part.starts_with(heading)).expect("the heading");
-    let cells = part
-        .lines()
-        .map(|line| line.trim_matches('|').split(" | ").map(|cell| cell.trim().trim_matches('`').to_owned()).collect::<Vec<_>>());
-    cells.filter_map(|cells| cells.try_into().ok()).filter(|[first, ..]: &[String; 4]| first != "Reported value").collect()
+    let cells = part.lines().map(|line| {
+        line.trim_matches('|')
+            .split(" | ")
+            .map(|cell| cell.trim().trim_matches('`').to_owned())
+            .collect::<Vec<_>>()
+    });
+    cells
+        .filter_map(|cells| cells.try_into().ok())
+        .filter(|[first, ..]: &[String; 4]| first != "Reported value")
+        .collect()
 }
 
 #[test]
@@ -311,7 +393,8 @@ fn prometheus_matches_the_readme() {
         let (hour, minute) = time.split_once(':').expect("an hour and a minute");
         let [day, hour, minute] = [day, hour, minute].map(|part| part.parse().expect("a number"));
         let response = query_instant(&query, sep(day, hour, minute), &[]);
-        let found = response.values().next().unwrap_or_else(|| panic!("{figure}: no data for {query}"));
+        let found =
+            response.values().next().unwrap_or_else(|| panic!("{figure}: no data for {query}"));
         // As many decimals as the README gives.
         let decimals = expected.split_once('.').map_or(0, |(_, decimals)| decimals.len());
         assert_eq!(format!("{found:.decimals$}"), expected, "{figure}: {query}");

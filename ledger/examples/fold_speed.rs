@@ -26,7 +26,11 @@ fn main() {
         }
         let secs = start.elapsed().as_secs_f64();
         let per_second = f64::from(u32::try_from(events).unwrap_or(u32::MAX)) / secs;
-        println!("{events} events in {:.1} ms: {per_second:.0} events/s, {} problems", secs * 1_000.0, state.problems.len());
+        println!(
+            "{events} events in {:.1} ms: {per_second:.0} events/s, {} problems",
+            secs * 1_000.0,
+            state.problems.len()
+        );
     }
 }
 
@@ -51,14 +55,23 @@ fn entries() -> Vec<Entry> {
         let seq = u64::try_from(events.len()).unwrap_or(u64::MAX);
         add_round(&mut events, number, seq);
     }
-    let at = |seq: u64| Micros::from_secs(1_789_045_200).plus_secs(i64::try_from(seq).unwrap_or(i64::MAX));
-    let entry = |(event, seq)| Entry { seq, at: at(seq), wall: at(seq), actor: ActorId::from("max"), event: Content::Event(event) };
+    let at = |seq: u64| {
+        Micros::from_secs(1_789_045_200).plus_secs(i64::try_from(seq).unwrap_or(i64::MAX))
+    };
+    let entry = |(event, seq)| Entry {
+        seq,
+        at: at(seq),
+        wall: at(seq),
+        actor: ActorId::from("max"),
+        event: Content::Event(event),
+    };
     events.into_iter().zip(1u64..).map(entry).collect()
 }
 
 /// `seq` is the seq of the last event before the round.
 fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
-    let (question, evidence, finding, paragraph) = (QuestionId(number), EvidenceId(number), FindingId(number), ParagraphId(number));
+    let (question, evidence, finding, paragraph) =
+        (QuestionId(number), EvidenceId(number), FindingId(number), ParagraphId(number));
     let support = |id| vec![Cite { id, line: None, how: CitationKind::RestsOn }];
     events.extend([
         Event::QuestionAsked {
@@ -77,7 +90,8 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             source: "prometheus".to_owned(),
             query: Query {
                 ask: Ask::PromqlRange {
-                    text: "min by (pod, listener) (kafka_network_processor_idle_percent) < 0.2".to_owned(),
+                    text: "min by (pod, listener) (kafka_network_processor_idle_percent) < 0.2"
+                        .to_owned(),
                     step_secs: 60,
                     piece_secs: None,
                 },
@@ -117,7 +131,12 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             severity: None,
             pass: 1,
         },
-        Event::QuestionAnswered { question, finding: Some(finding), evidence: vec![evidence], text: String::new() },
+        Event::QuestionAnswered {
+            question,
+            finding: Some(finding),
+            evidence: vec![evidence],
+            text: String::new(),
+        },
         Event::ParagraphWritten {
             paragraph,
             pass: 1,

@@ -31,7 +31,8 @@ impl LedgerEvent for FutureEvent {
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let folder = std::env::args().nth(1).ok_or("name the folder to write to, such as tests/ledgers/v1")?;
+    let folder =
+        std::env::args().nth(1).ok_or("name the folder to write to, such as tests/ledgers/v1")?;
     let events = every_kind::events(0);
     let mut complete = Vec::new();
     for event in &events {
@@ -43,7 +44,10 @@ fn main() -> Result<(), Box<dyn Error>> {
     for event in events.iter().take(12) {
         add(&mut damaged, event)?;
     }
-    add(&mut damaged, &FutureEvent::Happened { what: "something this version does not know".to_owned() })?;
+    add(
+        &mut damaged,
+        &FutureEvent::Happened { what: "something this version does not know".to_owned() },
+    )?;
     if let Some(record) = damaged.get_mut(2) {
         (record.body, record.nonce) = (None, None);
     }
@@ -67,7 +71,11 @@ fn add<E: LedgerEvent>(records: &mut Vec<Record>, event: &E) -> Result<(), Box<d
 }
 
 fn write(path: &str, records: &[Record]) -> Result<(), Box<dyn Error>> {
-    let mut file = OpenOptions::new().write(true).create_new(true).open(path).map_err(|error| format!("{path}: {error}"))?;
+    let mut file = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .open(path)
+        .map_err(|error| format!("{path}: {error}"))?;
     for record in records {
         writeln!(file, "{}", serde_json::to_string(record)?)?;
     }

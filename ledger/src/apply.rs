@@ -7,7 +7,8 @@
 use crate::event::{Cite, Event, Role};
 use crate::record::LedgerEvent;
 use crate::state::{
-    Answer, AuthoredText, Finding, Fix, Incident, Member, Paragraph, Pass, PassEnded, Problem, Question, Stamp, State, Stream, Version,
+    Answer, AuthoredText, Finding, Fix, Incident, Member, Paragraph, Pass, PassEnded, Problem,
+    Question, Stamp, State, Stream, Version,
 };
 use links::{link, link_all, unlink_all};
 use std::collections::BTreeMap;
@@ -42,18 +43,35 @@ pub fn fold(entries: impl IntoIterator<Item = Entry>) -> State {
 pub fn apply(state: &mut State, entry: &Entry) -> Touched {
     let mut touched = Touched::SEQ;
     if entry.seq != state.seq.saturating_add(1) {
-        let what = format!("came after event {}: what stands between is missing or out of order", state.seq);
+        let what = format!(
+            "came after event {}: what stands between is missing or out of order",
+            state.seq
+        );
         touched = touched | report_problem(state, entry.seq, "order", what);
     }
     state.seq = entry.seq;
     state.at = state.at.max(entry.at);
     let folded = match &entry.event {
-        Content::Event(event) => apply_event(state, &Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() }, event)
-            .unwrap_or_else(|what| report_problem(state, entry.seq, event.kind(), what)),
-        Content::Redacted => report_problem(state, entry.seq, Content::<Event>::REDACTED, "its content was taken out".to_owned()),
+        Content::Event(event) => apply_event(
+            state,
+            &Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() },
+            event,
+        )
+        .unwrap_or_else(|what| report_problem(state, entry.seq, event.kind(), what)),
+        Content::Redacted => report_problem(
+            state,
+            entry.seq,
+            Content::<Event>::REDACTED,
+            "its content was taken out".to_owned(),
+        ),
         Content::Unreadable { kind, version, why } => {
             state.unreadable = state.unreadable.saturating_add(1);
-            report_problem(state, entry.seq, kind, format!("cannot be read here (version {version}): {why}"))
+            report_problem(
+                state,
+                entry.seq,
+                kind,
+                format!("cannot be read here (version {version}): {why}"),
+            )
         }
     };
     touched | folded
@@ -158,12 +176,21 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::STREAMS)
         }
         Event::StreamOwned { stream, owner } => {
-            let found = state.streams.iter_mut().find(|existing| existing.key == *stream).ok_or_else(|| not_found(stream))?;
+            let found = state
+                .streams
+                .iter_mut()
+                .find(|existing| existing.key == *stream)
+                .ok_or_else(|| not_found(stream))?;
             Arc::make_mut(found).owner.clone_from(owner);
             Ok(Touched::STREAMS)
         }
         Event::PassStarted { pass, title } => {
-            state.passes.push(Arc::new(Pass { number: *pass, title: title.clone(), started: stamp.clone(), ended: None }));
+            state.passes.push(Arc::new(Pass {
+                number: *pass,
+                title: title.clone(),
+                started: stamp.clone(),
+                ended: None,
+            }));
             Ok(Touched::NOTE)
         }
         Event::PassEnded { pass, believed, fell, next, .. } => {
@@ -172,7 +199,12 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
                 .iter_mut()
                 .find(|existing| existing.number == *pass)
                 .ok_or_else(|| format!("names pass {pass}, which is not there"))?;
-            let ended = PassEnded { stamp: stamp.clone(), believed: believed.clone(), fell: fell.clone(), next: next.clone() };
+            let ended = PassEnded {
+                stamp: stamp.clone(),
+                believed: believed.clone(),
+                fell: fell.clone(),
+                next: next.clone(),
+            };
             Arc::make_mut(found).ended = Some(ended);
             Ok(Touched::NOTE)
         }
@@ -215,7 +247,12 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::QUESTIONS)
         }
         Event::QuestionAnswered { question, finding, evidence, text } => {
-            let answer = Answer { stamp: stamp.clone(), finding: *finding, evidence: evidence.clone(), text: text.clone() };
+            let answer = Answer {
+                stamp: stamp.clone(),
+                finding: *finding,
+                evidence: evidence.clone(),
+                text: text.clone(),
+            };
             get_mut(&mut state.questions, question)?.answers.push(answer);
             for cited in evidence {
                 link(state, (*cited).into(), (*question).into());
@@ -227,7 +264,8 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::QUESTIONS | Touched::FINDINGS)
         }
         Event::QuestionClosed { question, how, why } => {
-            get_mut(&mut state.questions, question)?.closed = Some((stamp.clone(), *how, why.clone()));
+            get_mut(&mut state.questions, question)?.closed =
+                Some((stamp.clone(), *how, why.clone()));
             Ok(Touched::QUESTIONS)
         }
         Event::QueryAsked { .. }
@@ -268,7 +306,8 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
                     part.clone_from(text);
                 }
             }
-            let more: Vec<Cite> = cites.iter().filter(|cite| !completed.cites.contains(cite)).copied().collect();
+            let more: Vec<Cite> =
+                cites.iter().filter(|cite| !completed.cites.contains(cite)).copied().collect();
             completed.cites.extend_from_slice(&more);
             link_all(state, (*finding).into(), &more);
             Ok(Touched::FINDINGS)
@@ -283,17 +322,23 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             Ok(Touched::FINDINGS)
         }
         Event::FindingMended { finding, by, cites } => {
-            get_mut(&mut state.findings, finding)?.mended = Some(Fix { stamp: stamp.clone(), by: by.clone(), checked: None });
+            get_mut(&mut state.findings, finding)?.mended =
+                Some(Fix { stamp: stamp.clone(), by: by.clone(), checked: None });
             link_all(state, (*finding).into(), cites);
             Ok(Touched::FINDINGS)
         }
         Event::MendChecked { finding, holds, why, cites } => {
-            let mended = get_mut(&mut state.findings, finding)?.mended.as_mut().ok_or_else(|| format!("{finding} was never mended"))?;
+            let mended = get_mut(&mut state.findings, finding)?
+                .mended
+                .as_mut()
+                .ok_or_else(|| format!("{finding} was never mended"))?;
             mended.checked = Some((stamp.clone(), *holds, why.clone()));
             link_all(state, (*finding).into(), cites);
             Ok(Touched::FINDINGS)
         }
-        Event::ClaimRetracted { .. } | Event::ClaimsAffirmed { .. } => retraction::apply(state, stamp, event),
+        Event::ClaimRetracted { .. } | Event::ClaimsAffirmed { .. } => {
+            retraction::apply(state, stamp, event)
+        }
         Event::HunchNoted { .. }
         | Event::HypothesisProposed { .. }
         | Event::RefuterAdded { .. }
@@ -303,7 +348,9 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         | Event::CauseProposed { .. }
         | Event::EvidenceRated { .. }
         | Event::AnswerExpected { .. } => hypothesis::apply(state, stamp, event),
-        Event::PredictionSealed { .. } | Event::PredictionScored { .. } => prediction::apply(state, stamp, event),
+        Event::PredictionSealed { .. } | Event::PredictionScored { .. } => {
+            prediction::apply(state, stamp, event)
+        }
         Event::ActionProposed { .. }
         | Event::ActionExpects { .. }
         | Event::ActionDecided { .. }
@@ -311,7 +358,9 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         | Event::ActionCorrected { .. }
         | Event::ActionConfirmed { .. }
         | Event::EffectMeasured { .. } => action::apply(state, stamp, event),
-        Event::ContradictionNoted { .. } | Event::ContradictionExplained { .. } => contradiction::apply(state, stamp, event),
+        Event::ContradictionNoted { .. } | Event::ContradictionExplained { .. } => {
+            contradiction::apply(state, stamp, event)
+        }
         Event::WatchPinned { .. }
         | Event::WatchRead { .. }
         | Event::WatchEnded { .. }
@@ -326,11 +375,19 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         | Event::PostMortemSigned { .. }
         | Event::TextRedacted { .. } => document::apply(state, stamp, event),
         Event::ImpactWritten { text, cites } => {
-            state.impact.push(Arc::new(AuthoredText { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
+            state.impact.push(Arc::new(AuthoredText {
+                stamp: stamp.clone(),
+                text: text.clone(),
+                cites: cites.clone(),
+            }));
             Ok(Touched::STAND)
         }
         Event::StandWritten { text, cites } => {
-            state.stand.push(Arc::new(AuthoredText { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
+            state.stand.push(Arc::new(AuthoredText {
+                stamp: stamp.clone(),
+                text: text.clone(),
+                cites: cites.clone(),
+            }));
             Ok(Touched::STAND)
         }
         Event::UpdateDue { at } => {
@@ -339,41 +396,74 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         }
         Event::ParagraphWritten { paragraph, pass, text, cites } => {
             ensure_new(&state.paragraphs, paragraph)?;
-            let first = Version { stamp: stamp.clone(), bases: Vec::new(), text: text.clone(), cites: cites.clone() };
-            let written = Paragraph { id: *paragraph, pass: *pass, written: stamp.clone(), versions: vec![first], heads: vec![stamp.seq] };
+            let first = Version {
+                stamp: stamp.clone(),
+                bases: Vec::new(),
+                text: text.clone(),
+                cites: cites.clone(),
+            };
+            let written = Paragraph {
+                id: *paragraph,
+                pass: *pass,
+                written: stamp.clone(),
+                versions: vec![first],
+                heads: vec![stamp.seq],
+            };
             state.paragraphs.insert(*paragraph, Arc::new(written));
             link_all(state, (*paragraph).into(), cites);
             Ok(Touched::NOTE)
         }
         Event::ParagraphRevised { paragraph, bases, text, cites } => {
             let revised = get_mut(&mut state.paragraphs, paragraph)?;
-            let version = Version { stamp: stamp.clone(), bases: bases.clone(), text: text.clone(), cites: cites.clone() };
+            let version = Version {
+                stamp: stamp.clone(),
+                bases: bases.clone(),
+                text: text.clone(),
+                cites: cites.clone(),
+            };
             revised.versions.push(version);
             revised.heads.retain(|head| !bases.contains(head));
             revised.heads.push(stamp.seq);
             // Only head versions count as citing an item.
-            let (heads, old): (Vec<&Version>, Vec<&Version>) =
-                revised.versions.iter().partition(|version| revised.heads.contains(&version.stamp.seq));
-            let cites: Vec<Cite> = heads.iter().flat_map(|version| version.cites.iter().copied()).collect();
-            let before: Vec<Cite> = old.iter().flat_map(|version| version.cites.iter().copied()).collect();
+            let (heads, old): (Vec<&Version>, Vec<&Version>) = revised
+                .versions
+                .iter()
+                .partition(|version| revised.heads.contains(&version.stamp.seq));
+            let cites: Vec<Cite> =
+                heads.iter().flat_map(|version| version.cites.iter().copied()).collect();
+            let before: Vec<Cite> =
+                old.iter().flat_map(|version| version.cites.iter().copied()).collect();
             unlink_all(state, (*paragraph).into(), &before);
             link_all(state, (*paragraph).into(), &cites);
             Ok(Touched::NOTE)
         }
-        Event::MomentAdded { .. } | Event::MomentCorrected { .. } | Event::MilestoneNamed { .. } => moment::apply(state, stamp, event),
+        Event::MomentAdded { .. }
+        | Event::MomentCorrected { .. }
+        | Event::MilestoneNamed { .. } => moment::apply(state, stamp, event),
     }
 }
 
 fn incident_mut(state: &mut State) -> Result<&mut Incident, String> {
-    state.incident.as_mut().map(Arc::make_mut).ok_or_else(|| "the incident was never opened".to_owned())
+    state
+        .incident
+        .as_mut()
+        .map(Arc::make_mut)
+        .ok_or_else(|| "the incident was never opened".to_owned())
 }
 
-fn get_mut<'a, K: Ord + Display, V: Clone>(map: &'a mut BTreeMap<K, Arc<V>>, id: &K) -> Result<&'a mut V, String> {
+fn get_mut<'a, K: Ord + Display, V: Clone>(
+    map: &'a mut BTreeMap<K, Arc<V>>,
+    id: &K,
+) -> Result<&'a mut V, String> {
     map.get_mut(id).map(Arc::make_mut).ok_or_else(|| not_found(id))
 }
 
 fn ensure_new<K: Ord + Display, V>(map: &BTreeMap<K, V>, id: &K) -> Result<(), String> {
-    if map.contains_key(id) { Err(format!("{id} exists already; the first stands")) } else { Ok(()) }
+    if map.contains_key(id) {
+        Err(format!("{id} exists already; the first stands"))
+    } else {
+        Ok(())
+    }
 }
 
 fn not_found(id: &impl Display) -> String {

@@ -1,7 +1,13 @@
 //! The commands that clients can submit.
 
-use crate::event::{Amendment, BodyRef, IncidentState, Material, Observed, QuestionEnd, Rating, Relation, Role, Score};
-use crate::id::{ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId, PredictionId, QuestionId, StreamKey};
+use crate::event::{
+    Amendment, BodyRef, IncidentState, Material, Observed, QuestionEnd, Rating, Relation, Role,
+    Score,
+};
+use crate::id::{
+    ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
+    PredictionId, QuestionId, StreamKey,
+};
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
@@ -15,8 +21,8 @@ mod system;
 pub use action::ActionCommand;
 pub use document::{DocumentCommand, FollowUpCommand};
 pub use parts::{
-    CommandResult, Expectation, FixCommand, MAX_MOMENTS, MomentCommand, NewIncident, NewMoment, NewPrediction, NewRefuter, NewStream,
-    PassEnd, WatchCommand,
+    CommandResult, Expectation, FixCommand, MAX_MOMENTS, MomentCommand, NewIncident, NewMoment,
+    NewPrediction, NewRefuter, NewStream, PassEnd, WatchCommand,
 };
 pub use system::SystemCommand;
 

@@ -15,7 +15,10 @@ pub(crate) mod actor {
 }
 
 pub(crate) mod command {
-    pub use crate::command::{CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand, MAX_MOMENTS as MOST_MOMENTS};
+    pub use crate::command::{
+        CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand,
+        MAX_MOMENTS as MOST_MOMENTS,
+    };
 }
 
 pub(crate) mod decide {
@@ -24,8 +27,9 @@ pub(crate) mod decide {
 
 pub(crate) mod event {
     pub use crate::event::{
-        AffirmedClaim as Affirmed, CitationKind as Weight, Measurement as Measured, PredictedQuery as Concerned, Provenance as Told,
-        RewrittenEvent as Rewritten, format_time_range as between,
+        AffirmedClaim as Affirmed, CitationKind as Weight, Measurement as Measured,
+        PredictedQuery as Concerned, Provenance as Told, RewrittenEvent as Rewritten,
+        format_time_range as between,
     };
 }
 
@@ -39,16 +43,18 @@ pub(crate) mod record {
 
 pub(crate) mod rules {
     pub use crate::rules::{
-        MilestoneTime as Turn, SeriesChange as Move, TestOutcome as Look, compare_series as moves, could_detect as could_show,
-        describe_change as moved, describe_effect as effect_words, evaluate_test as look_of, milestone_times as turns,
-        missing_milestones as missing_turns, needs_second_review as one_pair_of_eyes, was_tested as was_attacked,
+        MilestoneTime as Turn, SeriesChange as Move, TestOutcome as Look, compare_series as moves,
+        could_detect as could_show, describe_change as moved, describe_effect as effect_words,
+        evaluate_test as look_of, milestone_times as turns, missing_milestones as missing_turns,
+        needs_second_review as one_pair_of_eyes, was_tested as was_attacked,
     };
 }
 
 pub(crate) mod state {
     pub use crate::state::{
-        AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended, MAX_WATCH_READINGS as READINGS,
-        PredictionScore as Scored, RefuterTest as LookedFor, UnsentQuery as Try,
+        AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended,
+        MAX_WATCH_READINGS as READINGS, PredictionScore as Scored, RefuterTest as LookedFor,
+        UnsentQuery as Try,
     };
 }
 
@@ -121,7 +127,10 @@ impl crate::state::RefuterTest {
 
 impl crate::state::State {
     #[doc(hidden)]
-    pub fn fall_of(&self, claim: impl Into<crate::id::AnyId>) -> Option<&std::sync::Arc<crate::state::Retraction>> {
+    pub fn fall_of(
+        &self,
+        claim: impl Into<crate::id::AnyId>,
+    ) -> Option<&std::sync::Arc<crate::state::Retraction>> {
         self.retraction_of(claim)
     }
 
@@ -169,13 +178,16 @@ pub(crate) mod view_note {
 
 pub(crate) mod view_parts {
     pub use crate::view::parts::{
-        Attribution as By, CorroborationView as Streams, ResultDisplay as Shown, ResultKind as Sign, RetractedDependency as Fall,
-        RetractionSummary as Beside, RetractionWarning as Marked,
+        Attribution as By, CorroborationView as Streams, ResultDisplay as Shown,
+        ResultKind as Sign, RetractedDependency as Fall, RetractionSummary as Beside,
+        RetractionWarning as Marked,
     };
 }
 
 pub(crate) mod view_timeline {
-    pub use crate::view::timeline::{TimelineParams as TimelineAsk, draw_standalone as drawn_alone, draw_window as drawn};
+    pub use crate::view::timeline::{
+        TimelineParams as TimelineAsk, draw_standalone as drawn_alone, draw_window as drawn,
+    };
 }
 
 impl crate::post_mortem::Lint {

@@ -61,13 +61,23 @@ struct Context<'a> {
 }
 
 impl Context<'_> {
-    fn refuse(&self, kind: RefusalKind, why: impl Into<String>, next_step: impl Into<String>) -> Refusal {
+    fn refuse(
+        &self,
+        kind: RefusalKind,
+        why: impl Into<String>,
+        next_step: impl Into<String>,
+    ) -> Refusal {
         Refusal::new(kind, self.operation.clone(), why, next_step)
     }
 }
 
 /// Decides `command` at time `now`. `permit` must have been issued for the same command.
-pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros) -> Result<Decision, Refusal> {
+pub fn decide(
+    state: &State,
+    permit: &Permit<'_>,
+    command: &Command,
+    now: Micros,
+) -> Result<Decision, Refusal> {
     let context = Context { state, permit, now, operation: describe_act(Act::Write(command)) };
     let opens = matches!(command, Command::OpenIncident(_));
     let permitted = match permit.act() {
@@ -83,14 +93,27 @@ pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros
         ));
     }
     if state.unreadable > 0 {
-        let why = format!("this server cannot read {} of the events of this incident, so it must not add to them", state.unreadable);
-        return Err(context.refuse(RefusalKind::ReadOnly, why, "Use a server of the version that wrote them, or a newer one."));
+        let why = format!(
+            "this server cannot read {} of the events of this incident, so it must not add to them",
+            state.unreadable
+        );
+        return Err(context.refuse(
+            RefusalKind::ReadOnly,
+            why,
+            "Use a server of the version that wrote them, or a newer one.",
+        ));
     }
     match (&state.incident, opens) {
         (None, false) => {
-            return Err(context.refuse(RefusalKind::Missing, "the incident is not open yet", "Open it first."));
+            return Err(context.refuse(
+                RefusalKind::Missing,
+                "the incident is not open yet",
+                "Open it first.",
+            ));
         }
-        (Some(incident), false) if incident.closed.is_some() && !is_allowed_while_closed(command) => {
+        (Some(incident), false)
+            if incident.closed.is_some() && !is_allowed_while_closed(command) =>
+        {
             let next_step = "Reopen the incident first; what you wrote is not lost.";
             return Err(context.refuse(RefusalKind::Conflict, "the incident is closed", next_step));
         }
@@ -98,10 +121,15 @@ pub fn decide(state: &State, permit: &Permit<'_>, command: &Command, now: Micros
     }
     let mut decision = decide_command(&context, command)?;
     let actor = permit.actor();
-    let needs_joining = !opens && !matches!(command, Command::Join { .. }) && !matches!(actor.via, AuthMethod::Upload { .. });
+    let needs_joining = !opens
+        && !matches!(command, Command::Join { .. })
+        && !matches!(actor.via, AuthMethod::Upload { .. });
     if needs_joining && !decision.events.is_empty() && !state.members.contains_key(&actor.id) {
-        let joined =
-            Event::MemberJoined { member: actor.id.clone(), role: permit.role(), by_link: matches!(actor.via, AuthMethod::Link { .. }) };
+        let joined = Event::MemberJoined {
+            member: actor.id.clone(),
+            role: permit.role(),
+            by_link: matches!(actor.via, AuthMethod::Link { .. }),
+        };
         decision.events.insert(0, joined);
     }
     Ok(decision)
@@ -129,7 +157,10 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::ExcuseAbsence { .. }
             | Command::ExplainContradiction { .. }
             | Command::Action(
-                ActionCommand::Done { .. } | ActionCommand::Correct { .. } | ActionCommand::Confirm { .. } | ActionCommand::Measure { .. }
+                ActionCommand::Done { .. }
+                    | ActionCommand::Correct { .. }
+                    | ActionCommand::Confirm { .. }
+                    | ActionCommand::Measure { .. }
             )
             | Command::ReviseParagraph { .. }
             | Command::EndPass(_)
@@ -148,26 +179,59 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
             incident::describe(context, title.as_deref(), *onset, description.as_deref())
         }
         Command::ChangeState { state, why } => incident::change_state(context, *state, why),
-        Command::ChangeSeverity { severity, why } => incident::change_severity(context, *severity, why),
+        Command::ChangeSeverity { severity, why } => {
+            incident::change_severity(context, *severity, why)
+        }
         Command::CloseIncident { why } => incident::close(context, why),
         Command::ReopenIncident { why } => incident::reopen(context, why),
         Command::Join { role } => incident::join(context, *role),
         Command::HandOver { to } => incident::hand_over(context, to),
         Command::EndSolo { streams_to } => incident::end_solo(context, streams_to.as_ref()),
         Command::OpenStream(stream) => incident::open_stream(context, stream),
-        Command::OwnStream { stream, owner } => incident::own_stream(context, stream, owner.as_ref()),
+        Command::OwnStream { stream, owner } => {
+            incident::own_stream(context, stream, owner.as_ref())
+        }
         Command::SetUpdateDue { at } => incident::set_update_due(context, *at),
         Command::AskQuestion { stream, text, window, component, metric } => {
             question::ask(context, stream, text, *window, (component.as_deref(), metric.as_deref()))
         }
         Command::SeeQuestion { question } => question::mark_seen(context, *question),
         Command::TakeQuestion { question } => question::take(context, *question),
-        Command::ReassignQuestion { question, stream } => question::reassign(context, *question, stream),
-        Command::AnswerQuestion { question, evidence, text } => question::answer(context, *question, evidence, text),
-        Command::CloseQuestion { question, how, why } => question::close(context, *question, *how, why),
-        Command::AskQuery { stream, source, query, policy, question, rerun_of, control_of, expects } => {
-            let purpose = source::QueryPurpose { question: *question, rerun: *rerun_of, control: *control_of };
-            source::ask(context, &source::QueryRequest { stream, source, query, policy, purpose, expects: expects.as_ref() })
+        Command::ReassignQuestion { question, stream } => {
+            question::reassign(context, *question, stream)
+        }
+        Command::AnswerQuestion { question, evidence, text } => {
+            question::answer(context, *question, evidence, text)
+        }
+        Command::CloseQuestion { question, how, why } => {
+            question::close(context, *question, *how, why)
+        }
+        Command::AskQuery {
+            stream,
+            source,
+            query,
+            policy,
+            question,
+            rerun_of,
+            control_of,
+            expects,
+        } => {
+            let purpose = source::QueryPurpose {
+                question: *question,
+                rerun: *rerun_of,
+                control: *control_of,
+            };
+            source::ask(
+                context,
+                &source::QueryRequest {
+                    stream,
+                    source,
+                    query,
+                    policy,
+                    purpose,
+                    expects: expects.as_ref(),
+                },
+            )
         }
         Command::KeepTry { stream, source, query, reason, question } => {
             source::record_unsent_query(context, stream, source, query, reason, *question)
@@ -176,31 +240,66 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::AddEvidence { stream, title, material, raw, question } => {
             source::add(context, stream, title, material, raw.as_ref(), *question)
         }
-        Command::RecordFinding { stream, text, evidence, question, severity, observed } => claim::record(
-            context,
-            &claim::NewFinding { stream, text, evidence, question: *question, severity: *severity, observed: *observed },
-        ),
+        Command::RecordFinding { stream, text, evidence, question, severity, observed } => {
+            claim::record(
+                context,
+                &claim::NewFinding {
+                    stream,
+                    text,
+                    evidence,
+                    question: *question,
+                    severity: *severity,
+                    observed: *observed,
+                },
+            )
+        }
         Command::CompleteFinding { finding, reasoning, ruled_out, could_not_check } => {
-            claim::complete(context, *finding, [reasoning.as_deref(), ruled_out.as_deref(), could_not_check.as_deref()])
+            claim::complete(
+                context,
+                *finding,
+                [reasoning.as_deref(), ruled_out.as_deref(), could_not_check.as_deref()],
+            )
         }
         Command::AmendFinding { finding, text, why } => claim::amend(context, *finding, text, *why),
         Command::Mend(command) => claim::decide_fix(context, command),
-        Command::RetractClaim { claim, killed_by, why, believed } => retraction::retract(context, *claim, killed_by, why, believed),
+        Command::RetractClaim { claim, killed_by, why, believed } => {
+            retraction::retract(context, *claim, killed_by, why, believed)
+        }
         Command::AffirmClaims { claims, why } => retraction::affirm(context, claims, why),
         Command::NoteHunch { text } => hypothesis::note(context, text),
-        Command::ProposeHypothesis { hunch, text, refuters } => hypothesis::propose(context, *hunch, text, refuters),
-        Command::AddRefuters { hypothesis, refuters } => hypothesis::add_refuters(context, *hypothesis, refuters),
-        Command::LookFor { question, observed, evidence, text } => hypothesis::record_test(context, *question, *observed, evidence, text),
-        Command::RelateHypothesis { hypothesis, relation, other } => hypothesis::relate(context, *hypothesis, *relation, *other),
-        Command::DemoteHypothesis { hypothesis, why } => hypothesis::demote(context, *hypothesis, why),
-        Command::ProposeCause { hypothesis, rival, text } => hypothesis::propose_cause(context, *hypothesis, *rival, text),
-        Command::RateEvidence { hypothesis, evidence, rating } => hypothesis::rate(context, *hypothesis, *evidence, *rating),
-        Command::ExpectAnswer { question, hypothesis, answer } => hypothesis::expect(context, *question, *hypothesis, answer),
+        Command::ProposeHypothesis { hunch, text, refuters } => {
+            hypothesis::propose(context, *hunch, text, refuters)
+        }
+        Command::AddRefuters { hypothesis, refuters } => {
+            hypothesis::add_refuters(context, *hypothesis, refuters)
+        }
+        Command::LookFor { question, observed, evidence, text } => {
+            hypothesis::record_test(context, *question, *observed, evidence, text)
+        }
+        Command::RelateHypothesis { hypothesis, relation, other } => {
+            hypothesis::relate(context, *hypothesis, *relation, *other)
+        }
+        Command::DemoteHypothesis { hypothesis, why } => {
+            hypothesis::demote(context, *hypothesis, why)
+        }
+        Command::ProposeCause { hypothesis, rival, text } => {
+            hypothesis::propose_cause(context, *hypothesis, *rival, text)
+        }
+        Command::RateEvidence { hypothesis, evidence, rating } => {
+            hypothesis::rate(context, *hypothesis, *evidence, *rating)
+        }
+        Command::ExpectAnswer { question, hypothesis, answer } => {
+            hypothesis::expect(context, *question, *hypothesis, answer)
+        }
         Command::ExcuseAbsence { evidence, why } => source::waive_control(context, *evidence, why),
         Command::SealPrediction(new) => prediction::seal(context, new),
-        Command::ScorePrediction { prediction, score, evidence, why } => prediction::score(context, *prediction, *score, evidence, why),
+        Command::ScorePrediction { prediction, score, evidence, why } => {
+            prediction::score(context, *prediction, *score, evidence, why)
+        }
         Command::NoteContradiction { text, sides } => contradiction::note(context, text, sides),
-        Command::ExplainContradiction { contradiction, text } => contradiction::explain(context, *contradiction, text),
+        Command::ExplainContradiction { contradiction, text } => {
+            contradiction::explain(context, *contradiction, text)
+        }
         Command::Action(command) => action::decide(context, command),
         Command::Watch(command) => watch::decide(context, command),
         Command::Document(command) => document::decide(context, command),
@@ -210,7 +309,9 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::StartPass { title } => note::start_pass(context, title),
         Command::EndPass(end) => note::end_pass(context, end),
         Command::WriteParagraph { text } => note::write_paragraph(context, text),
-        Command::ReviseParagraph { paragraph, bases, text } => note::revise_paragraph(context, *paragraph, bases, text),
+        Command::ReviseParagraph { paragraph, bases, text } => {
+            note::revise_paragraph(context, *paragraph, bases, text)
+        }
         Command::AddMoments { moments } => moment::add_moments(context, moments),
         Command::Moment(command) => moment::decide(context, command),
     }
@@ -223,7 +324,16 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
         _ => None,
     };
     match command {
-        SystemCommand::RecordAnswer { evidence, summary, raw, executed_at, took_us, status, source_build, replayed } => {
+        SystemCommand::RecordAnswer {
+            evidence,
+            summary,
+            raw,
+            executed_at,
+            took_us,
+            status,
+            source_build,
+            replayed,
+        } => {
             // A result that arrives after the run ended is kept and marked late.
             if !matches!(progress(evidence), Some(Progress::Pending | Progress::Ended { .. })) {
                 return Vec::new();
@@ -250,7 +360,9 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
             _ => Vec::new(),
         },
         SystemCommand::EndQuery { evidence, how, why } => match progress(evidence) {
-            Some(Progress::Pending) => vec![Event::QueryEnded { evidence: *evidence, how: *how, why: why.clone() }],
+            Some(Progress::Pending) => {
+                vec![Event::QueryEnded { evidence: *evidence, how: *how, why: why.clone() }]
+            }
             _ => Vec::new(),
         },
     }
@@ -273,9 +385,13 @@ pub fn summarize_events(state: &State, events: &[Event]) -> CommandResult {
 fn allocated_id(event: &Event) -> Option<AnyId> {
     match event {
         Event::QuestionAsked { question, .. } => Some((*question).into()),
-        Event::QueryAsked { evidence, .. } | Event::EvidenceAdded { evidence, .. } => Some((*evidence).into()),
+        Event::QueryAsked { evidence, .. } | Event::EvidenceAdded { evidence, .. } => {
+            Some((*evidence).into())
+        }
         Event::FindingRecorded { finding, .. } => Some((*finding).into()),
-        Event::HunchNoted { hypothesis, .. } | Event::HypothesisProposed { hypothesis, .. } => Some((*hypothesis).into()),
+        Event::HunchNoted { hypothesis, .. } | Event::HypothesisProposed { hypothesis, .. } => {
+            Some((*hypothesis).into())
+        }
         Event::ActionProposed { action, .. } => Some((*action).into()),
         Event::PredictionSealed { prediction, .. } => Some((*prediction).into()),
         Event::ContradictionNoted { contradiction, .. } => Some((*contradiction).into()),

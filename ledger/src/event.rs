@@ -4,8 +4,8 @@
 //! which is upcast on read. Events store observations and decisions, never derived data.
 
 use crate::id::{
-    ActionId, ActorId, AnyId, BodyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId,
-    PredictionId, QuestionId, RetractionId, StreamKey,
+    ActionId, ActorId, AnyId, BodyId, ContradictionId, EvidenceId, FindingId, FollowUpId,
+    HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
 use evidence::query::Query;
 use evidence::reading::{Headline, Outcome, Reason, Summary};
@@ -21,8 +21,9 @@ mod parts;
 pub use document::{Part, Profile, RewrittenEvent};
 pub use occurred::{Milestone, MomentKind, Occurred, Precision, Provenance, format_time_range};
 pub use parts::{
-    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, IncidentState, Material, Measurement, Observed,
-    PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation, Replayed, Role, Score,
+    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, IncidentState,
+    Material, Measurement, Observed, PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation,
+    Replayed, Role, Score,
 };
 
 #[doc(hidden)]
@@ -177,7 +178,13 @@ pub enum Event {
     QueryEnded { evidence: EvidenceId, how: QueryEnd, why: String },
     /// A query was rejected for its syntax or by policy. It is kept but is not evidence.
     #[serde(rename = "query.not_sent")]
-    QueryNotSent { stream: StreamKey, source: String, query: Query, reason: Reason, question: Option<QuestionId> },
+    QueryNotSent {
+        stream: StreamKey,
+        source: String,
+        query: Query,
+        reason: Reason,
+        question: Option<QuestionId>,
+    },
     /// Evidence other than a query run was added.
     #[serde(rename = "evidence.added")]
     EvidenceAdded {

@@ -56,7 +56,11 @@ impl History {
     pub fn at_seq(&self, seq: u64) -> State {
         let length = as_length(seq).min(self.entries.len());
         let snapshot_count = length / SNAPSHOT_EVERY;
-        let mut state = snapshot_count.checked_sub(1).and_then(|index| self.snapshots.get(index)).cloned().unwrap_or_default();
+        let mut state = snapshot_count
+            .checked_sub(1)
+            .and_then(|index| self.snapshots.get(index))
+            .cloned()
+            .unwrap_or_default();
         for entry in self.between(state.seq, as_seq(length)) {
             apply(&mut state, entry);
         }

@@ -4,7 +4,10 @@
 //! operation is valid in the current state is checked later, in [`decide`](crate::decide).
 
 use crate::actor::{Actor, ActorKind, AuthMethod};
-use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream, WatchCommand};
+use crate::command::{
+    ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream,
+    WatchCommand,
+};
 use crate::event::{Material, Role};
 use crate::id::{ActorId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
@@ -151,7 +154,11 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::ExplainContradiction { .. }
             | Command::Document(DocumentCommand::Publish { .. } | DocumentCommand::Sign { .. })
             | Command::Mend(FixCommand::Check { .. })
-            | Command::Action(ActionCommand::Done { .. } | ActionCommand::Correct { .. } | ActionCommand::Confirm { .. }) => Rule::Judge,
+            | Command::Action(
+                ActionCommand::Done { .. }
+                | ActionCommand::Correct { .. }
+                | ActionCommand::Confirm { .. },
+            ) => Rule::Judge,
             Command::OpenStream(stream) => Rule::OpenStream(stream),
             Command::OwnStream { stream, owner } => Rule::OwnStream(stream, owner.as_ref()),
             Command::AskQuery { stream, .. } | Command::KeepTry { stream, .. } => Rule::Ask(stream),
@@ -159,7 +166,9 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             Command::Watch(WatchCommand::End { .. }) => Rule::EndWatch,
             Command::CancelQuery { evidence } => Rule::Cancel(*evidence),
             Command::AddEvidence { stream, material, .. } => Rule::AddEvidence(stream, material),
-            Command::SeeQuestion { question } | Command::TakeQuestion { question } => Rule::TakeQuestion(*question),
+            Command::SeeQuestion { question } | Command::TakeQuestion { question } => {
+                Rule::TakeQuestion(*question)
+            }
             Command::CloseQuestion { question, .. } => Rule::CloseQuestion(*question),
             Command::AskQuestion { .. }
             | Command::AnswerQuestion { .. }
@@ -177,8 +186,16 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::ExpectAnswer { .. }
             | Command::SealPrediction(_)
             | Command::NoteContradiction { .. }
-            | Command::Action(ActionCommand::Propose { .. } | ActionCommand::Expect { .. } | ActionCommand::Measure { .. })
-            | Command::Document(DocumentCommand::Write { .. } | DocumentCommand::Pin { .. } | DocumentCommand::Comment { .. })
+            | Command::Action(
+                ActionCommand::Propose { .. }
+                | ActionCommand::Expect { .. }
+                | ActionCommand::Measure { .. },
+            )
+            | Command::Document(
+                DocumentCommand::Write { .. }
+                | DocumentCommand::Pin { .. }
+                | DocumentCommand::Comment { .. },
+            )
             | Command::FollowUp(_)
             | Command::WriteParagraph { .. }
             | Command::ReviseParagraph { .. }
@@ -193,25 +210,39 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
 fn access_level(state: &State, actor: &Actor) -> AccessLevel {
     let person = actor.nature == ActorKind::Person;
     let recorded = state.members.get(&actor.id).map(|member| member.role);
-    let coordinates =
-        recorded == Some(Role::Coordinator) || state.incident.as_ref().is_some_and(|incident| incident.coordinator == actor.id);
+    let coordinates = recorded == Some(Role::Coordinator)
+        || state.incident.as_ref().is_some_and(|incident| incident.coordinator == actor.id);
     match (&actor.via, actor.nature) {
         (_, ActorKind::System) => AccessLevel::System,
         (AuthMethod::Upload { .. }, _) => AccessLevel::Upload,
         (AuthMethod::Link { role }, _) => match role {
             Role::Reader => AccessLevel::Reader,
             Role::Coordinator if person => AccessLevel::Coordinator,
-            Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => AccessLevel::Coordinator,
+            Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => {
+                AccessLevel::Coordinator
+            }
             Role::Responder => AccessLevel::Responder { account: false },
             Role::Investigator | Role::Coordinator => AccessLevel::Investigator { account: false },
         },
-        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if person && coordinates => AccessLevel::Coordinator,
-        (AuthMethod::Account { admin: true } | AuthMethod::CommandLine, _) if person => AccessLevel::Admin,
-        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if recorded == Some(Role::Reader) => AccessLevel::Reader,
-        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if recorded == Some(Role::Responder) => {
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) if person && coordinates => {
+            AccessLevel::Coordinator
+        }
+        (AuthMethod::Account { admin: true } | AuthMethod::CommandLine, _) if person => {
+            AccessLevel::Admin
+        }
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _)
+            if recorded == Some(Role::Reader) =>
+        {
+            AccessLevel::Reader
+        }
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _)
+            if recorded == Some(Role::Responder) =>
+        {
             AccessLevel::Responder { account: true }
         }
-        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) => AccessLevel::Investigator { account: true },
+        (AuthMethod::Account { .. } | AuthMethod::CommandLine, _) => {
+            AccessLevel::Investigator { account: true }
+        }
     }
 }
 
@@ -219,19 +250,30 @@ fn access_level(state: &State, actor: &Actor) -> AccessLevel {
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
     let access = access_level(state, actor);
     let coordinates = matches!(access, AccessLevel::Coordinator | AccessLevel::Admin);
-    let contributes = coordinates || matches!(access, AccessLevel::Investigator { .. } | AccessLevel::Responder { .. });
+    let contributes = coordinates
+        || matches!(access, AccessLevel::Investigator { .. } | AccessLevel::Responder { .. });
     let account = coordinates && !matches!(actor.via, AuthMethod::Link { .. })
-        || matches!(access, AccessLevel::Investigator { account: true } | AccessLevel::Responder { account: true });
+        || matches!(
+            access,
+            AccessLevel::Investigator { account: true } | AccessLevel::Responder { account: true }
+        );
     let owner = |stream: &StreamKey| state.stream(stream).map(|stream| stream.owner.as_ref());
     let is_me = |owner: Option<&ActorId>| owner == Some(&actor.id);
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
 
     let allowed = match rule_for(act) {
         Rule::Anybody => access != AccessLevel::Upload,
-        Rule::Account => account || access == AccessLevel::Reader && !matches!(actor.via, AuthMethod::Link { .. }),
+        Rule::Account => {
+            account
+                || access == AccessLevel::Reader && !matches!(actor.via, AuthMethod::Link { .. })
+        }
         Rule::PersonWithAccount => account && actor.nature == ActorKind::Person,
         Rule::Admin => {
-            actor.nature == ActorKind::Person && matches!(actor.via, AuthMethod::Account { admin: true } | AuthMethod::CommandLine)
+            actor.nature == ActorKind::Person
+                && matches!(
+                    actor.via,
+                    AuthMethod::Account { admin: true } | AuthMethod::CommandLine
+                )
         }
         Rule::Coordinate => coordinates,
         Rule::Contribute => contributes,
@@ -243,29 +285,45 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             _ => contributes,
         },
         Rule::AddMoments(moments) => match &actor.via {
-            AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
-                moments.iter().all(|moment| moment.stream.as_ref() == Some(stream) && moment.milestone.is_none())
-            }
+            AuthMethod::Upload { stream } if access == AccessLevel::Upload => moments
+                .iter()
+                .all(|moment| moment.stream.as_ref() == Some(stream) && moment.milestone.is_none()),
             _ => contributes,
         },
         Rule::CorrectMoment(moment) => match &actor.via {
             AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
-                state.moments.get(&moment).is_some_and(|moment| moment.occurred.open && moment.stream.as_ref() == Some(stream))
+                state.moments.get(&moment).is_some_and(|moment| {
+                    moment.occurred.open && moment.stream.as_ref() == Some(stream)
+                })
             }
             _ => contributes,
         },
-        Rule::Ask(stream) => may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?),
+        Rule::Ask(stream) => {
+            may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?)
+        }
         Rule::Cancel(evidence) => {
-            let run = state.evidence.get(&evidence).filter(|found| matches!(found.what, EvidenceKind::Run(_)));
-            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no query run has this id", "Check the ID."))?;
-            contributes && run.recorded.by == actor.id || may_query(access, solo) && is_me(owner(&run.stream).flatten())
+            let run = state
+                .evidence
+                .get(&evidence)
+                .filter(|found| matches!(found.what, EvidenceKind::Run(_)));
+            let run = run.ok_or_else(|| {
+                missing(&evidence.to_string(), "no query run has this id", "Check the ID.")
+            })?;
+            contributes && run.recorded.by == actor.id
+                || may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
         Rule::Watch(evidence) => {
             let run = state.evidence.get(&evidence);
-            let run = run.ok_or_else(|| missing(&evidence.to_string(), "no evidence has this id", "Check the ID."))?;
+            let run = run.ok_or_else(|| {
+                missing(&evidence.to_string(), "no evidence has this id", "Check the ID.")
+            })?;
             may_query(access, solo) && is_me(owner(&run.stream).flatten())
         }
-        Rule::EndWatch => coordinates || contributes && state.watch.as_ref().is_some_and(|watch| watch.pinned.by == actor.id),
+        Rule::EndWatch => {
+            coordinates
+                || contributes
+                    && state.watch.as_ref().is_some_and(|watch| watch.pinned.by == actor.id)
+        }
         Rule::TakeQuestion(question) => {
             let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
             let owner = owner(&asked.stream).flatten();
@@ -273,20 +331,37 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         }
         Rule::CloseQuestion(question) => {
             let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
-            coordinates || contributes && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
+            coordinates
+                || contributes
+                    && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
         }
-        Rule::OpenStream(new) if account => coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref())),
-        Rule::OpenStream(new) => coordinates && (new.source.is_none() || state.streams.iter().any(|stream| stream.source == new.source)),
-        Rule::OwnStream(stream, new_owner) => match owner(stream).ok_or_else(|| no_stream(stream))? {
-            Some(owner) => coordinates || contributes && *owner == actor.id,
-            None => coordinates || contributes && (new_owner.is_none() || is_me(new_owner)),
-        },
+        Rule::OpenStream(new) if account => {
+            coordinates || contributes && (new.owner.is_none() || is_me(new.owner.as_ref()))
+        }
+        Rule::OpenStream(new) => {
+            coordinates
+                && (new.source.is_none()
+                    || state.streams.iter().any(|stream| stream.source == new.source))
+        }
+        Rule::OwnStream(stream, new_owner) => {
+            match owner(stream).ok_or_else(|| no_stream(stream))? {
+                Some(owner) => coordinates || contributes && *owner == actor.id,
+                None => coordinates || contributes && (new_owner.is_none() || is_me(new_owner)),
+            }
+        }
         Rule::Join(role) => match (&actor.via, access) {
             (_, AccessLevel::System | AccessLevel::Upload) => false,
             (_, AccessLevel::Coordinator) => role == Role::Coordinator,
-            (AuthMethod::Link { role: given }, _) => role == *given && (role != Role::Coordinator || actor.nature == ActorKind::Person),
+            (AuthMethod::Link { role: given }, _) => {
+                role == *given && (role != Role::Coordinator || actor.nature == ActorKind::Person)
+            }
             (_, AccessLevel::Admin) => true,
-            (_, AccessLevel::Reader | AccessLevel::Responder { .. } | AccessLevel::Investigator { .. }) => role != Role::Coordinator,
+            (
+                _,
+                AccessLevel::Reader
+                | AccessLevel::Responder { .. }
+                | AccessLevel::Investigator { .. },
+            ) => role != Role::Coordinator,
         },
     };
     if !allowed {
@@ -296,7 +371,10 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         AccessLevel::Coordinator => Role::Coordinator,
         AccessLevel::Reader => Role::Reader,
         AccessLevel::Responder { .. } => Role::Responder,
-        AccessLevel::System | AccessLevel::Upload | AccessLevel::Investigator { .. } | AccessLevel::Admin => Role::Investigator,
+        AccessLevel::System
+        | AccessLevel::Upload
+        | AccessLevel::Investigator { .. }
+        | AccessLevel::Admin => Role::Investigator,
     };
     Ok(Permit { actor, act, role })
 }
@@ -307,7 +385,10 @@ fn may_query(access: AccessLevel, solo: bool) -> bool {
     match access {
         AccessLevel::Investigator { .. } | AccessLevel::Admin => true,
         AccessLevel::Coordinator => solo,
-        AccessLevel::System | AccessLevel::Upload | AccessLevel::Reader | AccessLevel::Responder { .. } => false,
+        AccessLevel::System
+        | AccessLevel::Upload
+        | AccessLevel::Reader
+        | AccessLevel::Responder { .. } => false,
     }
 }
 
@@ -316,7 +397,11 @@ fn missing(what: &str, why: &str, next_step: &str) -> Refusal {
 }
 
 fn no_stream(stream: &StreamKey) -> Refusal {
-    missing(&format!("stream {stream}"), "this incident has no such stream", "Pick a stream of this incident, or open it.")
+    missing(
+        &format!("stream {stream}"),
+        "this incident has no such stream",
+        "Pick a stream of this incident, or open it.",
+    )
 }
 
 fn no_question(question: QuestionId) -> Refusal {
@@ -326,33 +411,49 @@ fn no_question(question: QuestionId) -> Refusal {
 fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
     let what = describe_act(act);
     let (why, next_step) = match (rule_for(act), access) {
-        (_, AccessLevel::System) => ("the server itself only records query results", "Act as a person or an agent."),
+        (_, AccessLevel::System) => {
+            ("the server itself only records query results", "Act as a person or an agent.")
+        }
         (_, AccessLevel::Upload) => (
             "this token can only add files and timeline entries to its own stream",
             "Sign in, or make a token for the other stream on its page.",
         ),
-        (Rule::Join(_), AccessLevel::Coordinator) => {
-            ("the coordinator cannot switch to another role", "Hand over the coordinator role first.")
-        }
+        (Rule::Join(_), AccessLevel::Coordinator) => (
+            "the coordinator cannot switch to another role",
+            "Hand over the coordinator role first.",
+        ),
         (Rule::Join(_), _) => (
             "your account or link does not allow this role",
             "Join with the role you were given, or ask the coordinator for a link with that role.",
         ),
-        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => {
-            ("the coordinator evaluates evidence and cannot run queries", "Ask the stream a question; its owner runs the query.")
-        }
-        (_, AccessLevel::Reader) => ("you have read-only access to this incident", "Ask the coordinator for a link that lets you write."),
-        (Rule::Ask(_) | Rule::Watch(_), AccessLevel::Responder { .. }) => {
-            ("responders record actions and cannot run queries", "Join as an investigator, or ask the stream a question.")
-        }
-        (Rule::Ask(_) | Rule::Watch(_), _) => {
-            ("only the owner of the stream can query its source", "Take the stream if nobody owns it, or ask it a question.")
-        }
-        (Rule::Cancel(_), _) => {
-            ("only the owner of the stream or the query's author can stop it", "Ask the owner of the stream to stop it.")
-        }
-        (Rule::EndWatch, _) => ("only the person who started the watch or the coordinator can end it", "Ask one of them to end it."),
-        (Rule::TakeQuestion(_), _) => ("another person owns that stream", "Leave it to the owner, or answer it with evidence."),
+        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => (
+            "the coordinator evaluates evidence and cannot run queries",
+            "Ask the stream a question; its owner runs the query.",
+        ),
+        (_, AccessLevel::Reader) => (
+            "you have read-only access to this incident",
+            "Ask the coordinator for a link that lets you write.",
+        ),
+        (Rule::Ask(_) | Rule::Watch(_), AccessLevel::Responder { .. }) => (
+            "responders record actions and cannot run queries",
+            "Join as an investigator, or ask the stream a question.",
+        ),
+        (Rule::Ask(_) | Rule::Watch(_), _) => (
+            "only the owner of the stream can query its source",
+            "Take the stream if nobody owns it, or ask it a question.",
+        ),
+        (Rule::Cancel(_), _) => (
+            "only the owner of the stream or the query's author can stop it",
+            "Ask the owner of the stream to stop it.",
+        ),
+        (Rule::EndWatch, _) => (
+            "only the person who started the watch or the coordinator can end it",
+            "Ask one of them to end it.",
+        ),
+        (Rule::TakeQuestion(_), _) => (
+            "another person owns that stream",
+            "Leave it to the owner, or answer it with evidence.",
+        ),
         (Rule::CloseQuestion(_), _) => (
             "only the owner of the stream, the question's author or the coordinator can close it",
             "Answer it instead, or ask one of them to close it.",
@@ -361,25 +462,37 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "only the owner or the coordinator can reassign a stream",
             "Ask the owner or the coordinator. You can take an unowned stream yourself.",
         ),
-        (Rule::OpenStream(_), AccessLevel::Coordinator) => {
-            ("a guest cannot add a source to the incident", "Ask someone with an account to open this stream.")
-        }
+        (Rule::OpenStream(_), AccessLevel::Coordinator) => (
+            "a guest cannot add a source to the incident",
+            "Ask someone with an account to open this stream.",
+        ),
         (Rule::OpenStream(_), _) => (
             "opening a stream requires an account, and only the coordinator can open one for someone else",
             "Open it without an owner or with yourself as owner, or ask the coordinator.",
         ),
-        (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => {
-            ("the creator of an incident becomes its coordinator, which an agent cannot be", "Let a person open it.")
+        (Rule::PersonWithAccount, _) if actor.nature == ActorKind::Agent => (
+            "the creator of an incident becomes its coordinator, which an agent cannot be",
+            "Let a person open it.",
+        ),
+        (Rule::Account | Rule::PersonWithAccount, _) => {
+            ("this needs an account", "Sign in with an account.")
         }
-        (Rule::Account | Rule::PersonWithAccount, _) => ("this needs an account", "Sign in with an account."),
         (Rule::Judge, _) => (
             "this requires human judgement, so an agent cannot do it",
             "Record the supporting evidence as a finding and ask a person to decide.",
         ),
-        (Rule::Admin, _) => ("only an administrator may do this", "Ask an administrator of this server."),
-        (Rule::Anybody | Rule::Coordinate | Rule::Contribute | Rule::AddEvidence(..) | Rule::AddMoments(_) | Rule::CorrectMoment(_), _) => {
-            ("only the coordinator may do this", "Ask the incident's coordinator.")
+        (Rule::Admin, _) => {
+            ("only an administrator may do this", "Ask an administrator of this server.")
         }
+        (
+            Rule::Anybody
+            | Rule::Coordinate
+            | Rule::Contribute
+            | Rule::AddEvidence(..)
+            | Rule::AddMoments(_)
+            | Rule::CorrectMoment(_),
+            _,
+        ) => ("only the coordinator may do this", "Ask the incident's coordinator."),
     };
     Refusal::new(RefusalKind::Forbidden, what, why, next_step)
 }

@@ -74,7 +74,9 @@ impl Section {
     fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
         self.blocks.iter_mut().flat_map(|block| match block {
             Block::Heading(_) => Vec::new(),
-            Block::Prose(text) | Block::Drawing { caption: text, .. } | Block::Chart { caption: text, .. } => vec![text],
+            Block::Prose(text)
+            | Block::Drawing { caption: text, .. }
+            | Block::Chart { caption: text, .. } => vec![text],
             Block::Table { rows, .. } => rows.iter_mut().flatten().collect(),
         })
     }
@@ -130,7 +132,9 @@ pub struct ExportOptions<'a> {
 /// Returns the file name and SVG of each timeline drawing.
 pub fn drawings_of(document: &Document) -> Vec<(String, &str)> {
     let blocks = document.sections.iter().flat_map(|section| &section.blocks);
-    let drawings = blocks.filter_map(|block| if let Block::Drawing { svg, .. } = block { Some(svg.as_str()) } else { None });
+    let drawings = blocks.filter_map(|block| {
+        if let Block::Drawing { svg, .. } = block { Some(svg.as_str()) } else { None }
+    });
     drawings.enumerate().map(|(number, svg)| (drawing_file(number), svg)).collect()
 }
 
@@ -142,7 +146,9 @@ fn drawing_file(number: usize) -> String {
 /// Returns the items that need a chart.
 pub fn charts_of(document: &Document) -> Vec<AnyId> {
     let blocks = document.sections.iter().flat_map(|section| &section.blocks);
-    blocks.filter_map(|block| if let Block::Chart { of, .. } = block { Some(*of) } else { None }).collect()
+    blocks
+        .filter_map(|block| if let Block::Chart { of, .. } = block { Some(*of) } else { None })
+        .collect()
 }
 
 /// Severity, status and the main times; `None` before the incident is opened.
@@ -155,8 +161,11 @@ fn status_facts(state: &State) -> Option<Vec<(String, String)>> {
         (None, IncidentState::Mitigated) => format!("mitigated, {since} UTC"),
         (None, IncidentState::Resolved) => format!("resolved, {since} UTC"),
     };
-    let mut facts = vec![("Severity".to_owned(), incident.severity.to_string()), ("State".to_owned(), status)];
-    facts.extend(incident.onset.map(|onset| ("Onset".to_owned(), format!("{} UTC", onset.day_time()))));
+    let mut facts =
+        vec![("Severity".to_owned(), incident.severity.to_string()), ("State".to_owned(), status)];
+    facts.extend(
+        incident.onset.map(|onset| ("Onset".to_owned(), format!("{} UTC", onset.day_time()))),
+    );
     facts.push(("Investigated since".to_owned(), format!("{} UTC", incident.opened.at.day_time())));
     Some(facts)
 }
@@ -168,7 +177,14 @@ pub fn post_mortem(state: &State) -> Option<Document> {
     facts.extend(incident.labels.iter().map(|(name, value)| (name.clone(), value.clone())));
     let sections = sections::build_all(state);
     let fallen = find_retracted(state, &sections);
-    Some(Document { title: incident.title.clone(), facts, lint: lint(state), sections, fallen, seq: state.seq })
+    Some(Document {
+        title: incident.title.clone(),
+        facts,
+        lint: lint(state),
+        sections,
+        fallen,
+        seq: state.seq,
+    })
 }
 
 /// Returns every ID that the document mentions.
@@ -184,7 +200,9 @@ fn ids_in(sections: &[Section]) -> Vec<AnyId> {
     let mut ids = Vec::new();
     let texts = sections.iter().flat_map(|section| &section.blocks).flat_map(|block| match block {
         Block::Heading(_) => Vec::new(),
-        Block::Prose(text) | Block::Drawing { caption: text, .. } | Block::Chart { caption: text, .. } => vec![text],
+        Block::Prose(text)
+        | Block::Drawing { caption: text, .. }
+        | Block::Chart { caption: text, .. } => vec![text],
         Block::Table { rows, .. } => rows.iter().flatten().collect(),
     });
     for (id, _) in texts.flat_map(|text| crate::text::citations(&text.0)) {

@@ -18,12 +18,23 @@ pub struct Ratings(pub BTreeMap<HypothesisId, BTreeMap<EvidenceId, BTreeMap<Acto
 impl Ratings {
     /// Records the entry's rating, if it has one.
     pub fn add(&mut self, entry: &Entry) {
-        if let Content::Event(Event::EvidenceRated { hypothesis, evidence, rating: Some(rating) }) = &entry.event {
-            self.0.entry(*hypothesis).or_default().entry(*evidence).or_default().insert(entry.actor.clone(), *rating);
+        if let Content::Event(Event::EvidenceRated { hypothesis, evidence, rating: Some(rating) }) =
+            &entry.event
+        {
+            self.0
+                .entry(*hypothesis)
+                .or_default()
+                .entry(*evidence)
+                .or_default()
+                .insert(entry.actor.clone(), *rating);
         }
     }
 
-    pub fn cell(&self, hypothesis: HypothesisId, evidence: EvidenceId) -> Option<&BTreeMap<ActorId, Rating>> {
+    pub fn cell(
+        &self,
+        hypothesis: HypothesisId,
+        evidence: EvidenceId,
+    ) -> Option<&BTreeMap<ActorId, Rating>> {
         self.0.get(&hypothesis)?.get(&evidence)
     }
 
@@ -45,11 +56,17 @@ impl Ratings {
     pub fn given_by(&self, state: &State) -> Self {
         let mut given = Self::default();
         for (hypothesis, row) in &self.0 {
-            let Some(rated) = state.hypotheses.get(hypothesis).map(|hypothesis| &hypothesis.rated) else { continue };
+            let Some(rated) = state.hypotheses.get(hypothesis).map(|hypothesis| &hypothesis.rated)
+            else {
+                continue;
+            };
             for (evidence, cell) in row {
                 let Some(raters) = rated.get(evidence) else { continue };
-                let known: BTreeMap<_, _> =
-                    cell.iter().filter(|(who, _)| raters.contains(*who)).map(|(who, rating)| (who.clone(), *rating)).collect();
+                let known: BTreeMap<_, _> = cell
+                    .iter()
+                    .filter(|(who, _)| raters.contains(*who))
+                    .map(|(who, rating)| (who.clone(), *rating))
+                    .collect();
                 given.0.entry(*hypothesis).or_default().insert(*evidence, known);
             }
         }

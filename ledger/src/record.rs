@@ -88,14 +88,20 @@ pub struct Envelope {
 
 /// An event body exceeds [`MAX_BODY_BYTES`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("an event of kind {kind} has {size_bytes} bytes; at most {MAX_BODY_BYTES} are allowed: shorten the text, or attach it as a file")]
+#[error(
+    "an event of kind {kind} has {size_bytes} bytes; at most {MAX_BODY_BYTES} are allowed: shorten the text, or attach it as a file"
+)]
 pub struct TooLarge {
     pub kind: &'static str,
     pub size_bytes: usize,
 }
 
 /// Serializes and hashes an event. `nonce` must be random and never reused.
-pub fn seal<E: LedgerEvent>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> Result<Record, TooLarge> {
+pub fn seal<E: LedgerEvent>(
+    envelope: Envelope,
+    event: &E,
+    nonce: [u8; 32],
+) -> Result<Record, TooLarge> {
     let kind = event.kind();
     let version = E::KINDS.iter().find(|known| known.0 == kind).map_or(1, |known| known.1);
     // Serialization fails only for non-string map keys, which no event has. `decode` would report
@@ -130,18 +136,28 @@ pub fn seal<E: LedgerEvent>(envelope: Envelope, event: &E, nonce: [u8; 32]) -> R
 pub fn decode<E: LedgerEvent>(record: &Record) -> Entry<E> {
     let event = match &record.body {
         None => Content::Redacted,
-        Some(body) => read_body(record, body)
-            .map_or_else(|why| Content::Unreadable { kind: record.kind.clone(), version: record.version, why }, Content::Event),
+        Some(body) => read_body(record, body).map_or_else(
+            |why| Content::Unreadable { kind: record.kind.clone(), version: record.version, why },
+            Content::Event,
+        ),
     };
     Entry { seq: record.seq, at: record.at, wall: record.wall, actor: record.actor.clone(), event }
 }
 
 fn read_body<E: LedgerEvent>(record: &Record, body: &[u8]) -> Result<E, String> {
     match E::KINDS.iter().find(|known| known.0 == record.kind) {
-        None => Err("this version of Inquest does not know the kind; a newer one wrote it".to_owned()),
-        Some((_, version)) if *version < record.version => Err(format!("this version of Inquest reads it up to version {version}")),
+        None => {
+            Err("this version of Inquest does not know the kind; a newer one wrote it".to_owned())
+        }
+        Some((_, version)) if *version < record.version => {
+            Err(format!("this version of Inquest reads it up to version {version}"))
+        }
         Some(_) => serde_json::from_slice::<Value>(body)
-            .and_then(|body| serde_json::from_value(Value::Object([(record.kind.clone(), body)].into_iter().collect())))
+            .and_then(|body| {
+                serde_json::from_value(Value::Object(
+                    [(record.kind.clone(), body)].into_iter().collect(),
+                ))
+            })
             .map_err(|error| format!("its body is not what the kind says: {error}")),
     }
 }

@@ -31,7 +31,12 @@ pub enum RefusalKind {
 }
 
 impl Refusal {
-    pub fn new(kind: RefusalKind, what: impl Into<String>, why: impl Into<String>, todo: impl Into<String>) -> Self {
+    pub fn new(
+        kind: RefusalKind,
+        what: impl Into<String>,
+        why: impl Into<String>,
+        todo: impl Into<String>,
+    ) -> Self {
         Self { kind, what: what.into(), why: why.into(), todo: todo.into() }
     }
 }

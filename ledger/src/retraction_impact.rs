@@ -21,10 +21,16 @@ impl RetractionImpact {
             let mut pending = vec![*root];
             while let Some(cited) = pending.pop() {
                 for citing in state.cited_by.get(&cited).into_iter().flatten() {
-                    if !depends_on(state, *citing, cited) || is_affirmed(state, *citing, retraction) || !visited.insert(*citing) {
+                    if !depends_on(state, *citing, cited)
+                        || is_affirmed(state, *citing, retraction)
+                        || !visited.insert(*citing)
+                    {
                         continue;
                     }
-                    dependencies.entry(*citing).or_default().push(to_dependency(retraction, (cited != *root).then_some(cited)));
+                    dependencies
+                        .entry(*citing)
+                        .or_default()
+                        .push(to_dependency(retraction, (cited != *root).then_some(cited)));
                     pending.push(*citing);
                 }
             }
@@ -32,8 +38,18 @@ impl RetractionImpact {
         let affected: BTreeSet<AnyId> = dependencies.keys().copied().collect();
         let to_warning = |(id, dependencies): (AnyId, Vec<RetractedDependency>)| {
             let supports = supports(state, id);
-            let lost = supports.iter().filter(|support| state.fallen.contains_key(support) || affected.contains(support)).count();
-            (id, RetractionWarning { falls: dependencies, supports: count(supports.len()), lost: count(lost) })
+            let lost = supports
+                .iter()
+                .filter(|support| state.fallen.contains_key(support) || affected.contains(support))
+                .count();
+            (
+                id,
+                RetractionWarning {
+                    falls: dependencies,
+                    supports: count(supports.len()),
+                    lost: count(lost),
+                },
+            )
         };
         Self(dependencies.into_iter().map(to_warning).collect())
     }
@@ -63,33 +79,57 @@ impl RetractionImpact {
             let transitive = self.0.get(id).into_iter().flat_map(|warning| &warning.falls);
             let retracted: Vec<RetractedDependency> = direct
                 .into_iter()
-                .chain(transitive.map(|dependency| RetractedDependency { through: Some(*id), ..dependency.clone() }))
+                .chain(transitive.map(|dependency| RetractedDependency {
+                    through: Some(*id),
+                    ..dependency.clone()
+                }))
                 .collect();
             lost += usize::from(!retracted.is_empty());
             dependencies.extend(retracted);
         }
         let mut visited = BTreeSet::new();
         dependencies.retain(|dependency| visited.insert(dependency.retraction));
-        (!dependencies.is_empty()).then_some(RetractionWarning { falls: dependencies, supports: count(supports.len()), lost: count(lost) })
+        (!dependencies.is_empty()).then_some(RetractionWarning {
+            falls: dependencies,
+            supports: count(supports.len()),
+            lost: count(lost),
+        })
     }
 
     /// Lists the claims affected by the retraction of `claim`.
     pub(crate) fn affected_by(&self, claim: AnyId) -> Vec<AnyId> {
-        self.0.iter().filter(|(_, warning)| warning.falls.iter().any(|dependency| dependency.claim == claim)).map(|(id, _)| *id).collect()
+        self.0
+            .iter()
+            .filter(|(_, warning)| warning.falls.iter().any(|dependency| dependency.claim == claim))
+            .map(|(id, _)| *id)
+            .collect()
     }
 }
 
 fn to_dependency(retraction: &Retraction, through: Option<AnyId>) -> RetractedDependency {
-    RetractedDependency { claim: retraction.claim, retraction: retraction.id, at: retraction.stamp.at, through }
+    RetractedDependency {
+        claim: retraction.claim,
+        retraction: retraction.id,
+        at: retraction.stamp.at,
+        through,
+    }
 }
 
 fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {
-    state.affirmed.get(&id).into_iter().flatten().any(|affirmation| affirmation.despite.contains(&retraction.id))
+    state
+        .affirmed
+        .get(&id)
+        .into_iter()
+        .flatten()
+        .any(|affirmation| affirmation.despite.contains(&retraction.id))
 }
 
 /// Whether `citing` is unretracted and cites `cited` as support.
 fn depends_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
-    !state.fallen.contains_key(&citing) && cites(state, citing).iter().any(|cite| cite.id == cited && cite.how == CitationKind::RestsOn)
+    !state.fallen.contains_key(&citing)
+        && cites(state, citing)
+            .iter()
+            .any(|cite| cite.id == cited && cite.how == CitationKind::RestsOn)
 }
 
 fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
@@ -100,27 +140,45 @@ fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
 pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
     let cites = match id {
         AnyId::FindingId(id) => state.findings.get(&id).map(|finding| finding.cites.as_slice()),
-        AnyId::HypothesisId(id) => state.hypotheses.get(&id).map(|hypothesis| hypothesis.cites.as_slice()),
+        AnyId::HypothesisId(id) => {
+            state.hypotheses.get(&id).map(|hypothesis| hypothesis.cites.as_slice())
+        }
         AnyId::MomentId(id) => state.moments.get(&id).map(|moment| moment.cites.as_slice()),
         AnyId::ParagraphId(id) => {
             let paragraph = state.paragraphs.get(&id).into_iter();
-            let heads =
-                paragraph.flat_map(|paragraph| paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq)));
+            let heads = paragraph.flat_map(|paragraph| {
+                paragraph
+                    .versions
+                    .iter()
+                    .filter(|version| paragraph.heads.contains(&version.stamp.seq))
+            });
             return heads.flat_map(|version| version.cites.iter().copied()).collect();
         }
         AnyId::ActionId(id) => {
             let Some(action) = state.actions.get(&id) else { return Cow::Borrowed(&[]) };
             // The measured effect depends on the runs for both windows.
-            let windows = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
-            let measurements = windows.map(|id| Cite { id: id.into(), line: None, how: CitationKind::RestsOn });
+            let windows = action
+                .measured
+                .iter()
+                .flat_map(|(_, before, after)| [before.evidence, after.evidence]);
+            let measurements =
+                windows.map(|id| Cite { id: id.into(), line: None, how: CitationKind::RestsOn });
             return action.cites.iter().copied().chain(measurements).collect();
         }
-        AnyId::FollowUpId(id) => state.follow_ups.get(&id).map(|follow_up| follow_up.cites.as_slice()),
+        AnyId::FollowUpId(id) => {
+            state.follow_ups.get(&id).map(|follow_up| follow_up.cites.as_slice())
+        }
         AnyId::ContradictionId(id) => {
-            let explained = state.contradictions.get(&id).and_then(|contradiction| contradiction.explained.as_ref());
+            let explained = state
+                .contradictions
+                .get(&id)
+                .and_then(|contradiction| contradiction.explained.as_ref());
             explained.map(|explained| explained.cites.as_slice())
         }
-        AnyId::EvidenceId(_) | AnyId::QuestionId(_) | AnyId::RetractionId(_) | AnyId::PredictionId(_) => None,
+        AnyId::EvidenceId(_)
+        | AnyId::QuestionId(_)
+        | AnyId::RetractionId(_)
+        | AnyId::PredictionId(_) => None,
     };
     Cow::Borrowed(cites.unwrap_or_default())
 }

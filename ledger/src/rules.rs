@@ -5,7 +5,9 @@
 
 use crate::event::Observed;
 use crate::id::{AnyId, EvidenceId, HypothesisId};
-use crate::state::{Contradiction, EvidenceKind, Finding, Hypothesis, Progress, RefuterTest, State};
+use crate::state::{
+    Contradiction, EvidenceKind, Finding, Hypothesis, Progress, RefuterTest, State,
+};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +20,10 @@ mod prediction;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
-pub use effect::{SeriesChange, Unmeasured, Verdict, compare_series, describe_change, describe_effect, effect_title, verdict_of};
+pub use effect::{
+    SeriesChange, Unmeasured, Verdict, compare_series, describe_change, describe_effect,
+    effect_title, verdict_of,
+};
 pub(crate) use effect::{latest_possible_time, stated_afterwards};
 pub use feed::{Feed, feeds};
 pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
@@ -78,8 +83,12 @@ pub enum TestOutcome {
 /// | any other test | `Inconclusive` |
 /// | no test | `Untested` |
 pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
-    let outcomes: Vec<TestOutcome> =
-        hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).map(|test| evaluate_test(state, test)).collect();
+    let outcomes: Vec<TestOutcome> = hypothesis
+        .refuters
+        .iter()
+        .flat_map(|refuter| &refuter.looks)
+        .map(|test| evaluate_test(state, test))
+        .collect();
     let survived = outcomes.iter().filter(|outcome| **outcome == TestOutcome::NotSeen).count();
     if state.fallen.contains_key(&AnyId::from(hypothesis.id)) {
         HypothesisState::Retracted
@@ -101,8 +110,11 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
 }
 
 fn is_contradicted(state: &State, id: HypothesisId) -> bool {
-    let unexplained = |contradiction: &Contradiction| contradiction.explained.is_none() && contradiction.sides.contains(&id.into());
-    state.contradictions.values().any(|contradiction| unexplained(contradiction)) || prediction::has_missed(state, id)
+    let unexplained = |contradiction: &Contradiction| {
+        contradiction.explained.is_none() && contradiction.sides.contains(&id.into())
+    };
+    state.contradictions.values().any(|contradiction| unexplained(contradiction))
+        || prediction::has_missed(state, id)
 }
 
 pub fn evaluate_test(state: &State, test: &RefuterTest) -> TestOutcome {
@@ -111,7 +123,9 @@ pub fn evaluate_test(state: &State, test: &RefuterTest) -> TestOutcome {
     }
     match test.observed {
         Observed::Yes => TestOutcome::Seen,
-        Observed::No if test.evidence.iter().any(|id| could_detect(state, *id)) => TestOutcome::NotSeen,
+        Observed::No if test.evidence.iter().any(|id| could_detect(state, *id)) => {
+            TestOutcome::NotSeen
+        }
         Observed::No => TestOutcome::Unproven,
         Observed::CantTell => TestOutcome::Undecided,
     }
@@ -129,7 +143,8 @@ pub fn could_detect(state: &State, id: EvidenceId) -> bool {
             Progress::Answered(answered) => {
                 let summary = &answered.summary;
                 let complete = summary.missing.is_empty() && summary.truncated.is_none();
-                summary.outcome == Outcome::Value && complete || matches!(absence_of(state, id), Some(Absence::Proven { .. }))
+                summary.outcome == Outcome::Value && complete
+                    || matches!(absence_of(state, id), Some(Absence::Proven { .. }))
             }
             Progress::Pending | Progress::Ended { .. } => false,
         },
@@ -142,13 +157,24 @@ pub fn could_detect(state: &State, id: EvidenceId) -> bool {
 pub fn needs_second_review(state: &State, finding: &Finding) -> bool {
     let Some(incident) = &state.incident else { return false };
     let by = &finding.recorded.by;
-    let alone = incident.solo || incident.solo_ended.as_ref().is_some_and(|ended| finding.recorded.seq < ended.seq);
-    let asked = finding.answers.iter().all(|id| state.questions.get(id).is_none_or(|question| question.asked.by == *by));
+    let alone = incident.solo
+        || incident.solo_ended.as_ref().is_some_and(|ended| finding.recorded.seq < ended.seq);
+    let asked = finding
+        .answers
+        .iter()
+        .all(|id| state.questions.get(id).is_none_or(|question| question.asked.by == *by));
     let gathered = finding.cites.iter().all(|cite| match cite.id {
-        AnyId::EvidenceId(id) => state.evidence.get(&id).is_none_or(|found| found.recorded.by == *by),
+        AnyId::EvidenceId(id) => {
+            state.evidence.get(&id).is_none_or(|found| found.recorded.by == *by)
+        }
         _ => true,
     });
-    let reviewed = state.affirmed.get(&finding.id.into()).into_iter().flatten().any(|affirmation| affirmation.stamp.by != *by);
+    let reviewed = state
+        .affirmed
+        .get(&finding.id.into())
+        .into_iter()
+        .flatten()
+        .any(|affirmation| affirmation.stamp.by != *by);
     alone && asked && gathered && !reviewed
 }
 

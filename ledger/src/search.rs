@@ -29,12 +29,14 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         }
         Event::QuestionAnswered { question, text, .. } => (Some((*question).into()), vec![text]),
         Event::QuestionClosed { question, why, .. } => (Some((*question).into()), vec![why]),
-        Event::QueryAsked { evidence, source, query, .. } => {
-            (Some((*evidence).into()), [query.ask.text(), source].into_iter().chain(query.ask.index()).collect())
-        }
-        Event::QueryAnswered { evidence, summary, .. } => {
-            (Some((*evidence).into()), vec![&summary.headline.text, &summary.headline.unit, &summary.sentence])
-        }
+        Event::QueryAsked { evidence, source, query, .. } => (
+            Some((*evidence).into()),
+            [query.ask.text(), source].into_iter().chain(query.ask.index()).collect(),
+        ),
+        Event::QueryAnswered { evidence, summary, .. } => (
+            Some((*evidence).into()),
+            vec![&summary.headline.text, &summary.headline.unit, &summary.sentence],
+        ),
         Event::EvidenceAdded { evidence, title, material, .. } => {
             let location = match material {
                 Material::File { name } => name.as_str(),
@@ -53,24 +55,37 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         }
         Event::FindingMended { finding, by, .. } => (Some((*finding).into()), vec![by]),
         Event::MendChecked { finding, why, .. } => (Some((*finding).into()), vec![why]),
-        Event::ClaimRetracted { retraction, why, believed, .. } => (Some((*retraction).into()), vec![why, believed]),
-        Event::HunchNoted { hypothesis, text, .. } | Event::HypothesisProposed { hypothesis, text, .. } => {
+        Event::ClaimRetracted { retraction, why, believed, .. } => {
+            (Some((*retraction).into()), vec![why, believed])
+        }
+        Event::HunchNoted { hypothesis, text, .. }
+        | Event::HypothesisProposed { hypothesis, text, .. } => {
             (Some((*hypothesis).into()), vec![text])
         }
         Event::HypothesisDemoted { hypothesis, why, .. } => (Some((*hypothesis).into()), vec![why]),
-        Event::PredictionSealed { prediction, text, about, .. } => (Some((*prediction).into()), vec![text, about]),
+        Event::PredictionSealed { prediction, text, about, .. } => {
+            (Some((*prediction).into()), vec![text, about])
+        }
         Event::PredictionScored { prediction, why, .. } => (Some((*prediction).into()), vec![why]),
-        Event::ContradictionNoted { contradiction, text, .. } | Event::ContradictionExplained { contradiction, text, .. } => {
+        Event::ContradictionNoted { contradiction, text, .. }
+        | Event::ContradictionExplained { contradiction, text, .. } => {
             (Some((*contradiction).into()), vec![text])
         }
-        Event::ActionProposed { action, text, command, .. } => (Some((*action).into()), vec![text, command]),
+        Event::ActionProposed { action, text, command, .. } => {
+            (Some((*action).into()), vec![text, command])
+        }
         Event::ActionDecided { action, why, .. } => (Some((*action).into()), vec![why]),
         Event::ActionDone { action, command, .. } => (Some((*action).into()), vec![command]),
-        Event::ImpactWritten { text, .. } | Event::StandWritten { text, .. } | Event::PartWritten { text, .. } => (None, vec![text]),
-        Event::ParagraphWritten { paragraph, text, .. } | Event::ParagraphRevised { paragraph, text, .. } => {
+        Event::ImpactWritten { text, .. }
+        | Event::StandWritten { text, .. }
+        | Event::PartWritten { text, .. } => (None, vec![text]),
+        Event::ParagraphWritten { paragraph, text, .. }
+        | Event::ParagraphRevised { paragraph, text, .. } => {
             (Some((*paragraph).into()), vec![text])
         }
-        Event::MomentAdded { moment, text, .. } | Event::MomentCorrected { moment, text, .. } => (Some((*moment).into()), vec![text]),
+        Event::MomentAdded { moment, text, .. } | Event::MomentCorrected { moment, text, .. } => {
+            (Some((*moment).into()), vec![text])
+        }
         Event::CommentMade { on, text } => (Some(*on), vec![text]),
         Event::FollowUpRecorded { follow_up, text, .. } => (Some((*follow_up).into()), vec![text]),
         Event::PassEnded { believed, fell, next, .. } => (None, vec![believed, fell, next]),

@@ -2,10 +2,12 @@
 //!
 //! Items are shared through `Arc`, so a snapshot costs only a few maps of pointers.
 
-use crate::event::{Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Provenance, QuestionEnd, Role};
+use crate::event::{
+    Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Provenance, QuestionEnd, Role,
+};
 use crate::id::{
-    ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId,
-    QuestionId, RetractionId, StreamKey,
+    ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
+    MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
 };
 use evidence::query::Query;
 use evidence::reading::Reason;
@@ -309,13 +311,22 @@ impl State {
     pub fn claimed_at(&self, claim: AnyId) -> Option<Micros> {
         match claim {
             AnyId::FindingId(id) => self.findings.get(&id).map(|finding| finding.recorded.at),
-            AnyId::HypothesisId(id) => self.hypotheses.get(&id).map(|hypothesis| hypothesis.noted.at),
+            AnyId::HypothesisId(id) => {
+                self.hypotheses.get(&id).map(|hypothesis| hypothesis.noted.at)
+            }
             AnyId::MomentId(id) => self.moments.get(&id).map(|moment| moment.recorded.at),
-            AnyId::ParagraphId(id) => self.paragraphs.get(&id).map(|paragraph| paragraph.written.at),
+            AnyId::ParagraphId(id) => {
+                self.paragraphs.get(&id).map(|paragraph| paragraph.written.at)
+            }
             AnyId::EvidenceId(id) => self.evidence.get(&id)?.executed_at(),
-            AnyId::ContradictionId(id) => self.contradictions.get(&id).map(|contradiction| contradiction.noted.at),
+            AnyId::ContradictionId(id) => {
+                self.contradictions.get(&id).map(|contradiction| contradiction.noted.at)
+            }
             AnyId::ActionId(id) => self.actions.get(&id).map(|action| action.proposed.at),
-            AnyId::QuestionId(_) | AnyId::RetractionId(_) | AnyId::PredictionId(_) | AnyId::FollowUpId(_) => None,
+            AnyId::QuestionId(_)
+            | AnyId::RetractionId(_)
+            | AnyId::PredictionId(_)
+            | AnyId::FollowUpId(_) => None,
         }
     }
 

@@ -29,7 +29,8 @@ pub enum SystemEvent {
 }
 
 impl LedgerEvent for SystemEvent {
-    const KINDS: &'static [(&'static str, u16)] = &[("server.started", 1), ("person.added", 1), ("source.switched", 1)];
+    const KINDS: &'static [(&'static str, u16)] =
+        &[("server.started", 1), ("person.added", 1), ("source.switched", 1)];
 
     fn kind(&self) -> &'static str {
         match self {

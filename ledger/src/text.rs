@@ -121,11 +121,17 @@ pub fn quote_unknown_ids(source: &str, is_known: impl Fn(AnyId) -> bool) -> Stri
 /// forbids.
 pub fn printable(text: &str) -> impl Iterator<Item = char> {
     fn skip_colour_code(after_escape: &str) -> Option<&str> {
-        after_escape.strip_prefix('[')?.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';').strip_prefix('m')
+        after_escape
+            .strip_prefix('[')?
+            .trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';')
+            .strip_prefix('m')
     }
     let mut parts = text.split('\u{1b}');
-    let uncoloured = parts.next().into_iter().chain(parts.map(|part| skip_colour_code(part).unwrap_or(part)));
-    uncoloured.flat_map(str::chars).filter(|letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..))
+    let uncoloured =
+        parts.next().into_iter().chain(parts.map(|part| skip_colour_code(part).unwrap_or(part)));
+    uncoloured
+        .flat_map(str::chars)
+        .filter(|letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..))
 }
 
 /// Escapes text for HTML or SVG content and double-quoted attributes.
@@ -197,7 +203,9 @@ fn collect_ids(inlines: &[Inline], found: &mut Vec<(AnyId, Option<u32>)>) {
 fn write_plain(inlines: &[Inline], plain: &mut String) {
     for inline in inlines {
         match inline {
-            Inline::Text(text) | Inline::Code(text) | Inline::Link { text, .. } => plain.push_str(text),
+            Inline::Text(text) | Inline::Code(text) | Inline::Link { text, .. } => {
+                plain.push_str(text)
+            }
             Inline::Bold(inner) => write_plain(inner, plain),
             Inline::Id { id, line } => {
                 plain.push_str(&id.to_string());
@@ -219,7 +227,11 @@ fn parse_spans(source: &str, bold_allowed: bool) -> Vec<Inline> {
             '`' => parse_code(rest),
             '*' if bold_allowed => parse_bold(rest),
             '[' => parse_link(rest),
-            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M' if !text.chars().next_back().is_some_and(joins_a_word) => parse_id(rest),
+            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M'
+                if !text.chars().next_back().is_some_and(joins_a_word) =>
+            {
+                parse_id(rest)
+            }
             _ => None,
         };
         let (piece, after) = match markup {
@@ -263,11 +275,18 @@ fn parse_link(rest: &str) -> Option<(Inline, &str)> {
     // Stop at either bracket to avoid quadratic time on a run of `[`.
     let (text, after) = inside.split_at(inside.find(['[', ']'])?);
     let target = after.strip_prefix("](")?;
-    let end = target.bytes().take(MAX_URL_BYTES).position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
+    let end = target
+        .bytes()
+        .take(MAX_URL_BYTES)
+        .position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
     let (url, after) = target.split_at_checked(end)?;
     let after = after.strip_prefix(')')?;
-    let known = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://")).is_some_and(|host| !host.is_empty());
-    (known && !text.trim().is_empty()).then(|| (Inline::Link { text: text.to_owned(), url: url.to_owned() }, after))
+    let known = url
+        .strip_prefix("https://")
+        .or_else(|| url.strip_prefix("http://"))
+        .is_some_and(|host| !host.is_empty());
+    (known && !text.trim().is_empty())
+        .then(|| (Inline::Link { text: text.to_owned(), url: url.to_owned() }, after))
 }
 
 fn parse_id(rest: &str) -> Option<(Inline, &str)> {
@@ -275,7 +294,8 @@ fn parse_id(rest: &str) -> Option<(Inline, &str)> {
     let (id, mut after) = rest.split_at_checked(2 + digits)?;
     let id: AnyId = id.parse().ok()?;
     let mut line = None;
-    if let (AnyId::EvidenceId(_), Some(digits)) = (id, after.strip_prefix(':').and_then(|after| digits_at(after, 0)))
+    if let (AnyId::EvidenceId(_), Some(digits)) =
+        (id, after.strip_prefix(':').and_then(|after| digits_at(after, 0)))
         && let Some(number) = after.get(1..1 + digits).and_then(|digits| digits.parse().ok())
     {
         line = Some(number);
@@ -288,5 +308,8 @@ fn parse_id(rest: &str) -> Option<(Inline, &str)> {
 /// zero.
 fn digits_at(text: &str, start: usize) -> Option<usize> {
     let digits = text.get(start..)?.bytes().take_while(u8::is_ascii_digit).take(10).count();
-    (1..=9).contains(&digits).then_some(digits).filter(|_| text.as_bytes().get(start) != Some(&b'0'))
+    (1..=9)
+        .contains(&digits)
+        .then_some(digits)
+        .filter(|_| text.as_bytes().get(start) != Some(&b'0'))
 }

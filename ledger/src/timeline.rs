@@ -141,7 +141,8 @@ impl Item {
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
     let fallen = |id: AnyId| state.fallen.contains_key(&id);
-    let mut items = Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
+    let mut items =
+        Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.moments.values() {
         let kind = match moment.kind {
             MomentKind::Moment => Kind::Moment,
@@ -169,7 +170,12 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             said,
         };
         if axis == Axis::Recorded {
-            items.extend(moment.earlier.iter().map(|(stamp, occurred, text)| item(stamp, *occurred, text, Revision::Before)));
+            items.extend(
+                moment
+                    .earlier
+                    .iter()
+                    .map(|(stamp, occurred, text)| item(stamp, *occurred, text, Revision::Before)),
+            );
         }
         items.push(match &moment.corrected {
             Some(corrected) => item(corrected, moment.occurred, &moment.text, Revision::Anew),
@@ -235,17 +241,28 @@ pub fn extent<'a>(items: impl IntoIterator<Item = &'a Item>, axis: Axis) -> Opti
     let spans = items.into_iter().map(|item| item.on(axis));
     let (start, end) = spans.reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))?;
     let margin = ((end.0 - start.0) / 50).max(60_000_000);
-    Some(Window { start: Micros(start.0.saturating_sub(margin)), end: Micros(end.0.saturating_add(margin)) })
+    Some(Window {
+        start: Micros(start.0.saturating_sub(margin)),
+        end: Micros(end.0.saturating_add(margin)),
+    })
 }
 
 /// Finds intervals longer than `longer_secs` in which no unretracted item starts or ends. A span
 /// that merely continues does not fill a gap.
 pub fn gaps(items: &[Item], window: Window, longer_secs: i64) -> Vec<Window> {
     let active = items.iter().filter(|item| !item.fallen);
-    let mut times: Vec<Micros> = active.flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)]).flatten().collect();
+    let mut times: Vec<Micros> = active
+        .flat_map(|item| [Some(item.at), item.until.filter(|_| !item.open)])
+        .flatten()
+        .collect();
     times.retain(|at| window.start < *at && *at < window.end);
     times.extend([window.start, window.end]);
     times.sort_unstable();
-    let between = times.iter().zip(times.iter().skip(1)).map(|(start, end)| Window { start: *start, end: *end });
-    between.filter(|gap| gap.end.0.saturating_sub(gap.start.0) > longer_secs.saturating_mul(1_000_000)).collect()
+    let between = times
+        .iter()
+        .zip(times.iter().skip(1))
+        .map(|(start, end)| Window { start: *start, end: *end });
+    between
+        .filter(|gap| gap.end.0.saturating_sub(gap.start.0) > longer_secs.saturating_mul(1_000_000))
+        .collect()
 }

@@ -28,10 +28,20 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let recorded = record(&sources, &queries, &plain).await?;
     let packed = zstd::encode_all(std::fs::read(&plain)?.as_slice(), ZSTD_LEVEL)?;
     if packed.len() > MAX_BYTES {
-        return Err(format!("the recording has {} bytes, at most {MAX_BYTES} are embedded; record fewer queries", packed.len()).into());
+        return Err(format!(
+            "the recording has {} bytes, at most {MAX_BYTES} are embedded; record fewer queries",
+            packed.len()
+        )
+        .into());
     }
     let out = Path::new(env!("CARGO_MANIFEST_DIR")).join("../demo/recording/lock-convoy.jsonl.zst");
     std::fs::write(&out, &packed)?;
-    println!("{} answers, {} bytes, {} bytes packed, in {}", recorded.answers, recorded.size_bytes, packed.len(), out.display());
+    println!(
+        "{} answers, {} bytes, {} bytes packed, in {}",
+        recorded.answers,
+        recorded.size_bytes,
+        packed.len(),
+        out.display()
+    );
     Ok(())
 }

@@ -80,7 +80,11 @@ pub fn run() -> ExitCode {
             Ok(code) => ExitCode::from(code),
             Err(problem) => fail(&problem),
         },
-        Err(error) => fail(&CliError::new("could not start", &error, "Check this process's limits on threads and open files.")),
+        Err(error) => fail(&CliError::new(
+            "could not start",
+            &error,
+            "Check this process's limits on threads and open files.",
+        )),
     }
 }
 

@@ -28,23 +28,39 @@ use store::{Appended, LedgerKind};
 
 /// Entries with the same timestamp are replayed in this order.
 const SCRIPTS: [Script; 6] = [
-    Script { file: "coordinator.story", text: include_str!("../../demo/stories/coordinator.story") },
+    Script {
+        file: "coordinator.story",
+        text: include_str!("../../demo/stories/coordinator.story"),
+    },
     Script { file: "responders.story", text: include_str!("../../demo/stories/responders.story") },
     Script { file: "metrics.story", text: include_str!("../../demo/stories/metrics.story") },
-    Script { file: "broker-logs.story", text: include_str!("../../demo/stories/broker-logs.story") },
-    Script { file: "application-logs.story", text: include_str!("../../demo/stories/application-logs.story") },
-    Script { file: "code-review.story", text: include_str!("../../demo/stories/code-review.story") },
+    Script {
+        file: "broker-logs.story",
+        text: include_str!("../../demo/stories/broker-logs.story"),
+    },
+    Script {
+        file: "application-logs.story",
+        text: include_str!("../../demo/stories/application-logs.story"),
+    },
+    Script {
+        file: "code-review.story",
+        text: include_str!("../../demo/stories/code-review.story"),
+    },
 ];
 
 /// Additional queries for visitors to try. They are recorded but are not part of the incident.
 const EXTRAS: [Script; 3] = [
     Script { file: "metrics.extra", text: include_str!("../../demo/extras/metrics.extra") },
     Script { file: "broker-logs.extra", text: include_str!("../../demo/extras/broker-logs.extra") },
-    Script { file: "application-logs.extra", text: include_str!("../../demo/extras/application-logs.extra") },
+    Script {
+        file: "application-logs.extra",
+        text: include_str!("../../demo/extras/application-logs.extra"),
+    },
 ];
 
 /// File name and content of the screenshot attached to the incident.
-const SCREENSHOT: (&str, &[u8]) = ("fleet-2.png", include_bytes!("../../demo/pictures/fleet-2.png"));
+const SCREENSHOT: (&str, &[u8]) =
+    ("fleet-2.png", include_bytes!("../../demo/pictures/fleet-2.png"));
 
 /// Zstd-compressed JSON lines in the format of `sources::recording`.
 const RECORDING: &[u8] = include_bytes!("../../demo/recording/lock-convoy.jsonl.zst");
@@ -57,7 +73,11 @@ const PEOPLE: [(&str, &str, &str); 6] = [
     ("demo-coordinator", "Coordinator", "asks the questions, owns the note, and cannot query"),
     ("demo-metrics", "Metrics", "owns the stream that queries Prometheus"),
     ("demo-broker-logs", "Broker logs", "owns the stream that queries the brokers' logs"),
-    ("demo-application-logs", "Application logs", "owns the stream that queries the publisher's logs, one narrow query at a time"),
+    (
+        "demo-application-logs",
+        "Application logs",
+        "owns the stream that queries the publisher's logs, one narrow query at a time",
+    ),
     ("demo-code-review", "Code review", "reads the publisher's and Kafka's sources"),
     ("demo-responders", "Responders", "takes thread dumps, stops consumers and deploys changes"),
 ];
@@ -104,8 +124,11 @@ pub fn sources() -> Vec<SourceConfig> {
 
 /// The users a visitor can sign in as.
 pub fn people() -> Vec<DemoPerson> {
-    let person =
-        |(id, name, does): (&str, &str, &str)| DemoPerson { actor: ActorId(id.to_owned()), name: name.to_owned(), does: does.to_owned() };
+    let person = |(id, name, does): (&str, &str, &str)| DemoPerson {
+        actor: ActorId(id.to_owned()),
+        name: name.to_owned(),
+        does: does.to_owned(),
+    };
     PEOPLE.map(person).to_vec()
 }
 
@@ -117,7 +140,8 @@ pub fn queries() -> Result<Vec<(String, Query)>, DemoError> {
     let mut queries = Vec::new();
     for script in SCRIPTS.iter().chain(&EXTRAS) {
         for entry in parse_script(*script)? {
-            if let (Command::AskQuery { source, query, .. }, false) = (entry.command, entry.unanswered)
+            if let (Command::AskQuery { source, query, .. }, false) =
+                (entry.command, entry.unanswered)
                 && !queries.contains(&(source.clone(), query.clone()))
             {
                 queries.push((source, query));
@@ -187,7 +211,9 @@ async fn install(engine: &Engine) -> Result<(), DemoError> {
     if existing.is_some() && engine.store.head(&ledger).await?.seq > 0 {
         return Ok(());
     }
-    let incident = tokio::task::spawn_blocking(told).await.map_err(|error| DemoError::Packed(std::io::Error::other(error)))??;
+    let incident = tokio::task::spawn_blocking(told)
+        .await
+        .map_err(|error| DemoError::Packed(std::io::Error::other(error)))??;
     // Store blobs first: an event must never reference a blob that is not on disk.
     try_join_all(incident.bodies.into_iter().map(|body| store_blob(engine, &ledger, body))).await?;
     if existing.is_none() {
@@ -213,7 +239,9 @@ fn parse_script(script: Script) -> Result<Vec<Entry>, DemoError> {
 }
 
 fn sources_of(recording: &Arc<Recording>) -> Vec<SourceConfig> {
-    let source = |recorded: &sources::recording::RecordedSource| SourceConfig::recorded(recording, &recorded.name);
+    let source = |recorded: &sources::recording::RecordedSource| {
+        SourceConfig::recorded(recording, &recorded.name)
+    };
     let mut sources: Vec<SourceConfig> = recording.sources().iter().filter_map(source).collect();
     for stressed in sources.iter_mut().filter(|source| source.name == STRESSED_SOURCE.0) {
         stressed.policy.stressed = true;

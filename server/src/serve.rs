@@ -41,10 +41,14 @@ pub enum ServeError {
     #[error("could not listen on {address}: {source}; choose another address with --listen")]
     Listen { address: SocketAddr, source: io::Error },
     /// The demo was started on a non-loopback address.
-    #[error("the demo has no authentication, so it listens on loopback only, not on {0}; use 127.0.0.1, or `inquest serve`")]
+    #[error(
+        "the demo has no authentication, so it listens on loopback only, not on {0}; use 127.0.0.1, or `inquest serve`"
+    )]
     DemoInPublic(SocketAddr),
     /// A configured source has the name of one of the demo's recordings.
-    #[error("the demo has a source named \"{0}\" already; give yours another name in the configuration")]
+    #[error(
+        "the demo has a source named \"{0}\" already; give yours another name in the configuration"
+    )]
     NameOfDemo(String),
     #[error("the demo incident could not be created: {0}")]
     Demo(String),
@@ -62,7 +66,10 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
 }
 
 /// Like [`run`], with the TOML text to use when `options` names no configuration file.
-pub(crate) async fn run_with_default_config(options: Options, default_config: &str) -> Result<(), ServeError> {
+pub(crate) async fn run_with_default_config(
+    options: Options,
+    default_config: &str,
+) -> Result<(), ServeError> {
     if options.demo && !options.listen.ip().is_loopback() {
         return Err(ServeError::DemoInPublic(options.listen));
     }
@@ -74,8 +81,12 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     let store = Arc::new(SqliteStore::open(&folder).await?);
     // Held until shutdown: two servers on one folder would each trust their own cached state.
     let _lock = store.lock_writer().await?;
-    let listener = TcpListener::bind(options.listen).await.map_err(|source| ServeError::Listen { address: options.listen, source })?;
-    let address = listener.local_addr().map_err(|source| ServeError::Listen { address: options.listen, source })?;
+    let listener = TcpListener::bind(options.listen)
+        .await
+        .map_err(|source| ServeError::Listen { address: options.listen, source })?;
+    let address = listener
+        .local_addr()
+        .map_err(|source| ServeError::Listen { address: options.listen, source })?;
 
     let clock = Clock::system();
     let bodies: Arc<dyn BlobStore> = Arc::new(FileBlobStore::new(folder.bodies()));
@@ -83,7 +94,9 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     if options.demo {
         let recorded = crate::demo::sources();
         // With a shared name, the demo's queries would be sent to a real source.
-        if let Some(duplicate) = sources.iter().find(|own| recorded.iter().any(|other| other.name == own.name)) {
+        if let Some(duplicate) =
+            sources.iter().find(|own| recorded.iter().any(|other| other.name == own.name))
+        {
             return Err(ServeError::NameOfDemo(duplicate.name.clone()));
         }
         sources.extend(recorded);
@@ -95,10 +108,10 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
         sources: Sources::new(&sources, clock.clone())?,
         clock,
         build: build_id(),
-        public_url: config
-            .public_url
-            .as_ref()
-            .map_or_else(|| format!("http://{address}"), |url| url.as_str().trim_end_matches('/').to_owned()),
+        public_url: config.public_url.as_ref().map_or_else(
+            || format!("http://{address}"),
+            |url| url.as_str().trim_end_matches('/').to_owned(),
+        ),
         demo: options.demo,
     });
     engine.note_start(&config.digest).await.map_err(|error| StoreError::Folder {
@@ -113,12 +126,19 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     println!("listening on http://{address}, data in {}", options.data.display());
     match engine.create_setup_link().await {
         // A script may close the pipe after the first line, which would make `println!` panic.
-        Ok(Some(link)) => drop(writeln!(io::stdout(), "Create the administrator account (the link works once): {link}")),
+        Ok(Some(link)) => drop(writeln!(
+            io::stdout(),
+            "Create the administrator account (the link works once): {link}"
+        )),
         Ok(None) => {}
-        Err(error) => tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`"),
+        Err(error) => {
+            tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`")
+        }
     }
     if assets::chart_script().is_none() {
-        tracing::warn!("this build has no web assets, so pages have no styles or charts; run `cargo xtask site`");
+        tracing::warn!(
+            "this build has no web assets, so pages have no styles or charts; run `cargo xtask site`"
+        );
     }
     tracing::info!(%address, data = %options.data.display(), "listening");
 
@@ -128,11 +148,12 @@ pub(crate) async fn run_with_default_config(options: Options, default_config: &s
     let purger = tokio::spawn(engine.clone().keep_purging());
     let sweeper = tokio::spawn(remove_orphaned_blobs(engine.clone()));
     let (stop, stopped) = tokio::sync::watch::channel(false);
-    let server = axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {
-        wait_for_shutdown().await;
-        tracing::info!("stopping: no new requests are accepted");
-        stop.send_replace(true);
-    });
+    let server =
+        axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {
+            wait_for_shutdown().await;
+            tracing::info!("stopping: no new requests are accepted");
+            stop.send_replace(true);
+        });
     let result = server.await;
     engine.sources.drain(DRAIN_TIMEOUT).await;
     engine.wait_for_runs(DRAIN_TIMEOUT).await;

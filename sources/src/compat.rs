@@ -2,8 +2,9 @@
 
 pub mod root {
     pub use crate::{
-        CompletionItem as HelpItem, CompletionRequest as HelpAsk, QueryOutcome as Asked, QueryRejection as NotSent,
-        QueryRequest as AskRequest, QueuedQuery as Waiting, RequestPreview as RequestShown, parse_response as read_answer,
+        CompletionItem as HelpItem, CompletionRequest as HelpAsk, QueryOutcome as Asked,
+        QueryRejection as NotSent, QueryRequest as AskRequest, QueuedQuery as Waiting,
+        RequestPreview as RequestShown, parse_response as read_answer,
     };
 }
 
@@ -29,7 +30,11 @@ impl crate::Sources {
     }
 
     #[doc(hidden)]
-    pub fn request_of(&self, source: &str, query: &evidence::query::Query) -> Option<crate::RequestPreview> {
+    pub fn request_of(
+        &self,
+        source: &str,
+        query: &evidence::query::Query,
+    ) -> Option<crate::RequestPreview> {
         self.preview_request(source, query)
     }
 

@@ -52,14 +52,19 @@ pub(super) struct CacheEntry {
     items: Vec<CompletionItem>,
 }
 
-pub(super) async fn complete(target: &Target, clock: &Clock, kind: CompletionRequest) -> Result<Vec<CompletionItem>, Reason> {
+pub(super) async fn complete(
+    target: &Target,
+    clock: &Clock,
+    kind: CompletionRequest,
+) -> Result<Vec<CompletionItem>, Reason> {
     let driver = target.driver();
     let request = driver.build_completion_request(&target.config, &kind)?;
     if let Connection::Recorded(_) = &target.config.reach {
         return Ok(list_recorded_names(target, &kind));
     }
     let stressed = target.config.policy.stressed;
-    let cached_items = target.with_completions(|cache| cache.get(&kind).map(|cached| (cached.at, cached.items.clone())));
+    let cached_items = target
+        .with_completions(|cache| cache.get(&kind).map(|cached| (cached.at, cached.items.clone())));
     if let Some((at, items)) = &cached_items
         && (stressed || clock.now() < at.plus_secs(CACHE_TTL_SECS))
     {
@@ -67,11 +72,21 @@ pub(super) async fn complete(target: &Target, clock: &Clock, kind: CompletionReq
     }
     let name = &target.config.name;
     let Some(fetcher) = target.fetcher.as_ref().filter(|_| !stressed) else {
-        return Err(reason("stressed", format!("{name} is stressed, so autocompletion is disabled"), "Write the query by hand."));
+        return Err(reason(
+            "stressed",
+            format!("{name} is stressed, so autocompletion is disabled"),
+            "Write the query by hand.",
+        ));
     };
     let Some(_ticket) = target.queue.try_enter() else {
         // Serve stale names while queries use all permits.
-        let busy = || reason("busy", format!("{name} is busy with queries"), "Write the query by hand, or wait.");
+        let busy = || {
+            reason(
+                "busy",
+                format!("{name} is busy with queries"),
+                "Write the query by hand, or wait.",
+            )
+        };
         return cached_items.map(|(_, items)| items).ok_or_else(busy);
     };
     let fetched = fetcher.fetch(&request).await;
@@ -82,12 +97,20 @@ pub(super) async fn complete(target: &Target, clock: &Clock, kind: CompletionReq
     let reading = {
         let (kind, body) = (kind.clone(), fetched.body);
         tokio::task::spawn_blocking(move || {
-            driver.parse_completions(&kind, HttpResponse { status, media_type: Some(media_type.as_str()), body: &body })
+            driver.parse_completions(
+                &kind,
+                HttpResponse { status, media_type: Some(media_type.as_str()), body: &body },
+            )
         })
         .await
     };
-    let reading =
-        reading.map_err(|_| reason("reader_failed", format!("the list of {name} could not be read"), "Write the query by hand."))?;
+    let reading = reading.map_err(|_| {
+        reason(
+            "reader_failed",
+            format!("the list of {name} could not be read"),
+            "Write the query by hand.",
+        )
+    })?;
     if reading.outcome == Outcome::CouldNotAsk {
         return Err(into_reason(reading));
     }
@@ -103,21 +126,31 @@ pub(super) async fn complete(target: &Target, clock: &Clock, kind: CompletionReq
 
 fn to_items(kind: &CompletionRequest, data: Data) -> Vec<CompletionItem> {
     // Old servers ignore the matcher and return all metrics.
-    let is_requested = |name: &String| *kind != CompletionRequest::KafkaNames || name.to_ascii_lowercase().contains("kafka");
+    let is_requested = |name: &String| {
+        *kind != CompletionRequest::KafkaNames || name.to_ascii_lowercase().contains("kafka")
+    };
     match data {
-        Data::Names { names } => {
-            names.into_iter().filter(is_requested).take(MAX_ITEMS).map(|name| CompletionItem { name, detail: String::new() }).collect()
-        }
+        Data::Names { names } => names
+            .into_iter()
+            .filter(is_requested)
+            .take(MAX_ITEMS)
+            .map(|name| CompletionItem { name, detail: String::new() })
+            .collect(),
         Data::Table(table) => {
             // Metadata columns are metric, type, unit and help. Field columns start with name and
             // type.
-            let details: &[usize] = if *kind == CompletionRequest::Metadata { &[1, 3] } else { &[1] };
+            let details: &[usize] =
+                if *kind == CompletionRequest::Metadata { &[1, 3] } else { &[1] };
             let text = |row: &[Cell], index: usize| match row.get(index) {
                 Some(Cell::Text(text)) => text.clone(),
                 _ => String::new(),
             };
             let item = |row: &Vec<Cell>| {
-                let parts: Vec<String> = details.iter().map(|index| text(row, *index)).filter(|part| !part.is_empty()).collect();
+                let parts: Vec<String> = details
+                    .iter()
+                    .map(|index| text(row, *index))
+                    .filter(|part| !part.is_empty())
+                    .collect();
                 CompletionItem { name: text(row, 0), detail: parts.join(": ") }
             };
             table.rows.iter().take(MAX_ITEMS).map(item).collect()
@@ -127,7 +160,10 @@ fn to_items(kind: &CompletionRequest, data: Data) -> Vec<CompletionItem> {
 }
 
 /// Lists the metric names used by a recording's queries.
-pub(super) fn list_recorded_names(target: &Target, kind: &CompletionRequest) -> Vec<CompletionItem> {
+pub(super) fn list_recorded_names(
+    target: &Target,
+    kind: &CompletionRequest,
+) -> Vec<CompletionItem> {
     let Connection::Recorded(recording) = &target.config.reach else { return Vec::new() };
     if !matches!(kind, CompletionRequest::MetricNames | CompletionRequest::KafkaNames) {
         return Vec::new();
@@ -137,11 +173,18 @@ pub(super) fn list_recorded_names(target: &Target, kind: &CompletionRequest) -> 
     let mut names: Vec<String> = answers.flat_map(|answer| used(answer.query.ask.text())).collect();
     names.sort();
     names.dedup();
-    names.into_iter().map(|name| CompletionItem { name, detail: "in a recorded query".to_owned() }).collect()
+    names
+        .into_iter()
+        .map(|name| CompletionItem { name, detail: "in a recorded query".to_owned() })
+        .collect()
 }
 
 pub(super) fn unsupported(source: &str) -> Reason {
-    reason("wrong_language", format!("{source} does not support this kind of autocompletion"), "Choose a source of the other kind.")
+    reason(
+        "wrong_language",
+        format!("{source} does not support this kind of autocompletion"),
+        "Choose a source of the other kind.",
+    )
 }
 
 pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {
@@ -149,5 +192,7 @@ pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {
 }
 
 pub(super) fn into_reason(reading: Reading) -> Reason {
-    reading.reason.unwrap_or_else(|| reason("unreachable", reading.headline.text, "Write the query by hand."))
+    reading
+        .reason
+        .unwrap_or_else(|| reason("unreachable", reading.headline.text, "Write the query by hand."))
 }

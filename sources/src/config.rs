@@ -118,13 +118,20 @@ impl Policy {
         let mut limits = vec![
             ("concurrent queries".to_owned(), self.permits.to_string()),
             ("time limit".to_owned(), format!("{} s", self.timeout.as_secs())),
-            ("longest window".to_owned(), self.max_window_hours.map_or_else(|| "any".to_owned(), |hours| format!("{hours} h"))),
+            (
+                "longest window".to_owned(),
+                self.max_window_hours
+                    .map_or_else(|| "any".to_owned(), |hours| format!("{hours} h")),
+            ),
             ("points per series".to_owned(), self.max_points.to_string()),
             ("series shown".to_owned(), self.max_series.to_string()),
             ("largest response".to_owned(), format!("{} MiB", self.max_body_mib)),
         ];
         if self.stressed {
-            limits.push(("stressed".to_owned(), "one query at a time, no completion, no health checks".to_owned()));
+            limits.push((
+                "stressed".to_owned(),
+                "one query at a time, no completion, no health checks".to_owned(),
+            ));
         }
         limits
     }
@@ -178,7 +185,9 @@ pub enum ConfigError {
         #[source]
         source: RecordingError,
     },
-    #[error("source \"{name}\": could not create an HTTP client; check ca_file and the system's certificates")]
+    #[error(
+        "source \"{name}\": could not create an HTTP client; check ca_file and the system's certificates"
+    )]
     Client {
         name: String,
         #[source]
@@ -192,7 +201,8 @@ impl Config {
     /// # Errors
     /// [`ConfigError`] with the location and cause.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let text = std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
+        let text = std::fs::read_to_string(path)
+            .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
         Self::parse(&text, path, &read_environment)
     }
 
@@ -200,7 +210,11 @@ impl Config {
     ///
     /// # Errors
     /// See [`Config::load`].
-    pub fn parse(text: &str, path: &Path, environment: &dyn Fn(&str) -> Option<String>) -> Result<Self, ConfigError> {
+    pub fn parse(
+        text: &str,
+        path: &Path,
+        environment: &dyn Fn(&str) -> Option<String>,
+    ) -> Result<Self, ConfigError> {
         let (public_url, sources) = file::read(text, path, environment)?;
         Ok(Self { public_url, sources, digest: hex::encode(Sha256::digest(text)) })
     }

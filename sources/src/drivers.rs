@@ -38,7 +38,12 @@ pub(crate) trait SourceDriver: Sync {
     fn validate(&self, source: &SourceConfig, query: &Query) -> Result<(), QueryRejection>;
 
     /// Checks the expected size of the result. `sent` is the longest window of a single request.
-    fn check_result_size(&self, _source: &SourceConfig, _query: &Query, _sent: Window) -> Result<(), QueryRejection> {
+    fn check_result_size(
+        &self,
+        _source: &SourceConfig,
+        _query: &Query,
+        _sent: Window,
+    ) -> Result<(), QueryRejection> {
         Ok(())
     }
 
@@ -64,7 +69,11 @@ pub(crate) trait SourceDriver: Sync {
     /// Extracts the product and version from the response to a health check.
     fn parse_version(&self, body: &[u8]) -> Option<String>;
 
-    fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason>;
+    fn build_completion_request(
+        &self,
+        source: &SourceConfig,
+        kind: &CompletionRequest,
+    ) -> Result<Request, Reason>;
 
     fn parse_completions(&self, kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading;
 }

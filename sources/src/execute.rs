@@ -88,7 +88,8 @@ pub(super) async fn execute(
         Ok(ticket) => ticket,
         Err(EnqueueError::Closed) => return QueryOutcome::ServerStopped,
         Err(EnqueueError::Full) => {
-            let what = format!("{MAX_WAITING} queries are already queued for {}", target.config.name);
+            let what =
+                format!("{MAX_WAITING} queries are already queued for {}", target.config.name);
             let todo = "Wait for some to finish, or cancel them. Nothing was sent.";
             return QueryOutcome::Refused(QueryRejection::new("line_full", what, "", todo).reason);
         }
@@ -113,12 +114,19 @@ pub(super) async fn execute(
             took_us = answer.took_us,
             "query answered"
         ),
-        ended => tracing::info!(source = target.config.name, evidence = request.evidence, who = %request.who, ?ended, "query ended"),
+        ended => {
+            tracing::info!(source = target.config.name, evidence = request.evidence, who = %request.who, ?ended, "query ended")
+        }
     }
     outcome
 }
 
-async fn run(target: &Target, inner: &Inner, request: &QueryRequest, bodies: &dyn BlobStore) -> Answer {
+async fn run(
+    target: &Target,
+    inner: &Inner,
+    request: &QueryRequest,
+    bodies: &dyn BlobStore,
+) -> Answer {
     let executed_at = inner.clock.now();
     let started = Instant::now();
     let mut answer = Answer {
@@ -131,24 +139,34 @@ async fn run(target: &Target, inner: &Inner, request: &QueryRequest, bodies: &dy
         replayed: None,
     };
     let stored = match &target.config.reach {
-        Connection::Live(_) if request.query.pieces().len() > 1 => pieces::fetch_and_store(target, request, bodies, started).await,
+        Connection::Live(_) if request.query.pieces().len() > 1 => {
+            pieces::fetch_and_store(target, request, bodies, started).await
+        }
         Connection::Live(_) => fetch_and_store(target, request, bodies, started).await,
-        Connection::Recorded(recording) => match recording.find(&target.config.name, &request.query) {
-            Some(recorded) => {
-                let source = recording.sources().iter().find(|source| source.name == recorded.source);
-                let source_build = source.map_or_else(String::new, |source| source.build.clone());
-                answer.source_build = Some(source_build.clone()).filter(|build| !build.is_empty());
-                answer.replayed = Some(Replayed { recorded_at: recorded.recorded_at, source_build });
-                let body = recorded.body.clone().into_bytes();
-                let (status, media_type) = (Some(recorded.status), recorded.media_type.clone());
-                let fetched = FetchResult { status, media_type, date: None, body, failure: None };
-                store_response(fetched, request, bodies, recorded.took_us).await
+        Connection::Recorded(recording) => {
+            match recording.find(&target.config.name, &request.query) {
+                Some(recorded) => {
+                    let source =
+                        recording.sources().iter().find(|source| source.name == recorded.source);
+                    let source_build =
+                        source.map_or_else(String::new, |source| source.build.clone());
+                    answer.source_build =
+                        Some(source_build.clone()).filter(|build| !build.is_empty());
+                    answer.replayed =
+                        Some(Replayed { recorded_at: recorded.recorded_at, source_build });
+                    let body = recorded.body.clone().into_bytes();
+                    let (status, media_type) = (Some(recorded.status), recorded.media_type.clone());
+                    let fetched =
+                        FetchResult { status, media_type, date: None, body, failure: None };
+                    store_response(fetched, request, bodies, recorded.took_us).await
+                }
+                None => {
+                    answer.summary =
+                        recording.not_recorded(&target.config.name, &request.query).summary();
+                    return answer;
+                }
             }
-            None => {
-                answer.summary = recording.not_recorded(&target.config.name, &request.query).summary();
-                return answer;
-            }
-        },
+        }
     };
     let stored = match stored {
         Ok(stored) => stored,
@@ -161,7 +179,8 @@ async fn run(target: &Target, inner: &Inner, request: &QueryRequest, bodies: &dy
     answer.raw = stored.raw;
     answer.took_us = stored.took_us;
     answer.status = stored.fetched.status;
-    (answer.summary, _) = summarize_in_background(target, request, &request.query, stored.fetched).await;
+    (answer.summary, _) =
+        summarize_in_background(target, request, &request.query, stored.fetched).await;
     answer.summary.remarks.extend(stored.remark);
     answer
 }
@@ -181,12 +200,24 @@ async fn fetch_and_store(
     bodies: &dyn BlobStore,
     started: Instant,
 ) -> Result<StoredResponse, BlobError> {
-    let (Some(fetcher), Some(http_request)) = (&target.fetcher, target.driver().build_request(&request.query)) else {
-        return Ok(StoredResponse { fetched: invalid_request(), raw: None, took_us: 0, remark: None });
+    let (Some(fetcher), Some(http_request)) =
+        (&target.fetcher, target.driver().build_request(&request.query))
+    else {
+        return Ok(StoredResponse {
+            fetched: invalid_request(),
+            raw: None,
+            took_us: 0,
+            remark: None,
+        });
     };
     let mut pending = fetcher.open(&http_request).await;
     let Some(media_type) = pending.media_type() else {
-        return Ok(StoredResponse { fetched: pending.finish(), raw: None, took_us: micros_since(started), remark: None });
+        return Ok(StoredResponse {
+            fetched: pending.finish(),
+            raw: None,
+            took_us: micros_since(started),
+            remark: None,
+        });
     };
     let mut writer = bodies.begin(&request.ledger, media_type).await?;
     while let Some(chunk) = pending.next_chunk().await {
@@ -238,7 +269,16 @@ pub(super) async fn summarize_in_background(
     }
     let (query, max_series) = (query.clone(), target.config.policy.max_series);
     let reading = tokio::task::spawn_blocking(move || {
-        (summarize(&query, fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body, max_series), fetched)
+        (
+            summarize(
+                &query,
+                fetched.status.unwrap_or(0),
+                &fetched.media_type,
+                &fetched.body,
+                max_series,
+            ),
+            fetched,
+        )
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
@@ -259,12 +299,23 @@ pub(super) fn micros_since(started: Instant) -> i64 {
 }
 
 /// Queries a live source without storing the response.
-pub(super) async fn fetch_for_recording(target: &Target, inner: &Inner, query: &Query) -> Result<CapturedResponse, QueryRejection> {
+pub(super) async fn fetch_for_recording(
+    target: &Target,
+    inner: &Inner,
+    query: &Query,
+) -> Result<CapturedResponse, QueryRejection> {
     policy::check(&target.config, query)?;
     if query.pieces().len() > 1 {
-        return Err(QueryRejection::new("recording", "a split query cannot be recorded", "", "Record each piece as a separate query."));
+        return Err(QueryRejection::new(
+            "recording",
+            "a split query cannot be recorded",
+            "",
+            "Record each piece as a separate query.",
+        ));
     }
-    let (Some(fetcher), Some(http_request)) = (&target.fetcher, target.driver().build_request(query)) else {
+    let (Some(fetcher), Some(http_request)) =
+        (&target.fetcher, target.driver().build_request(query))
+    else {
         let what = format!("{} is a recording itself", target.config.name);
         return Err(QueryRejection::new("recording", what, "", "Record from a live source."));
     };
@@ -283,7 +334,13 @@ pub(super) async fn fetch_for_recording(target: &Target, inner: &Inner, query: &
     let took_us = micros_since(started);
     let reading = match &fetched.failure {
         Some(failure) => transport::reading(&target.config.name, failure),
-        None => parse_response(query, fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body, target.config.policy.max_series),
+        None => parse_response(
+            query,
+            fetched.status.unwrap_or(0),
+            &fetched.media_type,
+            &fetched.body,
+            target.config.policy.max_series,
+        ),
     };
     let config = &target.config;
     Ok(CapturedResponse {

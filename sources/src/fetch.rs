@@ -6,7 +6,9 @@
 use crate::config::{Auth, ConfigError, Live, Policy, SourceConfig};
 use bytes::Bytes;
 use evidence::transport::Failure;
-use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, DATE, HeaderMap, HeaderName, HeaderValue, LOCATION};
+use reqwest::header::{
+    AUTHORIZATION, CONTENT_TYPE, DATE, HeaderMap, HeaderName, HeaderValue, LOCATION,
+};
 use reqwest::{Certificate, Client, RequestBuilder, Response, redirect};
 use serde_json::Value;
 use std::error::Error;
@@ -101,14 +103,19 @@ impl Fetcher {
             .redirect(redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT);
         if let Some(pem) = &live.ca_pem {
-            builder = builder.tls_certs_only(Certificate::from_pem_bundle(pem).map_err(client_error)?);
+            builder =
+                builder.tls_certs_only(Certificate::from_pem_bundle(pem).map_err(client_error)?);
         } else if live.url.scheme() == "http" {
             // Plain HTTP must work on hosts without root certificates.
             builder = builder.tls_certs_only([]);
         }
         // Headers were validated when the configuration was loaded.
-        let header =
-            |(name, value): (&String, &String)| Some((HeaderName::from_bytes(name.as_bytes()).ok()?, HeaderValue::from_str(value).ok()?));
+        let header = |(name, value): (&String, &String)| {
+            Some((
+                HeaderName::from_bytes(name.as_bytes()).ok()?,
+                HeaderValue::from_str(value).ok()?,
+            ))
+        };
         builder = builder.default_headers(live.headers.iter().filter_map(header).collect());
         let Policy { timeout, .. } = config.policy;
         Ok(Self {
@@ -122,7 +129,13 @@ impl Fetcher {
 
     /// Sends a request and waits for the response headers. Failures are reported by `finish`.
     pub async fn open(&self, request: &Request) -> PendingResponse<'_> {
-        let mut fetched = FetchResult { status: None, media_type: String::new(), date: None, body: Vec::new(), failure: None };
+        let mut fetched = FetchResult {
+            status: None,
+            media_type: String::new(),
+            date: None,
+            body: Vec::new(),
+            failure: None,
+        };
         let response = match self.send(request).await {
             Ok(response) => response,
             Err(error) => {
@@ -133,9 +146,11 @@ impl Fetcher {
         let status = response.status();
         fetched.status = Some(status.as_u16());
         fetched.media_type = header_text(response.headers(), CONTENT_TYPE.as_str());
-        fetched.date = httpdate::parse_http_date(&header_text(response.headers(), DATE.as_str())).ok();
+        fetched.date =
+            httpdate::parse_http_date(&header_text(response.headers(), DATE.as_str())).ok();
         if status.is_redirection() && response.headers().contains_key(LOCATION) {
-            fetched.failure = Some(Failure::Redirected { to_host: self.redirect_target(&response) });
+            fetched.failure =
+                Some(Failure::Redirected { to_host: self.redirect_target(&response) });
             return PendingResponse { fetcher: self, response: None, fetched };
         }
         PendingResponse { fetcher: self, response: Some(response), fetched }
@@ -153,7 +168,9 @@ impl Fetcher {
         match request {
             // Some proxies and old servers accept Prometheus queries only by GET.
             Request::PostForm { path, params } if response.status().as_u16() == 405 => {
-                self.build(&Request::Get { path: path.clone(), params: params.clone() }).send().await
+                self.build(&Request::Get { path: path.clone(), params: params.clone() })
+                    .send()
+                    .await
             }
             _ => Ok(response),
         }
@@ -169,12 +186,19 @@ impl Fetcher {
                 self.client.get(url)
             }
             Request::PostForm { path, params } => {
-                let form = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(params).finish();
-                self.client.post(self.build_url(path)).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(form)
+                let form = url::form_urlencoded::Serializer::new(String::new())
+                    .extend_pairs(params)
+                    .finish();
+                self.client
+                    .post(self.build_url(path))
+                    .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+                    .body(form)
             }
-            Request::PostJson { path, body } => {
-                self.client.post(self.build_url(path)).header(CONTENT_TYPE, "application/json").body(body.to_string())
-            }
+            Request::PostJson { path, body } => self
+                .client
+                .post(self.build_url(path))
+                .header(CONTENT_TYPE, "application/json")
+                .body(body.to_string()),
         };
         let builder = builder.timeout(self.timeout);
         match &self.auth {
@@ -210,16 +234,22 @@ impl Fetcher {
 
     fn classify(&self, error: &reqwest::Error) -> Failure {
         if error.is_timeout() {
-            let limit = if error.is_connect() { CONNECT_TIMEOUT.min(self.timeout) } else { self.timeout };
+            let limit =
+                if error.is_connect() { CONNECT_TIMEOUT.min(self.timeout) } else { self.timeout };
             return Failure::TimedOut { secs: limit.as_secs() };
         }
         let detail = describe_error(error);
         if error.is_connect() {
             let mut causes = std::iter::successors(error.source(), |cause| (*cause).source());
             return match () {
-                () if detail.contains("dns error") || detail.contains("failed to lookup") => Failure::Dns(detail),
+                () if detail.contains("dns error") || detail.contains("failed to lookup") => {
+                    Failure::Dns(detail)
+                }
                 () if causes.any(is_connection_refused) => Failure::Refused,
-                () if ["certificate", "tls", "ssl", "handshake", "InvalidContentType"].iter().any(|word| detail.contains(word)) => {
+                () if ["certificate", "tls", "ssl", "handshake", "InvalidContentType"]
+                    .iter()
+                    .any(|word| detail.contains(word)) =>
+                {
                     Failure::Tls(detail)
                 }
                 () => Failure::Other(detail),
@@ -230,7 +260,9 @@ impl Fetcher {
 }
 
 fn is_connection_refused(cause: &(dyn Error + 'static)) -> bool {
-    cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
+    cause
+        .downcast_ref::<io::Error>()
+        .is_some_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
 }
 
 /// Joins the error's causes, outermost first, without the URL.

@@ -47,9 +47,16 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
         let recorded = recording.sources().iter().find(|source| source.name == target.config.name);
         let build = recorded.map(|source| source.build.clone()).filter(|build| !build.is_empty());
         let state = HealthState::Answers { millis: 0 };
-        return target.set_health(Health { state, build, clock_skew_ms: None, checked_at: Some(clock.now()) });
+        return target.set_health(Health {
+            state,
+            build,
+            clock_skew_ms: None,
+            checked_at: Some(clock.now()),
+        });
     }
-    let Some(fetcher) = target.fetcher.as_ref().filter(|_| !target.config.policy.stressed) else { return target.health() };
+    let Some(fetcher) = target.fetcher.as_ref().filter(|_| !target.config.policy.stressed) else {
+        return target.health();
+    };
     let Some(_ticket) = target.queue.try_enter() else { return target.health() };
     let driver = target.driver();
     let started = Instant::now();
@@ -65,12 +72,18 @@ pub(super) async fn probe(target: &Target, clock: &Clock) -> Health {
     let state = match find_failure(target, &fetched) {
         None => HealthState::Answers { millis },
         Some(reason) => {
-            let since = if let HealthState::Fails { since, .. } = before.state { since } else { now };
+            let since =
+                if let HealthState::Fails { since, .. } = before.state { since } else { now };
             HealthState::Fails { reason, since }
         }
     };
     let build = driver.parse_version(&fetched.body);
-    target.set_health(Health { state, build: build.or(before.build), clock_skew_ms: skew(&fetched, now), checked_at: Some(now) })
+    target.set_health(Health {
+        state,
+        build: build.or(before.build),
+        clock_skew_ms: skew(&fetched, now),
+        checked_at: Some(now),
+    })
 }
 
 fn find_failure(target: &Target, fetched: &FetchResult) -> Option<Reason> {

@@ -90,7 +90,10 @@ impl Target {
         health
     }
 
-    fn with_completions<T>(&self, work: impl FnOnce(&mut HashMap<CompletionRequest, CacheEntry>) -> T) -> T {
+    fn with_completions<T>(
+        &self,
+        work: impl FnOnce(&mut HashMap<CompletionRequest, CacheEntry>) -> T,
+    ) -> T {
         work(&mut self.completions.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
@@ -146,7 +149,13 @@ impl Sources {
                 Connection::Recorded(_) => None,
             };
             let queue = QueryQueue::new(config.policy.permits);
-            Ok(Target { config: config.clone(), fetcher, queue, health: Mutex::new(Health::unknown()), completions: Mutex::default() })
+            Ok(Target {
+                config: config.clone(),
+                fetcher,
+                queue,
+                health: Mutex::new(Health::unknown()),
+                completions: Mutex::default(),
+            })
         };
         let targets = config.iter().map(target).collect::<Result<_, ConfigError>>()?;
         Ok(Self(Arc::new(Inner { targets, clock, stopping: CancellationToken::new() })))
@@ -181,7 +190,12 @@ impl Sources {
 
     /// Queues and runs a query, storing the response in `bodies`. Dropping the future frees its
     /// slot.
-    pub async fn ask(&self, request: QueryRequest, bodies: &dyn BlobStore, cancel: CancellationToken) -> QueryOutcome {
+    pub async fn ask(
+        &self,
+        request: QueryRequest,
+        bodies: &dyn BlobStore,
+        cancel: CancellationToken,
+    ) -> QueryOutcome {
         match self.target(&request.source) {
             Ok(target) => execute::execute(target, &self.0, request, bodies, cancel).await,
             Err(refused) => QueryOutcome::Refused(refused.reason),
@@ -201,7 +215,11 @@ impl Sources {
     ///
     /// # Errors
     /// If the request is invalid, or the source is busy, stressed or failing.
-    pub async fn complete(&self, source: &str, kind: CompletionRequest) -> Result<Vec<CompletionItem>, Reason> {
+    pub async fn complete(
+        &self,
+        source: &str,
+        kind: CompletionRequest,
+    ) -> Result<Vec<CompletionItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
         completion::complete(target, &self.0.clock, kind).await
     }
@@ -211,7 +229,8 @@ impl Sources {
         match self.target(source) {
             Ok(target) => health::probe(target, &self.0.clock).await,
             Err(refused) => {
-                let state = HealthState::Fails { reason: refused.reason, since: self.0.clock.now() };
+                let state =
+                    HealthState::Fails { reason: refused.reason, since: self.0.clock.now() };
                 Health { state, ..Health::unknown() }
             }
         }
@@ -231,7 +250,8 @@ impl Sources {
                 () = self.0.stopping.cancelled() => return,
                 _ = ticks.tick() => {}
             }
-            join_all(self.0.targets.iter().map(|target| health::probe(target, &self.0.clock))).await;
+            join_all(self.0.targets.iter().map(|target| health::probe(target, &self.0.clock)))
+                .await;
         }
     }
 
@@ -250,18 +270,29 @@ impl Sources {
         let in_time = tokio::time::timeout(deadline, empty()).await.is_ok();
         self.0.stopping.cancel();
         if !in_time && tokio::time::timeout(CANCEL_TIMEOUT, empty()).await.is_err() {
-            tracing::warn!("some queries did not stop; they will be marked as ended at the next start");
+            tracing::warn!(
+                "some queries did not stop; they will be marked as ended at the next start"
+            );
         }
     }
 
-    async fn fetch_for_recording(&self, source: &str, query: &Query) -> Result<execute::CapturedResponse, QueryRejection> {
+    async fn fetch_for_recording(
+        &self,
+        source: &str,
+        query: &Query,
+    ) -> Result<execute::CapturedResponse, QueryRejection> {
         execute::fetch_for_recording(self.target(source)?, &self.0, query).await
     }
 
     fn target(&self, source: &str) -> Result<&Target, QueryRejection> {
         self.0.targets.iter().find(|target| target.config.name == source).ok_or_else(|| {
-            let names: Vec<&str> = self.0.targets.iter().map(|target| target.config.name.as_str()).collect();
-            let detail = if names.is_empty() { "no source is configured".to_owned() } else { format!("configured: {}", names.join(", ")) };
+            let names: Vec<&str> =
+                self.0.targets.iter().map(|target| target.config.name.as_str()).collect();
+            let detail = if names.is_empty() {
+                "no source is configured".to_owned()
+            } else {
+                format!("configured: {}", names.join(", "))
+            };
             QueryRejection::new(
                 "unknown_source",
                 format!("there is no source \"{source}\""),
@@ -282,7 +313,11 @@ fn card(target: &Target) -> SourceCard {
         recording: matches!(config.reach, Connection::Recorded(_)),
         index: config.index.clone(),
         time_field: config.time_field.clone(),
-        address: if let Connection::Live(live) = &config.reach { live.url.to_string() } else { String::new() },
+        address: if let Connection::Live(live) = &config.reach {
+            live.url.to_string()
+        } else {
+            String::new()
+        },
         ui_addresses: config.ui_urls.iter().map(ToString::to_string).collect(),
         policy: config.policy.describe_limits(),
         max_points: config.policy.max_points,

@@ -51,17 +51,29 @@ impl Sources {
         let names = match self.fetch_values(target, scope, NAME_LABEL, vec![selector]).await {
             // Some services, such as Google's managed Prometheus, do not match metric names by
             // regex.
-            Err(error) if error.is_rejected => self.fetch_values(target, scope, NAME_LABEL, Vec::new()).await,
+            Err(error) if error.is_rejected => {
+                self.fetch_values(target, scope, NAME_LABEL, Vec::new()).await
+            }
             names => names,
         };
-        Ok(names.map_err(|error| *error.reason)?.into_iter().filter(|name| name.to_ascii_lowercase().contains("kafka")).collect())
+        Ok(names
+            .map_err(|error| *error.reason)?
+            .into_iter()
+            .filter(|name| name.to_ascii_lowercase().contains("kafka"))
+            .collect())
     }
 
     /// Lists the values of a label on these metrics. Empty if the source does not support the
     /// lookup.
-    pub async fn list_label_values(&self, scope: LookupScope<'_>, label: &str, metrics: &[String]) -> Result<Vec<String>, Reason> {
+    pub async fn list_label_values(
+        &self,
+        scope: LookupScope<'_>,
+        label: &str,
+        metrics: &[String],
+    ) -> Result<Vec<String>, Reason> {
         let target = self.target(scope.source).map_err(|refused| refused.reason)?;
-        let selectors = metrics.iter().map(|metric| format!("{metric}{{{}}}", scope.matchers)).collect();
+        let selectors =
+            metrics.iter().map(|metric| format!("{metric}{{{}}}", scope.matchers)).collect();
         let values = self.fetch_values(target, scope, label, selectors).await;
         values.or_else(|error| if error.is_rejected { Ok(Vec::new()) } else { Err(*error.reason) })
     }
@@ -75,15 +87,30 @@ impl Sources {
     ) -> Result<Vec<String>, LookupError> {
         let source = scope.source;
         if target.config.kind != SourceKind::Prometheus {
-            return Err(reason("wrong_language", format!("{source} has no metrics"), "Choose a stream with a Prometheus source.").into());
+            return Err(reason(
+                "wrong_language",
+                format!("{source} has no metrics"),
+                "Choose a stream with a Prometheus source.",
+            )
+            .into());
         }
         let Some(fetcher) = &target.fetcher else {
-            let items = if label == NAME_LABEL { list_recorded_names(target, &CompletionRequest::KafkaNames) } else { Vec::new() };
+            let items = if label == NAME_LABEL {
+                list_recorded_names(target, &CompletionRequest::KafkaNames)
+            } else {
+                Vec::new()
+            };
             return Ok(items.into_iter().map(|item| item.name).collect());
         };
-        let entry =
-            Entry { ledger: scope.ledger.clone(), evidence: String::new(), stream: scope.stream.clone(), since: self.0.clock.now() };
-        let unavailable = || reason("busy", format!("{source} is not accepting more queries"), "Try again shortly.");
+        let entry = Entry {
+            ledger: scope.ledger.clone(),
+            evidence: String::new(),
+            stream: scope.stream.clone(),
+            since: self.0.clock.now(),
+        };
+        let unavailable = || {
+            reason("busy", format!("{source} is not accepting more queries"), "Try again shortly.")
+        };
         let mut ticket = target.queue.enter(entry).map_err(|_| unavailable())?;
         let request = build_request(target, scope.window, label, selectors);
         let fetch = async {
@@ -94,25 +121,44 @@ impl Sources {
         if let Some(failure) = &fetched.failure {
             return Err(into_reason(transport::reading(source, failure)).into());
         }
-        let parse = tokio::task::spawn_blocking(move || parse_values(fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body));
-        parse
-            .await
-            .map_err(|_| reason("reader_failed", format!("the response of {source} could not be read"), "Write the query by hand."))?
+        let parse = tokio::task::spawn_blocking(move || {
+            parse_values(fetched.status.unwrap_or(0), &fetched.media_type, &fetched.body)
+        });
+        parse.await.map_err(|_| {
+            reason(
+                "reader_failed",
+                format!("the response of {source} could not be read"),
+                "Write the query by hand.",
+            )
+        })?
     }
 }
 
 /// The window is cut to the source's limit.
 fn build_request(target: &Target, window: Window, label: &str, selectors: Vec<String>) -> Request {
-    let earliest = target.config.policy.max_window_hours.map_or(window.start, |hours| window.end.plus_secs(-3_600 * i64::from(hours)));
-    let range = [("start", window.start.max(earliest)), ("end", window.end)].map(|(name, at)| (name.to_owned(), at.secs().to_string()));
-    let params = selectors.into_iter().map(|selector| ("match[]".to_owned(), selector)).chain(range).collect();
+    let earliest = target
+        .config
+        .policy
+        .max_window_hours
+        .map_or(window.start, |hours| window.end.plus_secs(-3_600 * i64::from(hours)));
+    let range = [("start", window.start.max(earliest)), ("end", window.end)]
+        .map(|(name, at)| (name.to_owned(), at.secs().to_string()));
+    let params = selectors
+        .into_iter()
+        .map(|selector| ("match[]".to_owned(), selector))
+        .chain(range)
+        .collect();
     Request::Get { path: format!("/api/v1/label/{label}/values"), params }
 }
 
 fn parse_values(status: u16, media_type: &str, body: &[u8]) -> Result<Vec<String>, LookupError> {
-    let reading = prometheus::read(prometheus::Endpoint::LabelValues, status, Some(media_type), body);
+    let reading =
+        prometheus::read(prometheus::Endpoint::LabelValues, status, Some(media_type), body);
     if reading.outcome == Outcome::CouldNotAsk {
-        return Err(LookupError { is_rejected: matches!(status, 200 | 400 | 404 | 422 | 501), ..into_reason(reading).into() });
+        return Err(LookupError {
+            is_rejected: matches!(status, 200 | 400 | 404 | 422 | 501),
+            ..into_reason(reading).into()
+        });
     }
     Ok(if let Data::Names { names } = reading.data { names } else { Vec::new() })
 }

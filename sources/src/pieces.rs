@@ -1,7 +1,10 @@
 //! Range queries that are split into several requests and stored as one result.
 
 use super::Target;
-use super::execute::{QueryRequest, StoredResponse, invalid_request, micros_since, store_response, summarize_in_background};
+use super::execute::{
+    QueryRequest, StoredResponse, invalid_request, micros_since, store_response,
+    summarize_in_background,
+};
 use super::fetch::FetchResult;
 use evidence::query::Query;
 use evidence::reading::{Outcome, Remark, Summary};
@@ -23,7 +26,8 @@ pub(super) async fn fetch_and_store(
     let mut combined: Option<FetchResult> = None;
     let mut remark = None;
     for (index, piece) in pieces.iter().enumerate() {
-        let (summary, fetched) = summarize_in_background(target, request, piece, fetch_piece(target, piece).await).await;
+        let (summary, fetched) =
+            summarize_in_background(target, request, piece, fetch_piece(target, piece).await).await;
         let Some(before) = &mut combined else {
             combined = Some(fetched);
             if summary.outcome == Outcome::CouldNotAsk {
@@ -32,16 +36,30 @@ pub(super) async fn fetch_and_store(
             continue;
         };
         let too_large = (before.body.len() + fetched.body.len()) as u64 >= limit_bytes;
-        let summary =
-            if too_large { transport::reading(&target.config.name, &Failure::TooLarge { limit_bytes }).summary() } else { summary };
+        let summary = if too_large {
+            transport::reading(&target.config.name, &Failure::TooLarge { limit_bytes }).summary()
+        } else {
+            summary
+        };
         if summary.outcome == Outcome::CouldNotAsk {
-            remark = Some(Remark::warning(format!("piece {} of {} failed: {}", index + 1, pieces.len(), reason(summary))));
+            remark = Some(Remark::warning(format!(
+                "piece {} of {} failed: {}",
+                index + 1,
+                pieces.len(),
+                reason(summary)
+            )));
             break;
         }
         before.body.push(b'\n');
         before.body.extend_from_slice(&fetched.body);
     }
-    let mut stored = store_response(combined.unwrap_or_else(invalid_request), request, bodies, micros_since(started)).await?;
+    let mut stored = store_response(
+        combined.unwrap_or_else(invalid_request),
+        request,
+        bodies,
+        micros_since(started),
+    )
+    .await?;
     stored.remark = remark;
     Ok(stored)
 }
@@ -55,5 +73,9 @@ async fn fetch_piece(target: &Target, piece: &Query) -> FetchResult {
 
 fn reason(summary: Summary) -> String {
     let Some(reason) = summary.reason else { return summary.headline.text };
-    if reason.detail.is_empty() { reason.what } else { format!("{}: {}", reason.what, reason.detail) }
+    if reason.detail.is_empty() {
+        reason.what
+    } else {
+        format!("{}: {}", reason.what, reason.detail)
+    }
 }

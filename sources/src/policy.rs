@@ -27,8 +27,21 @@ pub struct Offer {
 }
 
 impl QueryRejection {
-    pub(super) fn new(code: &str, what: impl Into<String>, detail: impl Into<String>, todo: impl Into<String>) -> Self {
-        Self { reason: Reason { code: code.into(), what: what.into(), detail: detail.into(), todo: todo.into() }, offers: Vec::new() }
+    pub(super) fn new(
+        code: &str,
+        what: impl Into<String>,
+        detail: impl Into<String>,
+        todo: impl Into<String>,
+    ) -> Self {
+        Self {
+            reason: Reason {
+                code: code.into(),
+                what: what.into(),
+                detail: detail.into(),
+                todo: todo.into(),
+            },
+            offers: Vec::new(),
+        }
     }
 }
 
@@ -44,7 +57,8 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
         ));
     }
     if ask.text().len() > MAX_TEXT_BYTES {
-        let what = format!("the query has {} bytes; the limit is {MAX_TEXT_BYTES}", ask.text().len());
+        let what =
+            format!("the query has {} bytes; the limit is {MAX_TEXT_BYTES}", ask.text().len());
         return Err(QueryRejection::new("text_too_long", what, "", "Shorten the query."));
     }
     if window.start > window.end {
@@ -57,15 +71,29 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
     let pieces = query.pieces();
     if pieces.len() > MAX_PIECES {
         let what = format!("the query would be split into more than {MAX_PIECES} pieces");
-        return Err(QueryRejection::new("too_many_pieces", what, "", "Choose longer pieces, a coarser step or a shorter window."));
+        return Err(QueryRejection::new(
+            "too_many_pieces",
+            what,
+            "",
+            "Choose longer pieces, a coarser step or a shorter window.",
+        ));
     }
     // Limits apply per request, and the first piece is the longest.
     let sent = pieces.first().map_or(window, |piece| piece.window);
     if let Some(hours) = source.policy.max_window_hours
         && sent.secs() > i64::from(hours) * 3_600
     {
-        let what = format!("the window is {} long; {} allows at most {hours} h", format_length(sent), source.name);
-        let mut refusal = QueryRejection::new("window_too_long", what, "", "Choose a shorter window, or split the query.");
+        let what = format!(
+            "the window is {} long; {} allows at most {hours} h",
+            format_length(sent),
+            source.name
+        );
+        let mut refusal = QueryRejection::new(
+            "window_too_long",
+            what,
+            "",
+            "Choose a shorter window, or split the query.",
+        );
         refusal.offers = driver.suggest_split(source, query, max_window_secs(source));
         return Err(refusal);
     }
@@ -90,7 +118,12 @@ pub(super) fn split_window(query: &Query, piece_secs: i64) -> Vec<Offer> {
     }
     let count = windows.len();
     let offer = |(index, window): (usize, Window)| Offer {
-        words: format!("part {} of {count}: {} to {} UTC", index + 1, window.start.day_time(), window.end.day_time()),
+        words: format!(
+            "part {} of {count}: {} to {} UTC",
+            index + 1,
+            window.start.day_time(),
+            window.end.day_time()
+        ),
         query: Query { ask: query.ask.clone(), window },
     };
     windows.into_iter().enumerate().map(offer).collect()

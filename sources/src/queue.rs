@@ -68,7 +68,9 @@ impl Turns {
     /// Returns the index of the entry whose stream was served least recently.
     fn next<'a>(&self, waiting: impl Iterator<Item = &'a Entry>) -> Option<usize> {
         // On a tie, `min_by_key` returns the earliest arrival.
-        let turn = |entry: &Entry| self.last.get(&(entry.ledger.clone(), entry.stream.clone())).copied().unwrap_or(0);
+        let turn = |entry: &Entry| {
+            self.last.get(&(entry.ledger.clone(), entry.stream.clone())).copied().unwrap_or(0)
+        };
         waiting.enumerate().min_by_key(|(_, entry)| turn(entry)).map(|(index, _)| index)
     }
 
@@ -127,7 +129,11 @@ impl QueryQueue {
             running: place == 0,
             place,
         };
-        let mut queries: Vec<QueuedQuery> = state.running.iter().filter_map(|(_, entry)| Some(to_queued(entry.as_ref()?, 0))).collect();
+        let mut queries: Vec<QueuedQuery> = state
+            .running
+            .iter()
+            .filter_map(|(_, entry)| Some(to_queued(entry.as_ref()?, 0)))
+            .collect();
         let mut turns = state.turns.clone();
         let mut waiting: Vec<&Entry> = state.waiting.iter().map(|waiter| &waiter.entry).collect();
         for place in 1.. {
@@ -153,7 +159,10 @@ impl QueryQueue {
     /// Starts queued requests while permits are free, and publishes the new count.
     fn dispatch(&self, state: &mut State) {
         while state.running.len() < self.permits {
-            let Some(next) = state.turns.next(state.waiting.iter().map(|waiter| &waiter.entry)) else { break };
+            let Some(next) = state.turns.next(state.waiting.iter().map(|waiter| &waiter.entry))
+            else {
+                break;
+            };
             let waiter = state.waiting.remove(next);
             state.turns.serve(&waiter.entry);
             state.running.push((waiter.id, Some(waiter.entry)));

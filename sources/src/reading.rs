@@ -7,7 +7,13 @@ use evidence::reading::{Data, Reading, Summary};
 
 /// Parses a response and truncates its data to `max_series`. The outcome and headline cover all
 /// series.
-pub fn parse_response(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Reading {
+pub fn parse_response(
+    query: &Query,
+    status: u16,
+    media_type: &str,
+    body: &[u8],
+    max_series: usize,
+) -> Reading {
     let mut reading = parse_untruncated(query, status, media_type, body);
     note_truncation(&mut reading, max_series);
     if let Data::Series { series } = &mut reading.data {
@@ -17,7 +23,13 @@ pub fn parse_response(query: &Query, status: u16, media_type: &str, body: &[u8],
 }
 
 /// Summarizes all series and notes whether the display will be truncated.
-pub(super) fn summarize(query: &Query, status: u16, media_type: &str, body: &[u8], max_series: usize) -> Summary {
+pub(super) fn summarize(
+    query: &Query,
+    status: u16,
+    media_type: &str,
+    body: &[u8],
+    max_series: usize,
+) -> Summary {
     let mut reading = parse_untruncated(query, status, media_type, body);
     let (series, items) = reading.data.counts();
     reduce_to_measurement(&mut reading, query.ask.text());
@@ -27,15 +39,19 @@ pub(super) fn summarize(query: &Query, status: u16, media_type: &str, body: &[u8
 
 fn parse_untruncated(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
     let media_type = (!media_type.is_empty()).then_some(media_type);
-    driver_for(query.ask.source_kind()).parse_response(query, HttpResponse { status, media_type, body })
+    driver_for(query.ask.source_kind())
+        .parse_response(query, HttpResponse { status, media_type, body })
 }
 
 fn note_truncation(reading: &mut Reading, max_series: usize) {
     if let Data::Series { series } = &reading.data
         && series.len() > max_series
     {
-        let limited = reading.truncated.take().map_or_else(String::new, |words| format!("; {words}"));
-        reading.truncated =
-            Some(format!("the first {max_series} of {} series are shown; the raw response contains all of them{limited}", series.len()));
+        let limited =
+            reading.truncated.take().map_or_else(String::new, |words| format!("; {words}"));
+        reading.truncated = Some(format!(
+            "the first {max_series} of {} series are shown; the raw response contains all of them{limited}",
+            series.len()
+        ));
     }
 }

@@ -69,7 +69,9 @@ pub enum RecordingError {
         #[source]
         source: serde_json::Error,
     },
-    #[error("the first line is not {{\"is\":\"recording\",\"format\":{FORMAT}}}; the file is not a recording, or needs a newer version")]
+    #[error(
+        "the first line is not {{\"is\":\"recording\",\"format\":{FORMAT}}}; the file is not a recording, or needs a newer version"
+    )]
     Format,
     #[error("line {line} refers to source \"{name}\", which no earlier line declares")]
     UnknownSource { line: usize, name: String },
@@ -81,16 +83,21 @@ impl Recording {
     /// # Errors
     /// [`RecordingError`] for the first invalid line.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, RecordingError> {
-        let mut recording = Self { sources: Vec::new(), answers: Vec::new(), by_query: HashMap::new() };
+        let mut recording =
+            Self { sources: Vec::new(), answers: Vec::new(), by_query: HashMap::new() };
         let mut has_format = false;
-        for (index, text) in bytes.split(|byte| *byte == b'\n').enumerate().filter(|(_, text)| !text.is_empty()) {
+        for (index, text) in
+            bytes.split(|byte| *byte == b'\n').enumerate().filter(|(_, text)| !text.is_empty())
+        {
             let line = index + 1;
             match serde_json::from_slice(text) {
                 Ok(Line::Recording { format: FORMAT }) => has_format = true,
                 _ if !has_format => return Err(RecordingError::Format),
                 Ok(Line::Recording { .. }) => return Err(RecordingError::Format),
                 Ok(Line::Source(source)) => recording.sources.push(source),
-                Ok(Line::Answer(answer)) if !recording.sources.iter().any(|source| source.name == answer.source) => {
+                Ok(Line::Answer(answer))
+                    if !recording.sources.iter().any(|source| source.name == answer.source) =>
+                {
                     return Err(RecordingError::UnknownSource { line, name: answer.source });
                 }
                 Ok(Line::Answer(answer)) => recording.push(answer),
@@ -111,24 +118,35 @@ impl Recording {
 
     /// Finds the response to a query, normalizing whitespace outside quotes.
     pub fn find(&self, source: &str, query: &Query) -> Option<&RecordedAnswer> {
-        self.by_query.get(&(source.to_owned(), fingerprint(query))).and_then(|index| self.answers.get(*index))
+        self.by_query
+            .get(&(source.to_owned(), fingerprint(query)))
+            .and_then(|index| self.answers.get(*index))
     }
 
     /// Builds the failure for an unrecorded query, listing the most similar recorded ones.
     pub fn not_recorded(&self, source: &str, query: &Query) -> Reading {
-        let candidates: Vec<&Query> = self.answers.iter().filter(|answer| answer.source == source).map(|answer| &answer.query).collect();
+        let candidates: Vec<&Query> = self
+            .answers
+            .iter()
+            .filter(|answer| answer.source == source)
+            .map(|answer| &answer.query)
+            .collect();
         let nearest = nearest::describe(&candidates, query);
         Reading::failed(
             "not_recorded",
             "the recording does not contain this query",
-            format!("{source} is a recording of {} queries. The nearest: {nearest}.", candidates.len()),
+            format!(
+                "{source} is a recording of {} queries. The nearest: {nearest}.",
+                candidates.len()
+            ),
             "Run one of these with the same text, window and step, or configure a real source.",
         )
     }
 
     fn push(&mut self, answer: RecordedAnswer) {
         // If a query was recorded twice, the later response wins.
-        self.by_query.insert((answer.source.clone(), fingerprint(&answer.query)), self.answers.len());
+        self.by_query
+            .insert((answer.source.clone(), fingerprint(&answer.query)), self.answers.len());
         self.answers.push(answer);
     }
 }
@@ -141,11 +159,15 @@ fn fingerprint(query: &Query) -> String {
         query.window.start = query.window.end;
     }
     match &mut query.ask {
-        Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } | Ask::QueryString { text, .. } | Ask::Esql { text, .. } => {
+        Ask::PromqlRange { text, .. }
+        | Ask::PromqlInstant { text }
+        | Ask::QueryString { text, .. }
+        | Ask::Esql { text, .. } => {
             *text = normalize_whitespace(text);
         }
         Ask::QueryDsl { text, .. } => {
-            *text = serde_json::from_str::<serde_json::Value>(text).map_or_else(|_| normalize_whitespace(text), |body| body.to_string());
+            *text = serde_json::from_str::<serde_json::Value>(text)
+                .map_or_else(|_| normalize_whitespace(text), |body| body.to_string());
         }
     }
     serde_json::json!(query).to_string()

@@ -22,7 +22,9 @@ pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestPrevie
     let line = |piece: &Query| {
         let line = match driver.build_request(piece)? {
             Request::Get { path, params } => curl(base, "GET", &path, Payload::Params(&params)),
-            Request::PostForm { path, params } => curl(base, "POST", &path, Payload::Params(&params)),
+            Request::PostForm { path, params } => {
+                curl(base, "POST", &path, Payload::Params(&params))
+            }
             Request::PostJson { path, body } => curl(base, "POST", &path, Payload::Json(&body)),
         };
         Some(match line.strip_prefix("curl ") {
@@ -33,15 +35,23 @@ pub(super) fn show(source: &SourceConfig, query: &Query) -> Option<RequestPrevie
     let curl = query.pieces().iter().map(line).collect::<Option<Vec<String>>>()?.join("\n");
     let page = source.ui_urls.first().map(|url| url.as_str().trim_end_matches('/'));
     let page = page.or(driver.has_web_ui().then_some(base));
-    Some(RequestPreview { curl, link_out: page.and_then(|page| build_source_link(source.kind, page, query)) })
+    Some(RequestPreview {
+        curl,
+        link_out: page.and_then(|page| build_source_link(source.kind, page, query)),
+    })
 }
 
 /// The curl options for headers and credentials.
 fn credentials(live: &Live) -> String {
-    let headers = live.headers.iter().map(|(name, value)| format!("-H '{name}: {}' ", value.replace('\'', r"'\''")));
+    let headers = live
+        .headers
+        .iter()
+        .map(|(name, value)| format!("-H '{name}: {}' ", value.replace('\'', r"'\''")));
     let auth = match &live.auth {
         Auth::None => String::new(),
-        Auth::Basic { user, password } => format!("-u '{}':\"${}\" ", user.replace('\'', r"'\''"), password.variable()),
+        Auth::Basic { user, password } => {
+            format!("-u '{}':\"${}\" ", user.replace('\'', r"'\''"), password.variable())
+        }
         Auth::Bearer(token) => format!("-H \"Authorization: Bearer ${}\" ", token.variable()),
         Auth::ApiKey(key) => format!("-H \"Authorization: ApiKey ${}\" ", key.variable()),
     };

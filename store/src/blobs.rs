@@ -34,14 +34,23 @@ pub trait BlobStore: Send + Sync {
 
     /// Like [`begin`](BlobStore::begin), with a fixed ID and salt. Writing the same blob twice is
     /// idempotent.
-    async fn begin_known(&self, ledger: &LedgerId, known: BlobIdentity, media_type: &str) -> Result<BlobWriter, BlobError>;
+    async fn begin_known(
+        &self,
+        ledger: &LedgerId,
+        known: BlobIdentity,
+        media_type: &str,
+    ) -> Result<BlobWriter, BlobError>;
 
     /// Reads and decompresses a blob, verifying its size and digest.
     async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError>;
 
     /// Like [`read`](BlobStore::read), in chunks. A damaged body ends with an error. The length of
     /// every chunk but the last is a multiple of three.
-    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
+    async fn stream(
+        &self,
+        ledger: &LedgerId,
+        body: &BodyId,
+    ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
         let bytes = self.read(ledger, body).await?;
         Ok(Box::pin(stream::iter([Ok(bytes)])))
     }

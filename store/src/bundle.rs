@@ -110,18 +110,32 @@ pub async fn load_outline(
     let redacted = collect_redacted_blobs(&records);
     for raw in records.iter().filter_map(blob_ref).filter(|raw| !redacted.contains(&raw.body)) {
         let facts = bodies.facts(ledger, &raw.body).await?;
-        bundled.push(BundledBody { body: raw.body, media_type: facts.media_type, cut: facts.cut, salt: facts.salt, bytes: String::new() });
+        bundled.push(BundledBody {
+            body: raw.body,
+            media_type: facts.media_type,
+            cut: facts.cut,
+            salt: facts.salt,
+            bytes: String::new(),
+        });
     }
-    let head = records
-        .last()
-        .map_or(BundleHead { seq: 0, hash: String::new() }, |last| BundleHead { seq: last.seq, hash: hex::encode(last.hash) });
-    Ok(Bundle { format: FORMAT.to_owned(), slug: slug.clone(), ledger: ledger.clone(), head, records, bodies: bundled })
+    let head = records.last().map_or(BundleHead { seq: 0, hash: String::new() }, |last| {
+        BundleHead { seq: last.seq, hash: hex::encode(last.hash) }
+    });
+    Ok(Bundle {
+        format: FORMAT.to_owned(),
+        slug: slug.clone(),
+        ledger: ledger.clone(),
+        head,
+        records,
+        bodies: bundled,
+    })
 }
 
 pub async fn read_all(store: &dyn Ledgers, ledger: &LedgerId) -> Result<Vec<Record>, StoreError> {
     let mut records: Vec<Record> = Vec::new();
     loop {
-        let page = store.read_after(ledger, records.last().map_or(0, |last| last.seq), PAGE_SIZE).await?;
+        let page =
+            store.read_after(ledger, records.last().map_or(0, |last| last.seq), PAGE_SIZE).await?;
         if page.is_empty() {
             return Ok(records);
         }
@@ -133,7 +147,10 @@ pub async fn read_all(store: &dyn Ledgers, ledger: &LedgerId) -> Result<Vec<Reco
 pub fn find_problems(bundle: &Bundle) -> Vec<String> {
     let mut problems = Vec::new();
     if bundle.format != FORMAT {
-        return vec![format!("its format is \"{}\", this program reads \"{FORMAT}\"", bundle.format)];
+        return vec![format!(
+            "its format is \"{}\", this program reads \"{FORMAT}\"",
+            bundle.format
+        )];
     }
     let mut chain = Chain::default();
     for record in &bundle.records {
@@ -147,9 +164,13 @@ pub fn find_problems(bundle: &Bundle) -> Vec<String> {
     }
     problems.extend(chain.finish().err().map(|broken| broken.to_string()));
     if chain.head.seq != bundle.head.seq || hex::encode(chain.head.hash) != bundle.head.hash {
-        problems.push(format!("the declared head (event {}) does not match the last record (event {})", bundle.head.seq, chain.head.seq));
+        problems.push(format!(
+            "the declared head (event {}) does not match the last record (event {})",
+            bundle.head.seq, chain.head.seq
+        ));
     }
-    let referenced: BTreeMap<BodyId, BodyRef> = bundle.records.iter().filter_map(blob_ref).map(|raw| (raw.body.clone(), raw)).collect();
+    let referenced: BTreeMap<BodyId, BodyRef> =
+        bundle.records.iter().filter_map(blob_ref).map(|raw| (raw.body.clone(), raw)).collect();
     for body in &bundle.bodies {
         match referenced.get(&body.body) {
             None => problems.push(format!("no event refers to body {}", body.body)),
@@ -157,7 +178,9 @@ pub fn find_problems(bundle: &Bundle) -> Vec<String> {
         }
     }
     let redacted = collect_redacted_blobs(&bundle.records);
-    for body in referenced.keys().filter(|body| !redacted.contains(body) && !bundle.bodies.iter().any(|bundled| bundled.body == **body)) {
+    for body in referenced.keys().filter(|body| {
+        !redacted.contains(body) && !bundle.bodies.iter().any(|bundled| bundled.body == **body)
+    }) {
         problems.push(format!("body {body} is missing"));
     }
     problems
@@ -173,7 +196,13 @@ fn check_blob(body: &BundledBody, raw: &BodyRef) -> Option<String> {
 }
 
 /// Imports the blobs, then the events. Does nothing if the ledger exists with the same head.
-pub async fn import(store: &dyn Ledgers, bodies: &dyn BlobStore, bundle: &Bundle, slug: &Slug, now: Micros) -> Result<u64, BundleError> {
+pub async fn import(
+    store: &dyn Ledgers,
+    bodies: &dyn BlobStore,
+    bundle: &Bundle,
+    slug: &Slug,
+    now: Micros,
+) -> Result<u64, BundleError> {
     if let Some(problem) = find_problems(bundle).into_iter().next() {
         return Err(BundleError::NotWhole(problem));
     }
@@ -199,7 +228,8 @@ pub async fn import(store: &dyn Ledgers, bodies: &dyn BlobStore, bundle: &Bundle
         writer.write(&bytes).await?;
         writer.finish(body.cut).await?;
     }
-    if store.create_ledger(&bundle.ledger, LedgerKind::Incident, slug, now).await? == Created::SlugTaken
+    if store.create_ledger(&bundle.ledger, LedgerKind::Incident, slug, now).await?
+        == Created::SlugTaken
         && store.find_ledger(slug).await?.as_ref() != Some(&bundle.ledger)
     {
         return Err(BundleError::SlugTaken(slug.clone()));
@@ -207,7 +237,9 @@ pub async fn import(store: &dyn Ledgers, bodies: &dyn BlobStore, bundle: &Bundle
     // Append each command's events atomically, as in the original.
     for batch in bundle.records.chunk_by(|one, next| one.command == next.command) {
         let Some(first) = batch.first() else { continue };
-        if let Appended::Conflict { last_seq } = store.append(&bundle.ledger, first.seq - 1, &first.command, batch).await? {
+        if let Appended::Conflict { last_seq } =
+            store.append(&bundle.ledger, first.seq - 1, &first.command, batch).await?
+        {
             return Err(BundleError::AlreadyHere(last_seq));
         }
     }

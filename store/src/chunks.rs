@@ -15,9 +15,12 @@ pub fn read_chunk(reader: &mut impl Read) -> io::Result<Vec<u8>> {
 }
 
 /// Calls `read` on a blocking thread for each chunk, until it fails or returns an empty one.
-pub fn stream_blocking(read: impl FnMut() -> io::Result<Vec<u8>> + Send + 'static) -> BoxStream<'static, io::Result<Vec<u8>>> {
+pub fn stream_blocking(
+    read: impl FnMut() -> io::Result<Vec<u8>> + Send + 'static,
+) -> BoxStream<'static, io::Result<Vec<u8>>> {
     let chunks = stream::try_unfold(read, |mut read| async move {
-        let (chunk, read) = tokio::task::spawn_blocking(move || read().map(|chunk| (chunk, read))).await??;
+        let (chunk, read) =
+            tokio::task::spawn_blocking(move || read().map(|chunk| (chunk, read))).await??;
         Ok((!chunk.is_empty()).then_some((chunk, read)))
     });
     chunks.fuse().boxed()

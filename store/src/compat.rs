@@ -6,8 +6,9 @@ pub mod root {
 
 pub mod blobs {
     pub use crate::blobs::{
-        BlobError as BodyError, BlobIdentity as KnownBody, BlobMetadata as BodyFacts, BlobStore as Bodies, BlobWriter as BodyWriter,
-        FileBlobStore as FileBodies, redacted_blobs as taken_out, referenced_blob as named_by,
+        BlobError as BodyError, BlobIdentity as KnownBody, BlobMetadata as BodyFacts,
+        BlobStore as Bodies, BlobWriter as BodyWriter, FileBlobStore as FileBodies,
+        redacted_blobs as taken_out, referenced_blob as named_by,
     };
 }
 

@@ -29,7 +29,9 @@ pub enum StoreError {
     },
     #[error("{} is not an Inquest data folder; specify the folder that `inquest serve --data` uses", path.display())]
     NoData { path: PathBuf },
-    #[error("another server is using {data}; stop it first, or give this one a data folder of its own")]
+    #[error(
+        "another server is using {data}; stop it first, or give this one a data folder of its own"
+    )]
     InUse {
         /// The data folder or database.
         data: String,
@@ -62,6 +64,9 @@ pub fn is_disk_full(error: &dyn Error) -> bool {
         if let Some(sqlx::Error::Database(error)) = cause.downcast_ref() {
             return error.code().is_some_and(|code| DISK_FULL_CODES.contains(&&*code));
         }
-        matches!(cause.downcast_ref().map(io::Error::kind), Some(io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded))
+        matches!(
+            cause.downcast_ref().map(io::Error::kind),
+            Some(io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
+        )
     })
 }

@@ -24,13 +24,20 @@ pub struct WriterLock {
 #[derive(Debug)]
 enum LockHandle {
     File(#[expect(dead_code, reason = "the lock lives as long as the open file")] File),
-    Connection(#[expect(dead_code, reason = "the lock lives as long as the connection")] sqlx::PgConnection),
+    Connection(
+        #[expect(dead_code, reason = "the lock lives as long as the connection")]
+        sqlx::PgConnection,
+    ),
 }
 
 impl DataFolder {
     /// Creates the folder if it does not exist.
     pub fn create(root: &Path) -> Result<Self, StoreError> {
-        let failed = |source| StoreError::Folder { attempted: "create the data folder", path: root.to_owned(), source };
+        let failed = |source| StoreError::Folder {
+            attempted: "create the data folder",
+            path: root.to_owned(),
+            source,
+        };
         DirBuilder::new().recursive(true).mode(0o700).create(root).map_err(failed)?;
         Ok(Self { root: root.to_owned() })
     }
@@ -38,7 +45,11 @@ impl DataFolder {
     /// Requires an existing database, so that a mistyped path does not create an empty store.
     pub fn existing(root: &Path) -> Result<Self, StoreError> {
         let folder = Self { root: root.to_owned() };
-        if folder.database().is_file() { Ok(folder) } else { Err(StoreError::NoData { path: root.to_owned() }) }
+        if folder.database().is_file() {
+            Ok(folder)
+        } else {
+            Err(StoreError::NoData { path: root.to_owned() })
+        }
     }
 
     pub fn root(&self) -> &Path {
@@ -57,18 +68,32 @@ impl DataFolder {
     /// read-only mounts.
     pub(super) async fn check_writable(&self) -> Result<(), StoreError> {
         let root = self.root.clone();
-        let probe = tokio::task::spawn_blocking(move || tempfile::tempfile_in(root)?.write_all(&vec![1; PROBE_BYTES]));
+        let probe = tokio::task::spawn_blocking(move || {
+            tempfile::tempfile_in(root)?.write_all(&vec![1; PROBE_BYTES])
+        });
         let written = probe.await.unwrap_or_else(|error| Err(error.into()));
-        written.map_err(|source| StoreError::Folder { attempted: "write to", path: self.root.clone(), source })
+        written.map_err(|source| StoreError::Folder {
+            attempted: "write to",
+            path: self.root.clone(),
+            source,
+        })
     }
 
     pub(super) fn lock(&self) -> Result<WriterLock, StoreError> {
         let path = self.root.join("lock");
         let failed = |source| StoreError::Folder { attempted: "lock", path: path.clone(), source };
-        let file = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(&path).map_err(failed)?;
+        let file = OpenOptions::new()
+            .create(true)
+            .truncate(false)
+            .write(true)
+            .mode(0o600)
+            .open(&path)
+            .map_err(failed)?;
         match file.try_lock() {
             Ok(()) => Ok(WriterLock { handle: LockHandle::File(file) }),
-            Err(TryLockError::WouldBlock) => Err(StoreError::InUse { data: self.root.display().to_string() }),
+            Err(TryLockError::WouldBlock) => {
+                Err(StoreError::InUse { data: self.root.display().to_string() })
+            }
             Err(TryLockError::Error(error)) => Err(failed(error)),
         }
     }

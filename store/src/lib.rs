@@ -35,7 +35,13 @@ use ledger::record::Record;
 /// The event store. Every implementation must pass the same contract tests.
 #[async_trait]
 pub trait Ledgers: Send + Sync {
-    async fn create_ledger(&self, ledger: &LedgerId, kind: LedgerKind, slug: &Slug, at: Micros) -> Result<Created, StoreError>;
+    async fn create_ledger(
+        &self,
+        ledger: &LedgerId,
+        kind: LedgerKind,
+        slug: &Slug,
+        at: Micros,
+    ) -> Result<Created, StoreError>;
 
     async fn find_ledger(&self, slug: &Slug) -> Result<Option<LedgerId>, StoreError>;
 
@@ -48,7 +54,13 @@ pub trait Ledgers: Send + Sync {
     ///
     /// The records must directly follow `expected_seq` and chain to that event's hash. A known
     /// command ID returns `Repeated`, regardless of the other arguments.
-    async fn append(&self, ledger: &LedgerId, expected_seq: u64, command: &CommandId, records: &[Record]) -> Result<Appended, StoreError>;
+    async fn append(
+        &self,
+        ledger: &LedgerId,
+        expected_seq: u64,
+        command: &CommandId,
+        records: &[Record],
+    ) -> Result<Appended, StoreError>;
 
     /// Like [`append`](Ledgers::append), but also replaces the bodies of `rewritten` in the same
     /// transaction. The old bodies may remain in the database files until
@@ -86,10 +98,19 @@ pub trait Ledgers: Send + Sync {
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError>;
 
     /// Returns up to `limit` records in sequence order.
-    async fn read_after(&self, ledger: &LedgerId, after_seq: u64, limit: u32) -> Result<Vec<Record>, StoreError>;
+    async fn read_after(
+        &self,
+        ledger: &LedgerId,
+        after_seq: u64,
+        limit: u32,
+    ) -> Result<Vec<Record>, StoreError>;
 
     /// Returns the first and last sequence numbers written by a command.
-    async fn find_command(&self, ledger: &LedgerId, command: &CommandId) -> Result<Option<(u64, u64)>, StoreError>;
+    async fn find_command(
+        &self,
+        ledger: &LedgerId,
+        command: &CommandId,
+    ) -> Result<Option<(u64, u64)>, StoreError>;
 
     /// A value that changes when another process writes. This process's writes may also change it.
     async fn data_version(&self) -> Result<i64, StoreError>;

@@ -75,7 +75,10 @@ impl People {
     }
 
     /// Includes expired links.
-    pub async fn find_link_by_secret(&self, secret_sha256: &[u8; 32]) -> Result<Option<LinkRow>, StoreError> {
+    pub async fn find_link_by_secret(
+        &self,
+        secret_sha256: &[u8; 32],
+    ) -> Result<Option<LinkRow>, StoreError> {
         let found: Option<LinkColumns> = sqlx::query_as(
             "select k.link_id, k.ledger_id, l.slug, k.role, k.made_by, k.expires_at_us, k.uses \
              from links k join ledgers l on l.ledger_id = k.ledger_id where k.secret_sha256 = $1",
@@ -125,15 +128,21 @@ impl People {
     /// Also increments the link's use count.
     pub async fn add_guest(&self, guest: &Guest) -> Result<(), StoreError> {
         let attempted = "add a guest";
-        let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database(attempted))?;
-        sqlx::query("insert into guests (actor_id, name, link_id, created_at_us) values ($1, $2, $3, $4)")
-            .bind(&guest.actor.0)
-            .bind(&guest.name)
-            .bind(&guest.link)
-            .bind(guest.created_at.0)
-            .execute(&mut *transaction)
+        let mut transaction = self
+            .writer
+            .begin_with("begin immediate")
             .await
             .map_err(StoreError::database(attempted))?;
+        sqlx::query(
+            "insert into guests (actor_id, name, link_id, created_at_us) values ($1, $2, $3, $4)",
+        )
+        .bind(&guest.actor.0)
+        .bind(&guest.name)
+        .bind(&guest.link)
+        .bind(guest.created_at.0)
+        .execute(&mut *transaction)
+        .await
+        .map_err(StoreError::database(attempted))?;
         sqlx::query("update links set uses = uses + 1 where link_id = $1")
             .bind(&guest.link)
             .execute(&mut *transaction)
@@ -143,12 +152,18 @@ impl People {
     }
 
     pub async fn find_guest(&self, actor: &ActorId) -> Result<Option<Guest>, StoreError> {
-        let found: Option<(String, String, i64)> = sqlx::query_as("select name, link_id, created_at_us from guests where actor_id = $1")
-            .bind(&actor.0)
-            .fetch_optional(&self.reader)
-            .await
-            .map_err(StoreError::database("look up a guest"))?;
-        let to_guest = |(name, link, created_at_us)| Guest { actor: actor.clone(), name, link, created_at: Micros(created_at_us) };
+        let found: Option<(String, String, i64)> =
+            sqlx::query_as("select name, link_id, created_at_us from guests where actor_id = $1")
+                .bind(&actor.0)
+                .fetch_optional(&self.reader)
+                .await
+                .map_err(StoreError::database("look up a guest"))?;
+        let to_guest = |(name, link, created_at_us)| Guest {
+            actor: actor.clone(),
+            name,
+            link,
+            created_at: Micros(created_at_us),
+        };
         Ok(found.map(to_guest))
     }
 
@@ -166,25 +181,36 @@ impl People {
     }
 
     /// Deletes a stream's unexpired upload tokens and returns their number.
-    pub async fn remove_uploads(&self, ledger: &LedgerId, stream: &StreamKey, now: Micros) -> Result<u64, StoreError> {
-        let removed = sqlx::query("delete from uploads where ledger_id = $1 and stream = $2 and expires_at_us > $3")
-            .bind(&ledger.0)
-            .bind(&stream.0)
-            .bind(now.0)
-            .execute(&self.writer)
-            .await
-            .map_err(StoreError::database("revoke upload tokens"))?;
+    pub async fn remove_uploads(
+        &self,
+        ledger: &LedgerId,
+        stream: &StreamKey,
+        now: Micros,
+    ) -> Result<u64, StoreError> {
+        let removed = sqlx::query(
+            "delete from uploads where ledger_id = $1 and stream = $2 and expires_at_us > $3",
+        )
+        .bind(&ledger.0)
+        .bind(&stream.0)
+        .bind(now.0)
+        .execute(&self.writer)
+        .await
+        .map_err(StoreError::database("revoke upload tokens"))?;
         Ok(removed.rows_affected())
     }
 
     /// Includes expired tokens.
-    pub async fn find_upload(&self, token_sha256: &[u8; 32]) -> Result<Option<UploadRow>, StoreError> {
-        let found: Option<(String, String, String, i64)> =
-            sqlx::query_as("select ledger_id, stream, made_by, expires_at_us from uploads where token_sha256 = $1")
-                .bind(token_sha256.as_slice())
-                .fetch_optional(&self.reader)
-                .await
-                .map_err(StoreError::database("look up an upload token"))?;
+    pub async fn find_upload(
+        &self,
+        token_sha256: &[u8; 32],
+    ) -> Result<Option<UploadRow>, StoreError> {
+        let found: Option<(String, String, String, i64)> = sqlx::query_as(
+            "select ledger_id, stream, made_by, expires_at_us from uploads where token_sha256 = $1",
+        )
+        .bind(token_sha256.as_slice())
+        .fetch_optional(&self.reader)
+        .await
+        .map_err(StoreError::database("look up an upload token"))?;
         Ok(found.map(|(ledger, stream, made_by, expires_at_us)| UploadRow {
             token_sha256: *token_sha256,
             ledger: LedgerId(ledger),
@@ -195,7 +221,9 @@ impl People {
     }
 }
 
-fn to_link((link, ledger, slug, role, made_by, expires_at_us, uses): LinkColumns) -> Result<LinkRow, StoreError> {
+fn to_link(
+    (link, ledger, slug, role, made_by, expires_at_us, uses): LinkColumns,
+) -> Result<LinkRow, StoreError> {
     let damaged = |why: String| StoreError::Damaged { what: format!("join link {link}"), why };
     let role = match role.as_str() {
         "coordinator" => Role::Coordinator,
@@ -204,7 +232,8 @@ fn to_link((link, ledger, slug, role, made_by, expires_at_us, uses): LinkColumns
         "reader" => Role::Reader,
         other => return Err(damaged(format!("\"{other}\" is not a role"))),
     };
-    let (ledger, slug, made_by, expires_at) = (LedgerId(ledger), Slug(slug), ActorId(made_by), Micros(expires_at_us));
+    let (ledger, slug, made_by, expires_at) =
+        (LedgerId(ledger), Slug(slug), ActorId(made_by), Micros(expires_at_us));
     Ok(LinkRow { link, ledger, slug, role, made_by, expires_at, uses })
 }
 

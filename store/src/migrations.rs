@@ -9,14 +9,22 @@ type Script = (i64, &'static str, &'static str);
 const SQLITE: [Script; 4] = [
     (1, "ledgers", include_str!("../../migrations/sqlite/0001_ledgers.sql")),
     (2, "people", include_str!("../../migrations/sqlite/0002_people.sql")),
-    (3, "redaction_and_search", include_str!("../../migrations/sqlite/0003_redaction_and_search.sql")),
+    (
+        3,
+        "redaction_and_search",
+        include_str!("../../migrations/sqlite/0003_redaction_and_search.sql"),
+    ),
     (4, "disabled_accounts", include_str!("../../migrations/sqlite/0004_disabled_accounts.sql")),
 ];
 
 const POSTGRES: [Script; 4] = [
     (1, "ledgers", include_str!("../../migrations/postgres/0001_ledgers.sql")),
     (2, "people", include_str!("../../migrations/postgres/0002_people.sql")),
-    (3, "redaction_and_search", include_str!("../../migrations/postgres/0003_redaction_and_search.sql")),
+    (
+        3,
+        "redaction_and_search",
+        include_str!("../../migrations/postgres/0003_redaction_and_search.sql"),
+    ),
     (4, "disabled_accounts", include_str!("../../migrations/postgres/0004_disabled_accounts.sql")),
 ];
 
@@ -29,8 +37,9 @@ pub(super) fn postgres() -> Migrator {
 }
 
 fn migrator(scripts: &[Script]) -> Migrator {
-    let migration =
-        |(number, name, text): &Script| Migration::new(*number, (*name).into(), MigrationType::Simple, text.into_sql_str(), false);
+    let migration = |(number, name, text): &Script| {
+        Migration::new(*number, (*name).into(), MigrationType::Simple, text.into_sql_str(), false)
+    };
     Migrator::with_migrations(scripts.iter().map(migration).collect())
 }
 
@@ -41,10 +50,13 @@ mod tests {
 
     fn check(folder: &str, scripts: &[Script]) {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../migrations").join(folder);
-        let mut files: Vec<String> =
-            std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
+        let mut files: Vec<String> = std::fs::read_dir(folder)
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+            .collect();
         files.sort();
-        let listed: Vec<String> = scripts.iter().map(|(number, name, _)| format!("{number:04}_{name}.sql")).collect();
+        let listed: Vec<String> =
+            scripts.iter().map(|(number, name, _)| format!("{number:04}_{name}.sql")).collect();
         assert_eq!(files, listed);
     }
 
@@ -60,7 +72,9 @@ mod tests {
 
     #[test]
     fn both_databases_have_the_same_numbers_and_names() {
-        let names = |scripts: &[Script]| scripts.iter().map(|(number, name, _)| (*number, *name)).collect::<Vec<_>>();
+        let names = |scripts: &[Script]| {
+            scripts.iter().map(|(number, name, _)| (*number, *name)).collect::<Vec<_>>()
+        };
         assert_eq!(names(&SQLITE), names(&POSTGRES));
     }
 }

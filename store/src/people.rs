@@ -31,7 +31,11 @@ pub struct Person {
 /// Omits the password hash, which could be cracked offline.
 impl fmt::Debug for Person {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_struct("Person").field("actor", &self.actor).field("admin", &self.admin).finish_non_exhaustive()
+        formatter
+            .debug_struct("Person")
+            .field("actor", &self.actor)
+            .field("admin", &self.admin)
+            .finish_non_exhaustive()
     }
 }
 
@@ -124,7 +128,8 @@ impl People {
                 .fetch_all(&self.reader)
                 .await
                 .map_err(StoreError::database("list the names"))?;
-        let to_name = |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
+        let to_name =
+            |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
         Ok(Names(found.into_iter().map(to_name).collect()))
     }
 
@@ -146,7 +151,10 @@ impl People {
     }
 
     /// Includes expired sessions.
-    pub async fn find_session(&self, token_sha256: &[u8; 32]) -> Result<Option<SessionRow>, StoreError> {
+    pub async fn find_session(
+        &self,
+        token_sha256: &[u8; 32],
+    ) -> Result<Option<SessionRow>, StoreError> {
         let found: Option<(String, Option<String>, i64, i64, i64)> =
             sqlx::query_as("select actor_id, link_id, created_at_us, expires_at_us, last_seen_at_us from sessions where token_sha256 = $1")
                 .bind(token_sha256.as_slice())
@@ -163,14 +171,21 @@ impl People {
         }))
     }
 
-    pub async fn extend_session(&self, token_sha256: &[u8; 32], seen_at: Micros, expires_at: Micros) -> Result<(), StoreError> {
-        sqlx::query("update sessions set last_seen_at_us = $2, expires_at_us = $3 where token_sha256 = $1")
-            .bind(token_sha256.as_slice())
-            .bind(seen_at.0)
-            .bind(expires_at.0)
-            .execute(&self.writer)
-            .await
-            .map_err(StoreError::database("extend a session"))?;
+    pub async fn extend_session(
+        &self,
+        token_sha256: &[u8; 32],
+        seen_at: Micros,
+        expires_at: Micros,
+    ) -> Result<(), StoreError> {
+        sqlx::query(
+            "update sessions set last_seen_at_us = $2, expires_at_us = $3 where token_sha256 = $1",
+        )
+        .bind(token_sha256.as_slice())
+        .bind(seen_at.0)
+        .bind(expires_at.0)
+        .execute(&self.writer)
+        .await
+        .map_err(StoreError::database("extend a session"))?;
         Ok(())
     }
 
@@ -185,7 +200,10 @@ impl People {
 
     /// Deletes expired sessions and upload tokens. Links remain, because guests refer to them.
     pub async fn remove_expired(&self, now: Micros) -> Result<(), StoreError> {
-        for statement in ["delete from sessions where expires_at_us <= $1", "delete from uploads where expires_at_us <= $1"] {
+        for statement in [
+            "delete from sessions where expires_at_us <= $1",
+            "delete from uploads where expires_at_us <= $1",
+        ] {
             sqlx::query(statement)
                 .bind(now.0)
                 .execute(&self.writer)
@@ -202,5 +220,12 @@ fn name_key(name: &str) -> String {
 }
 
 fn to_person((actor, name, password_hash, admin, agent, created_at_us): PersonRow) -> Person {
-    Person { actor: ActorId(actor), name, password_hash, admin, agent, created_at: Micros(created_at_us) }
+    Person {
+        actor: ActorId(actor),
+        name,
+        password_hash,
+        admin,
+        agent,
+        created_at: Micros(created_at_us),
+    }
 }

@@ -1,7 +1,10 @@
 //! The Postgres event store. A row lock per ledger serializes writers.
 
 use super::rows::{self, EventRow, HeadRow, SearchRow, bind_event};
-use super::{Appended, Created, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError, WriterLock, migrations};
+use super::{
+    Appended, Created, Head, LedgerKind, LedgerRow, Ledgers, SearchHit, StoreError, WriterLock,
+    migrations,
+};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug};
@@ -28,7 +31,10 @@ impl PostgresStore {
             .await
             .map_err(StoreError::database("connect to the database"))?;
         let store = Self { options, pool };
-        migrations::postgres().run(&store.pool).await.map_err(|source| StoreError::Migrate { database: store.name(), source })?;
+        migrations::postgres()
+            .run(&store.pool)
+            .await
+            .map_err(|source| StoreError::Migrate { database: store.name(), source })?;
         Ok(store)
     }
 
@@ -48,7 +54,8 @@ impl PostgresStore {
         records: &[Record],
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
-        let mut transaction = self.pool.begin().await.map_err(StoreError::database("start writing to a ledger"))?;
+        let mut transaction =
+            self.pool.begin().await.map_err(StoreError::database("start writing to a ledger"))?;
         // Concurrent writers wait here and then see this transaction's events.
         sqlx::query("select ledger_id from ledgers where ledger_id = $1 for update")
             .bind(&ledger.0)
@@ -122,7 +129,13 @@ impl PostgresStore {
 
 #[async_trait]
 impl Ledgers for PostgresStore {
-    async fn create_ledger(&self, ledger: &LedgerId, kind: LedgerKind, slug: &Slug, at: Micros) -> Result<Created, StoreError> {
+    async fn create_ledger(
+        &self,
+        ledger: &LedgerId,
+        kind: LedgerKind,
+        slug: &Slug,
+        at: Micros,
+    ) -> Result<Created, StoreError> {
         let inserted = sqlx::query(rows::INSERT_LEDGER)
             .bind(&ledger.0)
             .bind(rows::kind_column(kind))
@@ -154,8 +167,10 @@ impl Ledgers for PostgresStore {
     }
 
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
-        let found: Vec<(String, String, String, i64, i64)> =
-            sqlx::query_as(rows::LIST_LEDGERS).fetch_all(&self.pool).await.map_err(StoreError::database("list the ledgers"))?;
+        let found: Vec<(String, String, String, i64, i64)> = sqlx::query_as(rows::LIST_LEDGERS)
+            .fetch_all(&self.pool)
+            .await
+            .map_err(StoreError::database("list the ledgers"))?;
         found.into_iter().map(rows::to_ledger_row).collect()
     }
 
@@ -168,7 +183,13 @@ impl Ledgers for PostgresStore {
         rows::to_head(ledger, row)
     }
 
-    async fn append(&self, ledger: &LedgerId, expected_seq: u64, command: &CommandId, records: &[Record]) -> Result<Appended, StoreError> {
+    async fn append(
+        &self,
+        ledger: &LedgerId,
+        expected_seq: u64,
+        command: &CommandId,
+        records: &[Record],
+    ) -> Result<Appended, StoreError> {
         self.write(ledger, expected_seq, command, records, &[]).await
     }
 
@@ -182,8 +203,14 @@ impl Ledgers for PostgresStore {
     ) -> Result<Appended, StoreError> {
         let appended = self.write(ledger, expected_seq, command, records, rewritten).await?;
         // Old row versions remain until the table is vacuumed.
-        sqlx::query("vacuum events").execute(&self.pool).await.map_err(StoreError::database("vacuum the events table"))?;
-        sqlx::query("vacuum docs").execute(&self.pool).await.map_err(StoreError::database("vacuum the search index"))?;
+        sqlx::query("vacuum events")
+            .execute(&self.pool)
+            .await
+            .map_err(StoreError::database("vacuum the events table"))?;
+        sqlx::query("vacuum docs")
+            .execute(&self.pool)
+            .await
+            .map_err(StoreError::database("vacuum the search index"))?;
         Ok(appended)
     }
 
@@ -191,7 +218,9 @@ impl Ledgers for PostgresStore {
         if words.is_empty() {
             return Ok(Vec::new());
         }
-        let escaped = |word: &String| format!("%{}%", word.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"));
+        let escaped = |word: &String| {
+            format!("%{}%", word.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"))
+        };
         let patterns: Vec<String> = words.iter().map(escaped).collect();
         let found: Vec<SearchRow> = sqlx::query_as(
             "select ledger_id, seq, thing, text from docs where text ilike all($1) order by ledger_id desc, seq desc limit $2",
@@ -208,8 +237,11 @@ impl Ledgers for PostgresStore {
         let attempted = "rebuild the search index";
         let records = crate::bundle::read_all(self, ledger).await?;
         let mut transaction = self.pool.begin().await.map_err(StoreError::database(attempted))?;
-        let indexed: Vec<(i64, String, String)> =
-            sqlx::query_as(rows::LIST_DOCS).bind(&ledger.0).fetch_all(&mut *transaction).await.map_err(StoreError::database(attempted))?;
+        let indexed: Vec<(i64, String, String)> = sqlx::query_as(rows::LIST_DOCS)
+            .bind(&ledger.0)
+            .fetch_all(&mut *transaction)
+            .await
+            .map_err(StoreError::database(attempted))?;
         let mismatches = rows::count_index_errors(&records, &indexed)?;
         if mismatches == 0 {
             return Ok(0);
@@ -234,7 +266,12 @@ impl Ledgers for PostgresStore {
         Ok(mismatches)
     }
 
-    async fn read_after(&self, ledger: &LedgerId, after_seq: u64, limit: u32) -> Result<Vec<Record>, StoreError> {
+    async fn read_after(
+        &self,
+        ledger: &LedgerId,
+        after_seq: u64,
+        limit: u32,
+    ) -> Result<Vec<Record>, StoreError> {
         let found: Vec<EventRow> = sqlx::query_as(rows::READ_AFTER)
             .bind(&ledger.0)
             .bind(rows::to_column(after_seq)?)
@@ -245,7 +282,11 @@ impl Ledgers for PostgresStore {
         found.into_iter().map(|row| rows::to_record(ledger, row)).collect()
     }
 
-    async fn find_command(&self, ledger: &LedgerId, command: &CommandId) -> Result<Option<(u64, u64)>, StoreError> {
+    async fn find_command(
+        &self,
+        ledger: &LedgerId,
+        command: &CommandId,
+    ) -> Result<Option<(u64, u64)>, StoreError> {
         let row: Option<(i64, i64)> = sqlx::query_as(rows::FIND_COMMAND)
             .bind(&ledger.0)
             .bind(&command.0)
@@ -269,13 +310,18 @@ impl Ledgers for PostgresStore {
     async fn lock_writer(&self) -> Result<WriterLock, StoreError> {
         let attempted = "lock the database for one server";
         // The lock lasts as long as its connection, so it cannot use the pool.
-        let mut connection = self.options.connect().await.map_err(StoreError::database(attempted))?;
+        let mut connection =
+            self.options.connect().await.map_err(StoreError::database(attempted))?;
         let locked: bool = sqlx::query_scalar("select pg_try_advisory_lock($1)")
             .bind(SERVER_LOCK)
             .fetch_one(&mut connection)
             .await
             .map_err(StoreError::database(attempted))?;
-        if locked { Ok(WriterLock::from_connection(connection)) } else { Err(StoreError::InUse { data: self.name() }) }
+        if locked {
+            Ok(WriterLock::from_connection(connection))
+        } else {
+            Err(StoreError::InUse { data: self.name() })
+        }
     }
 
     async fn close(&self) {

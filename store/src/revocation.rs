@@ -14,8 +14,12 @@ const END_SESSIONS: &str = "delete from sessions where actor_id = $1";
 impl People {
     /// Replaces an account's password hash and ends its sessions.
     pub async fn set_password_hash(&self, actor: &ActorId, hash: &str) -> Result<(), StoreError> {
-        let update = query("update people set password_hash = $2 where actor_id = $1").bind(&actor.0).bind(hash);
-        self.execute_atomically(vec![update, query(END_SESSIONS).bind(&actor.0)]).await.map_err(StoreError::database("change a password"))
+        let update = query("update people set password_hash = $2 where actor_id = $1")
+            .bind(&actor.0)
+            .bind(hash);
+        self.execute_atomically(vec![update, query(END_SESSIONS).bind(&actor.0)])
+            .await
+            .map_err(StoreError::database("change a password"))
     }
 
     /// Disables an account and revokes every secret its owner has seen: sessions, upload tokens and
@@ -28,26 +32,42 @@ impl People {
             "update links set expires_at_us = 0 where made_by = $1",
         ];
         let statements = statements.map(|sql| query(sql).bind(&actor.0));
-        self.execute_atomically(statements.into()).await.map_err(StoreError::database("disable an account"))
+        self.execute_atomically(statements.into())
+            .await
+            .map_err(StoreError::database("disable an account"))
     }
 
     /// Allows an account to sign in again. Its revoked secrets stay revoked.
     pub async fn enable(&self, actor: &ActorId) -> Result<(), StoreError> {
         let update = query("update people set disabled = 0 where actor_id = $1").bind(&actor.0);
-        update.execute(&self.writer).await.map(drop).map_err(StoreError::database("enable an account"))
+        update
+            .execute(&self.writer)
+            .await
+            .map(drop)
+            .map_err(StoreError::database("enable an account"))
     }
 
     /// Returns `false` if the ledger has no such link.
     pub async fn revoke_link(&self, ledger: &LedgerId, link: &str) -> Result<bool, StoreError> {
-        let update = query("update links set expires_at_us = 0 where ledger_id = $1 and link_id = $2").bind(&ledger.0).bind(link);
-        let updated = update.execute(&self.writer).await.map_err(StoreError::database("revoke a join link"))?;
+        let update =
+            query("update links set expires_at_us = 0 where ledger_id = $1 and link_id = $2")
+                .bind(&ledger.0)
+                .bind(link);
+        let updated = update
+            .execute(&self.writer)
+            .await
+            .map_err(StoreError::database("revoke a join link"))?;
         Ok(updated.rows_affected() == 1)
     }
 
     /// When a link or token from `issuer` really expires: at `expires_at`, or earlier if the
     /// issuer's own access ends first. Follows guests through the links that admitted them, back to
     /// an account.
-    pub async fn effective_expiry(&self, issuer: &ActorId, expires_at: Micros) -> Result<Micros, StoreError> {
+    pub async fn effective_expiry(
+        &self,
+        issuer: &ActorId,
+        expires_at: Micros,
+    ) -> Result<Micros, StoreError> {
         sqlx::query_scalar(
             "with recursive grants (issuer, expires_at_us) as ( \
                  select $1, $2 \

@@ -7,11 +7,9 @@ use ledger::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
 use ledger::record::{Chain, Record, decode};
 
-pub(super) const INSERT_LEDGER: &str =
-    "insert into ledgers (ledger_id, kind, slug, created_at_us) values ($1, $2, $3, $4) on conflict (slug) do nothing";
+pub(super) const INSERT_LEDGER: &str = "insert into ledgers (ledger_id, kind, slug, created_at_us) values ($1, $2, $3, $4) on conflict (slug) do nothing";
 
-pub(super) const RENAME_LEDGER: &str =
-    "update ledgers set slug = $2 where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)";
+pub(super) const RENAME_LEDGER: &str = "update ledgers set slug = $2 where ledger_id = $1 and not exists (select 1 from ledgers where slug = $2)";
 
 pub(super) const FIND_LEDGER: &str = "select ledger_id from ledgers where slug = $1";
 
@@ -23,22 +21,27 @@ pub(super) const LIST_LEDGERS: &str = "select l.ledger_id, l.kind, l.slug, l.cre
 pub(super) const HEAD: &str = "select e.seq, e.at_us, e.hash from ledgers l left join events e on e.ledger_id = l.ledger_id \
      where l.ledger_id = $1 order by e.seq desc limit 1";
 
-pub(super) const FIND_COMMAND: &str = "select first_seq, last_seq from commands where ledger_id = $1 and command_id = $2";
+pub(super) const FIND_COMMAND: &str =
+    "select first_seq, last_seq from commands where ledger_id = $1 and command_id = $2";
 
-pub(super) const INSERT_COMMAND: &str = "insert into commands (ledger_id, command_id, first_seq, last_seq) values ($1, $2, $3, $4)";
+pub(super) const INSERT_COMMAND: &str =
+    "insert into commands (ledger_id, command_id, first_seq, last_seq) values ($1, $2, $3, $4)";
 
 pub(super) const INSERT_EVENT: &str = "insert into events \
      (ledger_id, seq, at_us, wall_us, actor_id, kind, version, nonce, body_digest, body, prev_hash, hash, command_id) \
      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)";
 
 /// A trigger rejects updates that keep the nonce.
-pub(super) const REWRITE_EVENT: &str = "update events set nonce = null, body = $3 where ledger_id = $1 and seq = $2";
+pub(super) const REWRITE_EVENT: &str =
+    "update events set nonce = null, body = $3 where ledger_id = $1 and seq = $2";
 
-pub(super) const INSERT_DOC: &str = "insert into docs (text, ledger_id, seq, thing) values ($1, $2, $3, $4)";
+pub(super) const INSERT_DOC: &str =
+    "insert into docs (text, ledger_id, seq, thing) values ($1, $2, $3, $4)";
 
 pub(super) const DELETE_DOC: &str = "delete from docs where ledger_id = $1 and seq = $2";
 
-pub(super) const LIST_DOCS: &str = "select seq, thing, text from docs where ledger_id = $1 order by seq";
+pub(super) const LIST_DOCS: &str =
+    "select seq, thing, text from docs where ledger_id = $1 order by seq";
 
 /// Ledger ID, sequence number, item ID and text.
 pub(super) type SearchRow = (String, i64, String, String);
@@ -46,20 +49,24 @@ pub(super) type SearchRow = (String, i64, String, String);
 /// Returns the item ID and text to index for a record.
 pub(super) fn to_search_doc(record: &Record) -> Option<(String, String)> {
     match decode::<Event>(record).event {
-        Content::Event(event) => {
-            ledger::search::extract_document(&event).map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text))
-        }
+        Content::Event(event) => ledger::search::extract_document(&event)
+            .map(|doc| (doc.thing.map_or_else(String::new, |id| id.to_string()), doc.text)),
         Content::Redacted | Content::Unreadable { .. } => None,
     }
 }
 
-pub(super) fn to_search_hit((ledger, seq, thing, text): SearchRow) -> Result<SearchHit, StoreError> {
+pub(super) fn to_search_hit(
+    (ledger, seq, thing, text): SearchRow,
+) -> Result<SearchHit, StoreError> {
     let seq = from_column(seq, || format!("a text of ledger {ledger}"))?;
     Ok(SearchHit { ledger: LedgerId(ledger), seq, thing: thing.parse().ok(), text })
 }
 
 /// Counts missing, outdated and orphaned rows in the search index.
-pub(super) fn count_index_errors(records: &[Record], indexed: &[(i64, String, String)]) -> Result<u64, StoreError> {
+pub(super) fn count_index_errors(
+    records: &[Record],
+    indexed: &[(i64, String, String)],
+) -> Result<u64, StoreError> {
     let mut mismatches = 0;
     let mut expected = std::collections::BTreeMap::new();
     for record in records {
@@ -78,7 +85,20 @@ pub(super) const READ_AFTER: &str = "select seq, at_us, wall_us, actor_id, kind,
      from events where ledger_id = $1 and seq > $2 order by seq limit $3";
 
 /// A row of [`READ_AFTER`].
-pub(super) type EventRow = (i64, i64, i64, String, String, i64, Option<Vec<u8>>, Vec<u8>, Option<Vec<u8>>, Vec<u8>, Vec<u8>, String);
+pub(super) type EventRow = (
+    i64,
+    i64,
+    i64,
+    String,
+    String,
+    i64,
+    Option<Vec<u8>>,
+    Vec<u8>,
+    Option<Vec<u8>>,
+    Vec<u8>,
+    Vec<u8>,
+    String,
+);
 
 /// A row of [`HEAD`].
 pub(super) type HeadRow = (Option<i64>, Option<i64>, Option<Vec<u8>>);
@@ -106,7 +126,20 @@ macro_rules! bind_event {
 pub(super) use bind_event;
 
 pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, StoreError> {
-    let (seq, at_us, wall_us, actor, kind, version, nonce, body_digest, body, prev_hash, hash, command) = row;
+    let (
+        seq,
+        at_us,
+        wall_us,
+        actor,
+        kind,
+        version,
+        nonce,
+        body_digest,
+        body,
+        prev_hash,
+        hash,
+        command,
+    ) = row;
     let what = || format!("event {seq} of ledger {ledger}");
     Ok(Record {
         ledger: ledger.clone(),
@@ -116,7 +149,8 @@ pub(super) fn to_record(ledger: &LedgerId, row: EventRow) -> Result<Record, Stor
         actor: ActorId(actor),
         command: CommandId(command),
         kind,
-        version: u16::try_from(version).map_err(|_| damaged(what(), format!("version {version} is out of range")))?,
+        version: u16::try_from(version)
+            .map_err(|_| damaged(what(), format!("version {version} is out of range")))?,
         nonce: nonce.map(|bytes| to_digest(bytes, what)).transpose()?,
         body_digest: to_digest(body_digest, what)?,
         body,
@@ -130,18 +164,30 @@ pub(super) fn to_head(ledger: &LedgerId, row: Option<HeadRow>) -> Result<Head, S
         None => Err(StoreError::NoLedger { ledger: ledger.clone() }),
         Some((Some(seq), Some(at_us), Some(hash))) => {
             let what = || format!("event {seq} of ledger {ledger}");
-            Ok(Head { seq: from_column(seq, what)?, at: Micros(at_us), hash: to_digest(hash, what)? })
+            Ok(Head {
+                seq: from_column(seq, what)?,
+                at: Micros(at_us),
+                hash: to_digest(hash, what)?,
+            })
         }
         Some(_) => Ok(Head { seq: 0, at: Micros(0), hash: ledger::record::GENESIS }),
     }
 }
 
-pub(super) fn to_seq_range(command: &CommandId, row: Option<(i64, i64)>) -> Result<Option<(u64, u64)>, StoreError> {
+pub(super) fn to_seq_range(
+    command: &CommandId,
+    row: Option<(i64, i64)>,
+) -> Result<Option<(u64, u64)>, StoreError> {
     let what = || format!("command {command}");
-    row.map(|(first_seq, last_seq)| Ok((from_column(first_seq, what)?, from_column(last_seq, what)?))).transpose()
+    row.map(|(first_seq, last_seq)| {
+        Ok((from_column(first_seq, what)?, from_column(last_seq, what)?))
+    })
+    .transpose()
 }
 
-pub(super) fn to_ledger_row(row: (String, String, String, i64, i64)) -> Result<LedgerRow, StoreError> {
+pub(super) fn to_ledger_row(
+    row: (String, String, String, i64, i64),
+) -> Result<LedgerRow, StoreError> {
     let (id, kind, slug, created_at_us, last_seq) = row;
     let what = || format!("ledger {id}");
     let kind = match kind.as_str() {
@@ -150,7 +196,13 @@ pub(super) fn to_ledger_row(row: (String, String, String, i64, i64)) -> Result<L
         other => return Err(damaged(what(), format!("\"{other}\" is not a kind of ledger"))),
     };
     let last_seq = from_column(last_seq, what)?;
-    Ok(LedgerRow { ledger: LedgerId(id), kind, slug: Slug(slug), created_at: Micros(created_at_us), last_seq })
+    Ok(LedgerRow {
+        ledger: LedgerId(id),
+        kind,
+        slug: Slug(slug),
+        created_at: Micros(created_at_us),
+        last_seq,
+    })
 }
 
 pub(super) fn kind_column(kind: LedgerKind) -> &'static str {
@@ -166,15 +218,29 @@ pub(super) fn to_column(seq: u64) -> Result<i64, StoreError> {
 }
 
 /// Checks that `records` continue from `head`, and returns their first and last sequence numbers.
-pub(super) fn check_chain(ledger: &LedgerId, command: &CommandId, head: Head, records: &[Record]) -> Result<(u64, u64), StoreError> {
-    let refused = |why: String| StoreError::NotAChain { ledger: ledger.clone(), after_seq: head.seq, why };
+pub(super) fn check_chain(
+    ledger: &LedgerId,
+    command: &CommandId,
+    head: Head,
+    records: &[Record],
+) -> Result<(u64, u64), StoreError> {
+    let refused =
+        |why: String| StoreError::NotAChain { ledger: ledger.clone(), after_seq: head.seq, why };
     let mut chain = Chain::default();
     if head.seq > 0 {
-        chain.head = ledger::record::Head { ledger: Some(ledger.clone()), seq: head.seq, at: head.at, hash: head.hash };
+        chain.head = ledger::record::Head {
+            ledger: Some(ledger.clone()),
+            seq: head.seq,
+            at: head.at,
+            hash: head.hash,
+        };
     }
     for record in records {
         if record.ledger != *ledger || record.command != *command {
-            return Err(refused(format!("event {} belongs to another ledger or command", record.seq)));
+            return Err(refused(format!(
+                "event {} belongs to another ledger or command",
+                record.seq
+            )));
         }
         chain.follow(record).map_err(|broken| refused(broken.to_string()))?;
     }
@@ -190,7 +256,9 @@ fn from_column(value: i64, what: impl Fn() -> String) -> Result<u64, StoreError>
 
 fn to_digest(bytes: Vec<u8>, what: impl Fn() -> String) -> Result<[u8; 32], StoreError> {
     let size_bytes = bytes.len();
-    bytes.try_into().map_err(|_| damaged(what(), format!("a digest of {size_bytes} bytes instead of 32")))
+    bytes
+        .try_into()
+        .map_err(|_| damaged(what(), format!("a digest of {size_bytes} bytes instead of 32")))
 }
 
 fn damaged(what: String, why: String) -> StoreError {

@@ -1,7 +1,10 @@
 //! The SQLite event store.
 
 use super::rows::{self, EventRow, HeadRow, SearchRow, bind_event};
-use super::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, People, SearchHit, StoreError, WriterLock, migrations};
+use super::{
+    Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, People, SearchHit,
+    StoreError, WriterLock, migrations,
+};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug};
@@ -28,7 +31,12 @@ pub struct SqliteStore {
 }
 
 fn single_connection() -> SqlitePoolOptions {
-    SqlitePoolOptions::new().max_connections(1).min_connections(1).idle_timeout(None).max_lifetime(None).test_before_acquire(false)
+    SqlitePoolOptions::new()
+        .max_connections(1)
+        .min_connections(1)
+        .idle_timeout(None)
+        .max_lifetime(None)
+        .test_before_acquire(false)
 }
 
 /// After a full disk or an I/O error SQLite rolls back by itself. The rollback that sqlx sends then
@@ -57,14 +65,16 @@ impl SqliteStore {
             .connect_with(options.clone())
             .await
             .map_err(StoreError::database("open the database of the data folder"))?;
-        migrations::sqlite()
-            .run(&writer)
-            .await
-            .map_err(|source| StoreError::Migrate { database: folder.database().display().to_string(), source })?;
+        migrations::sqlite().run(&writer).await.map_err(|source| StoreError::Migrate {
+            database: folder.database().display().to_string(),
+            source,
+        })?;
         let maintenance = single_connection()
             .connect_with(options.clone().busy_timeout(CHECKPOINT_TIMEOUT))
             .await
-            .map_err(StoreError::database("open the database of the data folder for maintenance"))?;
+            .map_err(StoreError::database(
+                "open the database of the data folder for maintenance",
+            ))?;
         let reader = SqlitePoolOptions::new()
             .max_connections(READERS)
             .test_before_acquire(false)
@@ -108,7 +118,11 @@ impl SqliteStore {
         rewritten: &[Record],
     ) -> Result<Appended, StoreError> {
         // Take the write lock before reading, so that the head cannot change before the insert.
-        let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database("start writing to a ledger"))?;
+        let mut transaction = self
+            .writer
+            .begin_with("begin immediate")
+            .await
+            .map_err(StoreError::database("start writing to a ledger"))?;
         let row: Option<(i64, i64)> = sqlx::query_as(rows::FIND_COMMAND)
             .bind(&ledger.0)
             .bind(&command.0)
@@ -176,7 +190,13 @@ impl SqliteStore {
 
 #[async_trait]
 impl Ledgers for SqliteStore {
-    async fn create_ledger(&self, ledger: &LedgerId, kind: LedgerKind, slug: &Slug, at: Micros) -> Result<Created, StoreError> {
+    async fn create_ledger(
+        &self,
+        ledger: &LedgerId,
+        kind: LedgerKind,
+        slug: &Slug,
+        at: Micros,
+    ) -> Result<Created, StoreError> {
         let inserted = sqlx::query(rows::INSERT_LEDGER)
             .bind(&ledger.0)
             .bind(rows::kind_column(kind))
@@ -208,8 +228,10 @@ impl Ledgers for SqliteStore {
     }
 
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
-        let found: Vec<(String, String, String, i64, i64)> =
-            sqlx::query_as(rows::LIST_LEDGERS).fetch_all(&self.reader).await.map_err(StoreError::database("list the ledgers"))?;
+        let found: Vec<(String, String, String, i64, i64)> = sqlx::query_as(rows::LIST_LEDGERS)
+            .fetch_all(&self.reader)
+            .await
+            .map_err(StoreError::database("list the ledgers"))?;
         found.into_iter().map(rows::to_ledger_row).collect()
     }
 
@@ -222,7 +244,13 @@ impl Ledgers for SqliteStore {
         rows::to_head(ledger, row)
     }
 
-    async fn append(&self, ledger: &LedgerId, expected_seq: u64, command: &CommandId, records: &[Record]) -> Result<Appended, StoreError> {
+    async fn append(
+        &self,
+        ledger: &LedgerId,
+        expected_seq: u64,
+        command: &CommandId,
+        records: &[Record],
+    ) -> Result<Appended, StoreError> {
         self.write(ledger, expected_seq, command, records, &[]).await
     }
 
@@ -259,8 +287,11 @@ impl Ledgers for SqliteStore {
 
     async fn search(&self, words: &[String], limit: u32) -> Result<Vec<SearchHit>, StoreError> {
         // Quoting disables FTS5 query syntax. The trigram index needs at least three characters.
-        let quoted: Vec<String> =
-            words.iter().filter(|word| word.chars().count() >= 3).map(|word| format!("\"{}\"", word.replace('"', "\"\""))).collect();
+        let quoted: Vec<String> = words
+            .iter()
+            .filter(|word| word.chars().count() >= 3)
+            .map(|word| format!("\"{}\"", word.replace('"', "\"\"")))
+            .collect();
         if quoted.is_empty() {
             return Ok(Vec::new());
         }
@@ -277,9 +308,16 @@ impl Ledgers for SqliteStore {
     async fn reindex(&self, ledger: &LedgerId) -> Result<u64, StoreError> {
         let attempted = "rebuild the search index";
         let records = crate::bundle::read_all(self, ledger).await?;
-        let mut transaction = self.writer.begin_with("begin immediate").await.map_err(StoreError::database(attempted))?;
-        let indexed: Vec<(i64, String, String)> =
-            sqlx::query_as(rows::LIST_DOCS).bind(&ledger.0).fetch_all(&mut *transaction).await.map_err(StoreError::database(attempted))?;
+        let mut transaction = self
+            .writer
+            .begin_with("begin immediate")
+            .await
+            .map_err(StoreError::database(attempted))?;
+        let indexed: Vec<(i64, String, String)> = sqlx::query_as(rows::LIST_DOCS)
+            .bind(&ledger.0)
+            .fetch_all(&mut *transaction)
+            .await
+            .map_err(StoreError::database(attempted))?;
         let mismatches = rows::count_index_errors(&records, &indexed)?;
         if mismatches == 0 {
             return Ok(0);
@@ -304,7 +342,12 @@ impl Ledgers for SqliteStore {
         Ok(mismatches)
     }
 
-    async fn read_after(&self, ledger: &LedgerId, after_seq: u64, limit: u32) -> Result<Vec<Record>, StoreError> {
+    async fn read_after(
+        &self,
+        ledger: &LedgerId,
+        after_seq: u64,
+        limit: u32,
+    ) -> Result<Vec<Record>, StoreError> {
         let found: Vec<EventRow> = sqlx::query_as(rows::READ_AFTER)
             .bind(&ledger.0)
             .bind(rows::to_column(after_seq)?)
@@ -315,7 +358,11 @@ impl Ledgers for SqliteStore {
         found.into_iter().map(|row| rows::to_record(ledger, row)).collect()
     }
 
-    async fn find_command(&self, ledger: &LedgerId, command: &CommandId) -> Result<Option<(u64, u64)>, StoreError> {
+    async fn find_command(
+        &self,
+        ledger: &LedgerId,
+        command: &CommandId,
+    ) -> Result<Option<(u64, u64)>, StoreError> {
         let row: Option<(i64, i64)> = sqlx::query_as(rows::FIND_COMMAND)
             .bind(&ledger.0)
             .bind(&command.0)
@@ -326,7 +373,10 @@ impl Ledgers for SqliteStore {
     }
 
     async fn data_version(&self) -> Result<i64, StoreError> {
-        sqlx::query_scalar("pragma data_version").fetch_one(&self.maintenance).await.map_err(StoreError::database("read the data version"))
+        sqlx::query_scalar("pragma data_version")
+            .fetch_one(&self.maintenance)
+            .await
+            .map_err(StoreError::database("read the data version"))
     }
 
     async fn lock_writer(&self) -> Result<WriterLock, StoreError> {

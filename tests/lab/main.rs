@@ -11,7 +11,9 @@ fn an_investigation_runs_on_real_sources() {
     let config = folder.path().join("inquest.toml");
     fs::write(&config, lab.config_toml()).expect("the configuration can be written");
     // Cargo runs tests in the folder of their package.
-    let files = fs::read_dir("lab").expect("tests/lab can be listed").map(|entry| entry.expect("tests/lab can be listed").path());
+    let files = fs::read_dir("lab")
+        .expect("tests/lab can be listed")
+        .map(|entry| entry.expect("tests/lab can be listed").path());
     let scripts = files.filter(|path| path.to_string_lossy().ends_with(".test.mjs"));
     // The servers' addresses let the script put something between that alters an answer.
     let status = Command::new("node")
@@ -22,5 +24,8 @@ fn an_investigation_runs_on_real_sources() {
         .env("LAB_SEARCH", &lab.search_url)
         .status()
         .expect("node runs");
-    assert!(status.success(), "the investigation did not go as it should; the lines above say where");
+    assert!(
+        status.success(),
+        "the investigation did not go as it should; the lines above say where"
+    );
 }

@@ -7,9 +7,16 @@ use std::process::Command;
 /// The names in a crate's dependency tree, normal dependencies only.
 fn tree(arguments: &[&str]) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["tree", "--edges", "normal", "--prefix", "none", "--format", "{p}"]).args(arguments).current_dir(root());
+    cargo
+        .args(["tree", "--edges", "normal", "--prefix", "none", "--format", "{p}"])
+        .args(arguments)
+        .current_dir(root());
     let output = cargo.output().expect("cargo runs");
-    assert!(output.status.success(), "cargo tree {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "cargo tree {arguments:?}: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     let text = String::from_utf8(output.stdout).expect("cargo writes UTF-8");
     text.lines().filter_map(|line| line.split_whitespace().next()).map(str::to_owned).collect()
 }
@@ -17,18 +24,42 @@ fn tree(arguments: &[&str]) -> BTreeSet<String> {
 #[test]
 fn evidence_and_ledger_have_no_io_dependencies() {
     // Crates that do I/O, read clocks or make randomness.
-    let impure =
-        ["tokio", "mio", "socket2", "reqwest", "hyper", "sqlx-core", "axum", "rand", "getrandom", "uuid", "js-sys", "web-sys", "leptos"];
-    for (crate_name, features) in [("evidence", "--all-features"), ("evidence", "--no-default-features"), ("ledger", "--all-features")] {
+    let impure = [
+        "tokio",
+        "mio",
+        "socket2",
+        "reqwest",
+        "hyper",
+        "sqlx-core",
+        "axum",
+        "rand",
+        "getrandom",
+        "uuid",
+        "js-sys",
+        "web-sys",
+        "leptos",
+    ];
+    for (crate_name, features) in [
+        ("evidence", "--all-features"),
+        ("evidence", "--no-default-features"),
+        ("ledger", "--all-features"),
+    ] {
         let found = tree(&["--package", crate_name, features]);
         assert_no_violations(
             &format!("{crate_name} must stay pure"),
-            impure.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
+            impure
+                .iter()
+                .filter(|name| found.contains(**name))
+                .map(|name| (*name).to_owned())
+                .collect(),
         );
     }
     // The PromQL parser enables chrono's clock, whose use clippy forbids. The browser build must
     // not include it at all.
-    assert!(!tree(&["--package", "evidence", "--no-default-features"]).contains("iana-time-zone"), "chrono without its clock");
+    assert!(
+        !tree(&["--package", "evidence", "--no-default-features"]).contains("iana-time-zone"),
+        "chrono without its clock"
+    );
 }
 
 /// Each product crate below `server`, and the product crates that it may depend on.
@@ -48,9 +79,13 @@ const LAYERS: [(&str, &[&str]); 9] = [
 fn each_crate_depends_only_on_its_permitted_layers() {
     for (name, permitted) in LAYERS {
         let found = tree(&["--package", name]);
-        let others = LAYERS.iter().map(|layer| layer.0).chain(["server"]).filter(|other| *other != name);
+        let others =
+            LAYERS.iter().map(|layer| layer.0).chain(["server"]).filter(|other| *other != name);
         let forbidden = others.filter(|other| found.contains(*other) && !permitted.contains(other));
-        assert_no_violations(&format!("forbidden dependencies of {name}"), forbidden.map(str::to_owned).collect());
+        assert_no_violations(
+            &format!("forbidden dependencies of {name}"),
+            forbidden.map(str::to_owned).collect(),
+        );
     }
 }
 
@@ -58,13 +93,24 @@ fn each_crate_depends_only_on_its_permitted_layers() {
 fn the_crates_below_the_interface_build_and_test_without_leptos() {
     for (name, _) in LAYERS.iter().filter(|layer| layer.0 != "app") {
         let found = tree(&["--package", name, "--edges", "dev"]);
-        assert!(!found.contains("leptos") && !found.contains("server_fn"), "{name} depends on Leptos");
+        assert!(
+            !found.contains("leptos") && !found.contains("server_fn"),
+            "{name} depends on Leptos"
+        );
     }
 }
 
 #[test]
 fn the_browser_gets_no_heavy_crate() {
-    let found = tree(&["--package", "app", "--no-default-features", "--features", "hydrate", "--target", "wasm32-unknown-unknown"]);
+    let found = tree(&[
+        "--package",
+        "app",
+        "--no-default-features",
+        "--features",
+        "hydrate",
+        "--target",
+        "wasm32-unknown-unknown",
+    ]);
     // Leptos depends on `regex` and `url`, but unused code is stripped, and the browser tests limit
     // the module's size.
     let heavy = ["promql-parser", "charming", "tokio", "reqwest", "sqlx", "axum", "zstd"];

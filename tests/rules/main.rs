@@ -32,7 +32,10 @@ fn tracked_files() -> Vec<PathBuf> {
 
 /// Returns an empty string for a binary file.
 fn read_text(path: &Path) -> String {
-    std::fs::read(root().join(path)).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
+    std::fs::read(root().join(path))
+        .ok()
+        .and_then(|bytes| String::from_utf8(bytes).ok())
+        .unwrap_or_default()
 }
 
 /// Fails with one violation per line.

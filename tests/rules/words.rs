@@ -37,11 +37,18 @@ fn is_sample(path: &std::path::Path) -> bool {
 
 #[test]
 fn no_unfinished_work_markers() {
-    let marks = ["todo!(", "unimplemented!(", concat!("TO", "DO"), concat!("FIX", "ME"), concat!("XX", "X")];
+    let marks = [
+        "todo!(",
+        "unimplemented!(",
+        concat!("TO", "DO"),
+        concat!("FIX", "ME"),
+        concat!("XX", "X"),
+    ];
     let mut violations = Vec::new();
     for path in tracked_files() {
-        let code =
-            path.extension().is_some_and(|extension| ["rs", "js", "mjs", "css", "toml", "sql"].iter().any(|known| extension == *known));
+        let code = path.extension().is_some_and(|extension| {
+            ["rs", "js", "mjs", "css", "toml", "sql"].iter().any(|known| extension == *known)
+        });
         if !code || is_sample(&path) || path.ends_with("words.rs") {
             continue;
         }

@@ -13,6 +13,10 @@ pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     programs::ensure(steps, &programs::BENCH)?;
     let mut node = Command::new("node");
-    node.arg("bench/bench.mjs").env("INQUEST_BIN", workspace.target.join("release").join("inquest")).current_dir(&workspace.root);
-    steps.run("bench", || step::run(&mut node, "check the output above, then run `cargo xtask bench` again"))
+    node.arg("bench/bench.mjs")
+        .env("INQUEST_BIN", workspace.target.join("release").join("inquest"))
+        .current_dir(&workspace.root);
+    steps.run("bench", || {
+        step::run(&mut node, "check the output above, then run `cargo xtask bench` again")
+    })
 }

@@ -38,7 +38,12 @@ pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failur
     steps.run("tarball", || {
         step::run(Command::new("rm").arg("-rf").arg(&output), "check who owns the folder")?;
         stage(&workspace.root, binary.unwrap_or(&release), &tree)?;
-        step::run(Command::new("tar").args(["czf", &format!("{name}.tar.gz"), &name]).current_dir(&output), "install tar")
+        step::run(
+            Command::new("tar")
+                .args(["czf", &format!("{name}.tar.gz"), &name])
+                .current_dir(&output),
+            "install tar",
+        )
     })?;
     steps.run("Debian package", || pack_debian(&workspace.root, &tree, &output))?;
     println!("\nThe packages are in {}", output.display());
@@ -53,7 +58,10 @@ fn stage(root: &Path, binary: &Path, tree: &Path) -> Result<(), Failure> {
         copy(&root.join(source), &tree.join(destination))?;
     }
     for (shell, destination) in COMPLETIONS {
-        let script = step::read(Command::new(&installed).args(["completions", shell]), "rebuild the binary")?;
+        let script = step::read(
+            Command::new(&installed).args(["completions", shell]),
+            "rebuild the binary",
+        )?;
         write(&tree.join(destination), &script)?;
     }
     Ok(())
@@ -75,13 +83,23 @@ fn pack_debian(root: &Path, tree: &Path, output: &Path) -> Result<(), Failure> {
         copy(&root.join("xtask/packaging").join(script), &metadata.join(script))?;
     }
     // dpkg-deb refuses the modes that a strict umask produces.
-    step::run(Command::new("chmod").args(["-R", "u=rwX,go=rX"]).arg(tree), "check who owns the folder")?;
-    step::run(Command::new("dpkg-deb").args(["--root-owner-group", "--build"]).arg(tree).arg(output), NEEDS_DPKG)
+    step::run(
+        Command::new("chmod").args(["-R", "u=rwX,go=rX"]).arg(tree),
+        "check who owns the folder",
+    )?;
+    step::run(
+        Command::new("dpkg-deb").args(["--root-owner-group", "--build"]).arg(tree).arg(output),
+        NEEDS_DPKG,
+    )
 }
 
 fn copy(source: &Path, destination: &Path) -> Result<(), Failure> {
     create_parent(destination)?;
-    step::read(Command::new("cp").arg("-R").arg(source).arg(destination), "check that the file exists").map(drop)
+    step::read(
+        Command::new("cp").arg("-R").arg(source).arg(destination),
+        "check that the file exists",
+    )
+    .map(drop)
 }
 
 fn write(file: &Path, text: &str) -> Result<(), Failure> {
@@ -94,5 +112,9 @@ fn create_parent(file: &Path) -> Result<(), Failure> {
 }
 
 fn write_failure(file: &Path, reason: &std::io::Error) -> Failure {
-    Failure::new(format!("write {}", file.display()), reason, "check the free space and who owns the folder")
+    Failure::new(
+        format!("write {}", file.display()),
+        reason,
+        "check the free space and who owns the folder",
+    )
 }

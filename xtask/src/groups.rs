@@ -40,8 +40,18 @@ pub enum Group {
 
 impl Group {
     /// All groups in running order.
-    pub const ALL: [Self; 10] =
-        [Self::Fmt, Self::Js, Self::Clippy, Self::Doc, Self::Pure, Self::Site, Self::Unit, Self::Integration, Self::Browser, Self::Lab];
+    pub const ALL: [Self; 10] = [
+        Self::Fmt,
+        Self::Js,
+        Self::Clippy,
+        Self::Doc,
+        Self::Pure,
+        Self::Site,
+        Self::Unit,
+        Self::Integration,
+        Self::Browser,
+        Self::Lab,
+    ];
 
     /// The name on the command line.
     pub fn name(self) -> &'static str {
@@ -62,7 +72,11 @@ impl Group {
     pub fn from_name(name: &str) -> Result<Self, Failure> {
         Self::ALL.into_iter().find(|group| group.name() == name).ok_or_else(|| {
             let names = Self::ALL.map(Self::name).join(" ");
-            Failure::new("read the groups of `cargo xtask test`", format!("{name} is not one of them"), format!("name one of: {names}"))
+            Failure::new(
+                "read the groups of `cargo xtask test`",
+                format!("{name} is not one of them"),
+                format!("name one of: {names}"),
+            )
         })
     }
 
@@ -72,23 +86,46 @@ impl Group {
     }
 
     fn check(self, workspace: &Workspace) -> Result<(), Failure> {
-        let cargo = |arguments: &[&str], next: &str| step::run(workspace.cargo().args(arguments), next);
+        let cargo =
+            |arguments: &[&str], next: &str| step::run(workspace.cargo().args(arguments), next);
         match self {
             Self::Fmt => cargo(&["fmt", "--all", "--check"], "run `cargo fmt --all`"),
-            Self::Js => step::run(Command::new("node").arg(workspace.web().join("check.mjs")), "fix the problems above"),
+            Self::Js => step::run(
+                Command::new("node").arg(workspace.web().join("check.mjs")),
+                "fix the problems above",
+            ),
             Self::Clippy => {
                 let next = "fix the warnings above, or suppress one with `#[expect(lint, reason = \"...\")]`";
                 cargo(&["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"], next)?;
-                let browser = ["clippy", "--package", "app", "--lib", "--no-default-features", "--features", "hydrate"];
+                let browser = [
+                    "clippy",
+                    "--package",
+                    "app",
+                    "--lib",
+                    "--no-default-features",
+                    "--features",
+                    "hydrate",
+                ];
                 let wasm = ["--target", "wasm32-unknown-unknown", "--", "-D", "warnings"];
                 step::run(workspace.cargo().args(browser).args(wasm), next)
             }
             Self::Doc => step::run(
-                workspace.cargo().args(["doc", "--workspace", "--no-deps"]).env("RUSTDOCFLAGS", "-D warnings"),
+                workspace
+                    .cargo()
+                    .args(["doc", "--workspace", "--no-deps"])
+                    .env("RUSTDOCFLAGS", "-D warnings"),
                 "fix the documentation named above",
             ),
             Self::Pure => cargo(
-                &["check", "--package", "evidence", "--package", "ledger", "--target", "wasm32-unknown-unknown"],
+                &[
+                    "check",
+                    "--package",
+                    "evidence",
+                    "--package",
+                    "ledger",
+                    "--target",
+                    "wasm32-unknown-unknown",
+                ],
                 "keep input, output, clocks and randomness out of these two crates",
             ),
             Self::Unit => {
@@ -109,16 +146,28 @@ impl Group {
                     "fix the tests named above; run one again with `cargo test --package tests NAME`",
                 )?;
                 let mut check = Command::new("python3");
-                check.arg("tests/compat/check.py").arg(workspace.target.join("debug/inquest")).current_dir(&workspace.root);
-                step::run(&mut check, "restore compatibility with the released version; never regenerate the fixtures")
+                check
+                    .arg("tests/compat/check.py")
+                    .arg(workspace.target.join("debug/inquest"))
+                    .current_dir(&workspace.root);
+                step::run(
+                    &mut check,
+                    "restore compatibility with the released version; never regenerate the fixtures",
+                )
             }
             Self::Browser => {
                 let mut node = with_server(workspace, Command::new("node"))?;
                 // Tests spend half their time waiting, so use every CPU instead of Node's default
                 // of one fewer.
                 let files = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
-                node.arg("--test").arg(format!("--test-concurrency={files}")).args(browser_tests(workspace)?).current_dir(&workspace.root);
-                step::run(&mut node, "fix the tests named above; they need what `cargo xtask test site` builds")
+                node.arg("--test")
+                    .arg(format!("--test-concurrency={files}"))
+                    .args(browser_tests(workspace)?)
+                    .current_dir(&workspace.root);
+                step::run(
+                    &mut node,
+                    "fix the tests named above; they need what `cargo xtask test site` builds",
+                )
             }
             Self::Lab => {
                 let mut tests = with_server(workspace, workspace.cargo())?;
@@ -163,7 +212,10 @@ pub fn run(steps: &mut Steps, groups: &[Group], keep_going: bool) -> Result<(), 
 /// Runs the product's Rust tests with extra `cargo test` arguments, reusing the build of the full
 /// suite.
 pub fn run_filtered(arguments: &[String]) -> Result<(), Failure> {
-    step::run(Workspace::find()?.cargo().args(["test", "--tests"]).args(arguments), "fix the tests named above")
+    step::run(
+        Workspace::find()?.cargo().args(["test", "--tests"]).args(arguments),
+        "fix the tests named above",
+    )
 }
 
 /// Builds the server and tells `command` where it is.
@@ -176,7 +228,13 @@ fn with_server(workspace: &Workspace, mut command: Command) -> Result<Command, F
 /// Lists the test files in `tests/browser`, sorted by name.
 fn browser_tests(workspace: &Workspace) -> Result<Vec<PathBuf>, Failure> {
     let folder = workspace.root.join("tests").join("browser");
-    let unreadable = |reason| Failure::new(format!("list {}", folder.display()), reason, "restore the folder from version control");
+    let unreadable = |reason| {
+        Failure::new(
+            format!("list {}", folder.display()),
+            reason,
+            "restore the folder from version control",
+        )
+    };
     let mut files = Vec::new();
     for entry in fs::read_dir(&folder).map_err(unreadable)? {
         let path = entry.map_err(unreadable)?.path();
@@ -202,6 +260,10 @@ mod tests {
     #[test]
     fn an_unknown_group_is_refused_with_the_names_that_exist() {
         let failure = Group::from_name("units").unwrap_err().to_string();
-        assert!(failure.contains("units is not one of them") && failure.contains("fmt js clippy doc pure site unit"), "{failure}");
+        assert!(
+            failure.contains("units is not one of them")
+                && failure.contains("fmt js clippy doc pure site unit"),
+            "{failure}"
+        );
     }
 }

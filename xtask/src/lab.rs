@@ -10,7 +10,9 @@ pub fn run(steps: &mut Steps) -> Result<(), Failure> {
     programs::ensure(steps, &programs::SOURCES)?;
     let folder = workspace.root.join("inquest-data").join("lab");
     let next = format!("remove {} to rebuild its data, then try again", folder.display());
-    steps.run("lab", || step::run(workspace.cargo().args(["run", "--package", "lab", "--"]).arg(&folder), &next))
+    steps.run("lab", || {
+        step::run(workspace.cargo().args(["run", "--package", "lab", "--"]).arg(&folder), &next)
+    })
 }
 
 /// Records the demo incident's query responses from a separate lab.

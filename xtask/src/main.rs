@@ -49,7 +49,9 @@ fn main() -> ExitCode {
     let mut steps = Steps::start();
     let outcome = match (command.as_str(), rest) {
         ("run", []) => run(&mut steps, &[]),
-        ("run", [separator, demo_arguments @ ..]) if separator == "--" => run(&mut steps, demo_arguments),
+        ("run", [separator, demo_arguments @ ..]) if separator == "--" => {
+            run(&mut steps, demo_arguments)
+        }
         ("build", []) => build(&mut steps),
         ("test", options) => test(&mut steps, options),
         ("site", []) => rebuild_site(&mut steps, Profile::Development),
@@ -60,13 +62,18 @@ fn main() -> ExitCode {
         ("lab", []) => lab::run(&mut steps),
         ("bench", []) => bench::run(&mut steps),
         ("lab", [what]) if what == "record" => lab::record(&mut steps),
-        ("check", []) => groups::run(&mut steps, &[Group::Fmt, Group::Js, Group::Clippy, Group::Doc], false),
+        ("check", []) => {
+            groups::run(&mut steps, &[Group::Fmt, Group::Js, Group::Clippy, Group::Doc], false)
+        }
         ("help" | "--help" | "-h", _) => {
             print!("{USAGE}");
             return ExitCode::SUCCESS;
         }
         _ => {
-            eprint!("`cargo xtask {}` is not a command of this project.\n\n{USAGE}", arguments.join(" "));
+            eprint!(
+                "`cargo xtask {}` is not a command of this project.\n\n{USAGE}",
+                arguments.join(" ")
+            );
             return ExitCode::from(2);
         }
     };
@@ -84,13 +91,18 @@ fn run(steps: &mut Steps, demo_arguments: &[String]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     setup::toolchain(steps, &workspace)?;
     site(steps, &workspace, Profile::Development)?;
-    steps.run("server", || step::run(workspace.cargo().args(["build", "--package", "server"]), step::FIX_BUILD))?;
+    steps.run("server", || {
+        step::run(workspace.cargo().args(["build", "--package", "server"]), step::FIX_BUILD)
+    })?;
     steps.report();
 
     let data = workspace.root.join("inquest-data").join("demo");
     let mut demo = Command::new(workspace.target.join("debug").join("inquest"));
     demo.arg("demo").arg("--data").arg(&data);
-    if !demo_arguments.iter().any(|argument| argument == "--listen" || argument.starts_with("--listen=")) {
+    if !demo_arguments
+        .iter()
+        .any(|argument| argument == "--listen" || argument.starts_with("--listen="))
+    {
         demo.args(["--listen", "127.0.0.1:3000"]);
         println!("\nInquest with the demo incident: http://127.0.0.1:3000");
     }
@@ -109,13 +121,25 @@ fn build(steps: &mut Steps) -> Result<(), Failure> {
     setup::toolchain(steps, &workspace)?;
     site(steps, &workspace, Profile::Release)?;
     steps.run("server", || {
-        step::run(workspace.cargo().args(["build", "--release", "--package", "server"]).env("INQUEST_ASSETS_BUILT", "1"), step::FIX_BUILD)
+        step::run(
+            workspace
+                .cargo()
+                .args(["build", "--release", "--package", "server"])
+                .env("INQUEST_ASSETS_BUILT", "1"),
+            step::FIX_BUILD,
+        )
     })?;
     steps.report();
 
     let binary = workspace.target.join("release").join("inquest");
     let size_bytes = std::fs::metadata(&binary)
-        .map_err(|reason| Failure::new(format!("read the size of {}", binary.display()), reason, "run `cargo xtask build` again"))?
+        .map_err(|reason| {
+            Failure::new(
+                format!("read the size of {}", binary.display()),
+                reason,
+                "run `cargo xtask build` again",
+            )
+        })?
         .len();
     println!(
         "\n{} ({:.1} MB), nothing else is needed to run it: {} serve --help",
@@ -128,7 +152,8 @@ fn build(steps: &mut Steps) -> Result<(), Failure> {
 
 /// Runs the groups named in `options`, or all of them.
 fn test(steps: &mut Steps, options: &[String]) -> Result<(), Failure> {
-    let (flags, names): (Vec<&String>, Vec<&String>) = options.iter().partition(|option| option.starts_with("--"));
+    let (flags, names): (Vec<&String>, Vec<&String>) =
+        options.iter().partition(|option| option.starts_with("--"));
     if let Some(unknown) = flags.iter().find(|flag| flag.as_str() != "--keep-going") {
         return Err(Failure::new(
             "read the options of `cargo xtask test`",
@@ -136,7 +161,8 @@ fn test(steps: &mut Steps, options: &[String]) -> Result<(), Failure> {
             "use --keep-going, or no option",
         ));
     }
-    let named = names.iter().map(|name| Group::from_name(name)).collect::<Result<Vec<Group>, Failure>>()?;
+    let named =
+        names.iter().map(|name| Group::from_name(name)).collect::<Result<Vec<Group>, Failure>>()?;
     let chosen = if named.is_empty() { Group::ALL.to_vec() } else { named };
     groups::run(steps, &chosen, !flags.is_empty())
 }

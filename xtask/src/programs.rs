@@ -12,20 +12,33 @@ pub struct Program {
     purpose: &'static str,
 }
 
-const CHROMIUM: Program = Program { name: "chromium", package: "chromium", purpose: "browser tests" };
-const PROMETHEUS: Program = Program { name: "prometheus", package: "prometheus", purpose: "a real source of metrics" };
-const PROMTOOL: Program = Program { name: "promtool", package: "prometheus", purpose: "past data for Prometheus" };
+const CHROMIUM: Program =
+    Program { name: "chromium", package: "chromium", purpose: "browser tests" };
+const PROMETHEUS: Program =
+    Program { name: "prometheus", package: "prometheus", purpose: "a real source of metrics" };
+const PROMTOOL: Program =
+    Program { name: "promtool", package: "prometheus", purpose: "past data for Prometheus" };
 const INITDB: Program = Program { name: "initdb", package: "postgresql", purpose: "store tests" };
 const PG_CTL: Program = Program { name: "pg_ctl", package: "postgresql", purpose: "store tests" };
-const JAVAC: Program = Program { name: "javac", package: "default-jdk-headless", purpose: "a real search engine" };
-const MAVEN: Program = Program { name: "mvn", package: "maven", purpose: "the search engine's libraries" };
+const JAVAC: Program =
+    Program { name: "javac", package: "default-jdk-headless", purpose: "a real search engine" };
+const MAVEN: Program =
+    Program { name: "mvn", package: "maven", purpose: "the search engine's libraries" };
 const NGINX: Program = Program { name: "nginx", package: "nginx", purpose: "reverse proxy tests" };
-const OPENSSL: Program = Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
-const PYTHON: Program = Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
-const VICTORIA: Program = Program { name: "victoria-metrics", package: "victoria-metrics", purpose: "a second source of metrics" };
+const OPENSSL: Program =
+    Program { name: "openssl", package: "openssl", purpose: "the proxy's certificate" };
+const PYTHON: Program =
+    Program { name: "python3", package: "python3", purpose: "a second SQLite client" };
+const VICTORIA: Program = Program {
+    name: "victoria-metrics",
+    package: "victoria-metrics",
+    purpose: "a second source of metrics",
+};
 
 /// Required by the tests.
-pub const ALL: [Program; 11] = [CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON];
+pub const ALL: [Program; 11] = [
+    CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON,
+];
 
 /// Required by the benchmark.
 pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];
@@ -70,28 +83,44 @@ fn missing(needed: &[Program]) -> Vec<Program> {
 
 /// Debian keeps nginx and the PostgreSQL server programs out of an ordinary user's search path.
 fn is_present(name: &str) -> bool {
-    let found = format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
+    let found =
+        format!("command -v {name} || ls /usr/sbin/{name} || ls /usr/lib/postgresql/*/bin/{name}");
     step::read(Command::new("sh").args(["-c", &found]), "").is_ok()
 }
 
 fn may_install() -> bool {
-    step::read(Command::new("sh").args(["-c", "test \"$(id -u)\" = 0 && test -f /etc/debian_version && command -v apt-get"]), "").is_ok()
+    step::read(
+        Command::new("sh").args([
+            "-c",
+            "test \"$(id -u)\" = 0 && test -f /etc/debian_version && command -v apt-get",
+        ]),
+        "",
+    )
+    .is_ok()
 }
 
 fn install(missing: &[Program]) -> Result<(), Failure> {
-    step::run(Command::new("apt-get").args(["update", "--quiet"]), "check the connection to the Debian mirror, then try again")?;
+    step::run(
+        Command::new("apt-get").args(["update", "--quiet"]),
+        "check the connection to the Debian mirror, then try again",
+    )?;
     let mut install = Command::new("sh");
     install.args(["-c", INSTALL, "install"]).args(packages(missing)).args(FONTS);
     step::run(&mut install, "install the packages by hand, then try again")
 }
 
 fn missing_error(missing: &[Program]) -> Failure {
-    let list: Vec<String> = missing.iter().map(|program| format!("{} ({})", program.name, program.purpose)).collect();
+    let list: Vec<String> =
+        missing.iter().map(|program| format!("{} ({})", program.name, program.purpose)).collect();
     let next = format!(
         "on Debian or Ubuntu: sudo apt-get install {}; elsewhere install them so that they are in the search path",
         packages(missing).join(" ")
     );
-    Failure::new("find every program that is needed", format!("not installed: {}", list.join(", ")), next)
+    Failure::new(
+        "find every program that is needed",
+        format!("not installed: {}", list.join(", ")),
+        next,
+    )
 }
 
 /// The packages of `missing`, each once.
@@ -108,7 +137,12 @@ mod tests {
     #[test]
     fn the_error_lists_each_program_and_package_once() {
         let text = missing_error(&[PROMETHEUS, PROMTOOL]).to_string();
-        assert!(text.contains("prometheus (a real source of metrics), promtool (past data for Prometheus)"), "{text}");
+        assert!(
+            text.contains(
+                "prometheus (a real source of metrics), promtool (past data for Prometheus)"
+            ),
+            "{text}"
+        );
         assert!(text.contains("apt-get install prometheus;"), "{text}");
     }
 

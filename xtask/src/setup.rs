@@ -23,7 +23,8 @@ pub fn toolchain(steps: &mut Steps, workspace: &Workspace) -> Result<(), Failure
 
 fn add_wasm_target() -> Result<(), Failure> {
     let next = "install Rust with rustup (https://rustup.rs), then try again";
-    let installed = step::read(Command::new("rustup").args(["target", "list", "--installed"]), next)?;
+    let installed =
+        step::read(Command::new("rustup").args(["target", "list", "--installed"]), next)?;
     if installed.lines().any(|target| target == WASM_TARGET) {
         return Ok(());
     }
@@ -40,7 +41,10 @@ fn check_node() -> Result<(), Failure> {
         Some(major) if major >= MIN_NODE_VERSION => Ok(()),
         _ => Err(Failure::new(
             "use Node.js",
-            format!("version {} is too old, {MIN_NODE_VERSION} is the oldest that works", version.trim()),
+            format!(
+                "version {} is too old, {MIN_NODE_VERSION} is the oldest that works",
+                version.trim()
+            ),
             next,
         )),
     }
@@ -60,7 +64,9 @@ fn install_packages(workspace: &Workspace) -> Result<(), Failure> {
     }
     // No package needs its install script; not running them keeps the set-up the same everywhere.
     step::run(
-        Command::new("npm").args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(&web),
+        Command::new("npm")
+            .args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"])
+            .current_dir(&web),
         "check the connection to the npm registry, then try again",
     )
 }

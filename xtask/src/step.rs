@@ -17,14 +17,22 @@ pub struct Failure {
 
 impl Failure {
     /// `attempted` completes "could not ...", `next` is what the reader should do.
-    pub fn new(attempted: impl Into<String>, reason: impl Display, next: impl Into<String>) -> Self {
+    pub fn new(
+        attempted: impl Into<String>,
+        reason: impl Display,
+        next: impl Into<String>,
+    ) -> Self {
         Self { attempted: attempted.into(), reason: reason.to_string(), next: next.into() }
     }
 }
 
 impl Display for Failure {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "could not {}\n  reason: {}\n  next:   {}", self.attempted, self.reason, self.next)
+        write!(
+            formatter,
+            "could not {}\n  reason: {}\n  next:   {}",
+            self.attempted, self.reason, self.next
+        )
     }
 }
 
@@ -41,7 +49,11 @@ impl Steps {
     }
 
     /// Prints `name`, runs `work` and records its duration, even on failure.
-    pub fn run(&mut self, name: &str, work: impl FnOnce() -> Result<(), Failure>) -> Result<(), Failure> {
+    pub fn run(
+        &mut self,
+        name: &str,
+        work: impl FnOnce() -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
         println!("== {name}");
         let started = Instant::now();
         let outcome = work();
@@ -66,32 +78,45 @@ fn minutes(duration: Duration) -> f64 {
 /// Runs `command` with its output shown; `next` says what to do when it fails.
 pub fn run(command: &mut Command, next: &str) -> Result<(), Failure> {
     println!("   {}", format_command(command));
-    let status = command
-        .stdin(Stdio::null())
-        .status()
-        .map_err(|reason| Failure::new(format!("start `{}`", format_command(command)), reason, next))?;
-    if status.success() { Ok(()) } else { Err(Failure::new(format!("finish `{}`", format_command(command)), status, next)) }
+    let status = command.stdin(Stdio::null()).status().map_err(|reason| {
+        Failure::new(format!("start `{}`", format_command(command)), reason, next)
+    })?;
+    if status.success() {
+        Ok(())
+    } else {
+        Err(Failure::new(format!("finish `{}`", format_command(command)), status, next))
+    }
 }
 
 /// Runs `command` silently and returns what it wrote to its standard output.
 pub fn read(command: &mut Command, next: &str) -> Result<String, Failure> {
-    let output = command
-        .stdin(Stdio::null())
-        .output()
-        .map_err(|reason| Failure::new(format!("start `{}`", format_command(command)), reason, next))?;
+    let output = command.stdin(Stdio::null()).output().map_err(|reason| {
+        Failure::new(format!("start `{}`", format_command(command)), reason, next)
+    })?;
     if !output.status.success() {
         let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-        return Err(Failure::new(format!("finish `{}`", format_command(command)), format!("{}: {stderr}", output.status), next));
+        return Err(Failure::new(
+            format!("finish `{}`", format_command(command)),
+            format!("{}: {stderr}", output.status),
+            next,
+        ));
     }
-    String::from_utf8(output.stdout)
-        .map_err(|reason| Failure::new(format!("read the output of `{}`", format_command(command)), reason, next))
+    String::from_utf8(output.stdout).map_err(|reason| {
+        Failure::new(format!("read the output of `{}`", format_command(command)), reason, next)
+    })
 }
 
 /// Formats the command as a shell line, including its environment variables.
 pub fn format_command(command: &Command) -> String {
-    let variables = command.get_envs().filter_map(|(name, value)| Some(format!("{}={}", name.to_string_lossy(), value?.to_string_lossy())));
-    let words = std::iter::once(command.get_program()).chain(command.get_args()).map(|word| word.to_string_lossy().into_owned());
-    let quoted = variables.chain(words).map(|word| if word.contains(' ') { format!("'{word}'") } else { word });
+    let variables = command.get_envs().filter_map(|(name, value)| {
+        Some(format!("{}={}", name.to_string_lossy(), value?.to_string_lossy()))
+    });
+    let words = std::iter::once(command.get_program())
+        .chain(command.get_args())
+        .map(|word| word.to_string_lossy().into_owned());
+    let quoted = variables
+        .chain(words)
+        .map(|word| if word.contains(' ') { format!("'{word}'") } else { word });
     quoted.collect::<Vec<String>>().join(" ")
 }
 
@@ -101,14 +126,23 @@ mod tests {
 
     #[test]
     fn a_failed_command_is_named_with_its_reason_and_the_next_step() {
-        let failure = run(Command::new("sh").args(["-c", "exit 3"]), "look at the script").unwrap_err();
-        assert_eq!(failure.to_string(), "could not finish `sh -c 'exit 3'`\n  reason: exit status: 3\n  next:   look at the script");
+        let failure =
+            run(Command::new("sh").args(["-c", "exit 3"]), "look at the script").unwrap_err();
+        assert_eq!(
+            failure.to_string(),
+            "could not finish `sh -c 'exit 3'`\n  reason: exit status: 3\n  next:   look at the script"
+        );
     }
 
     #[test]
     fn a_program_that_is_not_there_is_named() {
         let failure = run(&mut Command::new("no-such-program"), "install it").unwrap_err();
-        assert!(failure.to_string().starts_with("could not start `no-such-program`\n  reason: No such file"), "{failure}");
+        assert!(
+            failure
+                .to_string()
+                .starts_with("could not start `no-such-program`\n  reason: No such file"),
+            "{failure}"
+        );
     }
 
     #[test]

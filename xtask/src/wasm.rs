@@ -17,7 +17,8 @@ const PARTS_INDEX: &str = "parts.json";
 
 /// The two skipped passes shrink the module but enlarge the compressed download, and take half of
 /// the time.
-const PASSES: [&str; 3] = ["--skip-pass=inlining-optimizing", "--skip-pass=merge-similar-functions", "-Oz"];
+const PASSES: [&str; 3] =
+    ["--skip-pass=inlining-optimizing", "--skip-pass=merge-similar-functions", "-Oz"];
 
 /// The WebAssembly extensions that all supported browsers implement.
 const FEATURES: [&str; 6] = [
@@ -37,25 +38,37 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     };
     compile(workspace, cargo_profile)?;
 
-    let compiled = workspace.target.join("wasm32-unknown-unknown").join(cargo_profile).join("app.wasm");
+    let compiled =
+        workspace.target.join("wasm32-unknown-unknown").join(cargo_profile).join("app.wasm");
     let (staging, dist) = (workspace.web().join(".bindgen"), workspace.web().join("dist"));
-    let io_failure = |reason: io::Error| Failure::new("update web/dist", reason, "check who owns the folder, then try again");
+    let io_failure = |reason: io::Error| {
+        Failure::new("update web/dist", reason, "check who owns the folder, then try again")
+    };
     step::run(workspace.cargo().args(["build", "--package", "wasm-link"]), FIX_BUILD)?;
     let linker = workspace.target.join("debug").join("wasm-link");
 
     // The stamp is written last, so an interrupted build is repeated.
     let stamp_file = staging.join("stamp");
-    let stamp =
-        format!("{PASSES:?} {compiled:?} {:?}", [&compiled, &linker].map(|file| fs::metadata(file).and_then(|file| file.modified())));
-    if dist.join(MAIN_MODULE).exists() && fs::read_to_string(&stamp_file).is_ok_and(|previous| previous == stamp) {
+    let stamp = format!(
+        "{PASSES:?} {compiled:?} {:?}",
+        [&compiled, &linker].map(|file| fs::metadata(file).and_then(|file| file.modified()))
+    );
+    if dist.join(MAIN_MODULE).exists()
+        && fs::read_to_string(&stamp_file).is_ok_and(|previous| previous == stamp)
+    {
         return Ok(());
     }
-    [&staging, &dist].into_iter().try_for_each(|folder| empty_folder(folder)).map_err(io_failure)?;
-    let next = "check that wasm-bindgen and wasm-bindgen-cli-support have the same version in Cargo.toml";
+    [&staging, &dist]
+        .into_iter()
+        .try_for_each(|folder| empty_folder(folder))
+        .map_err(io_failure)?;
+    let next =
+        "check that wasm-bindgen and wasm-bindgen-cli-support have the same version in Cargo.toml";
     step::run(Command::new(linker).arg(&compiled).arg(&staging), next)?;
 
     let modules = list_modules(&staging).map_err(io_failure)?;
-    let publish = |name: &OsString| fs::rename(staging.join(name), dist.join(name)).map_err(io_failure);
+    let publish =
+        |name: &OsString| fs::rename(staging.join(name), dist.join(name)).map_err(io_failure);
     match profile {
         Profile::Development => modules.iter().try_for_each(publish)?,
         Profile::Release => optimize_all(workspace, &modules, &staging, &dist)?,
@@ -66,9 +79,24 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
 
 fn compile(workspace: &Workspace, cargo_profile: &str) -> Result<(), Failure> {
     let mut cargo = workspace.cargo();
-    cargo.args(["rustc", "--package", "app", "--lib", "--no-default-features", "--features", "hydrate"]);
+    cargo.args([
+        "rustc",
+        "--package",
+        "app",
+        "--lib",
+        "--no-default-features",
+        "--features",
+        "hydrate",
+    ]);
     // Set here because Cargo skips LTO for a crate whose manifest lists both `cdylib` and `rlib`.
-    cargo.args(["--crate-type", "cdylib", "--target", "wasm32-unknown-unknown", "--profile", cargo_profile]);
+    cargo.args([
+        "--crate-type",
+        "cdylib",
+        "--target",
+        "wasm32-unknown-unknown",
+        "--profile",
+        cargo_profile,
+    ]);
     // Splitting needs the relocations.
     cargo.args(["--", "-C", "link-arg=--emit-relocs"]);
     step::run(&mut cargo, FIX_BUILD)
@@ -89,17 +117,26 @@ fn empty_folder(folder: &Path) -> io::Result<()> {
 }
 
 fn list_modules(folder: &Path) -> io::Result<Vec<OsString>> {
-    let mut names = fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name())).collect::<io::Result<Vec<_>>>()?;
+    let mut names = fs::read_dir(folder)?
+        .map(|entry| Ok(entry?.file_name()))
+        .collect::<io::Result<Vec<_>>>()?;
     names.retain(|name| Path::new(name).extension().is_some_and(|extension| extension == "wasm"));
     Ok(names)
 }
 
 /// Uses two threads, because the main module takes as long as all the others together.
-fn optimize_all(workspace: &Workspace, modules: &[OsString], staging: &Path, dist: &Path) -> Result<(), Failure> {
-    let optimize_named = |name: &OsString| optimize(workspace, &staging.join(name), &dist.join(name));
+fn optimize_all(
+    workspace: &Workspace,
+    modules: &[OsString],
+    staging: &Path,
+    dist: &Path,
+) -> Result<(), Failure> {
+    let optimize_named =
+        |name: &OsString| optimize(workspace, &staging.join(name), &dist.join(name));
     thread::scope(|scope| {
         let main = scope.spawn(|| optimize_named(&MAIN_MODULE.into()));
-        let others = modules.iter().filter(|name| *name != MAIN_MODULE).try_for_each(optimize_named);
+        let others =
+            modules.iter().filter(|name| *name != MAIN_MODULE).try_for_each(optimize_named);
         main.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).and(others)
     })
 }

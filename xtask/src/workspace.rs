@@ -18,15 +18,32 @@ impl Workspace {
     /// Asks cargo for the workspace of the current folder.
     pub fn find() -> Result<Self, Failure> {
         let next = "run it inside a checkout of Inquest";
-        let manifest = step::read(Command::new("cargo").args(["locate-project", "--workspace", "--message-format", "plain"]), next)?;
-        let executable = std::env::current_exe().map_err(|reason| Failure::new("locate the xtask program", reason, next))?;
-        Self::from_paths(Path::new(manifest.trim()), &executable)
-            .ok_or_else(|| Failure::new("find the target folder", "xtask was not started by Cargo", "run `cargo xtask`"))
+        let manifest = step::read(
+            Command::new("cargo").args([
+                "locate-project",
+                "--workspace",
+                "--message-format",
+                "plain",
+            ]),
+            next,
+        )?;
+        let executable = std::env::current_exe()
+            .map_err(|reason| Failure::new("locate the xtask program", reason, next))?;
+        Self::from_paths(Path::new(manifest.trim()), &executable).ok_or_else(|| {
+            Failure::new(
+                "find the target folder",
+                "xtask was not started by Cargo",
+                "run `cargo xtask`",
+            )
+        })
     }
 
     /// Cargo builds this program as `TARGET/debug/xtask`.
     fn from_paths(manifest: &Path, executable: &Path) -> Option<Self> {
-        Some(Self { root: manifest.parent()?.to_owned(), target: executable.parent()?.parent()?.to_owned() })
+        Some(Self {
+            root: manifest.parent()?.to_owned(),
+            target: executable.parent()?.parent()?.to_owned(),
+        })
     }
 
     /// `cargo`, to be run in the workspace's folder.
@@ -53,7 +70,14 @@ mod tests {
 
     #[test]
     fn folders_are_taken_from_cargo() {
-        let workspace = Workspace::from_paths(Path::new("/src/inquest/Cargo.toml"), Path::new("/cache/target/debug/xtask")).unwrap();
-        assert_eq!((workspace.root, workspace.target), (PathBuf::from("/src/inquest"), PathBuf::from("/cache/target")));
+        let workspace = Workspace::from_paths(
+            Path::new("/src/inquest/Cargo.toml"),
+            Path::new("/cache/target/debug/xtask"),
+        )
+        .unwrap();
+        assert_eq!(
+            (workspace.root, workspace.target),
+            (PathBuf::from("/src/inquest"), PathBuf::from("/cache/target"))
+        );
     }
 }

@@ -125,7 +125,11 @@ impl LeadershipSection {
     /// Compares sections, ignoring the pin status and URLs, which change with the incident's state.
     pub fn has_same_content(&self, other: &Self) -> bool {
         let shown = |sheet: &Self| {
-            let charts = sheet.charts.iter().map(|chart| SectionChart { query: String::new(), ..chart.clone() }).collect();
+            let charts = sheet
+                .charts
+                .iter()
+                .map(|chart| SectionChart { query: String::new(), ..chart.clone() })
+                .collect();
             Self { charts, file: String::new(), pinned: false, ..sheet.clone() }
         };
         shown(self) == shown(other)

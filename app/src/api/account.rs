@@ -2,7 +2,10 @@
 
 use super::codec::Text;
 #[cfg(feature = "ssr")]
-use super::request::{clear_cookies, invalid, redirect_locally, request_context, session_cookie, set_session_cookie, set_zone};
+use super::request::{
+    clear_cookies, invalid, redirect_locally, request_context, session_cookie, set_session_cookie,
+    set_zone,
+};
 use api::error::ApiError;
 use api::records::ActiveLink;
 use ledger::id::Slug;
@@ -11,7 +14,11 @@ use server_fn::codec::GetUrl;
 
 /// Signs in and redirects to `next`.
 #[server(prefix = "/rpc", endpoint = "sign-in")]
-pub async fn sign_in(name: String, password: String, #[server(default)] next: String) -> Result<(), ApiError> {
+pub async fn sign_in(
+    name: String,
+    password: String,
+    #[server(default)] next: String,
+) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
     set_session_cookie(&backend.sign_in(&name, &password).await?)?;
     redirect_locally(&next);
@@ -77,7 +84,10 @@ pub async fn revoke_join_link(slug: Slug, link: String) -> Result<(), ApiError> 
 
 /// Signs in as a demo user. Available only in the demo.
 #[server(prefix = "/rpc", endpoint = "become")]
-pub async fn become_person(person: String, #[server(default)] next: String) -> Result<(), ApiError> {
+pub async fn become_person(
+    person: String,
+    #[server(default)] next: String,
+) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
     set_session_cookie(&backend.become_person(&person).await?)?;
     redirect_locally(&next);
@@ -86,7 +96,10 @@ pub async fn become_person(person: String, #[server(default)] next: String) -> R
 
 /// Sets the time zone shown next to UTC; an empty name clears it.
 #[server(prefix = "/rpc", endpoint = "choose-zone")]
-pub async fn choose_zone(#[server(default)] zone: String, #[server(default)] next: String) -> Result<(), ApiError> {
+pub async fn choose_zone(
+    #[server(default)] zone: String,
+    #[server(default)] next: String,
+) -> Result<(), ApiError> {
     let (backend, _) = request_context().await?;
     let name = match zone.trim() {
         "" => String::new(),

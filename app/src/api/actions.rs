@@ -11,7 +11,9 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context};
+use super::request::{
+    execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context,
+};
 #[cfg(feature = "ssr")]
 use api::records::EffectForm;
 #[cfg(feature = "ssr")]
@@ -36,11 +38,25 @@ pub async fn propose_action(
         None => None,
         Some(metric) => {
             let direction = parse_direction(&direction)?;
-            let form = EffectForm { stream: stream.as_str().into(), metric, direction, before_mins, settle_mins, after_mins };
+            let form = EffectForm {
+                stream: stream.as_str().into(),
+                metric,
+                direction,
+                before_mins,
+                settle_mins,
+                after_mins,
+            };
             Some(backend.effect(&session, &slug, form).await?)
         }
     };
-    backend.execute(&session, &slug, command_id, Command::Action(ActionCommand::Propose { text, how, effect })).await
+    backend
+        .execute(
+            &session,
+            &slug,
+            command_id,
+            Command::Action(ActionCommand::Propose { text, how, effect }),
+        )
+        .await
 }
 
 /// Records the expected effect of an action before it is carried out.
@@ -58,9 +74,23 @@ pub async fn expect_effect(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     let direction = parse_direction(&direction)?;
-    let form = EffectForm { stream: stream.as_str().into(), metric, direction, before_mins, settle_mins, after_mins };
+    let form = EffectForm {
+        stream: stream.as_str().into(),
+        metric,
+        direction,
+        before_mins,
+        settle_mins,
+        after_mins,
+    };
     let effect = backend.effect(&session, &slug, form).await?;
-    backend.execute(&session, &slug, command_id, Command::Action(ActionCommand::Expect { action, effect })).await
+    backend
+        .execute(
+            &session,
+            &slug,
+            command_id,
+            Command::Action(ActionCommand::Expect { action, effect }),
+        )
+        .await
 }
 
 /// Approves or declines an action.
@@ -88,12 +118,22 @@ pub async fn action_done(
 ) -> Result<CommandResult, ApiError> {
     let now = now()?;
     let at = parse_event_time(&at, now)?.unwrap_or(now);
-    execute(slug, command_id, Command::Action(ActionCommand::Done { action: parse_id(&action)?, text, by, at, how })).await
+    execute(
+        slug,
+        command_id,
+        Command::Action(ActionCommand::Done { action: parse_id(&action)?, text, by, at, how }),
+    )
+    .await
 }
 
 /// Corrects the time of an action. The previous time stays in the history.
 #[server(prefix = "/rpc", endpoint = "correct-action")]
-pub async fn correct_action(slug: Slug, command_id: CommandId, action: ActionId, at: String) -> Result<CommandResult, ApiError> {
+pub async fn correct_action(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+    at: String,
+) -> Result<CommandResult, ApiError> {
     let missing_time = || invalid("correct the time", "no time was given");
     let at = parse_event_time(&at, now()?)?.ok_or_else(missing_time)?;
     execute(slug, command_id, Command::Action(ActionCommand::Correct { action, at })).await
@@ -101,7 +141,11 @@ pub async fn correct_action(slug: Slug, command_id: CommandId, action: ActionId,
 
 /// Confirms that an action was carried out as recorded.
 #[server(prefix = "/rpc", endpoint = "confirm-action")]
-pub async fn confirm_action(slug: Slug, command_id: CommandId, action: ActionId) -> Result<CommandResult, ApiError> {
+pub async fn confirm_action(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Action(ActionCommand::Confirm { action })).await
 }
 
@@ -120,7 +164,12 @@ pub async fn measure_effect(
 
 /// Summarizes the change in a stored result between two windows.
 #[server(name = ReadMoved, prefix = "/rpc", endpoint = "moved", input = GetUrl, output = Text)]
-pub async fn moved(slug: Slug, evidence: EvidenceId, before: Window, after: Window) -> Result<String, ApiError> {
+pub async fn moved(
+    slug: Slug,
+    evidence: EvidenceId,
+    before: Window,
+    after: Window,
+) -> Result<String, ApiError> {
     let (backend, session) = request_context().await?;
     backend.moved(&session, &slug, evidence, (before, after)).await
 }

@@ -10,7 +10,9 @@ use leptos::prelude::*;
 #[cfg(feature = "ssr")]
 use super::request::{execute, now, parse_due_time, parse_id};
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, PassEnd, WatchCommand};
+use ledger::command::{
+    Command, DocumentCommand, FixCommand, FollowUpCommand, PassEnd, WatchCommand,
+};
 
 /// Ends the current pass with a summary. `fell` describes the retracted claims.
 #[server(prefix = "/rpc", endpoint = "end-pass")]
@@ -26,7 +28,12 @@ pub async fn end_pass(
 
 /// Records a fix for a finding.
 #[server(prefix = "/rpc", endpoint = "mend-finding")]
-pub async fn mend_finding(slug: Slug, command_id: CommandId, finding: FindingId, by: String) -> Result<CommandResult, ApiError> {
+pub async fn mend_finding(
+    slug: Slug,
+    command_id: CommandId,
+    finding: FindingId,
+    by: String,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Mend(FixCommand::Mend { finding, by })).await
 }
 
@@ -44,32 +51,56 @@ pub async fn check_mend(
 
 /// Repeats a query periodically and shows the result in the war room.
 #[server(prefix = "/rpc", endpoint = "pin-watch")]
-pub async fn pin_watch(slug: Slug, command_id: CommandId, evidence: EvidenceId, every_secs: u32) -> Result<CommandResult, ApiError> {
+pub async fn pin_watch(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+    every_secs: u32,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Watch(WatchCommand::Pin { evidence, every_secs })).await
 }
 
 /// Stops the repeated query.
 #[server(prefix = "/rpc", endpoint = "end-watch")]
-pub async fn end_watch(slug: Slug, command_id: CommandId, #[server(default)] why: String) -> Result<CommandResult, ApiError> {
+pub async fn end_watch(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] why: String,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Watch(WatchCommand::End { why })).await
 }
 
 /// Sets the text of a post-mortem section; an empty text leaves only the generated content.
 #[server(prefix = "/rpc", endpoint = "write-part")]
-pub async fn write_part(slug: Slug, command_id: CommandId, part: Part, #[server(default)] text: String) -> Result<CommandResult, ApiError> {
+pub async fn write_part(
+    slug: Slug,
+    command_id: CommandId,
+    part: Part,
+    #[server(default)] text: String,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Document(DocumentCommand::Write { part, text })).await
 }
 
 /// Includes an item in the post-mortem or removes it.
 #[server(prefix = "/rpc", endpoint = "pin")]
-pub async fn pin(slug: Slug, command_id: CommandId, id: AnyId, pinned: bool) -> Result<CommandResult, ApiError> {
+pub async fn pin(
+    slug: Slug,
+    command_id: CommandId,
+    id: AnyId,
+    pinned: bool,
+) -> Result<CommandResult, ApiError> {
     // One form pins several items, so each needs its own command ID.
     let command_id = CommandId(format!("{}-{id}", command_id.0));
     execute(slug, command_id, Command::Document(DocumentCommand::Pin { id, pinned })).await
 }
 
 #[server(prefix = "/rpc", endpoint = "comment")]
-pub async fn comment(slug: Slug, command_id: CommandId, on: AnyId, text: String) -> Result<CommandResult, ApiError> {
+pub async fn comment(
+    slug: Slug,
+    command_id: CommandId,
+    on: AnyId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Document(DocumentCommand::Comment { on, text })).await
 }
 
@@ -97,7 +128,11 @@ pub async fn publish(
 
 /// Signs off on a published version.
 #[server(prefix = "/rpc", endpoint = "sign")]
-pub async fn sign(slug: Slug, command_id: CommandId, version: u32) -> Result<CommandResult, ApiError> {
+pub async fn sign(
+    slug: Slug,
+    command_id: CommandId,
+    version: u32,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::Document(DocumentCommand::Sign { version })).await
 }
 
@@ -113,7 +148,12 @@ pub async fn record_follow_up(
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
     let (answers, due) = (parse_id(&answers)?, parse_due_time(&due, now()?)?);
-    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Record { text, answers, owner, due, ticket })).await
+    execute(
+        slug,
+        command_id,
+        Command::FollowUp(FollowUpCommand::Record { text, answers, owner, due, ticket }),
+    )
+    .await
 }
 
 /// Sets the owner, due date and ticket of a follow-up.
@@ -127,7 +167,12 @@ pub async fn assign_follow_up(
     #[server(default)] ticket: String,
 ) -> Result<CommandResult, ApiError> {
     let due = parse_due_time(&due, now()?)?;
-    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Assign { follow_up, owner, due, ticket })).await
+    execute(
+        slug,
+        command_id,
+        Command::FollowUp(FollowUpCommand::Assign { follow_up, owner, due, ticket }),
+    )
+    .await
 }
 
 /// Closes a follow-up as done or dropped.
@@ -139,5 +184,6 @@ pub async fn close_follow_up(
     done: bool,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Close { follow_up, done, why })).await
+    execute(slug, command_id, Command::FollowUp(FollowUpCommand::Close { follow_up, done, why }))
+        .await
 }

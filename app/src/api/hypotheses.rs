@@ -15,7 +15,11 @@ use ledger::command::Command;
 
 /// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
-pub async fn note_hunch(slug: Slug, command_id: CommandId, text: String) -> Result<CommandResult, ApiError> {
+pub async fn note_hunch(
+    slug: Slug,
+    command_id: CommandId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::NoteHunch { text }).await
 }
 
@@ -35,7 +39,12 @@ pub async fn propose_hypothesis(
 ) -> Result<CommandResult, ApiError> {
     // The ledger rejects an empty list with an explanation.
     let refuters = parse_refuters(&asked, observation, stream, component, (&from, &to))?;
-    execute(slug, command_id, Command::ProposeHypothesis { hunch: parse_id(&hunch)?, text, refuters }).await
+    execute(
+        slug,
+        command_id,
+        Command::ProposeHypothesis { hunch: parse_id(&hunch)?, text, refuters },
+    )
+    .await
 }
 
 /// Adds a refuter to a hypothesis.
@@ -65,7 +74,12 @@ pub async fn look_for(
     #[server(default)] evidence: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::LookFor { question, observed, evidence: parse_evidence_ids(&evidence)?, text }).await
+    execute(
+        slug,
+        command_id,
+        Command::LookFor { question, observed, evidence: parse_evidence_ids(&evidence)?, text },
+    )
+    .await
 }
 
 /// Relates a hypothesis to another.

@@ -38,6 +38,11 @@ pub async fn take_leadership(
 ) -> Result<RunStarted, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     backend
-        .take_leadership(&session, &slug, command_id, api::records::LeadershipQueryForm { stream, what, topics, group, only, from, to })
+        .take_leadership(
+            &session,
+            &slug,
+            command_id,
+            api::records::LeadershipQueryForm { stream, what, topics, group, only, from, to },
+        )
         .await
 }

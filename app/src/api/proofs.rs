@@ -14,7 +14,12 @@ use ledger::command::{Command, NewPrediction};
 
 /// Records that no control query is possible, because no matching event is known.
 #[server(prefix = "/rpc", endpoint = "excuse-absence")]
-pub async fn excuse_absence(slug: Slug, command_id: CommandId, evidence: EvidenceId, why: String) -> Result<CommandResult, ApiError> {
+pub async fn excuse_absence(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+    why: String,
+) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::ExcuseAbsence { evidence, why }).await
 }
 
@@ -30,7 +35,12 @@ pub async fn seal_prediction(
 ) -> Result<CommandResult, ApiError> {
     // The ledger rejects an empty text with an explanation.
     let expects = parse_expectation(&text, &hypothesis)?;
-    execute(slug, command_id, Command::SealPrediction(NewPrediction { stream, expects, concerns: None, about })).await
+    execute(
+        slug,
+        command_id,
+        Command::SealPrediction(NewPrediction { stream, expects, concerns: None, about }),
+    )
+    .await
 }
 
 /// Records whether a prediction came true.
@@ -43,13 +53,29 @@ pub async fn score_prediction(
     #[server(default)] evidence: String,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::ScorePrediction { prediction, score, evidence: parse_evidence_ids(&evidence)?, why }).await
+    execute(
+        slug,
+        command_id,
+        Command::ScorePrediction {
+            prediction,
+            score,
+            evidence: parse_evidence_ids(&evidence)?,
+            why,
+        },
+    )
+    .await
 }
 
 /// Records that the items in `sides` cannot all be true.
 #[server(prefix = "/rpc", endpoint = "note-contradiction")]
-pub async fn note_contradiction(slug: Slug, command_id: CommandId, text: String, sides: String) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::NoteContradiction { text, sides: parse_any_ids(&sides)? }).await
+pub async fn note_contradiction(
+    slug: Slug,
+    command_id: CommandId,
+    text: String,
+    sides: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::NoteContradiction { text, sides: parse_any_ids(&sides)? })
+        .await
 }
 
 #[server(prefix = "/rpc", endpoint = "explain-contradiction")]

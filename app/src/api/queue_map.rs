@@ -38,6 +38,14 @@ pub async fn take_queue_map(
     #[server(default)] requests: Vec<String>,
 ) -> Result<QueueMapSubmission, ApiError> {
     let (backend, session) = super::request::request_context().await?;
-    let form = api::records::QueueMapQueryForm { stream, from, to, healthy_from, healthy_to, only, requests };
+    let form = api::records::QueueMapQueryForm {
+        stream,
+        from,
+        to,
+        healthy_from,
+        healthy_to,
+        only,
+        requests,
+    };
     backend.take_queue_map(&session, &slug, command_id, form).await
 }

@@ -3,7 +3,9 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use api::records::{DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, ParsedPaste, ResultView};
+use api::records::{
+    DemoPerson, Frame, Hits, Hypotheses, IncidentPage, Incidents, Page, ParsedPaste, ResultView,
+};
 use evidence::time::Micros;
 use ledger::event::Profile;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
@@ -29,7 +31,10 @@ pub async fn incidents() -> Result<Incidents, ApiError> {
 
 /// One page of the list of incidents: open ones first, then the newest.
 #[server(name = ReadIncidentPage, prefix = "/rpc", endpoint = "incident-page", input = GetUrl, output = Text)]
-pub async fn incident_page(#[server(default)] only_open: bool, #[server(default)] page: usize) -> Result<IncidentPage, ApiError> {
+pub async fn incident_page(
+    #[server(default)] only_open: bool,
+    #[server(default)] page: usize,
+) -> Result<IncidentPage, ApiError> {
     const PAGE_SIZE: usize = 20;
     let mut list = incidents().await?;
     list.rows.sort_by_key(|(_, row)| row.closed.is_some());
@@ -45,23 +50,38 @@ pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
 }
 
 #[server(name = ReadWarRoom, prefix = "/rpc", endpoint = "war-room", input = GetUrl, output = Text)]
-pub async fn war_room(slug: Slug, #[server(default)] at: Option<Micros>) -> Result<Page<WarRoom>, ApiError> {
+pub async fn war_room(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<WarRoom>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
+    let view =
+        ledger::view::room::war_room(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id);
     Ok(Page { frame: snapshot.frame, view })
 }
 
 /// A stream's page; `Missing` if there is no such stream.
 #[server(name = ReadStream, prefix = "/rpc", endpoint = "stream", input = GetUrl, output = Text)]
-pub async fn stream(slug: Slug, stream: StreamKey, #[server(default)] at: Option<Micros>) -> Result<Page<StreamPage>, ApiError> {
+pub async fn stream(
+    slug: Slug,
+    stream: StreamKey,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<StreamPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let page_of =
-        |state: &ledger::state::State| ledger::view::stream::stream_page(state, &snapshot.names, &snapshot.frame.me.actor.id, &stream);
+    let page_of = |state: &ledger::state::State| {
+        ledger::view::stream::stream_page(
+            state,
+            &snapshot.names,
+            &snapshot.frame.me.actor.id,
+            &stream,
+        )
+    };
     // A stream created after `at` falls back to the current state; the page hides it behind a
     // notice.
-    let view = page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
+    let view =
+        page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -78,15 +98,28 @@ pub async fn stream_page(
     const RUNS_PER_PAGE: usize = 50;
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let state = if snapshot.state.stream(&stream).is_some() { &snapshot.state } else { &snapshot.now };
-    let (findings, runs) = (PageRequest::new(findings, FINDINGS_PER_PAGE), PageRequest::new(runs, RUNS_PER_PAGE));
-    let view = paginate_stream(state, &snapshot.names, &snapshot.frame.me.actor.id, &stream, findings, runs).ok_or(ApiError::Missing)?;
+    let state =
+        if snapshot.state.stream(&stream).is_some() { &snapshot.state } else { &snapshot.now };
+    let (findings, runs) =
+        (PageRequest::new(findings, FINDINGS_PER_PAGE), PageRequest::new(runs, RUNS_PER_PAGE));
+    let view = paginate_stream(
+        state,
+        &snapshot.names,
+        &snapshot.frame.me.actor.id,
+        &stream,
+        findings,
+        runs,
+    )
+    .ok_or(ApiError::Missing)?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
 /// All hypotheses, with the ratings that the caller may see.
 #[server(name = ReadHypotheses, prefix = "/rpc", endpoint = "hypotheses", input = GetUrl, output = Text)]
-pub async fn hypotheses(slug: Slug, #[server(default)] at: Option<Micros>) -> Result<Page<Hypotheses>, ApiError> {
+pub async fn hypotheses(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<Hypotheses>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
     let ratings = backend.ratings(&session, &slug).await?.given_by(&snapshot.state);
@@ -104,7 +137,12 @@ pub async fn post_mortem(
 ) -> Result<Page<PostMortemPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::post_mortem::post_mortem_page(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id, profile);
+    let view = ledger::view::post_mortem::post_mortem_page(
+        &snapshot.state,
+        &snapshot.names,
+        &snapshot.frame.me.actor.id,
+        profile,
+    );
     Ok(Page { frame: snapshot.frame, view: view.ok_or(ApiError::Missing)? })
 }
 
@@ -113,19 +151,40 @@ pub async fn post_mortem(
 pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, None).await?;
-    let published = snapshot.state.published.iter().find(|one| one.version == version).ok_or(ApiError::Missing)?;
+    let published = snapshot
+        .state
+        .published
+        .iter()
+        .find(|one| one.version == version)
+        .ok_or(ApiError::Missing)?;
     let then = backend.state_after(&session, &slug, published.upto).await?;
-    let document = |state| Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, &snapshot.state));
-    Ok(diff(&document(&then).ok_or(ApiError::Missing)?, &document(&snapshot.state).ok_or(ApiError::Missing)?))
+    let document = |state| {
+        Some(for_profile(
+            ledger::post_mortem::post_mortem(state)?,
+            published.profile,
+            &snapshot.state,
+        ))
+    };
+    Ok(diff(
+        &document(&then).ok_or(ApiError::Missing)?,
+        &document(&snapshot.state).ok_or(ApiError::Missing)?,
+    ))
 }
 
 /// The handover brief for the next coordinator.
 #[server(name = ReadBrief, prefix = "/rpc", endpoint = "brief", input = GetUrl, output = Text)]
-pub async fn brief(slug: Slug, #[server(default)] at: Option<Micros>) -> Result<Page<BriefPage>, ApiError> {
+pub async fn brief(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<BriefPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let view =
-        ledger::view::post_mortem::brief_page(&snapshot.state, &snapshot.names, &snapshot.frame.me.actor.id).ok_or(ApiError::Missing)?;
+    let view = ledger::view::post_mortem::brief_page(
+        &snapshot.state,
+        &snapshot.names,
+        &snapshot.frame.me.actor.id,
+    )
+    .ok_or(ApiError::Missing)?;
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -145,11 +204,18 @@ pub async fn ratings(slug: Slug) -> Result<Ratings, ApiError> {
 
 /// An item's page; `Missing` if the ID is unknown.
 #[server(name = ReadThing, prefix = "/rpc", endpoint = "thing", input = GetUrl, output = Text)]
-pub async fn thing(slug: Slug, id: AnyId, #[server(default)] at: Option<Micros>) -> Result<Page<ItemPage>, ApiError> {
+pub async fn thing(
+    slug: Slug,
+    id: AnyId,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<ItemPage>, ApiError> {
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id);
-    let view = page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
+    let page_of = |state: &ledger::state::State| {
+        ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id)
+    };
+    let view =
+        page_of(&snapshot.state).or_else(|| page_of(&snapshot.now)).ok_or(ApiError::Missing)?;
     Ok(Page { frame: snapshot.frame, view })
 }
 

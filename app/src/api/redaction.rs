@@ -18,7 +18,13 @@ pub async fn look_for_text(
     #[server(default)] evidence: String,
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.redaction(&session, &slug, RedactForm { text, evidence: parse_id(&evidence)?, why: String::new() }).await
+    backend
+        .redaction(
+            &session,
+            &slug,
+            RedactForm { text, evidence: parse_id(&evidence)?, why: String::new() },
+        )
+        .await
 }
 
 /// Redacts `text` from all events and results, and the content of `evidence` if given.
@@ -31,5 +37,12 @@ pub async fn redact(
     why: String,
 ) -> Result<RedactionScope, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.redact(&session, &slug, command_id, RedactForm { text, evidence: parse_id(&evidence)?, why }).await
+    backend
+        .redact(
+            &session,
+            &slug,
+            command_id,
+            RedactForm { text, evidence: parse_id(&evidence)?, why },
+        )
+        .await
 }

@@ -25,7 +25,9 @@ const ZONE_COOKIE: &str = "inquest-zone";
 /// Returns the backend and the caller's session.
 pub(super) async fn request_context() -> Result<(Arc<dyn Backend>, Session), ApiError> {
     let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
-    let session = use_context::<Parts>().and_then(|parts| parts.extensions.get::<Session>().cloned()).ok_or_else(missing_context)?;
+    let session = use_context::<Parts>()
+        .and_then(|parts| parts.extensions.get::<Session>().cloned())
+        .ok_or_else(missing_context)?;
     Ok((backend, session))
 }
 
@@ -37,7 +39,11 @@ pub(super) fn now() -> Result<Micros, ApiError> {
     use_context::<Arc<dyn Backend>>().map(|backend| backend.now()).ok_or_else(missing_context)
 }
 
-pub(super) async fn execute(slug: Slug, command_id: CommandId, command: Command) -> Result<CommandResult, ApiError> {
+pub(super) async fn execute(
+    slug: Slug,
+    command_id: CommandId,
+    command: Command,
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend.execute(&session, &slug, command_id, command).await
 }
@@ -58,8 +64,14 @@ pub(super) fn parse_event_time(text: &str, now: Micros) -> Result<Option<Micros>
     let at = parse_time_before(text, now, now.plus_secs(MAX_CLOCK_SKEW_SECS))?;
     // Zones are at most 14 hours ahead of UTC. Someone who types 15:18 at 13:20 UTC more likely
     // means local time than yesterday.
-    let is_day_before = at.is_some_and(|at| at.day() != now.day() && at.plus_secs(86_400).0 - now.0 <= 14 * 3_600_000_000);
-    if is_day_before && is_time_of_day(text) && !text.trim().ends_with("local") && !text.contains(['+', '-']) {
+    let is_day_before = at.is_some_and(|at| {
+        at.day() != now.day() && at.plus_secs(86_400).0 - now.0 <= 14 * 3_600_000_000
+    });
+    if is_day_before
+        && is_time_of_day(text)
+        && !text.trim().ends_with("local")
+        && !text.contains(['+', '-'])
+    {
         let time = text.trim().trim_end_matches("UTC").trim_end();
         let why = format!("{time} UTC today is in the future");
         let todo = format!("Add the day, or write {time} local if that is your own clock.");
@@ -82,7 +94,8 @@ fn is_time_of_day(text: &str) -> bool {
 
 /// Splits the UTC offset from a time such as `18:25 +02:00`.
 fn split_offset(text: &str) -> Option<(&str, Zone)> {
-    let (time, offset) = text.trim().rsplit_once(' ').filter(|(_, offset)| offset.starts_with(['+', '-']))?;
+    let (time, offset) =
+        text.trim().rsplit_once(' ').filter(|(_, offset)| offset.starts_with(['+', '-']))?;
     Some((time, Zone::fixed(read_offset(offset)?)))
 }
 
@@ -94,12 +107,21 @@ fn parse_time_before(text: &str, now: Micros, latest: Micros) -> Result<Option<M
     }
     let invalid_time = |why: String| invalid(&format!("read the time \"{text}\""), &why);
     if let Some(local) = text.strip_suffix("local") {
-        let missing_zone =
-            || invalid_time("no local time zone is set; choose one in the menu under your name, or write the time in UTC".to_owned());
-        return chosen_zone(now).ok_or_else(missing_zone)?.read(local, latest).map(Some).map_err(|error| invalid_time(error.to_string()));
+        let missing_zone = || {
+            invalid_time("no local time zone is set; choose one in the menu under your name, or write the time in UTC".to_owned())
+        };
+        return chosen_zone(now)
+            .ok_or_else(missing_zone)?
+            .read(local, latest)
+            .map(Some)
+            .map_err(|error| invalid_time(error.to_string()));
     }
     let utc = text.strip_suffix("UTC").unwrap_or(text);
-    Zone::utc().read(utc, latest).or_else(|_| parse_timestamp(text, now)).map(Some).map_err(|error| invalid_time(error.to_string()))
+    Zone::utc()
+        .read(utc, latest)
+        .or_else(|_| parse_timestamp(text, now))
+        .map(Some)
+        .map_err(|error| invalid_time(error.to_string()))
 }
 
 /// The time zone that the user has chosen to see next to UTC.
@@ -131,32 +153,50 @@ pub(super) fn parse_timeline_entry(
 pub(super) fn add_recorded_dates(recorded: Occurred, at: &str, until: &str) -> (String, String) {
     // For an entry shorter than a day, the end is resolved from the start and may cross midnight.
     let ended = recorded.until.filter(|until| *until >= recorded.at.plus_secs(86_400));
-    (add_date(recorded.at, at), ended.map_or_else(|| until.to_owned(), |ended| add_date(ended, until)))
+    (
+        add_date(recorded.at, at),
+        ended.map_or_else(|| until.to_owned(), |ended| add_date(ended, until)),
+    )
 }
 
 fn add_date(recorded: Micros, text: &str) -> String {
     if !is_time_of_day(text) {
         return text.to_owned();
     }
-    let zone = if text.trim().ends_with("local") { chosen_zone(recorded) } else { split_offset(text).map(|(_, zone)| zone) };
+    let zone = if text.trim().ends_with("local") {
+        chosen_zone(recorded)
+    } else {
+        split_offset(text).map(|(_, zone)| zone)
+    };
     format!("{} {}", zone.map_or(recorded, |zone| zone.shown(recorded)).day(), text.trim())
 }
 
 /// Parses an optional window. An empty `to` means now.
-pub(super) fn parse_optional_window(from: &str, to: &str, now: Micros) -> Result<Option<Window>, ApiError> {
+pub(super) fn parse_optional_window(
+    from: &str,
+    to: &str,
+    now: Micros,
+) -> Result<Option<Window>, ApiError> {
     if from.trim().is_empty() && to.trim().is_empty() {
         return Ok(None);
     }
     let to = if to.trim().is_empty() { "now" } else { to };
-    parse_window(from, to, now).map(Some).map_err(|error| invalid(&format!("read the window \"{from}\" to \"{to}\""), &error.to_string()))
+    parse_window(from, to, now).map(Some).map_err(|error| {
+        invalid(&format!("read the window \"{from}\" to \"{to}\""), &error.to_string())
+    })
 }
 
 /// Returns `None` for a blank field.
-pub(super) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(text: &str) -> Result<Option<T>, ApiError> {
+pub(super) fn parse_id<T: std::str::FromStr<Err = ledger::id::NotAnId>>(
+    text: &str,
+) -> Result<Option<T>, ApiError> {
     if text.trim().is_empty() {
         return Ok(None);
     }
-    text.trim().parse().map(Some).map_err(|error: ledger::id::NotAnId| invalid("read an id", &error.to_string()))
+    text.trim()
+        .parse()
+        .map(Some)
+        .map_err(|error: ledger::id::NotAnId| invalid("read an id", &error.to_string()))
 }
 
 /// Parses IDs separated by commas, semicolons or spaces.
@@ -181,7 +221,11 @@ pub(super) fn parse_any_ids(text: &str) -> Result<Vec<AnyId>, ApiError> {
 
 fn parse_ids<T: FromStr>(text: &str, what: &str, example: &str) -> Result<Vec<T>, ApiError> {
     split_list(text)
-        .map(|part| part.parse().map_err(|_| invalid(what, &format!("\"{part}\" is not a valid ID (example: {example})"))))
+        .map(|part| {
+            part.parse().map_err(|_| {
+                invalid(what, &format!("\"{part}\" is not a valid ID (example: {example})"))
+            })
+        })
         .collect()
 }
 
@@ -194,7 +238,9 @@ pub(super) fn parse_rank(text: &str) -> Result<Option<u8>, ApiError> {
     if text.trim().is_empty() {
         return Ok(None);
     }
-    text.trim().parse().map(Some).map_err(|_| invalid("read the rank", &format!("\"{}\" is not a number from 1 to 5", text.trim())))
+    text.trim().parse().map(Some).map_err(|_| {
+        invalid("read the rank", &format!("\"{}\" is not a number from 1 to 5", text.trim()))
+    })
 }
 
 /// The expected direction cannot be changed afterwards, so it has no default.
@@ -213,7 +259,10 @@ pub(super) fn parse_observed(text: &str) -> Result<Option<Observed>, ApiError> {
         "yes" => Ok(Some(Observed::Yes)),
         "no" => Ok(Some(Observed::No)),
         "cant_tell" => Ok(Some(Observed::CantTell)),
-        other => Err(invalid("read what was observed", &format!("\"{other}\" is neither yes, no nor cant_tell"))),
+        other => Err(invalid(
+            "read what was observed",
+            &format!("\"{other}\" is neither yes, no nor cant_tell"),
+        )),
     }
 }
 
@@ -227,7 +276,12 @@ pub(super) fn parse_refuters(
 ) -> Result<Vec<NewRefuter>, ApiError> {
     let asked = parse_id(asked)?.map(NewRefuter::Asked);
     let window = parse_optional_window(from, to, now()?)?;
-    let new = non_blank(observation).map(|observation| NewRefuter::Ask { observation, stream, component: non_blank(component), window });
+    let new = non_blank(observation).map(|observation| NewRefuter::Ask {
+        observation,
+        stream,
+        component: non_blank(component),
+        window,
+    });
     Ok(asked.into_iter().chain(new).collect())
 }
 
@@ -243,13 +297,19 @@ pub(super) fn parse_lines(text: &str) -> Result<Option<(u32, u32)>, ApiError> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     match (first.trim().parse(), last.trim().parse()) {
         (Ok(first), Ok(last)) if 0 < first && first <= last => Ok(Some((first, last))),
-        _ => Err(invalid("read the lines", &format!("\"{text}\" is not a line range; write 12-40 or 12"))),
+        _ => Err(invalid(
+            "read the lines",
+            &format!("\"{text}\" is not a line range; write 12-40 or 12"),
+        )),
     }
 }
 
 /// Parses one `name=value` pair per line.
 pub(super) fn parse_labels(text: &str) -> BTreeMap<String, String> {
-    text.lines().filter_map(|line| line.split_once('=')).map(|(name, value)| (name.trim().to_owned(), value.trim().to_owned())).collect()
+    text.lines()
+        .filter_map(|line| line.split_once('='))
+        .map(|(name, value)| (name.trim().to_owned(), value.trim().to_owned()))
+        .collect()
 }
 
 /// Turns `prometheus-main` into "Prometheus main".
@@ -262,19 +322,34 @@ pub(super) fn stream_name(source: &str) -> String {
 /// Parses `HH:MM text` lines into timeline entries and returns them with the name of the zone used.
 /// `day` is the default date of the first line. IDs unknown to this incident stay plain text. One
 /// invalid line rejects the whole paste.
-pub(super) fn parse_pasted_entries(text: &str, day: &str, zone: &str, state: &State) -> Result<(Vec<NewMoment>, String), ApiError> {
-    let first = non_blank(day.to_owned())
-        .map(|day| day.trim().parse())
-        .transpose()
-        .map_err(|_| invalid("read the day of the first line", &format!("\"{}\" is not a date; write 2026-09-10", day.trim())))?;
-    let why = format!("\"{}\" is not a time zone; write +02:00 or Europe/Berlin, or leave it empty for UTC", zone.trim());
+pub(super) fn parse_pasted_entries(
+    text: &str,
+    day: &str,
+    zone: &str,
+    state: &State,
+) -> Result<(Vec<NewMoment>, String), ApiError> {
+    let first =
+        non_blank(day.to_owned()).map(|day| day.trim().parse()).transpose().map_err(|_| {
+            invalid(
+                "read the day of the first line",
+                &format!("\"{}\" is not a date; write 2026-09-10", day.trim()),
+            )
+        })?;
+    let why = format!(
+        "\"{}\" is not a time zone; write +02:00 or Europe/Berlin, or leave it empty for UTC",
+        zone.trim()
+    );
     let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
-    let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0)).unwrap_or_else(|_| backend.now());
-    let clock = read_zone(zone, |name| backend.zone(name, around)).ok_or_else(|| invalid("read the zone of the lines", &why))?;
+    let around = parse_timestamp(&format!("{} 12:00Z", day.trim()), Micros(0))
+        .unwrap_or_else(|_| backend.now());
+    let clock = read_zone(zone, |name| backend.zone(name, around))
+        .ok_or_else(|| invalid("read the zone of the lines", &why))?;
     let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
     let read = parse_entries(text, first, &clock, backend.now()).map_err(|bad| {
-        let lines: Vec<String> = bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
-        let more = if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
+        let lines: Vec<String> =
+            bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
+        let more =
+            if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
         invalid("read the lines", &format!("{}{more}", lines.join("; ")))
     })?;
     let moment = |read: PastedEntry| {
@@ -295,11 +370,19 @@ pub(super) fn parse_pasted_entries(text: &str, day: &str, zone: &str, state: &St
 
 pub(super) fn invalid(what: &str, why: &str) -> ApiError {
     let todo = "Correct it and send again; nothing was written.".to_owned();
-    ApiError::Refused { refusal: Refusal { kind: RefusalKind::Invalid, what: format!("could not {what}"), why: why.to_owned(), todo } }
+    ApiError::Refused {
+        refusal: Refusal {
+            kind: RefusalKind::Invalid,
+            what: format!("could not {what}"),
+            why: why.to_owned(),
+            todo,
+        },
+    }
 }
 
 pub(super) fn session_cookie() -> Option<String> {
-    use_context::<Parts>().and_then(|parts| find_cookie(&parts.headers, SESSION_COOKIE).map(str::to_owned))
+    use_context::<Parts>()
+        .and_then(|parts| find_cookie(&parts.headers, SESSION_COOKIE).map(str::to_owned))
 }
 
 /// The cookie lasts until the browser closes; the server expires the session after twelve idle
@@ -324,7 +407,8 @@ fn write_cookie(text: &str) -> Result<(), ApiError> {
     let response = use_context::<leptos_axum::ResponseOptions>().ok_or_else(missing_context)?;
     let backend = use_context::<Arc<dyn Backend>>().ok_or_else(missing_context)?;
     let secure = if backend.uses_https() { "; Secure" } else { "" };
-    let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}")).map_err(|_| missing_context())?;
+    let value = HeaderValue::from_str(&format!("{text}; Path=/; HttpOnly; SameSite=Lax{secure}"))
+        .map_err(|_| missing_context())?;
     response.append_header(SET_COOKIE, value);
     Ok(())
 }
@@ -333,7 +417,10 @@ fn write_cookie(text: &str) -> Result<(), ApiError> {
 /// Browsers read a backslash as a slash and drop tabs and line breaks, so either could hide a
 /// leading `//`.
 pub(super) fn redirect_locally(next: &str) {
-    let safe = next.starts_with('/') && !next.starts_with("//") && !next.contains('\\') && !next.contains(char::is_control);
+    let safe = next.starts_with('/')
+        && !next.starts_with("//")
+        && !next.contains('\\')
+        && !next.contains(char::is_control);
     leptos_axum::redirect(if safe { next } else { "/" });
 }
 
@@ -352,15 +439,20 @@ mod tests {
         // An explicit offset is unambiguous.
         assert_eq!(parse_event_time("15:18 +02:00", now), Ok(Some(at("2026-09-10T13:18:00Z"))));
         // Half an hour ago, over midnight.
-        assert_eq!(parse_event_time("23:50", at("2026-09-11T00:20:00Z")), Ok(Some(at("2026-09-10T23:50:00Z"))));
+        assert_eq!(
+            parse_event_time("23:50", at("2026-09-11T00:20:00Z")),
+            Ok(Some(at("2026-09-10T23:50:00Z")))
+        );
     }
 
     #[test]
     fn a_corrected_time_keeps_the_recorded_date() {
         let at = |text| parse_timestamp(text, Micros(0)).unwrap();
         let now = at("2026-12-17T12:00:00Z");
-        let recorded =
-            Occurred { until: Some(at("2026-09-12T15:49:00Z")), ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute) };
+        let recorded = Occurred {
+            until: Some(at("2026-09-12T15:49:00Z")),
+            ..Occurred::point(at("2026-09-10T18:20:00Z"), Precision::Minute)
+        };
         let (from, to) = add_recorded_dates(recorded, "18:25", "15:55");
         assert_eq!(parse_event_time(&from, now), Ok(Some(at("2026-09-10T18:25:00Z"))));
         assert_eq!(parse_event_time(&to, now), Ok(Some(at("2026-09-12T15:55:00Z"))));

@@ -15,7 +15,8 @@ use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use super::request::{
-    add_recorded_dates, execute, non_blank, parse_evidence_lines, parse_pasted_entries, parse_timeline_entry, request_context,
+    add_recorded_dates, execute, non_blank, parse_evidence_lines, parse_pasted_entries,
+    parse_timeline_entry, request_context,
 };
 #[cfg(feature = "ssr")]
 use api::records::TimelineImportForm;
@@ -31,7 +32,13 @@ pub async fn timeline(
 ) -> Result<Page<TimelinePage>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
-    let view = ledger::view::timeline::timeline_page(&snapshot.state, &snapshot.names, &slug, ask, snapshot.frame.zone.as_ref());
+    let view = ledger::view::timeline::timeline_page(
+        &snapshot.state,
+        &snapshot.names,
+        &slug,
+        ask,
+        snapshot.frame.zone.as_ref(),
+    );
     Ok(Page { frame: snapshot.frame, view })
 }
 
@@ -57,9 +64,19 @@ pub async fn correct_moment(
         None => (at, until),
     };
     let kind = kind.or(existing.map(|existing| existing.kind)).unwrap_or_default();
-    let corrected =
-        NewMoment { kind, stream: non_blank(stream).map(StreamKey), ..parse_timeline_entry(&at, &until, precision, text, &evidence)? };
-    backend.execute(&session, &slug, command_id, Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) })).await
+    let corrected = NewMoment {
+        kind,
+        stream: non_blank(stream).map(StreamKey),
+        ..parse_timeline_entry(&at, &until, precision, text, &evidence)?
+    };
+    backend
+        .execute(
+            &session,
+            &slug,
+            command_id,
+            Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) }),
+        )
+        .await
 }
 
 /// Marks an entry as a milestone; without an entry, clears the milestone.
@@ -89,18 +106,30 @@ pub async fn add_moments(
     let (backend, session) = request_context().await?;
     let snapshot = backend.enter(&session, &slug, None).await?;
     let (stream, evidence) = (non_blank(stream).map(StreamKey), parse_evidence_lines(&evidence)?);
-    let (moments, zone) = parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
-    let moments = moments.into_iter().map(|moment| NewMoment { stream: stream.clone(), evidence: evidence.clone(), kind, ..moment });
+    let (moments, zone) =
+        parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
+    let moments = moments.into_iter().map(|moment| NewMoment {
+        stream: stream.clone(),
+        evidence: evidence.clone(),
+        kind,
+        ..moment
+    });
     let moments: Vec<NewMoment> = moments.collect();
-    let read_as = if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
+    let read_as =
+        if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
     let summary = format!("{}{read_as}.", NewMoment::added(&moments));
-    let result = backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
+    let result =
+        backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
     Ok(CommandResult { hint: Some(summary), ..result })
 }
 
 /// Lists the timestamped entries of a piece of evidence that contain `words`.
 #[server(name = ReadTimed, prefix = "/rpc", endpoint = "timed", input = GetUrl, output = Text)]
-pub async fn timed(slug: Slug, evidence: EvidenceId, #[server(default)] words: String) -> Result<TimestampedEntries, ApiError> {
+pub async fn timed(
+    slug: Slug,
+    evidence: EvidenceId,
+    #[server(default)] words: String,
+) -> Result<TimestampedEntries, ApiError> {
     let (backend, session) = request_context().await?;
     backend.timed(&session, &slug, evidence, &words).await
 }
@@ -118,12 +147,23 @@ pub async fn take_over(
     stream: StreamKey,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    backend.take_over(&session, &slug, command_id, TimelineImportForm { evidence, lines, all: false, kind, zone, channel, stream }).await
+    backend
+        .take_over(
+            &session,
+            &slug,
+            command_id,
+            TimelineImportForm { evidence, lines, all: false, kind, zone, channel, stream },
+        )
+        .await
 }
 
 /// Reruns a timeline query up to now and imports new entries. `evidence` is its first run.
 #[server(prefix = "/rpc", endpoint = "feed-timeline")]
-pub async fn feed_timeline(slug: Slug, command_id: CommandId, evidence: EvidenceId) -> Result<CommandResult, ApiError> {
+pub async fn feed_timeline(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend.feed_timeline(&session, &slug, command_id, evidence).await
 }

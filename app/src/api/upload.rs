@@ -9,7 +9,11 @@ use leptos::prelude::*;
 
 /// Creates a token that is valid for `hours` (default 2).
 #[server(name = MakeUploadToken, prefix = "/rpc", endpoint = "upload-token")]
-pub async fn upload_token(slug: Slug, stream: StreamKey, #[server(default)] hours: Option<u32>) -> Result<UploadToken, ApiError> {
+pub async fn upload_token(
+    slug: Slug,
+    stream: StreamKey,
+    #[server(default)] hours: Option<u32>,
+) -> Result<UploadToken, ApiError> {
     let (backend, session) = request_context().await?;
     backend.upload_token(&session, &slug, &stream, hours.unwrap_or(2)).await
 }

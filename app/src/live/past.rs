@@ -126,7 +126,9 @@ impl Live {
                 Move::To(time) => Some(time.max(first)),
                 Move::Back => Some(history.before(here).unwrap_or(first)),
                 Move::On => history.after(here),
-                Move::Secs(secs) => Some(here.min(last).plus_secs(secs).max(first)).filter(|moved| *moved < last),
+                Move::Secs(secs) => {
+                    Some(here.min(last).plus_secs(secs).max(first)).filter(|moved| *moved < last)
+                }
                 Move::First => Some(first),
                 Move::Now => None,
             })
@@ -154,7 +156,13 @@ impl Live {
         Some(self.past.history.with_value(|history| {
             let first = history.seq_at(from);
             let last = to.map_or_else(|| history.seq(), |to| history.seq_at(to)).max(first);
-            changes(&history.at_seq(first), history.between(first, last), &history.at_seq(last), &names, who)
+            changes(
+                &history.at_seq(first),
+                history.between(first, last),
+                &history.at_seq(last),
+                &names,
+                who,
+            )
         }))
     }
 
@@ -176,9 +184,11 @@ impl Live {
         spawn_local(async move {
             loop {
                 // Without a state the log's redactions are not known: the state comes first and calls again.
-                let room = self
-                    .room
-                    .with_untracked(|room| room.as_ref().map(|room| (room.slug.clone(), room.state.seq, redaction_count(&room.state))));
+                let room = self.room.with_untracked(|room| {
+                    room.as_ref().map(|room| {
+                        (room.slug.clone(), room.state.seq, redaction_count(&room.state))
+                    })
+                });
                 let Some((slug, of, epoch)) = room else {
                     past.log.set(Log::Asleep);
                     return;
@@ -188,18 +198,21 @@ impl Live {
                     break;
                 }
                 past.log.set(Log::Coming { have, of });
-                let address = format!("/i/{slug}/log?after={have}&epoch={epoch}&build={}", page_build());
+                let address =
+                    format!("/i/{slug}/log?after={have}&epoch={epoch}&build={}", page_build());
                 let answer = fetch_json::<Vec<Entry>>(&address).await;
                 if !self.wire.follows(&slug) {
                     return; // The reader has gone elsewhere meanwhile, and everything was reset.
                 }
                 match answer {
                     // A chunk always brings what follows; one that does not would be asked for again for ever.
-                    Ok(entries) if entries.first().is_some_and(|first| first.seq == have + 1) => past.history.update_value(|history| {
-                        for entry in entries {
-                            history.push(entry);
-                        }
-                    }),
+                    Ok(entries) if entries.first().is_some_and(|first| first.seq == have + 1) => {
+                        past.history.update_value(|history| {
+                            for entry in entries {
+                                history.push(entry);
+                            }
+                        })
+                    }
                     Err(Some(410)) => {
                         past.log.set(Log::Failed);
                         return self.wire.reload(self, "something was taken out of this incident, or the server has a newer version");
@@ -219,7 +232,9 @@ impl Live {
 
     fn show_as_of(self, at: Micros) {
         let state = self.past.history.with_value(|history| history.as_of(at));
-        let known = self.room.with_untracked(|room| room.as_ref().map(|room| (room.slug.clone(), room.names.clone())));
+        let known = self.room.with_untracked(|room| {
+            room.as_ref().map(|room| (room.slug.clone(), room.names.clone()))
+        });
         let Some((slug, names)) = known else { return };
         let changes = vec![(self.wire.next_change(), Touched::ALL)];
         self.past.room.set(Some(Arc::new(RoomState { slug, state, names, changes })));

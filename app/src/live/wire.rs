@@ -159,7 +159,9 @@ impl Wire {
                     self.listen(live);
                     live.log_after_state();
                 }
-                Err(Some(status)) if status == 409 || status == 410 => self.reload(live, "the server has a newer version"),
+                Err(Some(status)) if status == 409 || status == 410 => {
+                    self.reload(live, "the server has a newer version")
+                }
                 Err(Some(401)) => self.reload(live, "your session has ended"),
                 Err(_) => {
                     lose(live);
@@ -172,7 +174,11 @@ impl Wire {
     /// Tries again, unless the reader has gone elsewhere meanwhile.
     fn again(self, live: Live, slug: &Slug) {
         if self.follows(slug) && STREAM.with_borrow(Option::is_none) {
-            if live.room.with_untracked(Option::is_some) { self.listen(live) } else { self.fetch(live) }
+            if live.room.with_untracked(Option::is_some) {
+                self.listen(live)
+            } else {
+                self.fetch(live)
+            }
         }
     }
 
@@ -190,14 +196,19 @@ impl Wire {
                 self.expect_event_within(live, HEARTBEAT_INTERVAL + GRACE);
                 listener(event);
             });
-            if source.add_event_listener_with_callback(kind, listener.as_ref().unchecked_ref()).is_ok() {
+            if source
+                .add_event_listener_with_callback(kind, listener.as_ref().unchecked_ref())
+                .is_ok()
+            {
                 listeners.push(listener);
             }
         };
         on(
             "hello",
             Box::new(move |event| match read::<Hello>(&event) {
-                Some(hello) if hello.build != page_build() => self.reload(live, "the server has a newer version"),
+                Some(hello) if hello.build != page_build() => {
+                    self.reload(live, "the server has a newer version")
+                }
                 _ => found(live),
             }),
         );
@@ -228,7 +239,10 @@ impl Wire {
             }),
         );
         on("heartbeat", Box::new(move |_| found(live)));
-        on("warning", Box::new(move |event| live.warning.set(read::<Option<String>>(&event).flatten())));
+        on(
+            "warning",
+            Box::new(move |event| live.warning.set(read::<Option<String>>(&event).flatten())),
+        );
         on(
             "moved",
             Box::new(move |event| {
@@ -242,7 +256,8 @@ impl Wire {
         on(
             "reload",
             Box::new(move |event| {
-                let why = read::<Reload>(&event).map_or_else(|| "this page fell behind".to_owned(), |reload| reload.why);
+                let why = read::<Reload>(&event)
+                    .map_or_else(|| "this page fell behind".to_owned(), |reload| reload.why);
                 self.reload(live, &why);
             }),
         );
@@ -251,7 +266,9 @@ impl Wire {
             Box::new(move |_| {
                 lose(live);
                 // It tries again by itself, unless the server refused: then it is closed for good and opened anew.
-                let closed = STREAM.with_borrow(|stream| stream.as_ref().is_none_or(|stream| stream.source.ready_state() == CLOSED));
+                let closed = STREAM.with_borrow(|stream| {
+                    stream.as_ref().is_none_or(|stream| stream.source.ready_state() == CLOSED)
+                });
                 if closed {
                     let slug = slug.clone();
                     stop();
@@ -342,16 +359,21 @@ impl Wire {
         }
         self.rests.set_value(true);
         stop();
-        let notifies = glue::may_notify() == Some(true) && live.past.at.with_untracked(Option::is_none);
+        let notifies =
+            glue::may_notify() == Some(true) && live.past.at.with_untracked(Option::is_none);
         if let Some(slug) = self.slug.get_value().filter(|_| notifies) {
-            TURN.set(Some(glue::Turn::wait(&format!("inquest notifies of {slug}"), move || self.wake(live))));
+            TURN.set(Some(glue::Turn::wait(&format!("inquest notifies of {slug}"), move || {
+                self.wake(live)
+            })));
         }
     }
 
     fn wake(self, live: Live) {
         self.rests.set_value(false);
         // While there is no state it is being fetched, and listened to from there.
-        if let Some(slug) = self.slug.get_value().filter(|_| live.room.with_untracked(Option::is_some)) {
+        if let Some(slug) =
+            self.slug.get_value().filter(|_| live.room.with_untracked(Option::is_some))
+        {
             self.again(live, &slug);
         }
     }

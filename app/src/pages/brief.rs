@@ -14,13 +14,18 @@ use leptos_router::hooks::use_query_map;
 pub fn BriefPageView() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let page = Resource::new_serde_wb(move || slug.get(), move |slug| read::brief(slug, fetched_time(query)));
+    let page = Resource::new_serde_wb(
+        move || slug.get(),
+        move |slug| read::brief(slug, fetched_time(query)),
+    );
     in_frame(page, || Tab::Other("Brief".to_owned()), brief)
 }
 
 fn brief(context: PageContext, first: BriefPage) -> AnyView {
     let me = context.me();
-    let page = live_view(first, move |room| ledger::view::post_mortem::brief_page(&room.state, &room.names, &me));
+    let page = live_view(first, move |room| {
+        ledger::view::post_mortem::brief_page(&room.state, &room.names, &me)
+    });
     let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
     view! {
         <main id="main" class="page" tabindex="-1">

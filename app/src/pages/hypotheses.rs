@@ -21,13 +21,18 @@ use leptos_router::hooks::use_query_map;
 pub fn HypothesesPage() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let page = Resource::new_serde_wb(move || slug.get(), move |slug| read::hypotheses(slug, fetched_time(query)));
+    let page = Resource::new_serde_wb(
+        move || slug.get(),
+        move |slug| read::hypotheses(slug, fetched_time(query)),
+    );
     in_frame(page, || Tab::Hypotheses, hypotheses)
 }
 
 fn hypotheses(context: PageContext, first: Hypotheses) -> AnyView {
     let me = context.me();
-    let page = live_view(first.page, move |room| Some(ledger::view::hypothesis::hypotheses_page(&room.state, &room.names, &me)));
+    let page = live_view(first.page, move |room| {
+        Some(ledger::view::hypothesis::hypotheses_page(&room.state, &room.names, &me))
+    });
     let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
     let desk = Desk::new(context, StreamKey(String::new()), chips);
     provide_context(desk);

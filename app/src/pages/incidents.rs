@@ -26,8 +26,10 @@ pub fn IncidentsPage() -> impl IntoView {
     let query = use_query_map();
     let only_open = Memo::new(move |_| query.with(|query| query.get_str("show") == Some("open")));
     let number = use_page_number("incidents");
-    let list =
-        Resource::new_serde_wb(move || (only_open.get(), number.get()), |(only_open, number)| read::incident_page(only_open, number));
+    let list = Resource::new_serde_wb(
+        move || (only_open.get(), number.get()),
+        |(only_open, number)| read::incident_page(only_open, number),
+    );
     let live = use_context::<Live>();
     Effect::new(move |_| {
         if let Some(live) = live {
@@ -89,7 +91,8 @@ pub fn PlainTop(
 fn List(page: IncidentPage, only_open: Memo<bool>) -> impl IntoView {
     let IncidentPage { mut list, paging, all, open } = page;
     provide_clock(list.now);
-    let (open_rows, closed_rows): (Vec<_>, Vec<_>) = list.rows.drain(..).partition(|(_, row)| row.closed.is_none());
+    let (open_rows, closed_rows): (Vec<_>, Vec<_>) =
+        list.rows.drain(..).partition(|(_, row)| row.closed.is_none());
     let list = StoredValue::new(list);
     let rows = move || (group("Open", open_rows.clone()), group("Closed", closed_rows.clone()));
     view! {
@@ -188,7 +191,11 @@ fn Row(slug: Slug, row: IncidentRow) -> impl IntoView {
     let began = row.onset.unwrap_or(row.opened);
     let ended = row.closed;
     let lasts = Memo::new(move |_| age(began, ended.unwrap_or_else(|| clock.get())));
-    let state = if row.closed.is_some() { ("st st-unk", "closed") } else { (state_class(row.state), state_word(row.state)) };
+    let state = if row.closed.is_some() {
+        ("st st-unk", "closed")
+    } else {
+        (state_class(row.state), state_word(row.state))
+    };
     let none = |number: u32| if number == 0 { "none".to_owned() } else { number.to_string() };
     view! {
         <tr class=row.closed.is_none().then_some("live")>

@@ -15,9 +15,14 @@ pub fn JoinPage() -> impl IntoView {
     let params = use_params_map();
     let join = Sending::to::<Join>();
     let error = form_error(join);
-    let secret = move || params.with(|params| params.get_str("secret").unwrap_or_default().to_owned());
+    let secret =
+        move || params.with(|params| params.get_str("secret").unwrap_or_default().to_owned());
     let account = Resource::new_serde_wb(|| (), |()| account_name());
-    let fields = move || Suspend::new(async move { account.await.ok().flatten().map_or_else(guest_fields, account_button) });
+    let fields = move || {
+        Suspend::new(async move {
+            account.await.ok().flatten().map_or_else(guest_fields, account_button)
+        })
+    };
     view! {
         <Title text="Join, Inquest"/>
         <DoorTop/>

@@ -124,7 +124,8 @@ mod tests {
 
     #[test]
     fn every_page_names_the_part_that_its_route_is_in() {
-        let parts = ["desk", "pictures", "papers", "doors"].map(|part| (part.to_owned(), vec![part.to_owned()]));
+        let parts = ["desk", "pictures", "papers", "doors"]
+            .map(|part| (part.to_owned(), vec![part.to_owned()]));
         let parts = Parts(std::sync::Arc::new(parts.into_iter().collect()));
         let cases = [
             ("/i/x", ""),

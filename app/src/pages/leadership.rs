@@ -6,7 +6,9 @@ use crate::api::write::{AddMoment, RecordFinding};
 use crate::live::Live;
 use crate::panels::count::grouped_len;
 use crate::panels::desk::Desk;
-use crate::panels::readings::{TakeReading, choice_field, follow_evidence, options_of, part, select_field, text_field};
+use crate::panels::readings::{
+    TakeReading, choice_field, follow_evidence, options_of, part, select_field, text_field,
+};
 use crate::panels::result::{Chart, note_form, value_table};
 use crate::panels::small::PinForm;
 use crate::ui::asof::fetched_time;
@@ -16,7 +18,10 @@ use crate::ui::form::CommandForm;
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::ui::sending::Sending;
 use api::error::ApiError;
-use api::records::{Choice, LeadershipPage, LeadershipParams, LeadershipSection, MissingMinute, NOTHING, Page, RunStarted, SectionChart};
+use api::records::{
+    Choice, LeadershipPage, LeadershipParams, LeadershipSection, MissingMinute, NOTHING, Page,
+    RunStarted, SectionChart,
+};
 use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, Slug, StreamKey};
 use ledger::state::{EvidenceKind, Progress, State};
@@ -31,7 +36,8 @@ const MAX_COLUMNS_BESIDE: usize = 6;
 pub fn LeadershipPageView() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let ask = Memo::new(move |_| ask_of(|name| query.with(|query| query.get(name).unwrap_or_default())));
+    let ask =
+        Memo::new(move |_| ask_of(|name| query.with(|query| query.get(name).unwrap_or_default())));
     let page = Resource::new_serde_wb(
         move || (slug.get(), ask.get()),
         move |(slug, ask)| async move {
@@ -64,7 +70,8 @@ fn body(context: PageContext, (ask, first): (LeadershipParams, LeadershipPage)) 
     let own = slug.clone();
     follow_evidence(page, context, move |at| leadership(own.clone(), ask.clone(), at));
     let chips = part(page, |page| page.chips.clone());
-    let stream = page.with_untracked(|page| page.stream.clone()).unwrap_or_else(|| StreamKey(String::new()));
+    let stream =
+        page.with_untracked(|page| page.stream.clone()).unwrap_or_else(|| StreamKey(String::new()));
     let desk = Desk::new(context, stream, chips);
     provide_context(desk);
     view! {
@@ -82,10 +89,13 @@ fn body(context: PageContext, (ask, first): (LeadershipParams, LeadershipPage)) 
 
 /// What must be seen first.
 fn head(page: RwSignal<LeadershipPage>, desk: Desk) -> impl IntoView {
-    let (said, advice) = (part(page, |page| page.said.clone()), part(page, |page| page.advice.clone()));
+    let (said, advice) =
+        (part(page, |page| page.said.clone()), part(page, |page| page.advice.clone()));
     let told = move |ids: Vec<AnyId>| {
         let text = move |id| desk.chips.with(|chips| chips.get(&id).map(|chip| chip.text.clone()));
-        ids.into_iter().map(|id| view! { <Chip id chips=desk.chips/> " " {move || text(id)} " " }).collect_view()
+        ids.into_iter()
+            .map(|id| view! { <Chip id chips=desk.chips/> " " {move || text(id)} " " })
+            .collect_view()
     };
     let proof = part(page, |page| (page.dumps.clone(), page.shown_by.clone()));
     let proof = move || {
@@ -133,10 +143,14 @@ fn missed(page: RwSignal<LeadershipPage>, slug: Slug, desk: Desk) -> impl IntoVi
 }
 
 fn choice_form(page: RwSignal<LeadershipPage>) -> AnyView {
-    let ask = |field: fn(&LeadershipParams) -> &String| part(page, move |page| field(&page.ask).clone());
-    let (readings, signals) = (part(page, |page| page.readings.clone()), part(page, |page| page.signals.clone()));
+    let ask =
+        |field: fn(&LeadershipParams) -> &String| part(page, move |page| field(&page.ask).clone());
+    let (readings, signals) =
+        (part(page, |page| page.readings.clone()), part(page, |page| page.signals.clone()));
     let names = part(page, |page| page.names.clone());
-    let more = page.with_untracked(|LeadershipPage { ask, .. }| !ask.with.is_empty() || !ask.topics.is_empty() || !ask.groups.is_empty());
+    let more = page.with_untracked(|LeadershipPage { ask, .. }| {
+        !ask.with.is_empty() || !ask.topics.is_empty() || !ask.groups.is_empty()
+    });
     view! {
         <form method="get" class="choose">
             {choice_field("of", "Counted by", readings, ask(|ask| &ask.of), None)}
@@ -159,9 +173,15 @@ fn choice_form(page: RwSignal<LeadershipPage>) -> AnyView {
 }
 
 /// A choice that can be nothing. Where the page found nothing to choose, it goes on looking.
-fn choice_or_nothing(name: &'static str, words: &'static str, choices: Signal<Vec<Choice>>, chosen: Signal<String>) -> AnyView {
+fn choice_or_nothing(
+    name: &'static str,
+    words: &'static str,
+    choices: Signal<Vec<Choice>>,
+    chosen: Signal<String>,
+) -> AnyView {
     let options = move || {
-        let found_none = chosen.with(String::is_empty).then(|| (String::new(), "none found yet".to_owned()));
+        let found_none =
+            chosen.with(String::is_empty).then(|| (String::new(), "none found yet".to_owned()));
         let nothing = (NOTHING.to_owned(), NOTHING.to_owned());
         found_none.into_iter().chain([nothing]).chain(choices.with(|all| options_of(all))).collect()
     };
@@ -169,14 +189,20 @@ fn choice_or_nothing(name: &'static str, words: &'static str, choices: Signal<Ve
 }
 
 fn sheets(page: RwSignal<LeadershipPage>, slug: Slug, desk: Desk) -> impl IntoView {
-    let titles = move || page.with(|page| page.sheets.iter().map(|sheet| sheet.title.clone()).collect::<Vec<_>>());
+    let titles = move || {
+        page.with(|page| page.sheets.iter().map(|sheet| sheet.title.clone()).collect::<Vec<_>>())
+    };
     let rights = Memo::new(move |_| {
-        let own = page.with(|page| page.stream.clone()).filter(|stream| desk.me.with(|me| me.owns.contains(stream)));
+        let own = page
+            .with(|page| page.stream.clone())
+            .filter(|stream| desk.me.with(|me| me.owns.contains(stream)));
         Rights { writes: !desk.reads_only.get(), own }
     });
     // One that shows the same as before stays, with what was typed below it.
     let sheet = move |title: String| {
-        let found = move |_: Option<&_>| page.with(|page| page.sheets.iter().find(|sheet| sheet.title == title).cloned());
+        let found = move |_: Option<&_>| {
+            page.with(|page| page.sheets.iter().find(|sheet| sheet.title == title).cloned())
+        };
         let sheet = Memo::new_with_compare(
             found,
             |before, now| !matches!((before, now), (Some(Some(before)), Some(Some(now))) if before.show_the_same(now)),
@@ -226,7 +252,8 @@ fn SheetView(sheet: LeadershipSection, slug: Slug, rights: Rights, desk: Desk) -
     let remarks = list(sheet.remarks);
     let notes = (!sheet.notes.is_empty())
         .then(|| view! { <details><summary>"How this was counted and judged"</summary>{list(sheet.notes)}</details> });
-    let beside = sheet.charts.len() == 1 && sheet.table.as_ref().is_none_or(|table| table.columns.len() <= MAX_COLUMNS_BESIDE);
+    let beside = sheet.charts.len() == 1
+        && sheet.table.as_ref().is_none_or(|table| table.columns.len() <= MAX_COLUMNS_BESIDE);
     let file = format!("/i/{slug}/leadership/table.csv?{}", sheet.file);
     let table = sheet.table.map(|table| {
         let (first, all) = (table.rows.len(), grouped_len(sheet.rows));
@@ -240,20 +267,36 @@ fn SheetView(sheet: LeadershipSection, slug: Slug, rights: Rights, desk: Desk) -
             <p><a href=file download="" rel="external">"Table as CSV"</a></p>
         }
     });
-    let pin_shows = (!sheet.pin_shows.is_empty()).then(|| view! { <p class="meta">{sheet.pin_shows}</p> });
-    let pin = sheet.pin.filter(|_| writes).map(|id| view! { <PinChart id pinned=sheet.pinned/> {pin_shows} });
+    let pin_shows =
+        (!sheet.pin_shows.is_empty()).then(|| view! { <p class="meta">{sheet.pin_shows}</p> });
+    let pin = sheet
+        .pin
+        .filter(|_| writes)
+        .map(|id| view! { <PinChart id pinned=sheet.pinned/> {pin_shows} });
     // Small charts are all of the first.
     let charted = sheet.cites.first().copied().filter(|_| small);
     let note = charted.and_then(|evidence| note_form(evidence, Sending::to::<AddMoment>()));
     let mark = |(id, at, words): &(AnyId, Micros, String)| {
         let (id, own) = (*id, words.clone());
-        let words = move || if own.is_empty() { desk.chips.with(|chips| Some(chips.get(&id)?.text.clone())) } else { Some(own.clone()) };
+        let words = move || {
+            if own.is_empty() {
+                desk.chips.with(|chips| Some(chips.get(&id)?.text.clone()))
+            } else {
+                Some(own.clone())
+            }
+        };
         view! { <li>{at.short()} " " <Chip id chips=desk.chips/> " " {words}</li> }
     };
     let marked = sheet.marked.iter().map(mark).collect_view();
-    let marked = (!sheet.marked.is_empty()).then(|| view! { <p class="meta">"Marked on the charts:"</p> <ul class="marked">{marked}</ul> });
-    let claim = sheet.claim.zip(own.filter(|_| writes)).map(|(claim, stream)| view! { <ClaimForm claim cites=cites.clone() stream/> });
-    let clash = sheet.clash.filter(|_| writes).map(|text| view! { <ClashForm text sides=cites.clone()/> });
+    let marked = (!sheet.marked.is_empty()).then(
+        || view! { <p class="meta">"Marked on the charts:"</p> <ul class="marked">{marked}</ul> },
+    );
+    let claim = sheet
+        .claim
+        .zip(own.filter(|_| writes))
+        .map(|(claim, stream)| view! { <ClaimForm claim cites=cites.clone() stream/> });
+    let clash =
+        sheet.clash.filter(|_| writes).map(|text| view! { <ClashForm text sides=cites.clone()/> });
     view! {
         <section class="sect">
             <h3>{sheet.title}</h3>
@@ -297,7 +340,9 @@ fn chart_view(chart: &SectionChart, slug: &Slug, small: bool) -> AnyView {
 #[component]
 fn PinChart(id: EvidenceId, pinned: bool) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
-    let now = Memo::new(move |_| live.shown(|room| room.map_or(pinned, |room| room.state.pinned.contains(&id.into()))));
+    let now = Memo::new(move |_| {
+        live.shown(|room| room.map_or(pinned, |room| room.state.pinned.contains(&id.into())))
+    });
     move || view! { <PinForm id=id.into() pinned=now.get()/> }
 }
 
@@ -356,7 +401,9 @@ fn take_form(streams: ViewFn) -> AnyView {
             Some(result) => format!("Recorded as {evidence}: {result}."),
             None => format!("Queued as {evidence}."),
         }),
-        Some(Ok(RunStarted::NotSent { reason, .. })) => Some(format!("Not sent: {}. {}", reason.what, reason.todo)),
+        Some(Ok(RunStarted::NotSent { reason, .. })) => {
+            Some(format!("Not sent: {}. {}", reason.what, reason.todo))
+        }
         _ => None,
     };
     view! {

@@ -19,7 +19,8 @@ use leptos::task::spawn_local;
 use leptos_meta::Title;
 
 /// The streams that most rooms have beside those of the configured sources.
-const USUAL: [&str; 5] = ["Responders", "Broker logs", "Application logs", "Thread dumps", "Code review"];
+const USUAL: [&str; 5] =
+    ["Responders", "Broker logs", "Application logs", "Thread dumps", "Code review"];
 
 /// The page.
 #[component]
@@ -53,8 +54,13 @@ fn New(list: Incidents) -> impl IntoView {
     provide_clock(list.now);
     let open = Sending::to::<OpenIncident>();
     let error = form_error(open);
-    let fields =
-        Fields { title: NodeRef::new(), onset: NodeRef::new(), description: NodeRef::new(), labels: NodeRef::new(), form: NodeRef::new() };
+    let fields = Fields {
+        title: NodeRef::new(),
+        onset: NodeRef::new(),
+        description: NodeRef::new(),
+        labels: NodeRef::new(),
+        form: NodeRef::new(),
+    };
     let edits = RwSignal::new(0_u64);
     let seed = list.command_seed.clone();
     let sources = list.sources.clone();
@@ -133,7 +139,9 @@ fn New(list: Incidents) -> impl IntoView {
 #[component]
 fn SourceBoxes(sources: Vec<SourceCard>) -> impl IntoView {
     if sources.is_empty() {
-        return Either::Left(view! { <p class="quiet">"No source is configured. Files, links and statements can still be evidence."</p> });
+        return Either::Left(
+            view! { <p class="quiet">"No source is configured. Files, links and statements can still be evidence."</p> },
+        );
     }
     let boxes = sources.into_iter().enumerate().map(|(index, source)| {
         let id = format!("source-{index}");
@@ -148,7 +156,9 @@ fn SourceBoxes(sources: Vec<SourceCard>) -> impl IntoView {
             </li>
         }
     });
-    Either::Right(view! { <ul class="pick" aria-labelledby="l-sources">{boxes.collect_view()}</ul> })
+    Either::Right(
+        view! { <ul class="pick" aria-labelledby="l-sources">{boxes.collect_view()}</ul> },
+    )
 }
 
 /// A pasted alert fills the form; nothing is sent until the form is.
@@ -224,10 +234,17 @@ fn set(field: Option<impl Fn(&str)>, text: &str) {
 fn tick_source(form: NodeRef<html::Form>, source: &str) {
     use leptos::wasm_bindgen::JsCast;
     use leptos::web_sys::HtmlInputElement;
-    let Some(boxes) = form.get_untracked().and_then(|form| form.query_selector_all("input[type='checkbox']").ok()) else { return };
+    let Some(boxes) = form
+        .get_untracked()
+        .and_then(|form| form.query_selector_all("input[type='checkbox']").ok())
+    else {
+        return;
+    };
     for index in 0..boxes.length() {
-        if let Some(tick) =
-            boxes.item(index).and_then(|tick| tick.dyn_into::<HtmlInputElement>().ok()).filter(|tick| tick.value() == source)
+        if let Some(tick) = boxes
+            .item(index)
+            .and_then(|tick| tick.dyn_into::<HtmlInputElement>().ok())
+            .filter(|tick| tick.value() == source)
         {
             tick.set_checked(true);
         }

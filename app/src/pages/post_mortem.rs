@@ -37,19 +37,25 @@ pub fn PostMortemPageView() -> impl IntoView {
 fn post_mortem(context: PageContext, first: PostMortemPage) -> AnyView {
     let me = context.me();
     let profile = first.profile;
-    let page = live_view(first, move |room| ledger::view::post_mortem::post_mortem_page(&room.state, &room.names, &me, profile));
+    let page = live_view(first, move |room| {
+        ledger::view::post_mortem::post_mortem_page(&room.state, &room.names, &me, profile)
+    });
     let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
-    let writes = Memo::new(move |_| context.header.with(|header| !header.read_only && header.me.role != Some(Role::Reader)));
+    let writes = Memo::new(move |_| {
+        context.header.with(|header| !header.read_only && header.me.role != Some(Role::Reader))
+    });
     let slug = context.slug();
     let own = format!("/i/{slug}/post-mortem");
     let file = |ending: &str| format!("{own}.{ending}?profile={}", profile_word(profile));
-    let (markdown, archive, html, bundle) = (file("md"), file("tar"), file("html"), format!("{own}.json"));
+    let (markdown, archive, html, bundle) =
+        (file("md"), file("tar"), file("html"), format!("{own}.json"));
     let profiles = [Profile::Internal, Profile::Management, Profile::Customer].map(|other| {
         let word = profile_word(other);
         view! { <a href=format!("{own}?for={word}") aria-current=(other == profile).then_some("true")>{word}</a> }
     });
     let (copied, set_copied) = signal(None::<bool>);
-    let copy = move |_| glue::copy_rich("post-mortem-text", move |worked| set_copied.set(Some(worked)));
+    let copy =
+        move |_| glue::copy_rich("post-mortem-text", move |worked| set_copied.set(Some(worked)));
     view! {
         <main id="main" class="page pm" tabindex="-1">
             <article class="pm-doc" id="post-mortem-text">
@@ -110,7 +116,12 @@ fn post_mortem(context: PageContext, first: PostMortemPage) -> AnyView {
 /// Previews the appendix, which only the internal export has.
 fn appendix_view(page: &PostMortemPage) -> Option<AnyView> {
     (page.profile == Profile::Internal && !page.document.lint.is_empty()).then(|| {
-        let points = page.document.lint.iter().map(|point| view! { <li>{point.message()}</li> }).collect_view();
+        let points = page
+            .document
+            .lint
+            .iter()
+            .map(|point| view! { <li>{point.message()}</li> })
+            .collect_view();
         view! { <section><h3>{OPEN_POINTS}</h3><ul>{points}</ul></section> }.into_any()
     })
 }
@@ -129,7 +140,9 @@ fn lint_view(lint: &[Lint], slug: &Slug, chips: Signal<Chips>) -> AnyView {
                     let rest = words.strip_prefix(&id.to_string()).unwrap_or(&words).to_owned();
                     view! { <li><Chip id chips/> {rest}</li> }.into_any()
                 }
-                (None, Some(address)) => view! { <li><a href=address rel="external">{words}</a></li> }.into_any(),
+                (None, Some(address)) => {
+                    view! { <li><a href=address rel="external">{words}</a></li> }.into_any()
+                }
                 (None, None) => view! { <li>{words}</li> }.into_any(),
             }
         })
@@ -142,7 +155,10 @@ fn mended_at(point: &Lint, slug: &Slug) -> Option<String> {
     if let Lint::NoMoment(_) = point {
         return Some(format!("/i/{slug}/timeline#h-turns"));
     }
-    let (Lint::UncitedNumber { place, .. } | Lint::RelativeTime { place, .. } | Lint::TextRestsOnFallen(place)) = point else {
+    let (Lint::UncitedNumber { place, .. }
+    | Lint::RelativeTime { place, .. }
+    | Lint::TextRestsOnFallen(place)) = point
+    else {
         return None;
     };
     match place {
@@ -155,9 +171,13 @@ fn mended_at(point: &Lint, slug: &Slug) -> Option<String> {
 
 /// A document, block by block.
 pub fn document_view(document: &Document, chips: Signal<Chips>) -> AnyView {
-    let facts =
-        document.facts.iter().map(|(name, value)| view! { <div><dt>{name.clone()}</dt> <dd>{value.clone()}</dd></div> }).collect_view();
-    let sections = document.sections.iter().map(|section| section_view(section, chips)).collect_view();
+    let facts = document
+        .facts
+        .iter()
+        .map(|(name, value)| view! { <div><dt>{name.clone()}</dt> <dd>{value.clone()}</dd></div> })
+        .collect_view();
+    let sections =
+        document.sections.iter().map(|section| section_view(section, chips)).collect_view();
     view! {
         <h2 class="pm-title">{document.title.clone()}</h2>
         <dl class="pm-facts">{facts}</dl>
@@ -169,7 +189,11 @@ pub fn document_view(document: &Document, chips: Signal<Chips>) -> AnyView {
 
 fn section_view(section: &Section, chips: Signal<Chips>) -> AnyView {
     let id = format!("pm-{}", section.anchor);
-    let blocks = section.blocks.iter().map(|block| block_view(&section.heading, block, chips)).collect_view();
+    let blocks = section
+        .blocks
+        .iter()
+        .map(|block| block_view(&section.heading, block, chips))
+        .collect_view();
     view! {
         <section aria-labelledby=id.clone()>
             <h3 id=id.clone()>{section.heading.clone()}</h3>

@@ -3,7 +3,9 @@
 use crate::api::queue_map::{TakeQueueMap, queue_map};
 use crate::panels::desk::Desk;
 use crate::panels::queue_map::map_view;
-use crate::panels::readings::{TakeReading, choice_field, follow_evidence, options_of, part, select_field};
+use crate::panels::readings::{
+    TakeReading, choice_field, follow_evidence, options_of, part, select_field,
+};
 use crate::ui::asof::fetched_time;
 use crate::ui::chip::{Chip, chip_list};
 use crate::ui::form::CommandForm;
@@ -46,10 +48,16 @@ fn body(context: PageContext, (ask, first): (QueueMapParams, QueueMapPage)) -> A
     let page = RwSignal::new(first);
     follow_evidence(page, context, move |at| queue_map(slug.clone(), ask.clone(), at));
     let chips = part(page, |page| page.chips.clone());
-    let stream = page.with_untracked(|page| page.stream.clone()).unwrap_or_else(|| StreamKey(String::new()));
+    let stream =
+        page.with_untracked(|page| page.stream.clone()).unwrap_or_else(|| StreamKey(String::new()));
     let desk = Desk::new(context, stream, chips);
     // Not what else could be chosen: the rest stays while that grows.
-    let drawn = part(page, |page| QueueMapPage { readings: Vec::new(), clients: Vec::new(), chips: Default::default(), ..page.clone() });
+    let drawn = part(page, |page| QueueMapPage {
+        readings: Vec::new(),
+        clients: Vec::new(),
+        chips: Default::default(),
+        ..page.clone()
+    });
     view! {
         <main id="main" class="page" tabindex="-1">
             {move || drawn.with(|page| head(page, desk))}
@@ -116,11 +124,18 @@ fn choices(page: RwSignal<QueueMapPage>) -> impl IntoView {
 }
 
 fn choice_form(page: RwSignal<QueueMapPage>) -> AnyView {
-    let ask = |field: fn(&QueueMapParams) -> &String| part(page, move |page| field(&page.ask).clone());
-    let (readings, clients) = (part(page, |page| page.readings.clone()), part(page, |page| page.clients.clone()));
+    let ask =
+        |field: fn(&QueueMapParams) -> &String| part(page, move |page| field(&page.ask).clone());
+    let (readings, clients) =
+        (part(page, |page| page.readings.clone()), part(page, |page| page.clients.clone()));
     let healthy = move || {
-        let assumed = page.with(|page| page.assumed).map(|id| (String::new(), format!("{id}, assumed")));
-        assumed.into_iter().chain([(NOTHING.to_owned(), "none".to_owned())]).chain(readings.with(|all| options_of(all))).collect()
+        let assumed =
+            page.with(|page| page.assumed).map(|id| (String::new(), format!("{id}, assumed")));
+        assumed
+            .into_iter()
+            .chain([(NOTHING.to_owned(), "none".to_owned())])
+            .chain(readings.with(|all| options_of(all)))
+            .collect()
     };
     let brokers = move || page.with(broker_options);
     view! {
@@ -140,8 +155,11 @@ fn choice_form(page: RwSignal<QueueMapPage>) -> AnyView {
 }
 
 fn broker_options(page: &QueueMapPage) -> Vec<(String, String)> {
-    let is_silent = |broker: &String| page.map.as_ref().is_some_and(|map| map.silent.contains(broker));
-    let words = |broker: &String| if is_silent(broker) { format!("{broker}, did not report") } else { broker.clone() };
+    let is_silent =
+        |broker: &String| page.map.as_ref().is_some_and(|map| map.silent.contains(broker));
+    let words = |broker: &String| {
+        if is_silent(broker) { format!("{broker}, did not report") } else { broker.clone() }
+    };
     let brokers = page.brokers.iter().map(|broker| (broker.clone(), words(broker)));
     std::iter::once((String::new(), "the worst".to_owned())).chain(brokers).collect()
 }
@@ -159,7 +177,8 @@ fn take_form(streams: ViewFn) -> AnyView {
     let request = |(place, name): (usize, &'static str)| {
         view! { <label class="plain"><input type="checkbox" name="requests[]" value=name checked={place < REQUESTS.len()}/> " " {name}</label> }
     };
-    let requests = REQUESTS.into_iter().chain(MORE_REQUESTS).enumerate().map(request).collect_view();
+    let requests =
+        REQUESTS.into_iter().chain(MORE_REQUESTS).enumerate().map(request).collect_view();
     let text = |name: &'static str, words: &'static str, hint: &'static str, required: bool| {
         view! { <label>{words} " " <input type="text" name=name placeholder=hint required=required autocomplete="off"/></label> }
     };
@@ -194,7 +213,8 @@ fn build_map_query(taken: &QueueMapSubmission) -> Option<String> {
 
 /// The exporter's rules for what the map lacks; without a map, for all that one is made of.
 fn rules_to_add(page: &QueueMapPage) -> AnyView {
-    let rules = page.map.as_ref().map_or_else(|| EXPORTER_RULES.join("\n"), |map| map.export.join("\n"));
+    let rules =
+        page.map.as_ref().map_or_else(|| EXPORTER_RULES.join("\n"), |map| map.export.join("\n"));
     if rules.is_empty() {
         return ().into_any();
     }

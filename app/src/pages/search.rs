@@ -23,7 +23,9 @@ use leptos_router::hooks::use_query_map;
 pub fn SearchPage() -> impl IntoView {
     let query = use_query_map();
     let text = Memo::new(move |_| query.with(|query| query.get("q").unwrap_or_default()));
-    let into = Memo::new(move |_| query.with(|query| query.get("into").filter(|slug| !slug.is_empty()).map(Slug)));
+    let into = Memo::new(move |_| {
+        query.with(|query| query.get("into").filter(|slug| !slug.is_empty()).map(Slug))
+    });
     let list = Resource::new_serde_wb(|| (), |()| read::load_site_frame());
     let hits = Resource::new_serde_wb(move || text.get(), read::search);
     let live = use_context::<Live>();
@@ -47,7 +49,12 @@ pub fn SearchPage() -> impl IntoView {
 }
 
 #[component]
-fn Found(list: Incidents, hits: Result<Hits, api::error::ApiError>, text: String, into: Option<Slug>) -> impl IntoView {
+fn Found(
+    list: Incidents,
+    hits: Result<Hits, api::error::ApiError>,
+    text: String,
+    into: Option<Slug>,
+) -> impl IntoView {
     provide_clock(list.now);
     provide_context(CommandSeed(list.command_seed.clone()));
     let list = StoredValue::new(list);
@@ -55,7 +62,8 @@ fn Found(list: Incidents, hits: Result<Hits, api::error::ApiError>, text: String
         provide_context(slug.clone());
         view! { <p class="meta">{format!("A claim can be brought into {slug} as a hunch: it has to earn its place there.")}</p> }
     });
-    let hidden = into.as_ref().map(|slug| view! { <input type="hidden" name="into" value=slug.0.clone()/> });
+    let hidden =
+        into.as_ref().map(|slug| view! { <input type="hidden" name="into" value=slug.0.clone()/> });
     let found = match hits {
         Err(error) => view! { <FormError error/> }.into_any(),
         Ok(hits) => hits_view(hits, into, &text),
@@ -98,9 +106,17 @@ fn hits_view(found: Hits, into: Option<Slug>, searched: &str) -> AnyView {
         return view! { <p class="meta">{words}</p> }.into_any();
     }
     let count = found.hits.len();
-    let words = if found.more { format!("The first {count}; a further word narrows it.") } else { format!("{count} found.") };
+    let words = if found.more {
+        format!("The first {count}; a further word narrows it.")
+    } else {
+        format!("{count} found.")
+    };
     let searched: Vec<String> = searched.split_whitespace().map(str::to_lowercase).collect();
-    let rows = found.hits.into_iter().map(|hit| view! { <HitRow hit searched=searched.clone() into=into.clone()/> }).collect_view();
+    let rows = found
+        .hits
+        .into_iter()
+        .map(|hit| view! { <HitRow hit searched=searched.clone() into=into.clone()/> })
+        .collect_view();
     view! {
         <p class="meta" role="status">{words}</p>
         <ol class="hits">{rows}</ol>
@@ -116,7 +132,9 @@ fn with_marks(text: &str, searched: &[String]) -> AnyView {
     let lower = text.to_lowercase();
     let next = |from: usize| {
         let telling = searched.iter().filter(|word| word.len() >= MARKED);
-        let found = telling.filter_map(|word| lower.get(from..)?.find(word).map(|at| (from + at, from + at + word.len())));
+        let found = telling.filter_map(|word| {
+            lower.get(from..)?.find(word).map(|at| (from + at, from + at + word.len()))
+        });
         // Where letters change their length with their case, places differ.
         found.min().filter(|_| lower.len() == text.len())
     };
@@ -132,22 +150,30 @@ fn with_marks(text: &str, searched: &[String]) -> AnyView {
 
 #[component]
 fn HitRow(hit: Hit, searched: Vec<String>, into: Option<Slug>) -> impl IntoView {
-    let address = hit.thing.map_or_else(|| format!("/i/{}", hit.slug), |id| format!("/i/{}/{id}", hit.slug));
+    let address =
+        hit.thing.map_or_else(|| format!("/i/{}", hit.slug), |id| format!("/i/{}/{id}", hit.slug));
     let name = hit.thing.map_or_else(|| hit.slug.0.clone(), |id| id.to_string());
     let kind = hit.chip.as_ref().map(|chip| chip.kind.clone());
     let fallen = hit.chip.as_ref().is_some_and(|chip| chip.standing == ItemStatus::Fallen);
     let marked = hit.chip.as_ref().is_some_and(|chip| chip.standing == ItemStatus::CitesFallen);
     let says = hit.chip.as_ref().map_or(&hit.excerpt, |chip| &chip.text);
     let holds = |text: &str, word: &String| text.to_lowercase().contains(word);
-    let says_it = searched.iter().all(|word| holds(says, word)) || !searched.iter().any(|word| holds(&hit.excerpt, word));
+    let says_it = searched.iter().all(|word| holds(says, word))
+        || !searched.iter().any(|word| holds(&hit.excerpt, word));
     let says = with_marks(says, &searched);
     let says = if fallen { Either::Left(view! { <s>{says}</s> }) } else { Either::Right(says) };
     // What was found may stand further down in a text, or beside it: the source of a query, its window.
-    let found = (!says_it && hit.chip.is_some()).then(|| view! { <p class="meta">"Found in: " {with_marks(&hit.excerpt, &searched)}</p> });
-    let shown = hit.chip.as_ref().and_then(|chip| chip.shown.clone()).map(|shown| view! { <p><OutcomeBadge shown/></p> });
+    let found = (!says_it && hit.chip.is_some())
+        .then(|| view! { <p class="meta">"Found in: " {with_marks(&hit.excerpt, &searched)}</p> });
+    let shown = hit
+        .chip
+        .as_ref()
+        .and_then(|chip| chip.shown.clone())
+        .map(|shown| view! { <p><OutcomeBadge shown/></p> });
     let state = if hit.closed { "closed" } else { "open" };
     let at = hit.chip.as_ref().map_or(hit.opened, |chip| chip.at);
-    let is_claim = matches!(hit.thing, Some(AnyId::FindingId(_) | AnyId::HypothesisId(_))) && !fallen;
+    let is_claim =
+        matches!(hit.thing, Some(AnyId::FindingId(_) | AnyId::HypothesisId(_))) && !fallen;
     let bring = into.filter(|slug| is_claim && *slug != hit.slug).map(|_| {
         let text = hit.chip.as_ref().map(|chip| chip.text.clone()).unwrap_or_default();
         // An id of another incident is no id here: it stands as code, with its incident.

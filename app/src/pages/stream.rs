@@ -41,13 +41,18 @@ pub fn StreamPageView() -> impl IntoView {
     let params = use_params_map();
     let query = use_query_map();
     let stream = Memo::new(move |_| StreamKey(params.read().get("stream").unwrap_or_default()));
-    let pasted = query.with_untracked(|query| query.get("paste")).filter(|text| !text.trim().is_empty());
+    let pasted =
+        query.with_untracked(|query| query.get("paste")).filter(|text| !text.trim().is_empty());
     let (findings, runs) = (use_page_number("findings"), use_page_number("runs"));
     let page = Resource::new_serde_wb(
         move || (slug.get(), stream.get(), (findings.get(), runs.get())),
         move |(slug, stream, pages)| load(slug, stream, pages, pasted.clone(), fetched_time(query)),
     );
-    in_frame(page, move || Tab::Stream(stream.get()), move |context, loaded| bench(context, loaded, query))
+    in_frame(
+        page,
+        move || Tab::Stream(stream.get()),
+        move |context, loaded| bench(context, loaded, query),
+    )
 }
 
 /// A stream's page with what was read for it.
@@ -74,8 +79,10 @@ async fn load(
         None => None,
     };
     let shown = view.page.tries.iter().take(CELLS).map(|chain| &chain.latest);
-    let answered =
-        shown.filter(|row| !matches!(row.shown.sign, ResultKind::Pending | ResultKind::Ended { .. })).filter_map(|row| row.id).collect();
+    let answered = shown
+        .filter(|row| !matches!(row.shown.sign, ResultKind::Pending | ResultKind::Ended { .. }))
+        .filter_map(|row| row.id)
+        .collect();
     let answers = read_answers(&slug, answered).await;
     Ok(Page { frame, view: Loaded { stream: view, paste, answers } })
 }
@@ -88,7 +95,9 @@ fn bench(context: PageContext, loaded: Loaded, query: Memo<ParamsMap>) -> AnyVie
     let me = context.me();
     let paged = {
         let (key, findings, runs) = (key.clone(), first.findings.pin(), first.runs.pin());
-        live_view(first, move |room| paginate_stream(&room.state, &room.names, &me, &key, findings, runs))
+        live_view(first, move |room| {
+            paginate_stream(&room.state, &room.names, &me, &key, findings, runs)
+        })
     };
     let page = Memo::new(move |_| paged.with(|paged| paged.page.clone()));
     let finding_paging = Memo::new(move |_| paged.with(|paged| paged.findings.clone()));
@@ -101,16 +110,23 @@ fn bench(context: PageContext, loaded: Loaded, query: Memo<ParamsMap>) -> AnyVie
 
     let card = Memo::new(move |_| page.with(|page| page.card.clone()));
     // One that has an answer takes more of them until it is closed.
-    let open = Memo::new(move |_| page.with(|page| page.card.open.iter().chain(&page.answered).cloned().collect::<Vec<_>>()));
+    let open = Memo::new(move |_| {
+        page.with(|page| page.card.open.iter().chain(&page.answered).cloned().collect::<Vec<_>>())
+    });
     // A memo: the runner must not be made anew, and lose what is typed, whenever something about the stream changes.
-    let door = Memo::new(move |_| desk.me.with(|me| card.with(|card| Door::of(me, card))).sentence());
-    let question = Memo::new(move |_| query.with(|query| query.get("q")).and_then(|id| id.parse::<QuestionId>().ok()));
+    let door =
+        Memo::new(move |_| desk.me.with(|me| card.with(|card| Door::of(me, card))).sentence());
+    let question = Memo::new(move |_| {
+        query.with(|query| query.get("q")).and_then(|id| id.parse::<QuestionId>().ok())
+    });
     let source = source_name
         .and_then(|name| desk.source(&name))
         .map(|first| Memo::new(move |_| desk.source(&first.name).unwrap_or_else(|| first.clone())));
     let name = card.with_untracked(|card| card.name.clone());
     // The streams in the head are those of the time on screen.
-    let absent = Signal::derive(move || context.streams.with(|streams| streams.iter().all(|(other, _)| *other != key)));
+    let absent = Signal::derive(move || {
+        context.streams.with(|streams| streams.iter().all(|(other, _)| *other != key))
+    });
     view! {
         <NotYet what=format!("The stream {name}") absent/>
         <main id="main" class="bench" tabindex="-1">
@@ -155,12 +171,25 @@ fn bench(context: PageContext, loaded: Loaded, query: Memo<ParamsMap>) -> AnyVie
 }
 
 /// The question at hand, above the runner.
-fn asked_view(question: Memo<Option<QuestionId>>, page: Memo<StreamPage>, desk: Desk) -> impl IntoView {
+fn asked_view(
+    question: Memo<Option<QuestionId>>,
+    page: Memo<StreamPage>,
+    desk: Desk,
+) -> impl IntoView {
     let row = move || {
         let id = question.get()?;
-        page.with(|page| page.card.open.iter().chain(&page.answered).chain(&page.closed).find(|row| row.id == id).cloned())
+        page.with(|page| {
+            page.card
+                .open
+                .iter()
+                .chain(&page.answered)
+                .chain(&page.closed)
+                .find(|row| row.id == id)
+                .cloned()
+        })
     };
-    move || match row() {
+    move || {
+        match row() {
         Some(row) => view! {
             <p class="meta">{format!("{} asked by {}, {}", row.id, row.asked.by.name, row.asked.at.short())}</p>
             <h3 class="asked" id="h-run">
@@ -169,6 +198,7 @@ fn asked_view(question: Memo<Option<QuestionId>>, page: Memo<StreamPage>, desk: 
         }
         .into_any(),
         None => view! { <h3 class="colhead" id="h-run">"Runs"</h3> }.into_any(),
+    }
     }
 }
 
@@ -182,25 +212,38 @@ fn runner(
     paste: Option<&ParsedPaste>,
 ) -> AnyView {
     let kind = source.with_untracked(|source| source.kind);
-    let pasted = paste.and_then(query_in).filter(|found| source.with_untracked(|source| is_for(*found, source)));
-    let mut fields = pasted.map_or_else(|| query.with_untracked(Fields::of_address), |(query, _)| Fields::of(query));
+    let pasted = paste
+        .and_then(query_in)
+        .filter(|found| source.with_untracked(|source| is_for(*found, source)));
+    let mut fields = pasted
+        .map_or_else(|| query.with_untracked(Fields::of_address), |(query, _)| Fields::of(query));
     let windows = Signal::derive(move || {
-        let incident = context.header.with(|header| header.onset.map(|onset| (onset, header.closed.as_ref().map(|(by, _)| by.at))));
-        let asked =
-            question.get().and_then(|id| page.with(|page| page.card.open.iter().find(|row| row.id == id).and_then(|row| row.window)));
+        let incident = context.header.with(|header| {
+            header.onset.map(|onset| (onset, header.closed.as_ref().map(|(by, _)| by.at)))
+        });
+        let asked = question.get().and_then(|id| {
+            page.with(|page| {
+                page.card.open.iter().find(|row| row.id == id).and_then(|row| row.window)
+            })
+        });
         NamedWindows { incident, question: asked }
     });
     // A question is about its own window, else about the incident.
     if question.get_untracked().is_some() && fields.from.is_empty() && fields.to.is_empty() {
         let NamedWindows { incident, question } = windows.get_untracked();
-        let incident = incident.map(|(start, end)| (moment_text(start), end.map_or_else(|| "now".to_owned(), moment_text)));
-        let window = question.map(|window| (moment_text(window.start), moment_text(window.end))).or(incident);
+        let incident = incident.map(|(start, end)| {
+            (moment_text(start), end.map_or_else(|| "now".to_owned(), moment_text))
+        });
+        let window = question
+            .map(|window| (moment_text(window.start), moment_text(window.end)))
+            .or(incident);
         (fields.from, fields.to) = window.unwrap_or_default();
     }
     let draft = Draft::new(fields.settled(kind));
     let navigate = use_navigate();
     let on_sent = Callback::new(move |fields: Fields| {
-        let options = NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() };
+        let options =
+            NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() };
         navigate(&fields.address(question.get_untracked()), options);
     });
     view! { <Runner source draft question windows on_sent/> }.into_any()
@@ -217,10 +260,17 @@ fn newest(chains: &[Chain]) -> Vec<CellKey> {
     chains.iter().take(CELLS).map(key_of).collect()
 }
 
-fn chain_cell(key: CellKey, page: Memo<StreamPage>, open: Memo<Vec<ledger::view::question::QuestionRow>>) -> Option<AnyView> {
-    let find = move || page.with(|page| page.tries.iter().find(|chain| key_of(chain) == key).cloned());
+fn chain_cell(
+    key: CellKey,
+    page: Memo<StreamPage>,
+    open: Memo<Vec<ledger::view::question::QuestionRow>>,
+) -> Option<AnyView> {
+    let find =
+        move || page.with(|page| page.tries.iter().find(|chain| key_of(chain) == key).cloned());
     // A chain that grew has another newest try, and so another cell; this one shows the last it knew until it goes.
     let first = untrack(find)?;
-    let chain = Memo::new(move |before: Option<&Chain>| find().or_else(|| before.cloned()).unwrap_or_else(|| first.clone()));
+    let chain = Memo::new(move |before: Option<&Chain>| {
+        find().or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
+    });
     Some(view! { <Cell chain open/> }.into_any())
 }

@@ -12,7 +12,9 @@ use crate::panels::papers::follow_up_page;
 use crate::panels::predictions::prediction_page;
 use crate::panels::question_forms::QuestionForms;
 use crate::panels::result::{AnswerMap, Answers, read_answers};
-use crate::panels::things::{finding_page, moment_page, paragraph_page, question_page, retraction_page};
+use crate::panels::things::{
+    finding_page, moment_page, paragraph_page, question_page, retraction_page,
+};
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::frame::{PageContext, Tab, in_frame, use_slug};
 use api::error::ApiError;
@@ -32,19 +34,34 @@ pub fn ThingPageView() -> impl IntoView {
     let params = use_params_map();
     let id = Memo::new(move |_| params.read().get("id").unwrap_or_default());
     let query = use_query_map();
-    let page = Resource::new_serde_wb(move || (slug.get(), id.get()), move |(slug, id)| load(slug, id, fetched_time(query)));
+    let page = Resource::new_serde_wb(
+        move || (slug.get(), id.get()),
+        move |(slug, id)| load(slug, id, fetched_time(query)),
+    );
     in_frame(page, move || Tab::Other(id.get()), thing)
 }
 
-async fn load(slug: Slug, id: String, at: Option<Micros>) -> Result<Page<(ItemPage, AnswerMap, MoveMap)>, ApiError> {
+async fn load(
+    slug: Slug,
+    id: String,
+    at: Option<Micros>,
+) -> Result<Page<(ItemPage, AnswerMap, MoveMap)>, ApiError> {
     let id: AnyId = id.parse().map_err(|_| ApiError::Missing)?;
     let Page { frame, view } = read::thing(slug.clone(), id, at).await?;
     let answered = match &view {
-        ItemPage::Evidence(page) if !matches!(page.shown.sign, ResultKind::Pending | ResultKind::Ended { .. }) => vec![page.id],
+        ItemPage::Evidence(page)
+            if !matches!(page.shown.sign, ResultKind::Pending | ResultKind::Ended { .. }) =>
+        {
+            vec![page.id]
+        }
         _ => Vec::new(),
     };
     let answers = read_answers(&slug, answered).await;
-    let moves = if let ItemPage::Action(page) = &view { read_moves(&slug, page).await } else { MoveMap::new() };
+    let moves = if let ItemPage::Action(page) = &view {
+        read_moves(&slug, page).await
+    } else {
+        MoveMap::new()
+    };
     Ok(Page { frame, view: (view, answers, moves) })
 }
 
@@ -56,7 +73,9 @@ fn thing(context: PageContext, (first, answers, moves): (ItemPage, AnswerMap, Mo
     let absent = Signal::derive(move || past.at.get().is_some_and(|at| at < recorded));
     let not_yet = view! { <NotYet what=id.to_string() absent/> };
     let me = context.me();
-    let page = live_view(first.clone(), move |room| ledger::view::item::item_page(&room.state, &room.names, &me, id));
+    let page = live_view(first.clone(), move |room| {
+        ledger::view::item::item_page(&room.state, &room.names, &me, id)
+    });
     let chips = Signal::from(Memo::new(move |_| page.with(|page| chips_of(page).clone())));
     let desk = Desk::new(context, stream, chips);
     provide_context(desk);
@@ -153,12 +172,18 @@ fn stream_of(page: &ItemPage) -> StreamKey {
         ItemPage::Evidence(page) => page.stream.key.clone(),
         ItemPage::Question(page) => page.row.stream.key.clone(),
         ItemPage::Finding(page) => page.finding.stream.key.clone(),
-        ItemPage::Moment(page) => page.moment.stream.as_ref().map_or_else(none, |stream| stream.key.clone()),
-        ItemPage::Retraction(page) => page.row.stream.as_ref().map_or_else(none, |stream| stream.key.clone()),
-        ItemPage::Prediction(page) => page.row.stream.key.clone(),
-        ItemPage::Paragraph(_) | ItemPage::Hypothesis(_) | ItemPage::Contradiction(_) | ItemPage::Action(_) | ItemPage::FollowUp(_) => {
-            none()
+        ItemPage::Moment(page) => {
+            page.moment.stream.as_ref().map_or_else(none, |stream| stream.key.clone())
         }
+        ItemPage::Retraction(page) => {
+            page.row.stream.as_ref().map_or_else(none, |stream| stream.key.clone())
+        }
+        ItemPage::Prediction(page) => page.row.stream.key.clone(),
+        ItemPage::Paragraph(_)
+        | ItemPage::Hypothesis(_)
+        | ItemPage::Contradiction(_)
+        | ItemPage::Action(_)
+        | ItemPage::FollowUp(_) => none(),
     }
 }
 

@@ -91,7 +91,10 @@ fn turned(window: Window, about: Option<Micros>, by: f64, scale: f64) -> Window 
 /// A window scaled so that one of its times stays where it is on the screen.
 fn scaled(window: Window, at: Micros, scale: f64) -> Window {
     #[expect(clippy::cast_precision_loss, reason = "a screen shows no more than 53 bits")]
-    let (length, off) = ((window.end.0 - window.start.0) as f64, (window.start.0.midpoint(window.end.0) - at.0) as f64);
+    let (length, off) = (
+        (window.end.0 - window.start.0) as f64,
+        (window.start.0.midpoint(window.end.0) - at.0) as f64,
+    );
     // Where the length has an end, nothing moves either.
     let [least, most] = lengths().map(|limit| limit / length);
     let scale = scale.clamp(least, most);
@@ -103,7 +106,11 @@ fn scaled(window: Window, at: Micros, scale: f64) -> Window {
 /// The time at a place of the window, by the axis of the drawing there.
 fn time_at(place: &Element, x: i32) -> Option<Micros> {
     let drawing = place.query_selector("[data-axis]").ok().flatten()?;
-    let axis: Vec<f64> = drawing.get_attribute("data-axis")?.split(' ').filter_map(|part| part.parse().ok()).collect();
+    let axis: Vec<f64> = drawing
+        .get_attribute("data-axis")?
+        .split(' ')
+        .filter_map(|part| part.parse().ok())
+        .collect();
     let [from, to, left, right] = *axis.as_slice() else { return None };
     let part = (f64::from(x) - drawing.get_bounding_client_rect().left() - left) / (right - left);
     #[expect(clippy::cast_possible_truncation, reason = "milliseconds within the window")]
@@ -137,15 +144,21 @@ fn body(context: PageContext, first: TimelinePage, made_here: bool) -> AnyView {
         match all.get() {
             Some(all) => {
                 let began = began.get();
-                context.frame.with_value(|frame| draw_window(&all, (&frame.slug, frame.zone.as_ref()), asked, began, width))
+                context.frame.with_value(|frame| {
+                    draw_window(&all, (&frame.slug, frame.zone.as_ref()), asked, began, width)
+                })
             }
             // What the server drew stays until there is more.
-            None => before.cloned().unwrap_or_else(|| first.with_value(|first| first.window.map(|window| (window, first.drawing.clone())))),
+            None => before.cloned().unwrap_or_else(|| {
+                first.with_value(|first| first.window.map(|window| (window, first.drawing.clone())))
+            }),
         }
     });
     let page = Memo::new(move |_| {
         let asked = settled.get();
-        let fresh = all.get().and_then(|all| live.shown(|room| room.map(|room| page_of(&room.state, &all, asked))));
+        let fresh = all
+            .get()
+            .and_then(|all| live.shown(|room| room.map(|room| page_of(&room.state, &all, asked))));
         fresh.unwrap_or_else(|| first.get_value())
     });
     let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
@@ -197,7 +210,12 @@ fn body(context: PageContext, first: TimelinePage, made_here: bool) -> AnyView {
 }
 
 /// Rows and address follow the window once it stays.
-fn settle(ask: RwSignal<TimelineParams>, settled: RwSignal<TimelineParams>, live: Live, slug: StoredValue<Slug>) {
+fn settle(
+    ask: RwSignal<TimelineParams>,
+    settled: RwSignal<TimelineParams>,
+    live: Live,
+    slug: StoredValue<Slug>,
+) {
     let (navigate, here) = (use_navigate(), use_slug());
     let waiting = StoredValue::new(None::<TimeoutHandle>);
     let stop = move || {
@@ -211,7 +229,10 @@ fn settle(ask: RwSignal<TimelineParams>, settled: RwSignal<TimelineParams>, live
         // Also where it is back at the window that has its rows: what waits is for one that was left.
         stop();
         // Nor does another incident, whose page is on its way, get the address of this one.
-        if before.is_none() || wanted == settled.get_untracked() || slug.with_value(|slug| here.with_untracked(|here| here != slug)) {
+        if before.is_none()
+            || wanted == settled.get_untracked()
+            || slug.with_value(|slug| here.with_untracked(|here| here != slug))
+        {
             return;
         }
         let navigate = navigate.clone();
@@ -222,7 +243,10 @@ fn settle(ask: RwSignal<TimelineParams>, settled: RwSignal<TimelineParams>, live
                     let address = wanted.address(slug);
                     with_time(&address, slug, live.past.at.get_untracked()).unwrap_or(address)
                 });
-                navigate(&address, NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() });
+                navigate(
+                    &address,
+                    NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() },
+                );
             },
             SETTLED,
         );
@@ -232,8 +256,13 @@ fn settle(ask: RwSignal<TimelineParams>, settled: RwSignal<TimelineParams>, live
 
 /// The drawing, which takes keys while it has the focus.
 #[component]
-fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>>, width: RwSignal<f64>) -> impl IntoView {
-    let window = Memo::new(move |_| drawing.with(|drawing| drawing.as_ref().map(|(window, _)| *window)));
+fn Drawing(
+    ask: RwSignal<TimelineParams>,
+    drawing: Memo<Option<(Window, String)>>,
+    width: RwSignal<f64>,
+) -> impl IntoView {
+    let window =
+        Memo::new(move |_| drawing.with(|drawing| drawing.as_ref().map(|(window, _)| *window)));
     let turn_about = move |about: Option<Micros>, by: f64, scale: f64| {
         if let Some(window) = window.get_untracked() {
             let window = turned(window, about, by, scale);
@@ -243,8 +272,13 @@ fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>
     let turn = move |by: f64, scale: f64| turn_about(None, by, scale);
     let keys = move |event: KeyboardEvent| {
         // Whoever stands on a mark looks nearer at it.
-        let mark = event.target().and_then(|target| target.dyn_into::<Element>().ok()).and_then(|target| target.get_attribute("data-at"));
-        let about = mark.and_then(|at| at.parse::<i64>().ok()).map(|millis| Micros(millis.saturating_mul(1_000)));
+        let mark = event
+            .target()
+            .and_then(|target| target.dyn_into::<Element>().ok())
+            .and_then(|target| target.get_attribute("data-at"));
+        let about = mark
+            .and_then(|at| at.parse::<i64>().ok())
+            .map(|millis| Micros(millis.saturating_mul(1_000)));
         let bare = !event.ctrl_key() && !event.meta_key() && !event.alt_key();
         match event.key().as_str() {
             "ArrowLeft" if bare => turn(-0.25, 1.0),
@@ -259,11 +293,21 @@ fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>
     // A cluster leads to its window; without the browser's code its link does the same.
     let open = move |event: MouseEvent| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let link = target.and_then(|target| target.closest("a").ok().flatten()).and_then(|link| link.get_attribute("href"));
+        let link = target
+            .and_then(|target| target.closest("a").ok().flatten())
+            .and_then(|link| link.get_attribute("href"));
         let bare = !event.ctrl_key() && !event.meta_key() && !event.shift_key();
-        if let Some(query) = link.as_deref().and_then(|link| link.split_once("/timeline?")).map(|(_, query)| query).filter(|_| bare) {
+        if let Some(query) = link
+            .as_deref()
+            .and_then(|link| link.split_once("/timeline?"))
+            .map(|(_, query)| query)
+            .filter(|_| bare)
+        {
             let value = |name: &str| {
-                query.split('&').find_map(|pair| pair.strip_prefix(name)).and_then(|text| parse_timestamp(text, Micros(0)).ok())
+                query
+                    .split('&')
+                    .find_map(|pair| pair.strip_prefix(name))
+                    .and_then(|text| parse_timestamp(text, Micros(0)).ok())
             };
             if let (Some(from), Some(to)) = (value("from="), value("to=")) {
                 event.prevent_default();
@@ -275,7 +319,11 @@ fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>
     let place = NodeRef::<html::Div>::new();
     // As on charts: with the shift key the wheel belongs to the drawing, else to the page.
     let wheel = move |event: WheelEvent| {
-        let Some((place, window)) = place.get_untracked().zip(window.get_untracked()).filter(|_| event.shift_key()) else { return };
+        let Some((place, window)) =
+            place.get_untracked().zip(window.get_untracked()).filter(|_| event.shift_key())
+        else {
+            return;
+        };
         if let Some(at) = time_at(&place, event.client_x()) {
             event.prevent_default();
             // Some browsers turn it sideways while the key is held.
@@ -304,7 +352,9 @@ fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>
         window_event_listener_untyped("afterprint", move |_| fit()),
     ];
     on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));
-    let svg = move || drawing.with(|drawing| drawing.as_ref().map(|(_, svg)| svg.clone()).unwrap_or_default());
+    let svg = move || {
+        drawing.with(|drawing| drawing.as_ref().map(|(_, svg)| svg.clone()).unwrap_or_default())
+    };
     let words = move || window.get().map(Window::text).unwrap_or_default();
     view! {
         <Show when=move || window.get().is_some() fallback=|| view! { <p>"No moments yet. Add when it began, when it was noticed and what was changed."</p> }>
@@ -337,17 +387,35 @@ fn Drawing(ask: RwSignal<TimelineParams>, drawing: Memo<Option<(Window, String)>
 }
 
 /// What the lanes and the axis are, and windows that are often wanted: links, so that each has an address.
-fn choices(slug: &Slug, ask: TimelineParams, (whole, days): (Option<Window>, Vec<(Micros, u32)>)) -> AnyView {
+fn choices(
+    slug: &Slug,
+    ask: TimelineParams,
+    (whole, days): (Option<Window>, Vec<(Micros, u32)>),
+) -> AnyView {
     if whole.is_none() {
         return ().into_any();
     }
     let link = |words: String, to: TimelineParams, here: bool| {
-        view! { <a href=to.address(slug) aria-current=here.then_some("true")>{words}</a> " " }.into_any()
+        view! { <a href=to.address(slug) aria-current=here.then_some("true")>{words}</a> " " }
+            .into_any()
     };
-    let axes = [("occurred at", Axis::Occurred), ("recorded at", Axis::Recorded)]
-        .map(|(words, axis)| link(words.to_owned(), TimelineParams { axis, from: None, to: None, ..ask }, ask.axis == axis));
-    let lanes = [("stream", Lanes::Stream), ("broker", Lanes::Broker), ("kind", Lanes::Kind), ("person", Lanes::Person)]
-        .map(|(words, lanes)| link(words.to_owned(), TimelineParams { lanes, ..ask }, ask.lanes == lanes));
+    let axes =
+        [("occurred at", Axis::Occurred), ("recorded at", Axis::Recorded)].map(|(words, axis)| {
+            link(
+                words.to_owned(),
+                TimelineParams { axis, from: None, to: None, ..ask },
+                ask.axis == axis,
+            )
+        });
+    let lanes = [
+        ("stream", Lanes::Stream),
+        ("broker", Lanes::Broker),
+        ("kind", Lanes::Kind),
+        ("person", Lanes::Person),
+    ]
+    .map(|(words, lanes)| {
+        link(words.to_owned(), TimelineParams { lanes, ..ask }, ask.lanes == lanes)
+    });
     let day = |(start, count): (Micros, u32)| {
         let to = TimelineParams { from: Some(start), to: Some(start.plus_secs(86_400)), ..ask };
         link(format!("{} ({count})", start.day()), to, ask.from == to.from && ask.to == to.to)
@@ -375,7 +443,10 @@ mod tests {
 
     #[test]
     fn zooming_by_the_wheel_leaves_the_time_under_the_pointer_where_it_is() {
-        let hours = |from: i64, to: i64| Window { start: Micros::from_secs(3_600 * from), end: Micros::from_secs(3_600 * to) };
+        let hours = |from: i64, to: i64| Window {
+            start: Micros::from_secs(3_600 * from),
+            end: Micros::from_secs(3_600 * to),
+        };
         assert_eq!(scaled(hours(12, 20), Micros::from_secs(3_600 * 14), 0.5), hours(13, 17));
         assert_eq!(scaled(hours(13, 17), Micros::from_secs(3_600 * 14), 2.0), hours(12, 20));
         let minute = Window { start: Micros::from_secs(0), end: Micros::from_secs(60) };

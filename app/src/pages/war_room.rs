@@ -18,14 +18,20 @@ use leptos_router::hooks::use_query_map;
 pub fn WarRoomPage() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let page = Resource::new_serde_wb(move || slug.get(), move |slug| read::war_room(slug, fetched_time(query)));
+    let page = Resource::new_serde_wb(
+        move || slug.get(),
+        move |slug| read::war_room(slug, fetched_time(query)),
+    );
     in_frame(page, || Tab::WarRoom, |page, view| room(page, view).into_any())
 }
 
 fn room(page: PageContext, view: WarRoom) -> impl IntoView {
     let me = page.me();
-    let room = live_view(view, move |room| Some(ledger::view::room::war_room(&room.state, &room.names, &me)));
-    let open = move || room.with(|room| room.streams.iter().map(|card| card.open.len()).sum::<usize>());
+    let room = live_view(view, move |room| {
+        Some(ledger::view::room::war_room(&room.state, &room.names, &me))
+    });
+    let open =
+        move || room.with(|room| room.streams.iter().map(|card| card.open.len()).sum::<usize>());
     let found = move || room.with(|room| room.findings.len());
     view! {
         <FirstQuery page room/>

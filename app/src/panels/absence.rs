@@ -17,7 +17,9 @@ use leptos::prelude::*;
 pub fn absence_mark(absence: Absence) -> impl IntoView {
     let (class, words) = match absence {
         Absence::Proven { .. } => ("st st-good", "zero proven by a control"),
-        Absence::NoKnownEvent => ("st st-unk", "absence unproven, no known event to check it against"),
+        Absence::NoKnownEvent => {
+            ("st st-unk", "absence unproven, no known event to check it against")
+        }
         Absence::Unproven => ("st st-warn", "absence unproven"),
         Absence::Partial => ("st st-warn", "absence unproven, the answer is partial"),
         Absence::ControlFailed { .. } => ("st st-stop", "absence unproven, its control failed"),
@@ -27,8 +29,9 @@ pub fn absence_mark(absence: Absence) -> impl IntoView {
 
 /// What a zero says about absence, in a sentence.
 pub fn absence_view(absence: Absence, chips: Signal<Chips>) -> AnyView {
-    let control =
-        |id: EvidenceId, words: &'static str| view! { <p>{absence_mark(absence)} " " <Chip id chips/> " " {words}</p> }.into_any();
+    let control = |id: EvidenceId, words: &'static str| {
+        view! { <p>{absence_mark(absence)} " " <Chip id chips/> " " {words}</p> }.into_any()
+    };
     match absence {
         Absence::Proven { control: id } => control(id, "runs the same query over another window and finds such an event, so this query would have found one here."),
         Absence::ControlFailed { control: id } => {
@@ -64,7 +67,12 @@ pub fn ControlForm(
     let desk = expect_context::<Desk>();
     let excuse = Sending::to::<ExcuseAbsence>();
     let Fields { from, to, .. } = Fields::of_window(query.window);
-    let query = Fields { from: String::new(), to: String::new(), size: "0".to_owned(), ..Fields::of(&query) };
+    let query = Fields {
+        from: String::new(),
+        to: String::new(),
+        size: "0".to_owned(),
+        ..Fields::of(&query)
+    };
     view! {
         <details class="edit">
             <summary>{format!("Run a control for {id}")}</summary>

@@ -6,7 +6,9 @@ use super::falls::marked_view;
 use super::fields::moment_text;
 use super::predictions::score_words;
 use super::things::cited_by_view;
-use crate::api::actions::{ActionDone, ConfirmAction, CorrectAction, DecideAction, ExpectEffect, ProposeAction};
+use crate::api::actions::{
+    ActionDone, ConfirmAction, CorrectAction, DecideAction, ExpectEffect, ProposeAction,
+};
 use crate::ui::chip::Chip;
 use crate::ui::field::stream_options_with;
 use crate::ui::form::CommandForm;
@@ -41,7 +43,11 @@ pub fn Actions(
     /// What everybody keeps an eye on, if that can measure an action: its stream and its query.
     watch: Memo<Option<(StreamKey, String)>>,
 ) -> impl IntoView {
-    let waiting = move || rows.with(|rows| rows.iter().filter(|row| row.done.is_none() && row.decided.is_none()).count());
+    let waiting = move || {
+        rows.with(|rows| {
+            rows.iter().filter(|row| row.done.is_none() && row.decided.is_none()).count()
+        })
+    };
     view! {
         <section aria-labelledby="h-actions">
             <h2 class="colhead" id="h-actions">
@@ -79,7 +85,9 @@ fn ActionLine(
     writes: Signal<bool>,
     decides: Memo<bool>,
 ) -> impl IntoView {
-    let undecided = move || row.with(|row| row.as_ref().is_some_and(|row| row.done.is_none() && row.decided.is_none()));
+    let undecided = move || {
+        row.with(|row| row.as_ref().is_some_and(|row| row.done.is_none() && row.decided.is_none()))
+    };
     let undone = move || row.with(|row| row.as_ref().is_some_and(|row| row.done.is_none()));
     view! {
         <li>
@@ -133,11 +141,13 @@ pub fn action_page(page: ActionPage, desk: Desk) -> AnyView {
         let words = if approved { "Approved by " } else { "Declined by " };
         view! { <p class="meta">{words} {by.by.name} " " <TimeOf at=by.at form=Form::Full/></p> <Prose text=why chips/> }
     });
-    let how = (!row.command.is_empty()).then(|| view! { <pre class="evq">{row.command.clone()}</pre> });
+    let how =
+        (!row.command.is_empty()).then(|| view! { <pre class="evq">{row.command.clone()}</pre> });
     let is_done = row.done.is_some();
     let expects = row.effect.is_some();
     let done = row.done.map(|done| done_view(done, id, writes));
-    let another = row.effect.as_ref().filter(|_| writes).and_then(|effect| another_view(effect, id, desk));
+    let another =
+        row.effect.as_ref().filter(|_| writes).and_then(|effect| another_view(effect, id, desk));
     let title = one_line(&effect_title(&row.text.0, &row.did), SHORT);
     let effect = row.effect.map(|effect| effect_view(effect, (id, title), desk, writes));
     let open = (!is_done && writes).then(|| {
@@ -168,7 +178,10 @@ pub fn action_page(page: ActionPage, desk: Desk) -> AnyView {
 }
 
 /// What had been predicted, and how the readings of the action decided it.
-fn predictions_view(predictions: Vec<(PredictionId, Score)>, chips: Signal<Chips>) -> Option<AnyView> {
+fn predictions_view(
+    predictions: Vec<(PredictionId, Score)>,
+    chips: Signal<Chips>,
+) -> Option<AnyView> {
     let row = |(id, score): (PredictionId, Score)| {
         let id = AnyId::from(id);
         let text = move || chips.with(|chips| chips.get(&id).map(|chip| chip.text.clone()));
@@ -182,7 +195,10 @@ fn predictions_view(predictions: Vec<(PredictionId, Score)>, chips: Signal<Chips
 /// When and by whom it was done, what that said before it was corrected, and what can be said of it now.
 fn done_view(done: DoneRow, action: ActionId, writes: bool) -> impl IntoView {
     let confirmed = match &done.confirmed {
-        Some(by) => view! { ", confirmed by " {by.by.name.clone()} " " <TimeOf at=by.at form=Form::Short/> }.into_any(),
+        Some(by) => {
+            view! { ", confirmed by " {by.by.name.clone()} " " <TimeOf at=by.at form=Form::Short/> }
+                .into_any()
+        }
         None => ", confirmed: not yet".into_any(),
     };
     let corrected = done.corrected.as_ref().map(|by| {
@@ -197,7 +213,8 @@ fn done_view(done: DoneRow, action: ActionId, writes: bool) -> impl IntoView {
             </li>
         }
     });
-    let earlier = (!done.earlier.is_empty()).then(|| view! { <ul class="refuters">{earlier.collect_view()}</ul> });
+    let earlier = (!done.earlier.is_empty())
+        .then(|| view! { <ul class="refuters">{earlier.collect_view()}</ul> });
     // Who said it last does not confirm it.
     let is_mine = done.corrected.as_ref().unwrap_or(&done.recorded).by.is_me;
     let confirm = Sending::to::<ConfirmAction>();
@@ -237,10 +254,17 @@ fn CorrectForm(action: ActionId, at: Micros) -> impl IntoView {
 }
 
 #[component]
-fn ProposeForm(streams: Memo<Vec<(StreamKey, String)>>, watch: Memo<Option<(StreamKey, String)>>) -> impl IntoView {
+fn ProposeForm(
+    streams: Memo<Vec<(StreamKey, String)>>,
+    watch: Memo<Option<(StreamKey, String)>>,
+) -> impl IntoView {
     let propose = Sending::to::<ProposeAction>();
-    let metric = move || watch.with(|watch| watch.as_ref().map(|(_, query)| query.clone()).unwrap_or_default());
-    let asked_by = Signal::derive(move || watch.with(|watch| watch.as_ref().map(|(stream, _)| stream.clone())));
+    let metric = move || {
+        watch.with(|watch| watch.as_ref().map(|(_, query)| query.clone()).unwrap_or_default())
+    };
+    let asked_by = Signal::derive(move || {
+        watch.with(|watch| watch.as_ref().map(|(stream, _)| stream.clone()))
+    });
     view! {
         <details class="edit" data-key="a">
             <summary>"Propose an action " <kbd>"a"</kbd></summary>
@@ -283,8 +307,15 @@ fn EffectFields(
     /// A metric is given in any case.
     is_sure: bool,
 ) -> impl IntoView {
-    let options = move || streams.with(|streams| asked_by.with(|asked_by| stream_options_with(streams, asked_by.as_ref())));
-    let minutes = |name: &'static str, words: &'static str, value: &'static str, least: &'static str| {
+    let options = move || {
+        streams.with(|streams| {
+            asked_by.with(|asked_by| stream_options_with(streams, asked_by.as_ref()))
+        })
+    };
+    let minutes = |name: &'static str,
+                   words: &'static str,
+                   value: &'static str,
+                   least: &'static str| {
         view! { <label>{words} <input type="number" name=name min=least max="1440" value=value/></label> }
     };
     view! {
@@ -327,7 +358,8 @@ fn DecideForm(action: ActionId) -> impl IntoView {
 #[component]
 fn DoneForm(action: Option<ActionId>) -> impl IntoView {
     let done = Sending::to::<ActionDone>();
-    let words = action.map_or_else(|| "Record what was done".to_owned(), |id| format!("Record {id} as done"));
+    let words = action
+        .map_or_else(|| "Record what was done".to_owned(), |id| format!("Record {id} as done"));
     let button = words.clone();
     let name = action.map_or_else(|| "done".to_owned(), |id| format!("done-{id}"));
     view! {

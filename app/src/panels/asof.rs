@@ -40,7 +40,12 @@ fn use_place(live: Live, page: PageContext) -> Memo<Place> {
     Memo::new(move |_| {
         let now = live.room.with(|room| room.as_ref().map(|room| (room.state.seq, room.state.at)));
         let (of, last) = now.unwrap_or((end.seq, end.at));
-        Place { at: live.past.at.get(), seq: live.shown(|room| room.map_or(seq, |room| room.state.seq)), of, last }
+        Place {
+            at: live.past.at.get(),
+            seq: live.shown(|room| room.map_or(seq, |room| room.state.seq)),
+            of,
+            last,
+        }
     })
 }
 
@@ -73,7 +78,11 @@ pub fn Scrubber(
 #[component]
 fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
     let length = move || place.with(|place| place.last.0.saturating_sub(first.0)).max(1);
-    let offset = move || place.with(|place| place.at.map_or(place.last, |at| at.min(place.last)).0.saturating_sub(first.0));
+    let offset = move || {
+        place.with(|place| {
+            place.at.map_or(place.last, |at| at.min(place.last)).0.saturating_sub(first.0)
+        })
+    };
     let words = move || {
         place.with(|place| match place.at {
             Some(at) => format!("{} UTC, event {} of {}", at.day_time(), place.seq, place.of),
@@ -81,13 +90,21 @@ fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
         })
     };
     let slid = move |event: Event| {
-        let Some(value) = input_of(&event).map(|input| input.value_as_number()).filter(|value| value.is_finite()) else { return };
+        let Some(value) =
+            input_of(&event).map(|input| input.value_as_number()).filter(|value| value.is_finite())
+        else {
+            return;
+        };
         #[expect(
             clippy::cast_possible_truncation,
             reason = "an offset in microseconds between two recorded times: whole, and far below 2^53"
         )]
         let value = value as i64;
-        live.travel(if value >= length() { Move::Now } else { Move::To(Micros(first.0.saturating_add(value))) });
+        live.travel(if value >= length() {
+            Move::Now
+        } else {
+            Move::To(Micros(first.0.saturating_add(value)))
+        });
     };
     let on_key = move |event: KeyboardEvent| {
         let to = match event.key().as_str() {
@@ -106,7 +123,8 @@ fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
         live.room.with(|room| {
             room.as_ref().map(|room| {
                 let passes = room.state.passes.iter().map(|pass| (true, pass.started.at));
-                let falls = room.state.retractions.values().map(|retraction| (false, retraction.stamp.at));
+                let falls =
+                    room.state.retractions.values().map(|retraction| (false, retraction.stamp.at));
                 passes.chain(falls).collect::<Vec<_>>()
             })
         })
@@ -149,9 +167,12 @@ fn ExactTime(live: Live) -> impl IntoView {
     let wrong = RwSignal::new(None::<String>);
     let go = move |event: SubmitEvent| {
         event.prevent_default();
-        let typed = event.target().and_then(|form| form.dyn_into::<leptos::web_sys::Element>().ok());
+        let typed =
+            event.target().and_then(|form| form.dyn_into::<leptos::web_sys::Element>().ok());
         let field = typed.and_then(|form| form.query_selector("input").ok().flatten());
-        let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) else { return };
+        let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) else {
+            return;
+        };
         match parse_timestamp(&field.value(), Micros(glue::now_us())) {
             Ok(time) => {
                 wrong.set(None);
@@ -176,7 +197,8 @@ fn ExactTime(live: Live) -> impl IntoView {
 #[component]
 fn LogLine(live: Live) -> impl IntoView {
     let again = move |_: MouseEvent| live.look_back();
-    let line = move || match live.past.log.get() {
+    let line = move || {
+        match live.past.log.get() {
         Log::Asleep | Log::Here => None,
         Log::Coming { have, of } => {
             Some(view! { <p class="meta">{format!("The log is on its way: {have} of {of} events.")}</p> }.into_any())
@@ -192,6 +214,7 @@ fn LogLine(live: Live) -> impl IntoView {
             }
             .into_any(),
         ),
+    }
     };
     view! { <div role="status">{line}</div> }
 }
@@ -207,10 +230,17 @@ pub fn AsOfBanner(
     let place = use_place(live, page);
     let query = use_query_map();
     let is_on = Memo::new(move |_| past.is_on());
-    let first = page.frame.with_value(|frame| frame.as_of.as_ref().map(|as_of| as_of.fell_since.clone()).unwrap_or_default());
+    let first = page.frame.with_value(|frame| {
+        frame.as_of.as_ref().map(|as_of| as_of.fell_since.clone()).unwrap_or_default()
+    });
     let fell = Memo::new(move |before: Option<&Vec<AnyId>>| {
         let computed = past.is_on().then(|| {
-            live.shown(|then| live.room.with(|now| then.zip(now.as_ref()).map(|(then, now)| retracted_since(&then.state, &now.state))))
+            live.shown(|then| {
+                live.room.with(|now| {
+                    then.zip(now.as_ref())
+                        .map(|(then, now)| retracted_since(&then.state, &now.state))
+                })
+            })
         });
         computed.flatten().or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
     });

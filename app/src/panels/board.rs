@@ -37,14 +37,23 @@ pub fn Board(
     let contradictions = Memo::new(move |_| room.with(|room| room.contradictions.clone()));
     let moments = Memo::new(move |_| room.with(|room| room.moments.clone()));
     let chips = Signal::from(Memo::new(move |_| room.with(|room| room.chips.clone())));
-    let median =
-        move || room.with(|room| room.median_stood_us.map(|stood| format!("stood {}, median of {}", span(stood), room.retraction_count)));
+    let median = move || {
+        room.with(|room| {
+            room.median_stood_us
+                .map(|stood| format!("stood {}, median of {}", span(stood), room.retraction_count))
+        })
+    };
     let coordinates = Memo::new(move |_| page.header.with(|header| header.me.coordinates));
     let writes = may_write(page);
     let past = use_context::<Live>().unwrap_or_default().past;
     let watch = Memo::new(move |_| {
-        page.header
-            .with(|header| header.watch.as_ref().filter(|watch| watch.is_metric).map(|watch| (watch.stream.clone(), watch.reads.clone())))
+        page.header.with(|header| {
+            header
+                .watch
+                .as_ref()
+                .filter(|watch| watch.is_metric)
+                .map(|watch| (watch.stream.clone(), watch.reads.clone()))
+        })
     });
     view! {
         <section id="board" class="board" aria-label="Board">

@@ -37,7 +37,8 @@ pub fn Cell(
     let question = Memo::new(move |_| chain.with(|chain| chain.question));
     let id = row.with_untracked(|row| row.id);
     let at = row.with_untracked(|row| row.by.at);
-    let label = id.map_or_else(|| "A query that was not sent".to_owned(), |id| format!("Evidence {id}"));
+    let label =
+        id.map_or_else(|| "A query that was not sent".to_owned(), |id| format!("Evidence {id}"));
     let by = move || row.with(|row| row.by.by.name.clone());
     view! {
         <article class="cell" id=id.map(|id| id.to_string()) aria-label=label>
@@ -78,11 +79,21 @@ fn outcome_view(row: &TryRow, desk: Desk) -> impl IntoView + use<> {
 }
 
 /// What came back, in sign and words, with something before the sign and something after it.
-pub fn result_view(shown: ResultDisplay, place: Place, before: impl IntoView, after: impl IntoView, chips: Signal<Chips>) -> impl IntoView {
+pub fn result_view(
+    shown: ResultDisplay,
+    place: Place,
+    before: impl IntoView,
+    after: impl IntoView,
+    chips: Signal<Chips>,
+) -> impl IntoView {
     let place = (place.of > 1).then(|| format!("{} of {} tries", ordinal(place.number), place.of));
-    let reason = shown.reason.clone().map(|reason| view! { <p>{reason.detail} " " {reason.todo}</p> });
+    let reason =
+        shown.reason.clone().map(|reason| view! { <p>{reason.detail} " " {reason.todo}</p> });
     let zero = shown.absence.map(|absence| absence_view(absence, chips));
-    let cut = shown.truncated.clone().map(|cut| view! { <p>"Truncated: " {cut} ". It can't be used as proof."</p> });
+    let cut = shown
+        .truncated
+        .clone()
+        .map(|cut| view! { <p>"Truncated: " {cut} ". It can't be used as proof."</p> });
     view! {
         <div class="result">
             {before}
@@ -106,7 +117,8 @@ fn Body(
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let pending = Memo::new(move |_| row.with(|row| row.shown.sign == ResultKind::Pending));
-    let ended = Memo::new(move |_| row.with(|row| matches!(row.shown.sign, ResultKind::Ended { .. })));
+    let ended =
+        Memo::new(move |_| row.with(|row| matches!(row.shown.sign, ResultKind::Ended { .. })));
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
     let may_record = move || !pending.get() && !ended.get() && !desk.reads_only.get();
@@ -124,17 +136,23 @@ fn Body(
             view! { <Answer evidence=id sentence title cite=Some(cite)/> }
         })
     };
-    let record = move || may_record().then(|| view! { <FindingLine evidence=id question open cited/> });
-    let unproven = Memo::new(move |_| row.with(|row| row.shown.absence.is_some_and(|absence| !absence.holds())));
+    let record =
+        move || may_record().then(|| view! { <FindingLine evidence=id question open cited/> });
+    let unproven = Memo::new(move |_| {
+        row.with(|row| row.shown.absence.is_some_and(|absence| !absence.holds()))
+    });
     let control = move || {
-        let query = row.with_untracked(|row| row.query.clone()).filter(|_| unproven.get() && desk.asks())?;
+        let query = row
+            .with_untracked(|row| row.query.clone())
+            .filter(|_| unproven.get() && desk.asks())?;
         Some(view! { <ControlForm id query question=question.get_untracked()/> })
     };
     let prediction = Memo::new(move |_| row.with(|row| row.prediction.as_deref().cloned()));
     let answerable = Memo::new(move |_| {
         let question = question.get().filter(|_| may_record())?;
         // What would refute a hypothesis is answered by whether it was observed, in the line above or on its own page.
-        open.with(|open| open.iter().any(|row| row.id == question && row.refutes.is_none())).then_some(question)
+        open.with(|open| open.iter().any(|row| row.id == question && row.refutes.is_none()))
+            .then_some(question)
     });
     view! {
         {waiting}
@@ -161,8 +179,10 @@ fn provenance(row: &TryRow) -> impl IntoView + use<> {
         let took = u32::try_from(took.max(0) / 1_000).unwrap_or(u32::MAX);
         view! { <span>"took " <b>{millis(took)}</b></span> }
     });
-    let source = (!row.source.is_empty()).then(|| view! { <span>"source " <b>{row.source.clone()}</b></span> });
-    let again = row.rerun_of.map(|first| view! { <span>"re-run of " <b>{first.to_string()}</b></span> });
+    let source = (!row.source.is_empty())
+        .then(|| view! { <span>"source " <b>{row.source.clone()}</b></span> });
+    let again =
+        row.rerun_of.map(|first| view! { <span>"re-run of " <b>{first.to_string()}</b></span> });
     view! { <p class="prov">{source} {ran} {took} {again}</p> }
 }
 

@@ -34,12 +34,24 @@ pub fn ChangeList(
         Ok::<_, TimeError>(begin.and_then(|begin| live.changes(begin, end, &me)))
     });
     let chips = Signal::from(Memo::new(move |_| {
-        listed.with(|listed| listed.as_ref().ok().and_then(Option::as_ref).map(|one| one.chips.clone()).unwrap_or_default())
+        listed.with(|listed| {
+            listed
+                .as_ref()
+                .ok()
+                .and_then(Option::as_ref)
+                .map(|one| one.chips.clone())
+                .unwrap_or_default()
+        })
     }));
     let list = move || match listed.get() {
-        Err(error) => view! { <p class="st st-stop" role="alert">{error.to_string()}</p> }.into_any(),
+        Err(error) => {
+            view! { <p class="st st-stop" role="alert">{error.to_string()}</p> }.into_any()
+        }
         Ok(Some(changes)) => list_view(changes, chips),
-        Ok(None) => view! { <p class="meta">"Move back in time, or name a time from which to compare."</p> }.into_any(),
+        Ok(None) => {
+            view! { <p class="meta">"Move back in time, or name a time from which to compare."</p> }
+                .into_any()
+        }
     };
     let toggled = move |event: Event| {
         let fold = event.target().and_then(|target| target.dyn_into::<HtmlDetailsElement>().ok());
@@ -59,7 +71,11 @@ pub fn ChangeList(
 }
 
 fn typed(text: &str) -> Result<Option<Micros>, TimeError> {
-    if text.trim().is_empty() { Ok(None) } else { parse_timestamp(text, Micros(glue::now_us())).map(Some) }
+    if text.trim().is_empty() {
+        Ok(None)
+    } else {
+        parse_timestamp(text, Micros(glue::now_us())).map(Some)
+    }
 }
 
 fn list_view(changes: Changes, chips: Signal<Chips>) -> AnyView {
@@ -68,7 +84,9 @@ fn list_view(changes: Changes, chips: Signal<Chips>) -> AnyView {
     let rest = match (left_out, quiet) {
         (0, 0) => None,
         (0, quiet) => Some(format!("{quiet} more changed no text: seen, rated, put in line.")),
-        (left_out, quiet) => Some(format!("{left_out} older ones are not listed; {quiet} more changed no text.")),
+        (left_out, quiet) => {
+            Some(format!("{left_out} older ones are not listed; {quiet} more changed no text."))
+        }
     };
     view! {
         {nothing.then(|| view! { <p class="meta">"Nothing was said between the two."</p> })}

@@ -14,9 +14,15 @@ use leptos::prelude::*;
 pub fn PageClock() -> impl IntoView {
     let clock = use_wall_clock();
     let beside = use_context::<BesideUtc>().map(|BesideUtc(zone)| {
-        let clock =
-            move || zone.with_value(|zone| zone.as_ref().map(|zone| (zone.to_local(clock.get()).clock(), zone.offset(clock.get()))));
-        move || clock().map(|(time, offset)| view! { <span class="meta">{time} " " {offset}</span> })
+        let clock = move || {
+            zone.with_value(|zone| {
+                zone.as_ref()
+                    .map(|zone| (zone.to_local(clock.get()).clock(), zone.offset(clock.get())))
+            })
+        };
+        move || {
+            clock().map(|(time, offset)| view! { <span class="meta">{time} " " {offset}</span> })
+        }
     });
     view! {
         <p class="clock">
@@ -33,7 +39,9 @@ pub fn ZoneForm(
     zone: StoredValue<Option<Zone>>,
 ) -> impl IntoView {
     let choose = Sending::to::<ChooseZone>();
-    let name = RwSignal::new(zone.with_value(|zone| zone.as_ref().map(|zone| zone.name.clone())).unwrap_or_default());
+    let name = RwSignal::new(
+        zone.with_value(|zone| zone.as_ref().map(|zone| zone.name.clone())).unwrap_or_default(),
+    );
     Effect::new(move |_| {
         if name.with_untracked(String::is_empty) {
             name.set(own_zone());

@@ -12,8 +12,14 @@ pub fn ConnectionLine() -> impl IntoView {
     let line = move || match live?.connection.get() {
         Connection::Server | Connection::Live => None,
         Connection::Lost { since_us } => Some(("net off", lost(since_us), false)),
-        Connection::Back => Some(("net on", "The connection is back, and this page has caught up.".to_owned(), false)),
-        Connection::Reload { why } => Some(("net off", format!("Reload this page: {why}. Your draft is kept."), true)),
+        Connection::Back => Some((
+            "net on",
+            "The connection is back, and this page has caught up.".to_owned(),
+            false,
+        )),
+        Connection::Reload { why } => {
+            Some(("net off", format!("Reload this page: {why}. Your draft is kept."), true))
+        }
     };
     let reload = |_| {
         // Nothing to do about a browser that refuses: the reader reloads by hand.

@@ -22,9 +22,16 @@ pub fn ContradictionList(
     page: Memo<HypothesesPage>,
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let ids = Memo::new(move |_| page.with(|page| page.contradictions.iter().map(|row| row.id).collect::<Vec<_>>()));
-    let row = move |id| page.with(|page| page.contradictions.iter().find(|row| row.id == id).cloned());
-    let open = move |id| page.with(|page| page.contradictions.iter().any(|row| row.id == id && row.explained.is_none()));
+    let ids = Memo::new(move |_| {
+        page.with(|page| page.contradictions.iter().map(|row| row.id).collect::<Vec<_>>())
+    });
+    let row =
+        move |id| page.with(|page| page.contradictions.iter().find(|row| row.id == id).cloned());
+    let open = move |id| {
+        page.with(|page| {
+            page.contradictions.iter().any(|row| row.id == id && row.explained.is_none())
+        })
+    };
     view! {
         <section class="sect" aria-labelledby="h-contradictions">
             <h2 id="h-contradictions">"Contradictions"</h2>
@@ -118,7 +125,8 @@ fn ExplainForm(id: ContradictionId) -> impl IntoView {
 /// The permanent page of a contradiction.
 pub fn contradiction_page(page: ContradictionPage, desk: Desk) -> AnyView {
     let id = page.row.id;
-    let explain = (page.row.explained.is_none() && !desk.reads_only.get()).then(|| view! { <ExplainForm id/> });
+    let explain = (page.row.explained.is_none() && !desk.reads_only.get())
+        .then(|| view! { <ExplainForm id/> });
     view! {
         <h2 class="named">{format!("Contradiction {id}")}</h2>
         <div class="file">{contradiction_view(page.row, desk.chips)} {explain}</div>

@@ -20,7 +20,9 @@ pub fn shown_of(shown: usize, total: Total) -> String {
     match total {
         Total::Exact(count) => format!("{} of {}", grouped_len(shown), grouped(count)),
         Total::AtLeast(count) => format!("{} of {} or more", grouped_len(shown), grouped(count)),
-        Total::Unknown => format!("{}; the source did not say how many there are", grouped_len(shown)),
+        Total::Unknown => {
+            format!("{}; the source did not say how many there are", grouped_len(shown))
+        }
     }
 }
 
@@ -47,7 +49,8 @@ mod tests {
 
     #[test]
     fn thousands_are_grouped() {
-        let cases = [(0, "0"), (999, "999"), (1_000, "1,000"), (4_742, "4,742"), (1_234_567, "1,234,567")];
+        let cases =
+            [(0, "0"), (999, "999"), (1_000, "1,000"), (4_742, "4,742"), (1_234_567, "1,234,567")];
         for (count, text) in cases {
             assert_eq!(grouped(count), text);
         }
@@ -60,7 +63,16 @@ mod tests {
 
     #[test]
     fn ordinals_end_as_people_say_them() {
-        let cases = [(1, "1st"), (2, "2nd"), (3, "3rd"), (6, "6th"), (11, "11th"), (12, "12th"), (21, "21st"), (113, "113th")];
+        let cases = [
+            (1, "1st"),
+            (2, "2nd"),
+            (3, "3rd"),
+            (6, "6th"),
+            (11, "11th"),
+            (12, "12th"),
+            (21, "21st"),
+            (113, "113th"),
+        ];
         for (number, text) in cases {
             assert_eq!(ordinal(number), text);
         }

@@ -32,8 +32,11 @@ impl Desk {
     /// The desk of a stream.
     pub fn new(page: PageContext, stream: StreamKey, chips: Signal<Chips>) -> Self {
         let me = Memo::new(move |_| page.header.with(|header| header.me.clone()));
-        let by_reading_link = page.frame.with_value(|frame| matches!(frame.me.actor.via, AuthMethod::Link { role: Role::Reader }));
-        let reads_only = Memo::new(move |_| by_reading_link || me.with(|me| me.role == Some(Role::Reader)));
+        let by_reading_link = page.frame.with_value(|frame| {
+            matches!(frame.me.actor.via, AuthMethod::Link { role: Role::Reader })
+        });
+        let reads_only =
+            Memo::new(move |_| by_reading_link || me.with(|me| me.role == Some(Role::Reader)));
         let (stream, actor) = (StoredValue::new(stream), StoredValue::new(page.me()));
         Self { stream, actor, me, chips, sources: page.sources, streams: page.streams, reads_only }
     }

@@ -28,15 +28,23 @@ use leptos_router::location::Url;
 use std::collections::BTreeMap;
 
 /// What was to change, the two windows, and what they hold. The title of its chart says what the action did.
-pub fn effect_view(row: EffectRow, (action, title): (ActionId, String), desk: Desk, writes: bool) -> impl IntoView {
+pub fn effect_view(
+    row: EffectRow,
+    (action, title): (ActionId, String),
+    desk: Desk,
+    writes: bool,
+) -> impl IntoView {
     let chips = desk.chips;
     let effect = row.effect.clone();
     let moves = match effect.direction {
         Direction::Up => "Expected to rise",
         Direction::Down => "Expected to fall",
     };
-    let settle =
-        if effect.settle_secs == 0 { String::new() } else { format!(", with {} minutes between to settle", effect.settle_secs / 60) };
+    let settle = if effect.settle_secs == 0 {
+        String::new()
+    } else {
+        format!(", with {} minutes between to settle", effect.settle_secs / 60)
+    };
     let lengths = format!(
         "{moves}. {} minutes before are compared with {} minutes after{settle}. Noise is the range of the values before.",
         effect.before_secs / 60,
@@ -66,7 +74,8 @@ pub fn effect_view(row: EffectRow, (action, title): (ActionId, String), desk: De
             {series_charts(&slug, action, before, after)}
         }
     });
-    let measured = row.measured.as_ref().map(|(before, after)| measured_table(before, after, chips));
+    let measured =
+        row.measured.as_ref().map(|(before, after)| measured_table(before, after, chips));
     let (run_before, run_after) = row.runs.clone();
     let windows = row.windows.map(|(before, after)| {
         let asks = writes && desk.asks_stream(&effect.stream);
@@ -120,7 +129,12 @@ pub fn effect_view(row: EffectRow, (action, title): (ActionId, String), desk: De
 const CHARTS: usize = 12;
 
 /// Of several series a small chart for each that moved, with its own noise.
-fn series_charts(slug: &Slug, action: ActionId, before: &Measurement, after: &Measurement) -> Option<AnyView> {
+fn series_charts(
+    slug: &Slug,
+    action: ActionId,
+    before: &Measurement,
+    after: &Measurement,
+) -> Option<AnyView> {
     let moves = rules::compare_series(before, after);
     let moved = moves.iter().filter(|one| one.beyond.is_some() && !one.name.is_empty());
     let chart = |one: &rules::SeriesChange<'_>| {
@@ -134,7 +148,11 @@ fn series_charts(slug: &Slug, action: ActionId, before: &Measurement, after: &Me
         }
     };
     let (count, charts) = (moved.clone().count(), moved.take(CHARTS).map(chart).collect_view());
-    let further = if count > CHARTS { format!(" {} more are in the table.", count - CHARTS) } else { String::new() };
+    let further = if count > CHARTS {
+        format!(" {} more are in the table.", count - CHARTS)
+    } else {
+        String::new()
+    };
     (count > 0).then(|| {
         view! {
             <p class="meta">"Each series that moved, with the range of its own values before." {further}</p>
@@ -145,7 +163,11 @@ fn series_charts(slug: &Slug, action: ActionId, before: &Measurement, after: &Me
 }
 
 /// Both windows in numbers, series by series.
-fn measured_table(before: &Measurement, after: &Measurement, chips: Signal<Chips>) -> impl IntoView + use<> {
+fn measured_table(
+    before: &Measurement,
+    after: &Measurement,
+    chips: Signal<Chips>,
+) -> impl IntoView + use<> {
     let row = |name: &'static str, measured: &Measurement| {
         view! {
             <tr>
@@ -199,15 +221,24 @@ pub type MoveMap = BTreeMap<EvidenceId, ((Window, Window), String)>;
 /// Reads how what stands beside an action moved.
 pub async fn read_moves(slug: &Slug, page: &ActionPage) -> MoveMap {
     let Some(windows) = page.windows else { return MoveMap::new() };
-    let read = |id| async move { Some((id, (windows, moved(slug.clone(), id, windows.0, windows.1).await.ok()?))) };
+    let read = |id| async move {
+        Some((id, (windows, moved(slug.clone(), id, windows.0, windows.1).await.ok()?)))
+    };
     join_all(page.beside.iter().map(|line| read(line.id))).await.into_iter().flatten().collect()
 }
 
 /// Reads one more metric over both windows at once, so that it stands beside the others.
 pub fn another_view(row: &EffectRow, action: ActionId, desk: Desk) -> Option<AnyView> {
-    let ((before, after), Ask::PromqlRange { step_secs, .. }) = (row.windows?, &row.effect.ask) else { return None };
+    let ((before, after), Ask::PromqlRange { step_secs, .. }) = (row.windows?, &row.effect.ask)
+    else {
+        return None;
+    };
     let window = Window { start: before.start, end: after.end };
-    let query = Fields { language: "promql".to_owned(), step: step_secs.to_string(), ..Fields::of_window(window) };
+    let query = Fields {
+        language: "promql".to_owned(),
+        step: step_secs.to_string(),
+        ..Fields::of_window(window)
+    };
     let (stream, clock) = (row.effect.stream.clone(), use_clock());
     let has_ended = Memo::new(move |_| clock.get() >= window.end);
     let form = move || {
@@ -228,7 +259,12 @@ pub fn another_view(row: &EffectRow, action: ActionId, desk: Desk) -> Option<Any
 }
 
 /// What else was read before and after an action, as small charts on one clock.
-pub fn beside_view(lines: Vec<EvidenceLine>, further: u32, windows: (Window, Window), chips: Signal<Chips>) -> Option<AnyView> {
+pub fn beside_view(
+    lines: Vec<EvidenceLine>,
+    further: u32,
+    windows: (Window, Window),
+    chips: Signal<Chips>,
+) -> Option<AnyView> {
     if lines.is_empty() {
         return None;
     }
@@ -248,7 +284,9 @@ pub fn beside_view(lines: Vec<EvidenceLine>, further: u32, windows: (Window, Win
             </figure>
         }
     });
-    let further = (further > 0).then(|| view! { <p class="meta">{format!("Further readings, not shown: {further}.")}</p> });
+    let further = (further > 0).then(
+        || view! { <p class="meta">{format!("Further readings, not shown: {further}.")}</p> },
+    );
     Some(
         view! {
             <h3>"What else was read before and after"</h3>
@@ -264,7 +302,8 @@ pub fn beside_view(lines: Vec<EvidenceLine>, further: u32, windows: (Window, Win
 #[component]
 fn Moved(evidence: EvidenceId, windows: (Window, Window), chips: Signal<Chips>) -> impl IntoView {
     let slug = StoredValue::new(expect_context::<Slug>());
-    let first = use_context::<Moves>().and_then(|moves| moves.0.with_value(|moves| moves.get(&evidence).cloned()));
+    let first = use_context::<Moves>()
+        .and_then(|moves| moves.0.with_value(|moves| moves.get(&evidence).cloned()));
     let first = first.filter(|(read, _)| *read == windows).map(|(_, words)| words);
     let later = Action::new(move |()| moved(slug.get_value(), evidence, windows.0, windows.1));
     if first.is_none() {

@@ -72,14 +72,17 @@ fn Rest(record: Memo<EvidencePage>) -> impl IntoView {
             EvidenceBody::Material { .. } => None,
         })
     });
-    let question = Memo::new(move |_| record.with(|record| record.question.as_ref().map(|(id, _)| *id)));
+    let question =
+        Memo::new(move |_| record.with(|record| record.question.as_ref().map(|(id, _)| *id)));
     let cited = RwSignal::new(None::<String>);
     let cite = Callback::new(move |citation| cited.set(Some(citation)));
-    let has_answer = Memo::new(move |_| !matches!(sign.get(), ResultKind::Pending | ResultKind::Ended { .. }));
+    let has_answer =
+        Memo::new(move |_| !matches!(sign.get(), ResultKind::Pending | ResultKind::Ended { .. }));
     let waiting = move || {
         let (_, source) = query.get().filter(|_| sign.get() == ResultKind::Pending)?;
         let since = record.with_untracked(|record| record.recorded.at);
-        let may_cancel = Signal::derive(move || desk.asks() || record.with(|record| record.recorded.by.is_me));
+        let may_cancel =
+            Signal::derive(move || desk.asks() || record.with(|record| record.recorded.by.is_me));
         Some(view! { <Pending evidence=id source since may_cancel/> })
     };
     let answer = move || {
@@ -91,22 +94,29 @@ fn Rest(record: Memo<EvidencePage>) -> impl IntoView {
         })
     };
     let then = move || {
-        let (query, _) = query.get().filter(|(query, _)| has_answer.get() && !matches!(query.ask, Ask::PromqlInstant { .. }))?;
+        let (query, _) = query.get().filter(|(query, _)| {
+            has_answer.get() && !matches!(query.ask, Ask::PromqlInstant { .. })
+        })?;
         Some(view! { <WhatHappened window=query.window/> })
     };
     let open = Memo::new(move |_| record.with(|record| record.open.clone()));
     let ranks = query.with_untracked(Option::is_none);
-    let record_line =
-        move || (has_answer.get() && !desk.reads_only.get()).then(|| view! { <FindingLine evidence=id question open cited ranks/> });
+    let record_line = move || {
+        (has_answer.get() && !desk.reads_only.get())
+            .then(|| view! { <FindingLine evidence=id question open cited ranks/> })
+    };
     let again = move || {
-        let (query, _) = query.get().filter(|_| desk.asks() && sign.get() != ResultKind::Pending)?;
+        let (query, _) =
+            query.get().filter(|_| desk.asks() && sign.get() != ResultKind::Pending)?;
         Some(view! { <RunAgain id query question=question.get_untracked()/> })
     };
     let watch = move || {
         let answered = query.get().is_some() && has_answer.get() && desk.asks();
         answered.then(|| view! { <WatchForm evidence=id/> })
     };
-    let unproven = Memo::new(move |_| record.with(|record| record.shown.absence.is_some_and(|absence| !absence.holds())));
+    let unproven = Memo::new(move |_| {
+        record.with(|record| record.shown.absence.is_some_and(|absence| !absence.holds()))
+    });
     let control = move || {
         let (query, _) = query.get().filter(|_| unproven.get() && desk.asks())?;
         Some(view! { <ControlForm id query question=question.get_untracked()/> })
@@ -145,7 +155,9 @@ fn Rest(record: Memo<EvidencePage>) -> impl IntoView {
 fn has_times(record: &EvidencePage) -> bool {
     match &record.body {
         EvidenceBody::Run(run) => !matches!(run.query.ask, Ask::PromqlInstant { .. }),
-        EvidenceBody::Material { material, .. } => matches!(material, Material::File { .. } | Material::Paste),
+        EvidenceBody::Material { material, .. } => {
+            matches!(material, Material::File { .. } | Material::Paste)
+        }
     }
 }
 
@@ -155,9 +167,13 @@ fn asked_view(record: &EvidencePage, desk: Desk) -> impl IntoView + use<> {
     let asked = match &record.body {
         EvidenceBody::Run(run) => {
             let window = asked_for(&run.query);
-            Either::Left(view! { <pre class="evq">{run.query.ask.text().to_owned()} "\n" <b>{window}</b></pre> })
+            Either::Left(
+                view! { <pre class="evq">{run.query.ask.text().to_owned()} "\n" <b>{window}</b></pre> },
+            )
         }
-        EvidenceBody::Material { title, .. } => Either::Right(view! { <p class="said">{title.clone()}</p> }),
+        EvidenceBody::Material { title, .. } => {
+            Either::Right(view! { <p class="said">{title.clone()}</p> })
+        }
     };
     view! {
         <p class="meta">{stream_link(&record.stream)} {question}</p>
@@ -178,7 +194,9 @@ fn outcome_view(record: &EvidencePage, desk: Desk) -> impl IntoView + use<> {
         view! { <p class="meta">"Controls run for it:"</p> <ul class="refuters">{rows.collect_view()}</ul> }
     });
     let rest = match &record.body {
-        EvidenceBody::Run(run) => Some((run.answer.clone(), run.ended.clone(), run.rerun_of, run.control_of)),
+        EvidenceBody::Run(run) => {
+            Some((run.answer.clone(), run.ended.clone(), run.rerun_of, run.control_of))
+        }
         EvidenceBody::Material { .. } => None,
     };
     let said = rest.map(|(answer, ended, rerun_of, control_of)| {
@@ -235,10 +253,13 @@ fn again_view(record: &EvidencePage, chips: Signal<Chips>) -> Option<impl IntoVi
     let rows = record.reruns.iter().map(|id| {
         let id = *id;
         let first = first.clone();
-        let again = move || chips.with(|chips| chips.get(&id.into()).map(|chip| (chip.at, chip.shown.clone())));
+        let again = move || {
+            chips.with(|chips| chips.get(&id.into()).map(|chip| (chip.at, chip.shown.clone())))
+        };
         let cells = move || {
             again().map(|(at, shown)| {
-                let differs = shown.as_ref().map_or_else(String::new, |shown| difference(&first, shown));
+                let differs =
+                    shown.as_ref().map_or_else(String::new, |shown| difference(&first, shown));
                 view! {
                     <td><TimeOf at form=Form::Full/></td>
                     <td>{shown.map(|shown| view! { <OutcomeBadge shown/> })}</td>
@@ -300,11 +321,17 @@ fn difference(first: &ResultDisplay, again: &ResultDisplay) -> String {
 /// The record it belongs to, and the bytes kept of it.
 fn related_view(record: &EvidencePage, chips: Signal<Chips>) -> impl IntoView + use<> {
     let (related, none): (Vec<EvidenceId>, _) = match &record.body {
-        EvidenceBody::Run(run) => (run.rerun_of.into_iter().chain(record.reruns.iter().copied()).collect(), "It has not been run again."),
+        EvidenceBody::Run(run) => (
+            run.rerun_of.into_iter().chain(record.reruns.iter().copied()).collect(),
+            "It has not been run again.",
+        ),
         EvidenceBody::Material { .. } => (record.reruns.clone(), "It can't be run again."),
     };
     let none = related.is_empty().then_some(none);
-    let rows = related.iter().map(|id| view! { <li><Chip id=*id chips/> <span>"the same query, run again"</span></li> }).collect_view();
+    let rows = related
+        .iter()
+        .map(|id| view! { <li><Chip id=*id chips/> <span>"the same query, run again"</span></li> })
+        .collect_view();
     let bytes = record.raw.as_ref().map(|raw| {
         let cut = if raw.cut { ", truncated" } else { "" };
         view! {
@@ -342,17 +369,29 @@ mod tests {
 
     #[test]
     fn another_number_is_named_before_and_now() {
-        assert_eq!(difference(&shown(ResultKind::Value, "344"), &shown(ResultKind::Value, "354")), "344 ms before, 354 ms now");
+        assert_eq!(
+            difference(&shown(ResultKind::Value, "344"), &shown(ResultKind::Value, "354")),
+            "344 ms before, 354 ms now"
+        );
     }
 
     #[test]
     fn no_data_is_a_different_outcome_than_a_value() {
-        assert_eq!(difference(&shown(ResultKind::Value, "344"), &shown(ResultKind::NoData, "")), "a different outcome");
+        assert_eq!(
+            difference(&shown(ResultKind::Value, "344"), &shown(ResultKind::NoData, "")),
+            "a different outcome"
+        );
     }
 
     #[test]
     fn the_same_number_with_shards_missing_is_not_the_same() {
-        let again = ResultDisplay { missing: vec!["2 of 5 shards did not answer".into()], ..shown(ResultKind::Value, "344") };
-        assert_eq!(difference(&shown(ResultKind::Value, "344"), &again), "the same number, but less complete");
+        let again = ResultDisplay {
+            missing: vec!["2 of 5 shards did not answer".into()],
+            ..shown(ResultKind::Value, "344")
+        };
+        assert_eq!(
+            difference(&shown(ResultKind::Value, "344"), &again),
+            "the same number, but less complete"
+        );
     }
 }

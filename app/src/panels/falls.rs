@@ -78,8 +78,9 @@ pub fn AffirmForm(
 /// The retraction beside what it retracts.
 pub fn beside_view(fallen: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
     let killed_by = chip_list(fallen.killed_by, chips);
-    let believed =
-        (!fallen.believed.0.is_empty()).then(|| view! { <p class="meta">"Believed because:"</p> <Prose text=fallen.believed chips/> });
+    let believed = (!fallen.believed.0.is_empty()).then(
+        || view! { <p class="meta">"Believed because:"</p> <Prose text=fallen.believed chips/> },
+    );
     view! {
         <div class="hold stop">
             <p>
@@ -98,7 +99,11 @@ pub fn beside_view(fallen: RetractionSummary, chips: Signal<Chips>) -> impl Into
 }
 
 /// What a thing rests on that fell; with a form to stand by it for whoever may write.
-pub fn marked_view(id: impl Into<AnyId>, marked: RetractionWarning, chips: Signal<Chips>) -> impl IntoView {
+pub fn marked_view(
+    id: impl Into<AnyId>,
+    marked: RetractionWarning,
+    chips: Signal<Chips>,
+) -> impl IntoView {
     let id = id.into();
     let lost = lost_words(&marked);
     let falls = marked

@@ -35,17 +35,29 @@ impl Fields {
         let own = |field: &str| if field.is_empty() { "-".to_owned() } else { field.to_owned() };
         match &query.ask {
             Ask::PromqlRange { step_secs, piece_secs, .. } => {
-                let pieces = piece_secs.map_or_else(String::new, |secs| format!("{IN_PIECES}{secs}"));
+                let pieces =
+                    piece_secs.map_or_else(String::new, |secs| format!("{IN_PIECES}{secs}"));
                 Self { language: "promql".into(), step: format!("{step_secs}{pieces}"), ..fields }
             }
-            Ask::PromqlInstant { .. } => Self { language: "promql".into(), step: INSTANT.into(), ..fields },
-            Ask::QueryDsl { index, time_field, .. } => {
-                Self { language: "dsl".into(), index: index.clone(), time_field: own(time_field), ..fields }
+            Ask::PromqlInstant { .. } => {
+                Self { language: "promql".into(), step: INSTANT.into(), ..fields }
             }
-            Ask::QueryString { index, size, time_field, .. } => {
-                Self { language: "lucene".into(), index: index.clone(), size: size.to_string(), time_field: own(time_field), ..fields }
+            Ask::QueryDsl { index, time_field, .. } => Self {
+                language: "dsl".into(),
+                index: index.clone(),
+                time_field: own(time_field),
+                ..fields
+            },
+            Ask::QueryString { index, size, time_field, .. } => Self {
+                language: "lucene".into(),
+                index: index.clone(),
+                size: size.to_string(),
+                time_field: own(time_field),
+                ..fields
+            },
+            Ask::Esql { time_field, .. } => {
+                Self { language: "esql".into(), time_field: own(time_field), ..fields }
             }
-            Ask::Esql { time_field, .. } => Self { language: "esql".into(), time_field: own(time_field), ..fields },
         }
     }
 
@@ -110,7 +122,9 @@ impl Fields {
 pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
     match kind {
         SourceKind::Prometheus => &[("promql", "PromQL")],
-        SourceKind::Search => &[("dsl", "Query DSL"), ("lucene", "Query string"), ("esql", "ES|QL")],
+        SourceKind::Search => {
+            &[("dsl", "Query DSL"), ("lucene", "Query string"), ("esql", "ES|QL")]
+        }
     }
 }
 
@@ -192,11 +206,15 @@ mod tests {
     use super::*;
 
     /// 10 Sep 2026 13:00:00 to 16:00:00 UTC.
-    const WINDOW: Window = Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_056_000_000_000) };
+    const WINDOW: Window =
+        Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_056_000_000_000) };
 
     #[test]
     fn a_recorded_query_is_asked_again_word_for_word() {
-        let query = Query { ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None }, window: WINDOW };
+        let query = Query {
+            ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
+            window: WINDOW,
+        };
         let expected = Fields {
             language: "promql".into(),
             text: "up == 0".into(),
@@ -210,14 +228,20 @@ mod tests {
 
     #[test]
     fn a_body_that_speaks_for_itself_gets_no_window_of_the_source() {
-        let ask = Ask::QueryDsl { index: "logs-*".into(), text: "{}".into(), time_field: String::new() };
+        let ask =
+            Ask::QueryDsl { index: "logs-*".into(), text: "{}".into(), time_field: String::new() };
         assert_eq!(Fields::of(&Query { ask, window: WINDOW }).time_field, "-");
     }
 
     #[test]
     fn fields_survive_the_way_through_an_address() {
         let query = Query {
-            ask: Ask::QueryString { index: "logs-*".into(), text: "a AND \"b c\" & d=1".into(), time_field: "@timestamp".into(), size: 50 },
+            ask: Ask::QueryString {
+                index: "logs-*".into(),
+                text: "a AND \"b c\" & d=1".into(),
+                time_field: "@timestamp".into(),
+                size: 50,
+            },
             window: WINDOW,
         };
         let fields = Fields::of(&query);
@@ -228,7 +252,8 @@ mod tests {
             .filter_map(|pair| pair.split_once('='))
             .map(|(name, value)| (name.to_owned(), leptos_router::location::Url::unescape(value)))
             .collect();
-        let named = |name: &str| pairs.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
+        let named =
+            |name: &str| pairs.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
         assert_eq!((named("text"), named("q")), (Some(fields.text), Some("Q-9".into())));
     }
 }

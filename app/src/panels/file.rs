@@ -27,18 +27,27 @@ pub fn FileField(
     let added = RwSignal::new(0_u64);
     let input = NodeRef::<html::Input>::new();
     let taken_at = NodeRef::<html::Input>::new();
-    let first = choose.and_then(|page| page.streams.with_untracked(|streams| streams.first().map(|(key, _)| key.0.clone())));
-    let stream = RwSignal::new(first.unwrap_or_else(|| desk.stream.with_value(|stream| stream.0.clone())));
+    let first = choose.and_then(|page| {
+        page.streams.with_untracked(|streams| streams.first().map(|(key, _)| key.0.clone()))
+    });
+    let stream =
+        RwSignal::new(first.unwrap_or_else(|| desk.stream.with_value(|stream| stream.0.clone())));
     let add = move |_| {
-        let Some(file) = input.get().and_then(|input| input.files()).and_then(|files| files.get(0)) else {
+        let Some(file) = input.get().and_then(|input| input.files()).and_then(|files| files.get(0))
+        else {
             said.set("Choose a file first.".to_owned());
             return;
         };
         let name = js_sys::encode_uri_component(&file.name());
-        let time = js_sys::encode_uri_component(&taken_at.get().map(|input| input.value()).unwrap_or_default());
+        let time = js_sys::encode_uri_component(
+            &taken_at.get().map(|input| input.value()).unwrap_or_default(),
+        );
         let command = command_id(&seed, "file", added.get_untracked());
         let page = format!("/i/{slug}");
-        let address = format!("{page}/s/{}/upload?name={name}&taken_at={time}&command_id={command}", stream.get_untracked());
+        let address = format!(
+            "{page}/s/{}/upload?name={name}&taken_at={time}&command_id={command}",
+            stream.get_untracked()
+        );
         said.set("Sending the file.".to_owned());
         spawn_local(async move {
             said.set(match send(&address, &file).await {
@@ -76,11 +85,20 @@ pub async fn send(address: &str, file: &File) -> Result<String, String> {
     request.set_method("POST");
     request.set_body(file);
     let answer = JsFuture::from(window().fetch_with_str_and_init(address, &request)).await;
-    let answer = answer.ok().and_then(|answer| answer.dyn_into::<Response>().ok()).ok_or("the server was not reached.")?;
+    let answer = answer
+        .ok()
+        .and_then(|answer| answer.dyn_into::<Response>().ok())
+        .ok_or("the server was not reached.")?;
     let text = match answer.text() {
-        Ok(text) => JsFuture::from(text).await.ok().and_then(|text| text.as_string()).unwrap_or_default(),
+        Ok(text) => {
+            JsFuture::from(text).await.ok().and_then(|text| text.as_string()).unwrap_or_default()
+        }
         Err(_) => String::new(),
     };
     let first = text.lines().next().unwrap_or_default().to_owned();
-    if answer.ok() { Ok(first) } else { Err(format!("the server answered {}: {first}", answer.status())) }
+    if answer.ok() {
+        Ok(first)
+    } else {
+        Err(format!("the server answered {}: {first}", answer.status()))
+    }
 }

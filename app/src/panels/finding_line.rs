@@ -34,10 +34,19 @@ pub fn FindingLine(
     let line = NodeRef::<html::Input>::new();
     // Only this much: a choice that was made stays while the questions change otherwise.
     let choices = Memo::new(move |_| {
-        open.with(|open| open.iter().map(|row| (row.id, matches!(row.state, QuestionState::Answered { .. }))).collect::<Vec<_>>())
+        open.with(|open| {
+            open.iter()
+                .map(|row| (row.id, matches!(row.state, QuestionState::Answered { .. })))
+                .collect::<Vec<_>>()
+        })
     });
-    let refutes = Memo::new(move |_| open.with(|open| open.iter().any(|row| row.refutes.is_some())));
-    let made = move || record.made().map(|id| format!("Recorded as {id}; it stands in the findings file and in the note."));
+    let refutes =
+        Memo::new(move |_| open.with(|open| open.iter().any(|row| row.refutes.is_some())));
+    let made = move || {
+        record
+            .made()
+            .map(|id| format!("Recorded as {id}; it stands in the findings file and in the note."))
+    };
     Effect::new(move |_| {
         if let (Some(citation), Some(line)) = (cited.get(), line.get_untracked()) {
             let before = line.value();
@@ -73,7 +82,10 @@ pub fn FindingLine(
 }
 
 /// The question a finding answers: that of the run while it has no answer, another one, or none. `open` says of each whether it has one.
-fn question_field(open: &[(QuestionId, bool)], question: Option<QuestionId>) -> impl IntoView + use<> {
+fn question_field(
+    open: &[(QuestionId, bool)],
+    question: Option<QuestionId>,
+) -> impl IntoView + use<> {
     if open.is_empty() {
         return Either::Left(());
     }

@@ -30,7 +30,9 @@ pub fn Findings(
     total: Option<Signal<usize>>,
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let ids = Memo::new(move |_| findings.with(|findings| findings.iter().map(|finding| finding.id).collect::<Vec<_>>()));
+    let ids = Memo::new(move |_| {
+        findings.with(|findings| findings.iter().map(|finding| finding.id).collect::<Vec<_>>())
+    });
     view! {
         <h2 class="colhead" id="h-file">
             <span>"Findings file"</span>
@@ -49,10 +51,17 @@ pub fn Findings(
 
 /// One finding with its forms. The forms do not depend on the finding's row, so that what is being typed stays when it changes.
 #[component]
-fn FileEntry(id: FindingId, findings: Signal<Vec<FindingView>>, may_write: Signal<bool>) -> impl IntoView {
+fn FileEntry(
+    id: FindingId,
+    findings: Signal<Vec<FindingView>>,
+    may_write: Signal<bool>,
+) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let row = Memo::new(move |_| findings.with(|findings| findings.iter().find(|finding| finding.id == id).cloned()));
-    let stands = Memo::new(move |_| row.with(|row| row.as_ref().is_some_and(|row| row.fallen.is_none())));
+    let row = Memo::new(move |_| {
+        findings.with(|findings| findings.iter().find(|finding| finding.id == id).cloned())
+    });
+    let stands =
+        Memo::new(move |_| row.with(|row| row.as_ref().is_some_and(|row| row.fallen.is_none())));
     view! {
         <article aria-label=format!("Finding {id}") id=id.to_string()>
             {move || row.get().map(|finding| finding_view(finding, desk.chips))}
@@ -125,9 +134,12 @@ fn one_pair_view(id: FindingId, is_mine: bool) -> impl IntoView {
 
 /// The parts of a finding beside its claim; those that were not said are shown as missing, in one line.
 fn sections(parts: [(&'static str, Option<Text>); 3], chips: Signal<Chips>) -> impl IntoView {
-    let missing: Vec<&str> = parts.iter().filter(|(_, text)| text.is_none()).map(|(heading, _)| *heading).collect();
+    let missing: Vec<&str> =
+        parts.iter().filter(|(_, text)| text.is_none()).map(|(heading, _)| *heading).collect();
     let missing = missing.join(", ").to_lowercase();
-    let said = parts.into_iter().filter_map(|(heading, text)| Some(view! { <h3>{heading}</h3> <Prose text=text? chips/> }));
+    let said = parts
+        .into_iter()
+        .filter_map(|(heading, text)| Some(view! { <h3>{heading}</h3> <Prose text=text? chips/> }));
     view! {
         {said.collect_view()}
         {(!missing.is_empty()).then(|| view! { <p class="unsaid"><span class="st st-unk">"not written yet"</span> ": " {missing}</p> })}
@@ -135,7 +147,11 @@ fn sections(parts: [(&'static str, Option<Text>); 3], chips: Signal<Chips>) -> i
 }
 
 /// The evidence of a text: what it asks, and what it read.
-pub fn evidence_table(id: impl std::fmt::Display, lines: Vec<EvidenceLine>, chips: Signal<Chips>) -> impl IntoView {
+pub fn evidence_table(
+    id: impl std::fmt::Display,
+    lines: Vec<EvidenceLine>,
+    chips: Signal<Chips>,
+) -> impl IntoView {
     if lines.is_empty() {
         return Either::Left(view! { <p class="st st-unk">"cites no evidence"</p> });
     }
@@ -174,7 +190,8 @@ pub fn evidence_table(id: impl std::fmt::Display, lines: Vec<EvidenceLine>, chip
 /// Cited findings that read otherwise since: a light mark.
 fn sharpened_view(findings: &[FindingId], chips: Signal<Chips>) -> Option<impl IntoView + use<>> {
     let ids = chip_list(findings.iter().copied(), chips);
-    (!findings.is_empty()).then(|| view! { <p class="meta">"Amended since this was written: " {ids}</p> })
+    (!findings.is_empty())
+        .then(|| view! { <p class="meta">"Amended since this was written: " {ids}</p> })
 }
 
 fn earlier_view(earlier: Vec<EarlierText>, chips: Signal<Chips>) -> Option<impl IntoView> {

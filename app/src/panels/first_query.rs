@@ -37,7 +37,9 @@ pub fn FirstQuery(
     let kept = RwSignal::new(None::<Kept>);
     Effect::new(move |_| {
         let found = storage::read(KEY).and_then(|text| from_json::<Kept>(&text).ok());
-        kept.set(found.filter(|kept| page.header.with_untracked(|header| header.title == kept.title)));
+        kept.set(
+            found.filter(|kept| page.header.with_untracked(|header| header.title == kept.title)),
+        );
     });
     let forget = move |_| {
         storage::remove(KEY);

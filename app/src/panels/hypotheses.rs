@@ -2,7 +2,9 @@
 
 use super::desk::Desk;
 use super::falls::{RetractForm, beside_view, marked_view};
-use super::hypothesis_forms::{CauseForm, DemoteForm, LookForm, ProposeForm, RefuterForm, RelateForm};
+use super::hypothesis_forms::{
+    CauseForm, DemoteForm, LookForm, ProposeForm, RefuterForm, RelateForm,
+};
 use super::small::streams_view;
 use super::things::{cited_by_view, stream_link};
 use crate::ui::chip::{Chip, chip_list};
@@ -13,7 +15,8 @@ use ledger::id::{HypothesisId, StreamKey};
 use ledger::rules::{HypothesisState, TestOutcome};
 use ledger::view::chip::Chips;
 use ledger::view::hypothesis::{
-    HypothesesPage, HypothesisPage, HypothesisRow, NextQuestion, NextQuestionReason, RefuterCheckRow, RefuterRow,
+    HypothesesPage, HypothesisPage, HypothesisRow, NextQuestion, NextQuestionReason,
+    RefuterCheckRow, RefuterRow,
 };
 use leptos::prelude::*;
 
@@ -28,7 +31,9 @@ fn state_words(state: HypothesisState) -> (&'static str, String) {
         HypothesisState::Hunch => ("st st-unk", "hunch".to_owned()),
         HypothesisState::Untested => ("st st-unk", "untested".to_owned()),
         HypothesisState::Surviving(1) => ("st st-good", "surviving, 1 attempt".to_owned()),
-        HypothesisState::Surviving(attempts) => ("st st-good", format!("surviving, {attempts} attempts")),
+        HypothesisState::Surviving(attempts) => {
+            ("st st-good", format!("surviving, {attempts} attempts"))
+        }
         HypothesisState::Inconclusive => ("st st-warn", "inconclusive".to_owned()),
         HypothesisState::Contradicted => ("st st-stop", "contradicted".to_owned()),
         HypothesisState::Demoted => ("st st-warn", "demoted to trigger".to_owned()),
@@ -51,9 +56,13 @@ pub fn Next(
 /// A question and why it comes next; phrasing content.
 pub fn next_view(next: NextQuestion, chips: Signal<Chips>) -> impl IntoView {
     let why = match next.why {
-        NextQuestionReason::Splits { pairs, of } => format!("{pairs} of {of} pairs of live hypotheses expect different answers to it."),
+        NextQuestionReason::Splits { pairs, of } => {
+            format!("{pairs} of {of} pairs of live hypotheses expect different answers to it.")
+        }
         NextQuestionReason::OldestRefuter { hypothesis } => {
-            format!("No expectations differ yet; it is the oldest refuter that nobody has looked for, of {hypothesis}.")
+            format!(
+                "No expectations differ yet; it is the oldest refuter that nobody has looked for, of {hypothesis}."
+            )
         }
     };
     view! {
@@ -74,7 +83,9 @@ pub fn Rows(
     /// The streams that can go and look.
     streams: Memo<Vec<(StreamKey, String)>>,
 ) -> impl IntoView {
-    let ids = Memo::new(move |_| page.with(|page| page.rows.iter().map(|row| row.id).collect::<Vec<_>>()));
+    let ids = Memo::new(move |_| {
+        page.with(|page| page.rows.iter().map(|row| row.id).collect::<Vec<_>>())
+    });
     view! {
         <section class="sect" aria-labelledby="h-rows">
             <h2 id="h-rows">"What would refute each"</h2>
@@ -94,10 +105,19 @@ pub fn Rows(
 
 /// One hypothesis. Its forms do not depend on its row, so that what is typed stays when that changes.
 #[component]
-fn Row(id: HypothesisId, page: Memo<HypothesesPage>, streams: Memo<Vec<(StreamKey, String)>>) -> impl IntoView {
+fn Row(
+    id: HypothesisId,
+    page: Memo<HypothesesPage>,
+    streams: Memo<Vec<(StreamKey, String)>>,
+) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let row = Memo::new(move |_| page.with(|page| page.rows.iter().find(|row| row.id == id).cloned()));
-    let others = Memo::new(move |_| page.with(|page| page.rows.iter().map(|row| row.id).filter(|other| *other != id).collect::<Vec<_>>()));
+    let row =
+        Memo::new(move |_| page.with(|page| page.rows.iter().find(|row| row.id == id).cloned()));
+    let others = Memo::new(move |_| {
+        page.with(|page| {
+            page.rows.iter().map(|row| row.id).filter(|other| *other != id).collect::<Vec<_>>()
+        })
+    });
     view! {
         <article class="hyp" id=id.to_string() aria-label=format!("Hypothesis {id}")>
             {move || row.get().map(|row| hypothesis_view(row, desk.chips))}
@@ -114,8 +134,12 @@ fn forms(
     desk: Desk,
 ) -> Option<impl IntoView + use<>> {
     let (id, is_mine, state) = (row.id, row.is_mine, row.state);
-    let looks =
-        row.refuters.iter().filter(|refuter| refuter.open).map(|refuter| view! { <LookForm question=refuter.question/> }).collect_view();
+    let looks = row
+        .refuters
+        .iter()
+        .filter(|refuter| refuter.open)
+        .map(|refuter| view! { <LookForm question=refuter.question/> })
+        .collect_view();
     let rivals = others.get();
     let may = state != HypothesisState::Retracted && !desk.reads_only.get();
     may.then(|| {
@@ -135,7 +159,8 @@ fn forms(
 /// A hypothesis as its page and the list show it.
 pub fn hypothesis_view(row: HypothesisRow, chips: Signal<Chips>) -> AnyView {
     let id = row.id;
-    let refuters = row.refuters.into_iter().map(|refuter| refuter_view(refuter, chips)).collect_view();
+    let refuters =
+        row.refuters.into_iter().map(|refuter| refuter_view(refuter, chips)).collect_view();
     let relations = row.relations.into_iter().map(|(relation, other)| {
         let words = match relation {
             Relation::RivalOf => "rival of ",
@@ -167,7 +192,10 @@ pub fn hypothesis_view(row: HypothesisRow, chips: Signal<Chips>) -> AnyView {
 }
 
 fn refuter_view(refuter: RefuterRow, chips: Signal<Chips>) -> impl IntoView {
-    let nobody = refuter.looks.is_empty().then(|| view! { <span class="st st-unk">"nobody has looked"</span> });
+    let nobody = refuter
+        .looks
+        .is_empty()
+        .then(|| view! { <span class="st st-unk">"nobody has looked"</span> });
     let looks = refuter.looks.into_iter().map(|look| look_view(look, chips)).collect_view();
     view! {
         <li>
@@ -188,9 +216,13 @@ fn look_view(look: RefuterCheckRow, chips: Signal<Chips>) -> impl IntoView {
     let (class, words) = match (look.look, look.observed) {
         (TestOutcome::Seen, _) => ("st st-stop", "observed"),
         (TestOutcome::NotSeen, _) => ("st st-good", "looked for, and does not refute it"),
-        (TestOutcome::Unproven, _) => ("st st-warn", "not observed, but nothing shows that the query would have found it"),
+        (TestOutcome::Unproven, _) => {
+            ("st st-warn", "not observed, but nothing shows that the query would have found it")
+        }
         (TestOutcome::Undecided, _) => ("st st-unk", "can't tell"),
-        (TestOutcome::Fallen, Observed::Yes) => ("st st-unk", "was said to be observed; its evidence fell"),
+        (TestOutcome::Fallen, Observed::Yes) => {
+            ("st st-unk", "was said to be observed; its evidence fell")
+        }
         (TestOutcome::Fallen, _) => ("st st-unk", "was looked for; its evidence fell"),
     };
     let evidence = chip_list(look.evidence, chips);
@@ -206,8 +238,12 @@ pub fn Hunches(
     streams: Memo<Vec<(StreamKey, String)>>,
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let ids = Memo::new(move |_| page.with(|page| page.hunches.iter().map(|row| row.id).collect::<Vec<_>>()));
-    let row = move |id| untrack(|| page.with(|page| page.hunches.iter().find(|row| row.id == id).cloned()));
+    let ids = Memo::new(move |_| {
+        page.with(|page| page.hunches.iter().map(|row| row.id).collect::<Vec<_>>())
+    });
+    let row = move |id| {
+        untrack(|| page.with(|page| page.hunches.iter().find(|row| row.id == id).cloned()))
+    };
     view! {
         <Show when=move || ids.with(|ids| !ids.is_empty())>
             <section class="sect" aria-labelledby="h-hunches">
@@ -238,7 +274,11 @@ pub fn Hunches(
 /// The permanent page of a hypothesis.
 pub fn hypothesis_page(page: HypothesisPage, desk: Desk) -> AnyView {
     let id = page.row.id;
-    let heading = if page.row.state == HypothesisState::Hunch { format!("Hunch {id}") } else { format!("Hypothesis {id}") };
+    let heading = if page.row.state == HypothesisState::Hunch {
+        format!("Hunch {id}")
+    } else {
+        format!("Hypothesis {id}")
+    };
     let slug = use_context::<ledger::id::Slug>().map_or_else(String::new, |slug| slug.0);
     view! {
         <h2>{heading}</h2>

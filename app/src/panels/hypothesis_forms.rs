@@ -1,7 +1,8 @@
 //! What can be done about hypotheses: note a hunch, propose, add a refuter, say what was observed, relate, demote, propose as the cause.
 
 use crate::api::hypotheses::{
-    AddRefuter, DemoteHypothesis, ExpectAnswer, LookFor, NoteHunch, ProposeCause, ProposeHypothesis, RelateHypothesis,
+    AddRefuter, DemoteHypothesis, ExpectAnswer, LookFor, NoteHunch, ProposeCause,
+    ProposeHypothesis, RelateHypothesis,
 };
 use crate::ui::field::stream_options;
 use crate::ui::form::CommandForm;
@@ -12,8 +13,12 @@ use leptos::html;
 use leptos::prelude::*;
 
 /// What often refutes, one key each: the field takes it over and it is made concrete there.
-const STARTERS: [&str; 4] =
-    ["It was there before onset: ", "A peer without it stalls too: ", "Removing it changes nothing: ", "More of it is not worse: "];
+const STARTERS: [&str; 4] = [
+    "It was there before onset: ",
+    "A peer without it stalls too: ",
+    "Removing it changes nothing: ",
+    "More of it is not worse: ",
+];
 
 /// A new hypothesis with its first refuter, or a hunch.
 #[component]
@@ -230,7 +235,10 @@ pub fn CauseForm(
 }
 
 fn select_of(name: &'static str, ids: Vec<HypothesisId>) -> impl IntoView {
-    let options = ids.into_iter().map(|id| view! { <option value=id.to_string()>{id.to_string()}</option> }).collect_view();
+    let options = ids
+        .into_iter()
+        .map(|id| view! { <option value=id.to_string()>{id.to_string()}</option> })
+        .collect_view();
     view! { <select name=name>{options}</select> }
 }
 

@@ -23,7 +23,8 @@ pub fn Stand(
     let chips = Signal::from(Memo::new(move |_| room.with(|room| room.chips.clone())));
     let impact = Memo::new(move |_| room.with(|room| room.impact.clone()));
     let stand = Memo::new(move |_| room.with(|room| room.stand.clone()));
-    let coordinates = Memo::new(move |_| page.header.with(|header| header.me.coordinates && !header.read_only));
+    let coordinates =
+        Memo::new(move |_| page.header.with(|header| header.me.coordinates && !header.read_only));
     view! {
         <section class="stand" aria-labelledby="h-impact">
             <h2 id="h-impact">"Impact"</h2>
@@ -43,7 +44,11 @@ pub fn Stand(
 }
 
 #[component]
-fn Written(written: Memo<Option<WrittenView>>, chips: Signal<Chips>, empty: &'static str) -> impl IntoView {
+fn Written(
+    written: Memo<Option<WrittenView>>,
+    chips: Signal<Chips>,
+    empty: &'static str,
+) -> impl IntoView {
     move || match written.get() {
         None => Either::Left(view! { <p class="quiet">{empty}</p> }),
         Some(WrittenView { text, by, at, versions, marked }) => Either::Right(view! {
@@ -57,7 +62,11 @@ fn Written(written: Memo<Option<WrittenView>>, chips: Signal<Chips>, empty: &'st
 }
 
 fn text_of(written: Memo<Option<WrittenView>>) -> Signal<String> {
-    Signal::derive(move || written.with(|written| written.as_ref().map_or_else(String::new, |written| written.text.0.clone())))
+    Signal::derive(move || {
+        written.with(|written| {
+            written.as_ref().map_or_else(String::new, |written| written.text.0.clone())
+        })
+    })
 }
 
 #[component]

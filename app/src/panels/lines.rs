@@ -42,11 +42,20 @@ pub fn LinesView(
     }
 }
 
-fn line_row(evidence: EvidenceId, line: Line, zoned: bool, cite: Option<Callback<String>>) -> impl IntoView {
+fn line_row(
+    evidence: EvidenceId,
+    line: Line,
+    zoned: bool,
+    cite: Option<Callback<String>>,
+) -> impl IntoView {
     let citation = format!("{evidence}:{}", line.index);
     let (index, document) = line.origin;
     let fields = (!line.fields.is_empty()).then(|| {
-        let fields = line.fields.into_iter().map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> }).collect_view();
+        let fields = line
+            .fields
+            .into_iter()
+            .map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> })
+            .collect_view();
         view! {
             <details>
                 <summary>"fields"</summary>

@@ -74,7 +74,12 @@ fn PasteForm(question: Signal<Option<QuestionId>>, opened: bool) -> impl IntoVie
 }
 
 #[component]
-fn MaterialForm(question: Signal<Option<QuestionId>>, is: &'static str, summary: &'static str, children: Children) -> impl IntoView {
+fn MaterialForm(
+    question: Signal<Option<QuestionId>>,
+    is: &'static str,
+    summary: &'static str,
+    children: Children,
+) -> impl IntoView {
     let add = Sending::to::<AddMaterial>();
     view! {
         <details>

@@ -59,7 +59,9 @@ pub fn MatrixTable(
             request_animation_frame(move || {
                 // Whoever went on elsewhere stays there.
                 let focused = document().active_element();
-                if focused.is_some_and(|focused| focused.matches("body, td[data-row]").unwrap_or(false)) {
+                if focused
+                    .is_some_and(|focused| focused.matches("body, td[data-row]").unwrap_or(false))
+                {
                     focus_on(&format!("[id='{cell}']"));
                 } else {
                     rated.set_value(None);
@@ -69,20 +71,25 @@ pub fn MatrixTable(
     });
     let seed = use_context::<CommandSeed>().map_or_else(String::new, |seed| seed.0);
     let slug = context.slug();
-    let send = Callback::new(move |(hypothesis, evidence, rating): (HypothesisId, EvidenceId, Rating)| {
-        sent.update(|sent| *sent += 1);
-        let command_id = command_id(&seed, "rate", sent.get_untracked());
-        let fields = [
-            ("slug", slug.0.as_str()),
-            ("command_id", &command_id.0),
-            ("hypothesis", &hypothesis.to_string()),
-            ("evidence", &evidence.to_string()),
-            ("rating", word(rating)),
-        ];
-        rate.send(&fields);
-    });
+    let send =
+        Callback::new(move |(hypothesis, evidence, rating): (HypothesisId, EvidenceId, Rating)| {
+            sent.update(|sent| *sent += 1);
+            let command_id = command_id(&seed, "rate", sent.get_untracked());
+            let fields = [
+                ("slug", slug.0.as_str()),
+                ("command_id", &command_id.0),
+                ("hypothesis", &hypothesis.to_string()),
+                ("evidence", &evidence.to_string()),
+                ("rating", word(rating)),
+            ];
+            rate.send(&fields);
+        });
     let on_key = move |event: KeyboardEvent| {
-        if event.ctrl_key() || event.alt_key() || event.meta_key() || desk.reads_only.get_untracked() && event.key().len() == 1 {
+        if event.ctrl_key()
+            || event.alt_key()
+            || event.meta_key()
+            || desk.reads_only.get_untracked() && event.key().len() == 1
+        {
             return;
         }
         let Some((row, column)) = place_of(&event) else { return };
@@ -92,8 +99,13 @@ pub fn MatrixTable(
             "ArrowLeft" => (0, -1),
             "ArrowRight" => (0, 1),
             key => {
-                let rating = RATINGS.iter().find(|(own, ..)| key.chars().eq([*own])).map(|(_, rating, ..)| *rating);
-                let cell = seen.with_untracked(|seen| Some((seen.rows.get(row)?.hypothesis, seen.columns.get(column)?.evidence)));
+                let rating = RATINGS
+                    .iter()
+                    .find(|(own, ..)| key.chars().eq([*own]))
+                    .map(|(_, rating, ..)| *rating);
+                let cell = seen.with_untracked(|seen| {
+                    Some((seen.rows.get(row)?.hypothesis, seen.columns.get(column)?.evidence))
+                });
                 if let (Some(rating), Some((hypothesis, evidence))) = (rating, cell) {
                     event.prevent_default();
                     rated.set_value(Some(cell_id(hypothesis, evidence)));
@@ -140,7 +152,8 @@ fn follow(context: PageContext, first: Matrix, rate: Sending<CommandResult>) -> 
     let live = use_context::<Live>();
     let (slug, me) = (context.slug(), context.me());
     let ratings = RwSignal::new(None::<Ratings>);
-    let version = live_view_of(Touched::HYPOTHESES | Touched::RETRACTIONS, 0, |room| Some(room.state.seq));
+    let version =
+        live_view_of(Touched::HYPOTHESES | Touched::RETRACTIONS, 0, |room| Some(room.state.seq));
     // The server's matrix is right until something changes; from then on the ratings are asked for, since the log leaves them out.
     let asked = slug.clone();
     Effect::new(move |before: Option<(u64, usize)>| {
@@ -164,8 +177,11 @@ fn follow(context: PageContext, first: Matrix, rate: Sending<CommandResult>) -> 
         version.track();
         let computed = ratings.with(|ratings| {
             let ratings = ratings.as_ref()?;
-            let of_room = |room: &RoomState| matrix(&room.state, &ratings.given_by(&room.state), &me);
-            untrack(|| live?.shown(|room| room.filter(|room| room.slug == slug).map(|room| of_room(room))))
+            let of_room =
+                |room: &RoomState| matrix(&room.state, &ratings.given_by(&room.state), &me);
+            untrack(|| {
+                live?.shown(|room| room.filter(|room| room.slug == slug).map(|room| of_room(room)))
+            })
         });
         computed.or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
     })
@@ -173,7 +189,8 @@ fn follow(context: PageContext, first: Matrix, rate: Sending<CommandResult>) -> 
 
 fn head_view(seen: &Matrix, desk: Desk) -> impl IntoView + use<> {
     let most = seen.columns.iter().filter_map(|column| column.splits).fold(0.0_f64, f64::max);
-    let columns = seen.columns.iter().cloned().map(|column| column_view(column, most, desk)).collect_view();
+    let columns =
+        seen.columns.iter().cloned().map(|column| column_view(column, most, desk)).collect_view();
     view! {
         <tr>
             <th scope="col" class="hcol">
@@ -215,11 +232,21 @@ fn column_view(column: Column, most: f64, desk: Desk) -> impl IntoView {
 }
 
 fn body_view(seen: &Matrix, page: &HypothesesPage, desk: Desk) -> impl IntoView + use<> {
-    let rows = seen.rows.iter().enumerate().map(|(index, row)| row_view(index, row, &seen.columns, page, desk));
+    let rows = seen
+        .rows
+        .iter()
+        .enumerate()
+        .map(|(index, row)| row_view(index, row, &seen.columns, page, desk));
     rows.collect::<Vec<_>>()
 }
 
-fn row_view(index: usize, row: &Row, columns: &[Column], page: &HypothesesPage, desk: Desk) -> impl IntoView + use<> {
+fn row_view(
+    index: usize,
+    row: &Row,
+    columns: &[Column],
+    page: &HypothesesPage,
+    desk: Desk,
+) -> impl IntoView + use<> {
     let chips = desk.chips;
     let known = page.rows.iter().find(|known| known.id == row.hypothesis);
     let text = known.map(|known| known.text.clone());
@@ -232,12 +259,9 @@ fn row_view(index: usize, row: &Row, columns: &[Column], page: &HypothesesPage, 
             </span>
         }
     });
-    let cells = row
-        .cells
-        .iter()
-        .zip(columns)
-        .enumerate()
-        .map(|(place, (cell, column))| cell_view((index, place), cell, (row.hypothesis, column.evidence), column));
+    let cells = row.cells.iter().zip(columns).enumerate().map(|(place, (cell, column))| {
+        cell_view((index, place), cell, (row.hypothesis, column.evidence), column)
+    });
     let against = if row.cells.iter().any(|cell| cell.mean.is_some()) {
         view! { <b>{format!("{}", Rounded(row.against))}</b> }.into_any()
     } else {
@@ -306,7 +330,9 @@ fn cell_view(
 }
 
 fn cell_words(cell: &Cell, fallen: bool) -> String {
-    let suggestion = cell.suggested.map(|rating| format!("; the answer to its refuter suggests {}", rating_words(rating)));
+    let suggestion = cell
+        .suggested
+        .map(|rating| format!("; the answer to its refuter suggests {}", rating_words(rating)));
     match (fallen, cell.mine) {
         (true, _) => "the reading fell, it counts nowhere".to_owned(),
         (false, Some(rating)) => format!("you rated it {}", rating_words(rating)),
@@ -354,7 +380,12 @@ fn RateForm(seen: Memo<Matrix>) -> impl IntoView {
             ids
         })
     });
-    let options = move || rows.get().into_iter().map(|id| view! { <option value=id.to_string()>{id.to_string()}</option> }).collect_view();
+    let options = move || {
+        rows.get()
+            .into_iter()
+            .map(|id| view! { <option value=id.to_string()>{id.to_string()}</option> })
+            .collect_view()
+    };
     let ratings = RATINGS.map(|(_, rating, words, _)| {
         view! { <option value=word(rating)>{words}</option> }
     });

@@ -15,18 +15,30 @@ pub(super) fn arithmetic_view(seen: &Matrix) -> impl IntoView + use<> {
             .iter()
             .zip(&seen.columns)
             .filter(|(cell, column)| !column.fallen && cell.mean.is_some_and(|mean| mean < 0.0))
-            .filter_map(|(cell, column)| Some(format!("{} ({})", Rounded(-cell.mean?), column.evidence)))
+            .filter_map(|(cell, column)| {
+                Some(format!("{} ({})", Rounded(-cell.mean?), column.evidence))
+            })
             .collect();
         let sum = if parts.is_empty() { "nothing".to_owned() } else { parts.join(" + ") };
         format!("{}: {sum} = {}", row.hypothesis, Rounded(row.against))
     });
     let columns = seen.columns.iter().enumerate().filter_map(|(place, column)| {
         let splits = column.splits?;
-        let means: Vec<String> =
-            seen.rows.iter().filter_map(|row| Some(format!("{} ({})", Rounded(row.cells.get(place)?.mean?), row.hypothesis))).collect();
-        Some(format!("{}: standard deviation of {} = {splits:.2}", column.evidence, means.join(", ")))
+        let means: Vec<String> = seen
+            .rows
+            .iter()
+            .filter_map(|row| {
+                Some(format!("{} ({})", Rounded(row.cells.get(place)?.mean?), row.hypothesis))
+            })
+            .collect();
+        Some(format!(
+            "{}: standard deviation of {} = {splits:.2}",
+            column.evidence,
+            means.join(", ")
+        ))
     });
-    let list = |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
+    let list =
+        |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
     view! {
         <details>
             <summary>"How this is counted"</summary>
@@ -43,14 +55,20 @@ pub(super) fn arithmetic_view(seen: &Matrix) -> impl IntoView + use<> {
 pub(super) fn disputes_view(seen: &Matrix, desk: Desk) -> Option<impl IntoView + use<>> {
     let mut lines = Vec::new();
     for row in &seen.rows {
-        for (cell, column) in row.cells.iter().zip(&seen.columns).filter(|(cell, column)| cell.is_disputed() && !column.fallen) {
+        for (cell, column) in row
+            .cells
+            .iter()
+            .zip(&seen.columns)
+            .filter(|(cell, column)| cell.is_disputed() && !column.fallen)
+        {
             let given: Vec<String> = cell
                 .given
                 .iter()
                 .filter(|(rating, _)| value(*rating).is_some())
                 .map(|(rating, count)| format!("{count} {}", rating_words(*rating)))
                 .collect();
-            let (evidence, hypothesis): (AnyId, AnyId) = (column.evidence.into(), row.hypothesis.into());
+            let (evidence, hypothesis): (AnyId, AnyId) =
+                (column.evidence.into(), row.hypothesis.into());
             lines.push(view! {
                 <li><Chip id=evidence chips=desk.chips/> " for " <Chip id=hypothesis chips=desk.chips/> {format!(": {}", given.join(", "))}</li>
             });

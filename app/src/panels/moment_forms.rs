@@ -43,11 +43,16 @@ pub fn Correct(
 ) -> impl IntoView {
     let correct = Sending::to::<CorrectMoment>();
     let known = moment.stream.map(|stream| stream.key);
-    let streams = expect_context::<Desk>().streams.with_untracked(|streams| stream_options_with(streams, known.as_ref()));
+    let streams = expect_context::<Desk>()
+        .streams
+        .with_untracked(|streams| stream_options_with(streams, known.as_ref()));
     let none = known.is_none().then(|| view! { <option value="">"none"</option> });
     let occurred = moment.occurred;
-    let until = if occurred.open { Some("open".to_owned()) } else { occurred.until.map(Micros::rfc3339) };
-    let cited = |line: &EvidenceLine| line.line.map_or_else(|| line.id.to_string(), |number| format!("{}:{number}", line.id));
+    let until =
+        if occurred.open { Some("open".to_owned()) } else { occurred.until.map(Micros::rfc3339) };
+    let cited = |line: &EvidenceLine| {
+        line.line.map_or_else(|| line.id.to_string(), |number| format!("{}:{number}", line.id))
+    };
     let evidence = moment.evidence.iter().map(cited).collect::<Vec<_>>().join(", ");
     view! {
         <details class="edit">
@@ -73,7 +78,11 @@ pub fn Correct(
 /// How well the time is known.
 pub fn known_to(known: Precision) -> impl IntoView {
     let options = Precision::ALL.map(|precision| {
-        let words = if precision == Precision::Between { "between the two times" } else { precision.as_str() };
+        let words = if precision == Precision::Between {
+            "between the two times"
+        } else {
+            precision.as_str()
+        };
         view! { <option value=precision.as_str() selected=precision == known>{words}</option> }
     });
     view! { <label>"Precision" <select name="precision">{options}</select></label> }
@@ -88,7 +97,9 @@ pub fn NameIt(
     let (name, clear) = (Sending::to::<NameMilestone>(), Sending::to::<NameMilestone>());
     let named = moment.milestones;
     let others = Milestone::ALL.into_iter().filter(|milestone| !named.contains(milestone));
-    let options = others.map(|milestone| view! { <option value=milestone.as_str()>{milestone.as_str()}</option> }).collect_view();
+    let options = others
+        .map(|milestone| view! { <option value=milestone.as_str()>{milestone.as_str()}</option> })
+        .collect_view();
     let buttons = named.iter().map(|milestone| {
         let words = format!("Clear \"{}\"", milestone.as_str());
         view! { <button type="submit" name="milestone" value=milestone.as_str()>{words}</button> " " }
@@ -118,11 +129,17 @@ pub fn turns_view(turns: &[MilestoneTime], chips: Signal<Chips>) -> AnyView {
     let row = |turn: &MilestoneTime| {
         let when = match (turn.at, turn.moment) {
             (Some(at), Some(id)) => view! { {at.short()} " " <Chip id chips/> }.into_any(),
-            (Some(at), None) => view! { {at.short()} " " <span class="quiet">"set on the incident itself"</span> }.into_any(),
+            (Some(at), None) => {
+                view! { {at.short()} " " <span class="quiet">"set on the incident itself"</span> }
+                    .into_any()
+            }
             (None, _) => view! { <span class="quiet">"no moment marked yet"</span> }.into_any(),
         };
         let after = turn.since_onset_secs.map(|secs| match secs {
-            secs if secs < 0 => format!("{} before the onset", span(secs.saturating_neg().saturating_mul(1_000_000))),
+            secs if secs < 0 => format!(
+                "{} before the onset",
+                span(secs.saturating_neg().saturating_mul(1_000_000))
+            ),
             secs => format!("after {}", span(secs.saturating_mul(1_000_000))),
         });
         view! {

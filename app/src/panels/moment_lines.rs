@@ -26,7 +26,9 @@ pub fn Lines(
     let read = RwSignal::new(String::new());
     let typed = move |event: Event| {
         let zone = own.and_then(|BesideUtc(zone)| zone.get_value());
-        let span = event.target().and_then(|field| span_of(field.dyn_ref()?, zone.as_ref(), clock.get_untracked()));
+        let span = event
+            .target()
+            .and_then(|field| span_of(field.dyn_ref()?, zone.as_ref(), clock.get_untracked()));
         read.set(span.map_or_else(String::new, |span| format!("Reads as {}.", span.text())));
     };
     view! {
@@ -63,7 +65,8 @@ pub fn Lines(
 /// From the first to the last time of the lines in the form around a field; none while they can't be read, or by a zone that only the
 /// server knows.
 fn span_of(field: &Element, own: Option<&Zone>, now: Micros) -> Option<Window> {
-    let fields = FormData::new_with_form(field.closest("form").ok()??.dyn_ref::<HtmlFormElement>()?).ok()?;
+    let fields =
+        FormData::new_with_form(field.closest("form").ok()??.dyn_ref::<HtmlFormElement>()?).ok()?;
     let value = |name: &str| fields.get(name).as_string().unwrap_or_default();
     let zone = [value("clock"), value("zone")].into_iter().find(|zone| !zone.trim().is_empty());
     // Whoever has a zone of their own says first whether it is that.

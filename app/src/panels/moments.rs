@@ -58,7 +58,10 @@ pub fn Moments(
 #[component]
 fn Row(moment: MomentView, chips: Signal<Chips>) -> impl IntoView {
     let uncited = moment.uncited.then(|| view! { " " <span class="quiet">"uncited"</span> });
-    let evidence = moment.evidence.into_iter().map(|line| view! { " " <Chip id=line.id line=line.line chips/> });
+    let evidence = moment
+        .evidence
+        .into_iter()
+        .map(|line| view! { " " <Chip id=line.id line=line.line chips/> });
     view! {
         <li>
             <Chip id=moment.id chips/>
@@ -83,7 +86,10 @@ fn Row(moment: MomentView, chips: Signal<Chips>) -> impl IntoView {
 
 /// By which clock a time is read.
 fn when_label() -> String {
-    own_zone().map_or_else(|| "When, UTC".to_owned(), |zone| format!("When, UTC; or 15:18 local, by {zone}"))
+    own_zone().map_or_else(
+        || "When, UTC".to_owned(),
+        |zone| format!("When, UTC; or 15:18 local, by {zone}"),
+    )
 }
 
 /// Says what a moment is: some have a lane of their own.
@@ -121,7 +127,8 @@ pub fn AddOver(
     cited: Option<String>,
 ) -> impl IntoView {
     let past = use_context::<Live>().unwrap_or_default().past;
-    let reads_only = Desk::new(page, StreamKey(String::new()), Signal::stored(Chips::new())).reads_only;
+    let reads_only =
+        Desk::new(page, StreamKey(String::new()), Signal::stored(Chips::new())).reads_only;
     let add = Sending::to::<AddMoment>();
     // Made when it is first wanted, and kept with what is chosen in it.
     let wanted = RwSignal::new(false);
@@ -150,7 +157,12 @@ fn open_dialog(dialog: Option<HtmlDialogElement>) {
 }
 
 #[component]
-fn AddDialog(page: PageContext, add: Sending<CommandResult>, cited: Option<String>, dialog: NodeRef<html::Dialog>) -> impl IntoView {
+fn AddDialog(
+    page: PageContext,
+    add: Sending<CommandResult>,
+    cited: Option<String>,
+    dialog: NodeRef<html::Dialog>,
+) -> impl IntoView {
     let close = move || {
         if let Some(dialog) = dialog.get_untracked() {
             dialog.close();
@@ -189,7 +201,8 @@ fn AddDialog(page: PageContext, add: Sending<CommandResult>, cited: Option<Strin
 #[component]
 fn AddForm(page: PageContext, add: Sending<CommandResult>, cited: Option<String>) -> impl IntoView {
     let options = stream_options(page.streams);
-    let milestones = Milestone::ALL.map(|milestone| view! { <option value=milestone.as_str()>{milestone.as_str()}</option> });
+    let milestones = Milestone::ALL
+        .map(|milestone| view! { <option value=milestone.as_str()>{milestone.as_str()}</option> });
     let clock = use_wall_clock();
     let (text, at) = (NodeRef::<html::Input>::new(), NodeRef::<html::Input>::new());
     // The time at which one comes to write, not the one at which the text is finished.

@@ -36,7 +36,9 @@ pub fn Needs(
         let (seq, title) = page.header.with_untracked(|header| (header.seq, header.title.clone()));
         // A tab that catches up meets what another one has told.
         let told = format!("inquest:told:{}", page.slug());
-        let is_news = storage::read(&told).and_then(|told| told.parse().ok()).is_none_or(|told: u64| told < seq);
+        let is_news = storage::read(&told)
+            .and_then(|told| told.parse().ok())
+            .is_none_or(|told: u64| told < seq);
         if let Some((before, fallen)) = known.filter(|_| is_news) {
             storage::write(&told, &seq.to_string());
             for question in questions.difference(&before) {
@@ -56,10 +58,16 @@ pub fn Needs(
         })
     };
     // Whoever weighs the answers should not pick the readings once there is somebody else to pick them.
-    let crowded = Memo::new(move |_| page.header.with(|header| header.solo && header.me.coordinates && !others_of(header).is_empty()));
+    let crowded = Memo::new(move |_| {
+        page.header
+            .with(|header| header.solo && header.me.coordinates && !others_of(header).is_empty())
+    });
     let line = move || {
         let needs = needs.get();
-        let nothing = needs.questions.is_empty() && needs.fallen.is_empty() && needs.conflicts.is_empty() && !crowded.get();
+        let nothing = needs.questions.is_empty()
+            && needs.fallen.is_empty()
+            && needs.conflicts.is_empty()
+            && !crowded.get();
         (!nothing).then(|| {
             view! {
                 <p class="needs">

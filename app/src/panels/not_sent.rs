@@ -22,7 +22,11 @@ pub fn NotSent(
     /// The question the run was for.
     question: Option<QuestionId>,
 ) -> impl IntoView {
-    let offers = offers.into_iter().enumerate().map(|(place, offer)| view! { <OfferView place offer draft question/> }).collect_view();
+    let offers = offers
+        .into_iter()
+        .enumerate()
+        .map(|(place, offer)| view! { <OfferView place offer draft question/> })
+        .collect_view();
     view! {
         <section class="hold" aria-label="Not sent">
             <p>
@@ -38,7 +42,12 @@ pub fn NotSent(
 }
 
 #[component]
-fn OfferView(place: usize, offer: Offer, draft: Draft, question: Option<QuestionId>) -> impl IntoView {
+fn OfferView(
+    place: usize,
+    offer: Offer,
+    draft: Draft,
+    question: Option<QuestionId>,
+) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let query = Fields::of(&offer.query);
     let fields = query.clone();
@@ -60,11 +69,14 @@ fn OfferView(place: usize, offer: Offer, draft: Draft, question: Option<Question
 pub fn asked_for(query: &Query) -> String {
     match &query.ask {
         Ask::PromqlRange { step_secs, piece_secs, .. } => {
-            let pieces = piece_secs.map_or_else(String::new, |secs| format!(", in pieces of {}", duration_text(secs)));
+            let pieces = piece_secs
+                .map_or_else(String::new, |secs| format!(", in pieces of {}", duration_text(secs)));
             format!("{}, step {step_secs} s{pieces}", query.window.text())
         }
         Ask::PromqlInstant { .. } => format!("{} UTC, one point", query.window.end.day_time()),
-        Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } => format!("{}, index {index}", query.window.text()),
+        Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } => {
+            format!("{}, index {index}", query.window.text())
+        }
         Ask::Esql { .. } => query.window.text(),
     }
 }

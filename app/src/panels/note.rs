@@ -76,7 +76,11 @@ pub fn Note(
 
 /// Whether the one who looks may write claims and paragraphs here.
 pub fn may_write(page: PageContext) -> Memo<bool> {
-    Memo::new(move |_| page.header.with(|header| !header.read_only && header.closed.is_none() && header.me.role != Some(Role::Reader)))
+    Memo::new(move |_| {
+        page.header.with(|header| {
+            !header.read_only && header.closed.is_none() && header.me.role != Some(Role::Reader)
+        })
+    })
 }
 
 fn pass_numbers(note: &NoteView) -> Vec<u32> {
@@ -84,12 +88,24 @@ fn pass_numbers(note: &NoteView) -> Vec<u32> {
 }
 
 #[component]
-fn Pass(page: PageContext, note: Memo<NoteView>, number: u32, chips: Signal<Chips>, may_write: Memo<bool>) -> impl IntoView {
+fn Pass(
+    page: PageContext,
+    note: Memo<NoteView>,
+    number: u32,
+    chips: Signal<Chips>,
+    may_write: Memo<bool>,
+) -> impl IntoView {
     // A pass that went keeps its last view until the list has dropped it.
     let pass = Memo::new(move |before: Option<&PassView>| {
         note.with(|note| note.passes.iter().find(|pass| pass.number == number).cloned())
             .or_else(|| before.cloned())
-            .unwrap_or_else(|| PassView { number, title: String::new(), started: None, ended: None, entries: Vec::new() })
+            .unwrap_or_else(|| PassView {
+                number,
+                title: String::new(),
+                started: None,
+                ended: None,
+                entries: Vec::new(),
+            })
     });
     let heading = move || {
         pass.with(|pass| match pass.number {
@@ -120,24 +136,36 @@ enum Row {
 }
 
 fn rows(pass: &PassView, past: bool) -> Vec<Row> {
-    let row = |(place, entry): (usize, &NoteEntry)| if past { Row::Place(place) } else { Row::Entry(entry.id) };
+    let row = |(place, entry): (usize, &NoteEntry)| {
+        if past { Row::Place(place) } else { Row::Entry(entry.id) }
+    };
     pass.entries.iter().enumerate().map(row).collect()
 }
 
 /// What the room took from a pass.
 fn ended_view((at, texts): (Micros, [Text; 3]), chips: Signal<Chips>) -> impl IntoView {
-    let parts = ["Believed", "Fell", "Next"].into_iter().zip(texts).filter(|(_, text)| !text.0.is_empty());
-    let parts = parts.map(|(name, text)| view! { <h4>{name}</h4> <Prose text chips/> }).collect_view();
+    let parts =
+        ["Believed", "Fell", "Next"].into_iter().zip(texts).filter(|(_, text)| !text.0.is_empty());
+    let parts =
+        parts.map(|(name, text)| view! { <h4>{name}</h4> <Prose text chips/> }).collect_view();
     view! { <div class="hold flat"><p class="meta">"Ended " <TimeOf at form=Form::Short/></p> {parts}</div> }
 }
 
 #[component]
-fn Entry(page: PageContext, pass: Memo<PassView>, row: Row, chips: Signal<Chips>, may_write: Memo<bool>) -> impl IntoView {
+fn Entry(
+    page: PageContext,
+    pass: Memo<PassView>,
+    row: Row,
+    chips: Signal<Chips>,
+    may_write: Memo<bool>,
+) -> impl IntoView {
     let found = move |pass: &PassView| match row {
         Row::Entry(id) => pass.entries.iter().find(|entry| entry.id == id).cloned(),
         Row::Place(place) => pass.entries.get(place).cloned(),
     };
-    let entry = Memo::new(move |before: Option<&Option<NoteEntry>>| pass.with(found).or_else(|| before.cloned().flatten()));
+    let entry = Memo::new(move |before: Option<&Option<NoteEntry>>| {
+        pass.with(found).or_else(|| before.cloned().flatten())
+    });
     let entry: Signal<Option<NoteEntry>> = entry.into();
     let past = use_context::<Live>().unwrap_or_default().past;
     let said = move || {
@@ -198,7 +226,9 @@ fn Entry(page: PageContext, pass: Memo<PassView>, row: Row, chips: Signal<Chips>
             }
         })
     };
-    let conflict = Memo::new(move |_| entry.with(|entry| entry.as_ref().is_some_and(|entry| entry.conflict.len() > 1)));
+    let conflict = Memo::new(move |_| {
+        entry.with(|entry| entry.as_ref().is_some_and(|entry| entry.conflict.len() > 1))
+    });
     // Nothing is revised in the past but a conflict, which stands there as it stood.
     let revised = Memo::new(move |_| {
         let id = entry.with(|entry| entry.as_ref().map(|entry| entry.id))?;
@@ -226,7 +256,9 @@ fn Revise(
 ) -> impl IntoView {
     let query = use_query_map();
     let edit_address = format!("?edit={paragraph}#{paragraph}");
-    let editing = Memo::new(move |_| query.with(|query| query.get_str("edit").is_some_and(|edit| edit == paragraph.to_string())));
+    let editing = Memo::new(move |_| {
+        query.with(|query| query.get_str("edit").is_some_and(|edit| edit == paragraph.to_string()))
+    });
     view! {
         <div class="revise">
             <Show when=move || may_write.get() && !editing.get() && !conflict.get()>
@@ -309,7 +341,11 @@ pub fn MarkedBeside(
 
 /// Where the next paragraph is written.
 #[component]
-fn Composer(page: PageContext, note: Memo<NoteView>, draft: Memo<Option<PassDraft>>) -> impl IntoView {
+fn Composer(
+    page: PageContext,
+    note: Memo<NoteView>,
+    draft: Memo<Option<PassDraft>>,
+) -> impl IntoView {
     let write = Sending::to::<WriteParagraph>();
     let (start, end) = (Sending::to::<StartPass>(), Sending::to::<EndPass>());
     let drafted = move || draft.with(|draft| draft.clone().unwrap_or_default());

@@ -33,15 +33,21 @@ pub fn Owner(
         page.header.with(|header| {
             let given = header.me.coordinates && !header.read_only && header.closed.is_none();
             let writes = header.members.iter().filter(|(person, role)| {
-                let owns = card.with(|card| card.owner.as_ref().is_some_and(|owner| owner.id == person.id));
-                given && !owns && !matches!(role, Role::Reader | Role::Responder) && person.id != header.coordinator.id
+                let owns = card
+                    .with(|card| card.owner.as_ref().is_some_and(|owner| owner.id == person.id));
+                given
+                    && !owns
+                    && !matches!(role, Role::Reader | Role::Responder)
+                    && person.id != header.coordinator.id
             });
             writes.map(|(person, _)| (person.id.0.clone(), person.name.clone())).collect::<Vec<_>>()
         })
     });
     let give = Sending::to::<OwnStream>();
     let offer = move || match (desk.reads_only.get(), free.get(), desk.owns()) {
-        (false, true, _) => Some(("Take this stream", desk.actor.with_value(|actor| actor.0.clone()))),
+        (false, true, _) => {
+            Some(("Take this stream", desk.actor.with_value(|actor| actor.0.clone())))
+        }
         (false, false, true) => Some(("Give it back", String::new())),
         _ => None,
     };

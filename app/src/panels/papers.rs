@@ -1,7 +1,9 @@
 //! Around the post-mortem: its prose, what is to be done, the versions that went out, names outside the house.
 
 use super::falls::marked_view;
-use crate::api::document::{AssignFollowUp, CloseFollowUp, Publish, RecordFollowUp, SetAlias, Sign, WritePart};
+use crate::api::document::{
+    AssignFollowUp, CloseFollowUp, Publish, RecordFollowUp, SetAlias, Sign, WritePart,
+};
 use crate::api::read::changed_since;
 use crate::ui::chip::Chip;
 use crate::ui::error::FormError;
@@ -114,7 +116,9 @@ pub fn FollowUps(
 /// Owner, due date and ticket.
 #[component]
 fn OwnerFields(row: Option<FollowUpRow>) -> impl IntoView {
-    let (owner, due, ticket) = row.map_or_else(Default::default, |row| (row.owner, row.due.map(|due| due.day_time()), row.ticket));
+    let (owner, due, ticket) = row.map_or_else(Default::default, |row| {
+        (row.owner, row.due.map(|due| due.day_time()), row.ticket)
+    });
     view! {
         <label>"Owner: a team or a role" <input type="text" name="owner" autocomplete="off" value=owner/></label>
         <label>"Due, UTC" <input type="text" name="due" placeholder="2026-10-01 12:00" value=due/></label>
@@ -225,10 +229,16 @@ fn Version(row: VersionRow, writes: Memo<bool>) -> impl IntoView {
     let changes = RwSignal::new(None::<Result<Vec<Difference>, api::error::ApiError>>);
     let compare = move |_| {
         let Some(slug) = slug.clone() else { return };
-        leptos::task::spawn_local(async move { changes.set(Some(changed_since(slug, version).await)) });
+        leptos::task::spawn_local(
+            async move { changes.set(Some(changed_since(slug, version).await)) },
+        );
     };
     let signers = row.signed.iter().map(|by| by.by.name.clone()).collect::<Vec<_>>().join(", ");
-    let signed = if signers.is_empty() { "not signed yet".to_owned() } else { format!("signed by {signers}") };
+    let signed = if signers.is_empty() {
+        "not signed yet".to_owned()
+    } else {
+        format!("signed by {signers}")
+    };
     let may_sign = !row.signed_by_me;
     let why = (!row.why.is_empty()).then(|| view! { <p>{row.why.clone()}</p> });
     view! {
@@ -257,13 +267,17 @@ fn differences_view(found: Result<Vec<Difference>, api::error::ApiError>) -> Any
     let no_chips = Signal::stored(Chips::default());
     match found {
         Err(error) => view! { <FormError error/> }.into_any(),
-        Ok(found) if found.is_empty() => view! { <p class="meta">"Nothing has changed."</p> }.into_any(),
+        Ok(found) if found.is_empty() => {
+            view! { <p class="meta">"Nothing has changed."</p> }.into_any()
+        }
         Ok(found) => {
             let rows = found
                 .into_iter()
                 .map(|one| {
-                    let was = one.was.map(|text| view! { <del><InlineProse text chips=no_chips/></del> });
-                    let now = one.now.map(|text| view! { <ins><InlineProse text chips=no_chips/></ins> });
+                    let was =
+                        one.was.map(|text| view! { <del><InlineProse text chips=no_chips/></del> });
+                    let now =
+                        one.now.map(|text| view! { <ins><InlineProse text chips=no_chips/></ins> });
                     view! { <li><span class="k">{one.section}</span> {was} " " {now}</li> }
                 })
                 .collect_view();

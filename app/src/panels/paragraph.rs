@@ -30,10 +30,16 @@ pub fn EditParagraph(
     let location = use_location();
     let navigate = use_navigate();
     // The version that was on screen when the edit began: what somebody else saves meanwhile must come out as a conflict.
-    let (first, text) =
-        entry.with_untracked(|entry| entry.as_ref().map_or_else(Default::default, |entry| (joined(&entry.bases), entry.text.0.clone())));
+    let (first, text) = entry.with_untracked(|entry| {
+        entry
+            .as_ref()
+            .map_or_else(Default::default, |entry| (joined(&entry.bases), entry.text.0.clone()))
+    });
     let bases = RwSignal::new(first);
-    let overtaken = Memo::new(move |_| entry.with(|entry| entry.as_ref().is_some_and(|entry| joined(&entry.bases) != *bases.read())));
+    let overtaken = Memo::new(move |_| {
+        entry
+            .with(|entry| entry.as_ref().is_some_and(|entry| joined(&entry.bases) != *bases.read()))
+    });
     let key = format!("{}:{paragraph}", page.slug());
     let bases_key = StoredValue::new(format!("inquest:bases:{key}"));
     Effect::new({
@@ -47,7 +53,10 @@ pub fn EditParagraph(
     Effect::new(move |_| {
         if saved.get() > 0 {
             storage::remove(&bases_key.get_value());
-            navigate(&location.pathname.get_untracked(), NavigateOptions { scroll: false, replace: true, ..NavigateOptions::default() });
+            navigate(
+                &location.pathname.get_untracked(),
+                NavigateOptions { scroll: false, replace: true, ..NavigateOptions::default() },
+            );
         }
     });
     view! {
@@ -85,12 +94,17 @@ pub fn InConflict(
     /// Whether the one who looks may settle it.
     may_write: Memo<bool>,
 ) -> impl IntoView {
-    let heads = Memo::new(move |_| entry.with(|entry| entry.as_ref().map(|entry| entry.conflict.clone()).unwrap_or_default()));
+    let heads = Memo::new(move |_| {
+        entry.with(|entry| entry.as_ref().map(|entry| entry.conflict.clone()).unwrap_or_default())
+    });
     move || {
         let heads = heads.get();
         let bases = joined(&heads.iter().map(|head| head.seq).collect::<Vec<_>>());
         let both = heads.iter().map(|head| head.text.0.as_str()).collect::<Vec<_>>().join("\n\n");
-        let sides = heads.into_iter().map(|head| view! { <Side paragraph bases=bases.clone() head chips may_write/> }).collect_view();
+        let sides = heads
+            .into_iter()
+            .map(|head| view! { <Side paragraph bases=bases.clone() head chips may_write/> })
+            .collect_view();
         let key = format!("{}:{paragraph}:third", page.slug());
         view! {
             <div class="conflict" role="group" aria-label=format!("Paragraph {paragraph} has two versions")>
@@ -105,9 +119,19 @@ pub fn InConflict(
 }
 
 #[component]
-fn Side(paragraph: ParagraphId, bases: String, head: VersionView, chips: Signal<Chips>, may_write: Memo<bool>) -> impl IntoView {
+fn Side(
+    paragraph: ParagraphId,
+    bases: String,
+    head: VersionView,
+    chips: Signal<Chips>,
+    may_write: Memo<bool>,
+) -> impl IntoView {
     let keep = Sending::to::<ReviseParagraph>();
-    let (whose, words) = if head.by.is_me { ("Yours".to_owned(), "Save mine") } else { (head.by.name, "Keep theirs") };
+    let (whose, words) = if head.by.is_me {
+        ("Yours".to_owned(), "Save mine")
+    } else {
+        (head.by.name, "Keep theirs")
+    };
     let (text, seq) = (head.text.0.clone(), head.seq);
     let form = move || {
         let (bases, text) = (bases.clone(), text.clone());

@@ -36,7 +36,8 @@ pub fn PasteLine(
     let first = use_context::<Pasted>().and_then(|pasted| pasted.0);
     let read = Sending::to::<ReadPaste>();
     let line = RwSignal::new(String::new());
-    let answer = Memo::new(move |_| read.value.get().and_then(Result::ok).or_else(|| first.clone()));
+    let answer =
+        Memo::new(move |_| read.value.get().and_then(Result::ok).or_else(|| first.clone()));
 
     Effect::new(move |_| {
         if read.version.get() == 0 {
@@ -44,7 +45,9 @@ pub fn PasteLine(
         }
         let value = read.value.get_untracked();
         let found = value.as_ref().and_then(|value| value.as_ref().ok()).and_then(query_in);
-        if let Some((query, _)) = found.filter(|found| source.with_untracked(|source| is_for(*found, source))) {
+        if let Some((query, _)) =
+            found.filter(|found| source.with_untracked(|source| is_for(*found, source)))
+        {
             draft.put(Fields::of(query));
             line.set(String::new());
             on_read.run(());
@@ -80,7 +83,9 @@ pub fn PasteLine(
 pub fn query_in(read: &ParsedPaste) -> Option<(&Query, Option<&str>)> {
     match read {
         ParsedPaste::Query { query, source, .. } => Some((query.as_ref(), source.as_deref())),
-        ParsedPaste::Alert { query: Some(query), source, .. } => Some((query.as_ref(), source.as_deref())),
+        ParsedPaste::Alert { query: Some(query), source, .. } => {
+            Some((query.as_ref(), source.as_deref()))
+        }
         _ => None,
     }
 }
@@ -108,11 +113,14 @@ fn answer_view(answer: ParsedPaste, card: &SourceCard, desk: Desk) -> AnyView {
                 .into_any()
             }
             (None, Some(source)) => {
-                let words = format!("This query is for {source}, which no stream of this incident asks. Open a stream for it first.");
+                let words = format!(
+                    "This query is for {source}, which no stream of this incident asks. Open a stream for it first."
+                );
                 view! { <p class="meta">{words}</p> }.into_any()
             }
             (None, None) => {
-                let words = format!("This is {}, which {} does not take.", query.ask.language(), card.name);
+                let words =
+                    format!("This is {}, which {} does not take.", query.ask.language(), card.name);
                 view! { <p class="meta">{words}</p> }.into_any()
             }
         };
@@ -148,7 +156,8 @@ fn KeepLink(url: String, why: String) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let keep = Sending::to::<AddMaterial>();
     let message = format!("Not run: {why}");
-    let title: String = message.replace(char::is_control, " ").chars().take(MAX_TITLE_CHARS).collect();
+    let title: String =
+        message.replace(char::is_control, " ").chars().take(MAX_TITLE_CHARS).collect();
     let kept = move || matches!(keep.value.get(), Some(Ok(_)));
     view! {
         <div class="hold warn">

@@ -56,12 +56,16 @@ pub fn Pending(
 
 /// Where a query stands in the line of its source.
 fn place_words(line: &[QueuedQuery], slug: &Slug, evidence: EvidenceId) -> String {
-    let Some(own) = line.iter().find(|waiting| waiting.slug == *slug && waiting.evidence == evidence) else {
+    let Some(own) =
+        line.iter().find(|waiting| waiting.slug == *slug && waiting.evidence == evidence)
+    else {
         return "In line".to_owned();
     };
     let waiting = line.iter().filter(|waiting| waiting.place > 0).count();
     match own.place {
-        _ if own.unsaved => "Answered, but the server can't save the answer yet; it keeps trying".to_owned(),
+        _ if own.unsaved => {
+            "Answered, but the server can't save the answer yet; it keeps trying".to_owned()
+        }
         0 => "Running".to_owned(),
         place => format!("Waiting, {} of {waiting}", ordinal(place)),
     }
@@ -73,7 +77,8 @@ mod tests {
     use ledger::id::StreamKey;
 
     fn waiting(number: u32, place: u32) -> QueuedQuery {
-        let (slug, evidence, stream) = ("lock-convoy".into(), EvidenceId(number), StreamKey("metrics".into()));
+        let (slug, evidence, stream) =
+            ("lock-convoy".into(), EvidenceId(number), StreamKey("metrics".into()));
         QueuedQuery { slug, evidence, stream, since: Micros(0), place, unsaved: false }
     }
 
@@ -85,7 +90,10 @@ mod tests {
 
     #[test]
     fn what_has_no_place_runs() {
-        assert_eq!(place_words(&[waiting(40, 0)], &"lock-convoy".into(), EvidenceId(40)), "Running");
+        assert_eq!(
+            place_words(&[waiting(40, 0)], &"lock-convoy".into(), EvidenceId(40)),
+            "Running"
+        );
     }
 
     #[test]

@@ -67,5 +67,7 @@ pub fn PictureField() -> impl IntoView {
 /// The picture that a paste event carries.
 fn picture_of(event: &ClipboardEvent) -> Option<File> {
     let files = event.clipboard_data()?.files()?;
-    (0..files.length()).filter_map(|place| files.get(place)).find(|file| file.type_().starts_with("image/"))
+    (0..files.length())
+        .filter_map(|place| files.get(place))
+        .find(|file| file.type_().starts_with("image/"))
 }

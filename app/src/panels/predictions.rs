@@ -27,10 +27,16 @@ pub fn PredictionList(
     streams: Memo<Vec<(StreamKey, String)>>,
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
-    let ids = Memo::new(move |_| page.with(|page| page.predictions.rows.iter().map(|row| row.id).collect::<Vec<_>>()));
-    let row = move |id| page.with(|page| page.predictions.rows.iter().find(|row| row.id == id).cloned());
-    let unscored =
-        move |id| page.with(|page| page.predictions.rows.iter().any(|row| row.id == id && row.scored.is_none())) && !desk.reads_only.get();
+    let ids = Memo::new(move |_| {
+        page.with(|page| page.predictions.rows.iter().map(|row| row.id).collect::<Vec<_>>())
+    });
+    let row =
+        move |id| page.with(|page| page.predictions.rows.iter().find(|row| row.id == id).cloned());
+    let unscored = move |id| {
+        page.with(|page| {
+            page.predictions.rows.iter().any(|row| row.id == id && row.scored.is_none())
+        }) && !desk.reads_only.get()
+    };
     view! {
         <section class="sect" aria-labelledby="h-predictions">
             <h2 id="h-predictions">"Predictions"</h2>
@@ -60,8 +66,10 @@ fn rates_view(page: &HypothesesPage) -> Option<impl IntoView + use<>> {
         return None;
     }
     let row = |name: String, rate: &HitRate| view! { <tr><th scope="row">{name}</th> <td class="num">{rate.hits}</td> <td class="num">{rate.misses}</td></tr> };
-    let streams = of.by_stream.iter().map(|(stream, rate)| row(stream.name.clone(), rate)).collect_view();
-    let hypotheses = of.by_hypothesis.iter().map(|(id, rate)| row(id.to_string(), rate)).collect_view();
+    let streams =
+        of.by_stream.iter().map(|(stream, rate)| row(stream.name.clone(), rate)).collect_view();
+    let hypotheses =
+        of.by_hypothesis.iter().map(|(id, rate)| row(id.to_string(), rate)).collect_view();
     Some(view! {
         <div class="scroll" tabindex="0" role="group" aria-label="Scores of predictions, scroll sideways on a small screen">
             <table>
@@ -86,7 +94,8 @@ pub fn prediction_view(row: PredictionRow, chips: Signal<Chips>) -> AnyView {
         let window = concerned.query.window.text();
         view! { <pre class="evq">{concerned.query.ask.text().to_owned()} "\n" <b>{window}</b> " on " {concerned.source}</pre> }
     });
-    let about = (!row.about.0.is_empty()).then(|| view! { <p class="meta">"Concerns " <InlineProse text=row.about chips/></p> });
+    let about = (!row.about.0.is_empty())
+        .then(|| view! { <p class="meta">"Concerns " <InlineProse text=row.about chips/></p> });
     let came = row.run.map(|line| {
         let shown = line.shown;
         view! { <p class="meta">"The run it was sealed with: " <Chip id=line.id chips/> " " <OutcomeBadge shown/></p> }
@@ -189,7 +198,8 @@ pub fn Expected(
 ) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let unscored = Memo::new(move |_| {
-        let unscored = prediction.with(|row| row.as_ref().filter(|row| row.scored.is_none()).map(|row| row.id));
+        let unscored = prediction
+            .with(|row| row.as_ref().filter(|row| row.scored.is_none()).map(|row| row.id));
         unscored.filter(|_| may_score.get())
     });
     view! {

@@ -25,8 +25,14 @@ pub fn PreparedQuery(
 ) -> impl IntoView {
     let run = Sending::to::<RunQuery>();
     let filled = query.named().into_iter().filter(|(_, value)| !value.is_empty());
-    let hidden = filled.map(|(name, value)| view! { <input type="hidden" name=name value=value.to_owned()/> }).collect_view();
-    let said = move || run.value.with(|value| value.as_ref().and_then(|value| value.as_ref().ok()).map(RunStarted::message));
+    let hidden = filled
+        .map(|(name, value)| view! { <input type="hidden" name=name value=value.to_owned()/> })
+        .collect_view();
+    let said = move || {
+        run.value.with(|value| {
+            value.as_ref().and_then(|value| value.as_ref().ok()).map(RunStarted::message)
+        })
+    };
     view! {
         <CommandForm action=run name>
             <input type="hidden" name="stream" value=stream.0/>

@@ -22,9 +22,16 @@ pub fn QuestionForms(
     let open = Memo::new(move |_| row.with(|row| row.as_ref().is_some_and(|row| !row.is_closed())));
     // Its own page stays when it is sent on.
     let stream = Memo::new(move |_| row.with(|row| row.as_ref().map(|row| row.stream.key.clone())));
-    let owns = move || stream.with(|stream| stream.as_ref().is_some_and(|stream| desk.me.with(|me| me.owns.contains(stream))));
+    let owns = move || {
+        stream.with(|stream| {
+            stream.as_ref().is_some_and(|stream| desk.me.with(|me| me.owns.contains(stream)))
+        })
+    };
     let takes = Memo::new(move |_| {
-        let waits = row.with(|row| row.as_ref().is_some_and(|row| matches!(row.state, QuestionState::Unseen | QuestionState::Seen)));
+        let waits = row.with(|row| {
+            row.as_ref()
+                .is_some_and(|row| matches!(row.state, QuestionState::Unseen | QuestionState::Seen))
+        });
         waits && owns()
     });
     let coordinates = move || desk.me.with(|me| me.coordinates);
@@ -32,7 +39,8 @@ pub fn QuestionForms(
         let asked_it = || row.with(|row| row.as_ref().is_some_and(|row| row.asked.by.is_me));
         !desk.reads_only.get() && (owns() || coordinates() || asked_it())
     });
-    let sends_on = Memo::new(move |_| coordinates() && desk.streams.with(|streams| streams.len() > 1));
+    let sends_on =
+        Memo::new(move |_| coordinates() && desk.streams.with(|streams| streams.len() > 1));
     view! {
         <Show when=move || open.get()>
             <div class="folds">

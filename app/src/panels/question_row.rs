@@ -26,13 +26,16 @@ pub fn QuestionLine(
         (QuestionState::Unseen, _) => EitherOf4::A(view! {
             <span class=move || if late.get() { "st st-warn" } else { "meta" }>"not seen for " <Age at=asked_at/></span>
         }),
-        (QuestionState::Seen, _) => EitherOf4::B(view! { <span class="meta">"seen, asked " <Age at=asked_at/> " ago"</span> }),
+        (QuestionState::Seen, _) => EitherOf4::B(
+            view! { <span class="meta">"seen, asked " <Age at=asked_at/> " ago"</span> },
+        ),
         (QuestionState::Taken, Some(taken)) => EitherOf4::C(view! {
             <span class="meta">"taken by " {taken.by.name} ", " <Age at=taken.at/> " ago"</span>
         }),
-        (QuestionState::Taken | QuestionState::Answered { .. } | QuestionState::Closed { .. }, _) => {
-            EitherOf4::D(view! { <span class="meta">"asked " <Age at=asked_at/> " ago"</span> })
-        }
+        (
+            QuestionState::Taken | QuestionState::Answered { .. } | QuestionState::Closed { .. },
+            _,
+        ) => EitherOf4::D(view! { <span class="meta">"asked " <Age at=asked_at/> " ago"</span> }),
     };
     view! {
         <li>

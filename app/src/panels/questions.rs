@@ -29,7 +29,14 @@ pub fn Questions(
     let open = Memo::new(move |_| page.with(|page| page.card.open.clone()));
     let answered = Memo::new(move |_| page.with(|page| page.answered.clone()));
     let closed = Memo::new(move |_| page.with(|page| page.closed.clone()));
-    let heading = move || format!("{} open, {} answered, {} closed", open.read().len(), answered.read().len(), closed.read().len());
+    let heading = move || {
+        format!(
+            "{} open, {} answered, {} closed",
+            open.read().len(),
+            answered.read().len(),
+            closed.read().len()
+        )
+    };
     send_seen(open, desk);
     view! {
         <h2 class="colhead" id="h-q">
@@ -83,17 +90,27 @@ fn send_seen(open: Memo<Vec<QuestionRow>>, desk: Desk) {
             return;
         }
         let unseen = rows.iter().filter(|row| row.state == QuestionState::Unseen).map(|row| row.id);
-        for question in unseen.filter(|id| !sent.with_value(|sent| sent.contains(id))).collect::<Vec<_>>() {
+        for question in
+            unseen.filter(|id| !sent.with_value(|sent| sent.contains(id))).collect::<Vec<_>>()
+        {
             sent.update_value(|sent| sent.push(question));
             let command_id = command_id(&seed, &format!("see-{question}"), 0);
-            see.send(&[("slug", &slug.0), ("command_id", &command_id.0), ("question", &question.to_string())]);
+            see.send(&[
+                ("slug", &slug.0),
+                ("command_id", &command_id.0),
+                ("question", &question.to_string()),
+            ]);
         }
     });
 }
 
 /// One question. Its forms do not depend on the row, so that what is being typed stays when the row changes.
 #[component]
-fn Question(id: QuestionId, rows: Memo<Vec<QuestionRow>>, at_hand: Signal<Option<QuestionId>>) -> impl IntoView {
+fn Question(
+    id: QuestionId,
+    rows: Memo<Vec<QuestionRow>>,
+    at_hand: Signal<Option<QuestionId>>,
+) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let slug = expect_context::<Slug>();
     let row = Memo::new(move |_| rows.with(|rows| rows.iter().find(|row| row.id == id).cloned()));
@@ -131,10 +148,13 @@ fn state_view(row: QuestionRow, desk: Desk) -> impl IntoView {
         QuestionState::Unseen => view! { <span class="st st-unk">"not seen yet"</span> }.into_any(),
         QuestionState::Seen => view! { "seen" }.into_any(),
         QuestionState::Taken => {
-            let by = row.taken.map_or_else(String::new, |taken| format!("taken by {}", taken.by.name));
+            let by =
+                row.taken.map_or_else(String::new, |taken| format!("taken by {}", taken.by.name));
             view! { {by} }.into_any()
         }
-        QuestionState::Answered { finding } => view! { "answered" {finding.map(|id| view! { " by " <Chip id chips/> })} }.into_any(),
+        QuestionState::Answered { finding } => {
+            view! { "answered" {finding.map(|id| view! { " by " <Chip id chips/> })} }.into_any()
+        }
         QuestionState::Closed { how, why, .. } => {
             let why = (!why.is_empty()).then(|| format!(": {why}"));
             view! { {end_words(how)} {why} }.into_any()

@@ -7,13 +7,20 @@ use crate::panels::desk::Desk;
 use crate::ui::ladder;
 use api::records::QueueMapPage;
 use checks::checks_view;
-use evidence::kafka::{Agreement, BrokerSamples, Neighbour, Peer, Qualifier, QueueMap, RequestRow, Stage, StageCell, State, Tag, Verdict};
+use evidence::kafka::{
+    Agreement, BrokerSamples, Neighbour, Peer, Qualifier, QueueMap, RequestRow, Stage, StageCell,
+    State, Tag, Verdict,
+};
 use leptos::prelude::*;
 
 /// The stages behind the client's socket: the two without a timer of their own are `None`.
 const COLUMNS: [(&str, &str, Option<Stage>); 6] = [
     ("Network thread", "default 3 per listener; reads the request", None),
-    ("Request queue", "default limit 500; when full, network threads wait", Some(Stage::RequestQueue)),
+    (
+        "Request queue",
+        "default limit 500; when full, network threads wait",
+        Some(Stage::RequestQueue),
+    ),
     ("Handler, local", "default 8, shared by all listeners", Some(Stage::Local)),
     ("Purgatory, remote", "waits for followers, or for bytes to fetch", Some(Stage::Remote)),
     ("Response queue", "one per network thread", Some(Stage::ResponseQueue)),
@@ -28,7 +35,8 @@ const WHOLE: [(&str, &str); 2] = [
 
 /// The map, its neighbours and peers, and the questions that separate what is left.
 pub fn map_view(page: &QueueMapPage, map: &QueueMap, desk: Desk) -> AnyView {
-    let remarks = map.remarks.iter().cloned().map(|remark| view! { <li>{remark}</li> }).collect_view();
+    let remarks =
+        map.remarks.iter().cloned().map(|remark| view! { <li>{remark}</li> }).collect_view();
     let separating = map.separating.as_ref().map(|separating| checks_view(page, separating, desk));
     view! {
         {finding::finding_form(page, map, desk)}
@@ -55,7 +63,8 @@ pub fn map_view(page: &QueueMapPage, map: &QueueMap, desk: Desk) -> AnyView {
 
 fn table(map: &QueueMap) -> AnyView {
     let mark = map.first.map(Stage::mark);
-    let disagrees = map.neighbours.iter().any(|neighbour| neighbour.verdict == Agreement::DoesNotAgree);
+    let disagrees =
+        map.neighbours.iter().any(|neighbour| neighbour.verdict == Agreement::DoesNotAgree);
     let flag = if map.named {
         "bottleneck"
     } else if disagrees {
@@ -79,9 +88,20 @@ fn table(map: &QueueMap) -> AnyView {
         .collect_view();
     let whole =
         WHOLE.map(|(name, what)| view! { <th scope="col" class="whole">{name} <small class="meta">{what}</small></th> }).collect_view();
-    let states = map.states.iter().zip(COLUMNS).map(|(state, (_, _, stage))| state_cell(state, is_marked(stage))).collect_view();
-    let rows = map.rows.iter().enumerate().map(|(place, row)| request_row(row, place == 0, mark)).collect_view();
-    let caption = format!("Stages of a request on {}, incident window against healthy window", map.broker);
+    let states = map
+        .states
+        .iter()
+        .zip(COLUMNS)
+        .map(|(state, (_, _, stage))| state_cell(state, is_marked(stage)))
+        .collect_view();
+    let rows = map
+        .rows
+        .iter()
+        .enumerate()
+        .map(|(place, row)| request_row(row, place == 0, mark))
+        .collect_view();
+    let caption =
+        format!("Stages of a request on {}, incident window against healthy window", map.broker);
     view! {
         <div class="scroll" tabindex="0" role="group" aria-label="Queue map, scrolls sideways on a small screen">
             <table class="qmap">
@@ -131,7 +151,11 @@ fn table(map: &QueueMap) -> AnyView {
 }
 
 fn state_cell(state: &State, first: bool) -> AnyView {
-    let figures = state.figures.iter().map(|(figure, what)| view! { <p><b>{figure.clone()}</b> " " {what.clone()}</p> }).collect_view();
+    let figures = state
+        .figures
+        .iter()
+        .map(|(figure, what)| view! { <p><b>{figure.clone()}</b> " " {what.clone()}</p> })
+        .collect_view();
     let tag = match state.tag {
         _ if state.qualifier.is_some() => view! { <p>{state.qualifier.map(qualifier_badge)}</p> }.into_any(),
         Some(Tag::Moved) => view! { <p><span class="st st-stop">"worse"</span></p> }.into_any(),
@@ -146,10 +170,12 @@ fn state_cell(state: &State, first: bool) -> AnyView {
 
 fn request_row(row: &RequestRow, with_scale: bool, mark: Option<Stage>) -> AnyView {
     let cells = row.cells.iter().map(|cell| {
-        let drawn = (cell.verdict != Verdict::NotExported).then(|| drawing(cell, with_scale && cell.stage == Some(Stage::RequestQueue)));
+        let drawn = (cell.verdict != Verdict::NotExported)
+            .then(|| drawing(cell, with_scale && cell.stage == Some(Stage::RequestQueue)));
         stage_cell(cell, drawn, cell.stage == mark)
     });
-    let whole = [&row.total, &row.throttle].map(|cell| stage_cell(cell, None, false)).collect_view();
+    let whole =
+        [&row.total, &row.throttle].map(|cell| stage_cell(cell, None, false)).collect_view();
     view! {
         <tr>
             <th scope="row" class="row fx">
@@ -255,12 +281,18 @@ fn neighbours(neighbours: &[Neighbour]) -> AnyView {
             }
         })
         .collect_view();
-    plate("Do other metrics confirm it?", &said, &["Verdict", "Signal", "Healthy \u{2192} incident", "Meaning"], rows)
+    plate(
+        "Do other metrics confirm it?",
+        &said,
+        &["Verdict", "Signal", "Healthy \u{2192} incident", "Meaning"],
+        rows,
+    )
 }
 
 fn peers(by: &str, peers: &[Peer]) -> AnyView {
     let is_silent = peers.iter().any(|peer| peer.cell.verdict == Verdict::NoReport);
-    let silent = if is_silent { " One that did not report may be worse than all others." } else { "" };
+    let silent =
+        if is_silent { " One that did not report may be worse than all others." } else { "" };
     let rows = peers
         .iter()
         .map(|peer| {
@@ -293,12 +325,23 @@ fn coverage_table(coverage: &[BrokerSamples]) -> AnyView {
         }
     };
     let reporting = coverage.iter().filter(|samples| samples.incident > 0).count();
-    let summary = format!("{reporting} of {} brokers reported in the incident window.", coverage.len());
-    plate("Samples per broker", &summary, &["Broker", "Incident", "Healthy", "Last sample"], coverage.iter().map(row).collect_view())
+    let summary =
+        format!("{reporting} of {} brokers reported in the incident window.", coverage.len());
+    plate(
+        "Samples per broker",
+        &summary,
+        &["Broker", "Incident", "Healthy", "Last sample"],
+        coverage.iter().map(row).collect_view(),
+    )
 }
 
 /// A table with its heading, its sentence, and its own region to scroll.
-fn plate<V: IntoView + 'static>(title: &'static str, said: &str, heads: &[&'static str], rows: V) -> AnyView {
+fn plate<V: IntoView + 'static>(
+    title: &'static str,
+    said: &str,
+    heads: &[&'static str],
+    rows: V,
+) -> AnyView {
     let heads = heads.iter().map(|head| view! { <th scope="col">{*head}</th> }).collect_view();
     view! {
         <section>

@@ -22,8 +22,12 @@ pub fn choice_field(
     chosen: Signal<String>,
     none: Option<&'static str>,
 ) -> AnyView {
-    let options =
-        move || none.map(|none| (String::new(), none.to_owned())).into_iter().chain(choices.with(|all| options_of(all))).collect();
+    let options = move || {
+        none.map(|none| (String::new(), none.to_owned()))
+            .into_iter()
+            .chain(choices.with(|all| options_of(all)))
+            .collect()
+    };
     select_field(name, words, options, chosen)
 }
 
@@ -55,13 +59,21 @@ pub fn select_field(
 }
 
 /// A line of text in such a form.
-pub fn text_field(name: &'static str, words: &'static str, value: impl Into<Signal<String>>, hint: &'static str) -> AnyView {
+pub fn text_field(
+    name: &'static str,
+    words: &'static str,
+    value: impl Into<Signal<String>>,
+    hint: &'static str,
+) -> AnyView {
     let value = value.into();
     view! { <label>{words} " " <input type="text" name=name value=value placeholder=hint autocomplete="off"/></label> }.into_any()
 }
 
 /// A part of a page that is kept up to date: what is made of it stays until that part changes, with all that was typed there.
-pub fn part<T, Part>(page: RwSignal<T>, part: impl Fn(&T) -> Part + Send + Sync + 'static) -> Signal<Part>
+pub fn part<T, Part>(
+    page: RwSignal<T>,
+    part: impl Fn(&T) -> Part + Send + Sync + 'static,
+) -> Signal<Part>
 where
     T: Send + Sync + 'static,
     Part: PartialEq + Send + Sync + 'static,
@@ -70,8 +82,11 @@ where
 }
 
 /// Keeps a page of evidence up to date: `read` makes it anew whenever evidence came or fell, and when the screen looks back.
-pub fn follow_evidence<T, Reading>(page: RwSignal<T>, context: PageContext, read: impl Fn(Option<Micros>) -> Reading + 'static)
-where
+pub fn follow_evidence<T, Reading>(
+    page: RwSignal<T>,
+    context: PageContext,
+    read: impl Fn(Option<Micros>) -> Reading + 'static,
+) where
     T: Send + Sync + 'static,
     Reading: Future<Output = Result<Page<T>, ApiError>> + 'static,
 {
@@ -81,13 +96,19 @@ where
         let is_there = |what: &EvidenceKind| !matches!(what, EvidenceKind::Run(run) if matches!(run.progress, Progress::Pending));
         state.evidence.values().filter(|record| is_there(&record.what)).count()
     };
-    let seen = Memo::new(move |_| live.shown(|room| room.map(|room| (answered(&room.state), room.state.fallen.len(), live.past.at.get()))));
+    let seen = Memo::new(move |_| {
+        live.shown(|room| {
+            room.map(|room| (answered(&room.state), room.state.fallen.len(), live.past.at.get()))
+        })
+    });
     Effect::new(move |before: Option<Option<_>>| {
         let now = seen.get();
         let is_new = match before.flatten() {
             Some(before) => now != Some(before),
             // The first state mostly is the one that the page was made of, but more may have come while the page was on its way here.
-            None => live.room.with_untracked(|room| room.as_ref().is_some_and(|room| room.state.seq > made_of)),
+            None => live
+                .room
+                .with_untracked(|room| room.as_ref().is_some_and(|room| room.state.seq > made_of)),
         };
         if is_new {
             let at = live.past.at.get_untracked();

@@ -101,7 +101,11 @@ fn query_rows(query: &Query) -> AnyView {
 }
 
 fn time_field_words(time_field: &str) -> String {
-    if time_field.is_empty() { "none: the window was not applied, the query speaks for itself".to_owned() } else { time_field.to_owned() }
+    if time_field.is_empty() {
+        "none: the window was not applied, the query speaks for itself".to_owned()
+    } else {
+        time_field.to_owned()
+    }
 }
 
 fn answer_view(answer: &AnswerRecord) -> AnyView {

@@ -21,7 +21,9 @@ pub fn RedactionForm(
     let (redact, look) = (Sending::to::<Redact>(), Sending::to::<LookForText>());
     let slug = use_context::<Slug>().map_or_else(String::new, |slug| slug.0);
     let (text, evidence) = (NodeRef::<html::Input>::new(), NodeRef::<html::Input>::new());
-    let value = |input: NodeRef<html::Input>| input.get_untracked().map(|input| input.value()).unwrap_or_default();
+    let value = |input: NodeRef<html::Input>| {
+        input.get_untracked().map(|input| input.value()).unwrap_or_default()
+    };
     let nothing_named = RwSignal::new(false);
     let look_now = move |_| {
         let (text, evidence) = (value(text), value(evidence));
@@ -32,7 +34,11 @@ pub fn RedactionForm(
     };
     let before = move || {
         page.header.with(|header| {
-            header.redactions.iter().map(|(by, why)| view! { <li class="meta">{by.at.short()} ": " {why.clone()}</li> }).collect_view()
+            header
+                .redactions
+                .iter()
+                .map(|(by, why)| view! { <li class="meta">{by.at.short()} ": " {why.clone()}</li> })
+                .collect_view()
         })
     };
     view! {
@@ -61,12 +67,17 @@ fn found_view(found: Result<RedactionScope, api::error::ApiError>, words: &'stat
     match found {
         Err(error) => view! { <FormError error/> }.into_any(),
         Ok(found) => {
-            let evidence = found.evidence.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
+            let evidence =
+                found.evidence.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
             let events = match found.events.len() {
                 1 => "1 event".to_owned(),
                 count => format!("{count} events"),
             };
-            let whole = if evidence.is_empty() { String::new() } else { format!("; the whole answer or file of {evidence} is removed") };
+            let whole = if evidence.is_empty() {
+                String::new()
+            } else {
+                format!("; the whole answer or file of {evidence} is removed")
+            };
             view! { <p>{format!("{words}{events}{whole}.")}</p> }.into_any()
         }
     }

@@ -35,7 +35,12 @@ pub type AnswerMap = BTreeMap<EvidenceId, Result<ResultView, ApiError>>;
 
 /// Reads the answers of some evidence, side by side.
 pub async fn read_answers(slug: &Slug, evidence: Vec<EvidenceId>) -> AnswerMap {
-    join_all(evidence.into_iter().map(|id| async move { (id, read::result(slug.clone(), id).await) })).await.into_iter().collect()
+    join_all(
+        evidence.into_iter().map(|id| async move { (id, read::result(slug.clone(), id).await) }),
+    )
+    .await
+    .into_iter()
+    .collect()
 }
 
 /// The answer of one piece of evidence: as it came with the page, or read by the browser when it came later.
@@ -55,7 +60,8 @@ pub fn Answer(
 ) -> impl IntoView {
     let slug = StoredValue::new(expect_context::<Slug>());
     let sentence = StoredValue::new(sentence);
-    let first = use_context::<Answers>().and_then(|answers| answers.0.with_value(|answers| answers.get(&evidence).cloned()));
+    let first = use_context::<Answers>()
+        .and_then(|answers| answers.0.with_value(|answers| answers.get(&evidence).cloned()));
     let later = Action::new(move |()| read::result(slug.get_value(), evidence));
     if first.is_none() {
         Effect::new(move |_| {
@@ -64,8 +70,12 @@ pub fn Answer(
     }
     move || match first.clone().or_else(|| later.value().get()) {
         None => view! { <p class="meta">"The answer is being read."</p> }.into_any(),
-        Some(Ok(result)) => result_view(&slug.get_value(), result, sentence.get_value(), title, cite),
-        Some(Err(error)) => view! { <ErrorPanel error what=format!("show the answer of {evidence}")/> }.into_any(),
+        Some(Ok(result)) => {
+            result_view(&slug.get_value(), result, sentence.get_value(), title, cite)
+        }
+        Some(Err(error)) => {
+            view! { <ErrorPanel error what=format!("show the answer of {evidence}")/> }.into_any()
+        }
     }
 }
 
@@ -144,7 +154,9 @@ fn result_view(
         ResultContent::Picture { address } => view! { <p><img src=address alt=sentence loading="lazy"/></p> }.into_any(),
     };
     // A text is its own raw form: shown once is enough.
-    let raw = (result.raw_bytes > 0).then(|| raw_view(slug, evidence, result.raw_bytes, (!is_text).then_some(raw_head), result.sha256));
+    let raw = (result.raw_bytes > 0).then(|| {
+        raw_view(slug, evidence, result.raw_bytes, (!is_text).then_some(raw_head), result.sha256)
+    });
     let curl = result.curl.map(|curl| {
         view! {
             <details>
@@ -268,7 +280,13 @@ pub fn note_form(evidence: EvidenceId, note: Sending<CommandResult>) -> Option<A
     Some(view! { {form} <p class="meta saved" role="status">{made}</p> }.into_any())
 }
 
-fn raw_view(slug: &Slug, evidence: EvidenceId, bytes: u64, head: Option<String>, sha256: Option<String>) -> impl IntoView {
+fn raw_view(
+    slug: &Slug,
+    evidence: EvidenceId,
+    bytes: u64,
+    head: Option<String>,
+    sha256: Option<String>,
+) -> impl IntoView {
     let digest = sha256.map(|digest| view! { <p class="meta">"sha256 of the bytes received"</p> <p class="sha">{digest}</p> });
     view! {
         <details>
@@ -322,9 +340,16 @@ fn series_table(rows: Vec<SeriesRow>) -> impl IntoView {
 
 /// A table of an answer.
 pub fn value_table(table: Table) -> impl IntoView {
-    let class = |column: Option<&Column>| column.map_or("", |column| if column.role == ColumnRole::Key { "" } else { "n" });
-    let head =
-        table.columns.iter().map(|column| view! { <th scope="col" class=class(Some(column))>{column.name.clone()}</th> }).collect_view();
+    let class = |column: Option<&Column>| {
+        column.map_or("", |column| if column.role == ColumnRole::Key { "" } else { "n" })
+    };
+    let head = table
+        .columns
+        .iter()
+        .map(
+            |column| view! { <th scope="col" class=class(Some(column))>{column.name.clone()}</th> },
+        )
+        .collect_view();
     let rows = table
         .rows
         .iter()

@@ -114,7 +114,9 @@ pub fn Runner(
     });
     let sent = times_carried_out(run);
     let form = NodeRef::<html::Form>::new();
-    let kept = StoredValue::new(desk.stream.with_value(|stream| format!("inquest:form:{slug}:run-{stream}")));
+    let kept = StoredValue::new(
+        desk.stream.with_value(|stream| format!("inquest:form:{slug}:run-{stream}")),
+    );
     Effect::new(move |_| {
         if let Some(form) = form.get() {
             kept.with_value(|kept| glue::keep_typed(&form, kept));
@@ -171,9 +173,15 @@ pub fn Runner(
     let live = use_context::<Live>().unwrap_or_default();
     let in_line = move || match run.value.get() {
         Some(Ok(RunStarted::InLine { evidence, .. })) => {
-            let answer = live.shown(|room| room.and_then(|room| Some(describe_result(&room.state, room.state.evidence.get(&evidence)?))));
+            let answer = live.shown(|room| {
+                room.and_then(|room| {
+                    Some(describe_result(&room.state, room.state.evidence.get(&evidence)?))
+                })
+            });
             match answer.filter(|shown| shown.sign != ResultKind::Pending) {
-                Some(shown) => view! { {evidence.to_string()} ": " <OutcomeBadge shown/> }.into_any(),
+                Some(shown) => {
+                    view! { {evidence.to_string()} ": " <OutcomeBadge shown/> }.into_any()
+                }
                 None => format!("Queued as {evidence}.").into_any(),
             }
         }
@@ -270,7 +278,12 @@ pub fn Runner(
 }
 
 /// One field of the form.
-fn field(name: &'static str, label: &'static str, value: RwSignal<String>, placeholder: impl Into<String>) -> impl IntoView {
+fn field(
+    name: &'static str,
+    label: &'static str,
+    value: RwSignal<String>,
+    placeholder: impl Into<String>,
+) -> impl IntoView {
     let id = format!("run-{name}");
     view! {
         <label for=id.clone()>{label}</label>
@@ -292,7 +305,8 @@ fn field(name: &'static str, label: &'static str, value: RwSignal<String>, place
 fn language_field(kind: SourceKind, draft: Draft) -> AnyView {
     let choices = languages(kind);
     if let [(word, name)] = choices {
-        return view! { <span>{*name}</span> <input type="hidden" name="language" value=*word/> }.into_any();
+        return view! { <span>{*name}</span> <input type="hidden" name="language" value=*word/> }
+            .into_any();
     }
     let options = choices
         .iter()
@@ -313,13 +327,19 @@ fn language_field(kind: SourceKind, draft: Draft) -> AnyView {
             }
         })
         .collect_view();
-    view! { <span class="tools" role="radiogroup" aria-label="Language">{options}</span> }.into_any()
+    view! { <span class="tools" role="radiogroup" aria-label="Language">{options}</span> }
+        .into_any()
 }
 
 /// The quick windows. Links, so that they work before the browser's code is there.
-fn window_links(draft: Draft, question: Signal<Option<QuestionId>>, windows: Signal<NamedWindows>) -> impl IntoView {
+fn window_links(
+    draft: Draft,
+    question: Signal<Option<QuestionId>>,
+    windows: Signal<NamedWindows>,
+) -> impl IntoView {
     let link = move |words: &'static str, from: String, to: String| {
-        let address = Fields { from: from.clone(), to: to.clone(), ..untrack(|| draft.fields()) }.address(question.get_untracked());
+        let address = Fields { from: from.clone(), to: to.clone(), ..untrack(|| draft.fields()) }
+            .address(question.get_untracked());
         let put = move |event: leptos::ev::MouseEvent| {
             event.prevent_default();
             draft.put_window(from.clone(), to.clone());
@@ -351,7 +371,8 @@ fn window_links(draft: Draft, question: Signal<Option<QuestionId>>, windows: Sig
 /// Asks for one point at the end of the window, and back.
 fn instant_button(draft: Draft) -> impl IntoView {
     let instant = move || draft.step.with(|step| step == INSTANT);
-    let toggle = move |_| draft.step.set(if untrack(instant) { String::new() } else { INSTANT.to_owned() });
+    let toggle =
+        move |_| draft.step.set(if untrack(instant) { String::new() } else { INSTANT.to_owned() });
     view! {
         <button type="button" class="bare" aria-pressed=move || instant().to_string() on:click=toggle>
             "instant"

@@ -25,8 +25,12 @@ pub fn ChatCopy(
     let there = Memo::new(move |_| live.is_some_and(|live| live.room.with(Option::is_some)));
     let text = Memo::new(move |_| {
         let origin = window().location().origin().unwrap_or_default();
-        live.and_then(|live| live.room.with(|room| room.as_ref().map(|room| ledger::view::chat::chat_copy(&room.state, &slug, &origin))))
-            .unwrap_or_default()
+        live.and_then(|live| {
+            live.room.with(|room| {
+                room.as_ref().map(|room| ledger::view::chat::chat_copy(&room.state, &slug, &origin))
+            })
+        })
+        .unwrap_or_default()
     });
     view! {
         <Show when=move || there.get()>
@@ -48,7 +52,9 @@ pub fn InviteLink(
     let make = Sending::to::<MakeJoinLink>();
     let error = form_error(make);
     let slug = page.slug().0;
-    let made = move || make.value.with(|value| value.as_ref().and_then(|value| value.as_ref().ok().cloned()));
+    let made = move || {
+        make.value.with(|value| value.as_ref().and_then(|value| value.as_ref().ok().cloned()))
+    };
     let open = RwSignal::new(false);
     let form = move || {
         let slug = slug.clone();
@@ -126,7 +132,8 @@ fn ActiveLinks(page: PageContext, make: Sending<JoinLink>) -> impl IntoView {
 fn link_row(link: ActiveLink, revoke: impl Fn(&str) + 'static) -> AnyView {
     let ActiveLink { id, role, created_by, expires, guests } = link;
     let guests = if guests.is_empty() { "No guests yet".to_owned() } else { guests.join(", ") };
-    let details = format!("{} link from {created_by}, until {} UTC", role_word(role), expires.short());
+    let details =
+        format!("{} link from {created_by}, until {} UTC", role_word(role), expires.short());
     let label = format!("Revoke {details}: {guests}");
     view! {
         <li>

@@ -17,7 +17,11 @@ use leptos::prelude::*;
 /// How many independent sources support a claim, and which streams contradict it.
 pub fn streams_view(found: CorroborationView) -> impl IntoView {
     let links = |links: &[StreamLink]| {
-        links.iter().enumerate().map(|(place, link)| view! { {(place > 0).then_some(", ")} {stream_link(link)} }).collect_view()
+        links
+            .iter()
+            .enumerate()
+            .map(|(place, link)| view! { {(place > 0).then_some(", ")} {stream_link(link)} })
+            .collect_view()
     };
     let words = match found.sources {
         0 => "No valid evidence supports it".to_owned(),

@@ -17,7 +17,11 @@ pub fn Source(
         let source = source.get();
         let waiting = source.line.iter().filter(|waiting| waiting.place > 0).count();
         let running = source.line.iter().filter(|run| run.place == 0 && !run.unsaved).count();
-        let limits = source.policy.into_iter().map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> }).collect_view();
+        let limits = source
+            .policy
+            .into_iter()
+            .map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> })
+            .collect_view();
         view! {
             <h2 class="colhead">
                 <span>"Source"</span>

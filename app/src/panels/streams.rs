@@ -27,7 +27,13 @@ pub fn Streams(
 ) -> impl IntoView {
     let streams = Memo::new(move |_| room.with(|room| room.streams.clone()));
     let chips = Signal::from(Memo::new(move |_| room.with(|room| room.chips.clone())));
-    let open = move || count(streams.with(|streams| streams.iter().map(|card| card.open.len()).sum()), "open question", "open questions");
+    let open = move || {
+        count(
+            streams.with(|streams| streams.iter().map(|card| card.open.len()).sum()),
+            "open question",
+            "open questions",
+        )
+    };
     let coordinates = Memo::new(move |_| page.header.with(|header| header.me.coordinates));
     let alone = Memo::new(move |_| page.header.with(|header| header.solo));
     view! {
@@ -62,13 +68,25 @@ pub fn Streams(
 }
 
 #[component]
-fn Stream(page: PageContext, streams: Memo<Vec<StreamCard>>, key: StreamKey, chips: Signal<Chips>) -> impl IntoView {
+fn Stream(
+    page: PageContext,
+    streams: Memo<Vec<StreamCard>>,
+    key: StreamKey,
+    chips: Signal<Chips>,
+) -> impl IntoView {
     let address = format!("/i/{}/s/{key}", page.slug());
     let own = key.clone();
-    let card = Memo::new(move |_| streams.with(|streams| streams.iter().find(|card| card.key == own).cloned()));
-    let questions = Memo::new(move |_| card.with(|card| card.as_ref().map(|card| card.open.clone()).unwrap_or_default()));
-    let pending = Memo::new(move |_| card.with(|card| card.as_ref().map(|card| card.pending.clone()).unwrap_or_default()));
-    let owner = Memo::new(move |_| card.with(|card| card.as_ref().and_then(|card| card.owner.clone())));
+    let card = Memo::new(move |_| {
+        streams.with(|streams| streams.iter().find(|card| card.key == own).cloned())
+    });
+    let questions = Memo::new(move |_| {
+        card.with(|card| card.as_ref().map(|card| card.open.clone()).unwrap_or_default())
+    });
+    let pending = Memo::new(move |_| {
+        card.with(|card| card.as_ref().map(|card| card.pending.clone()).unwrap_or_default())
+    });
+    let owner =
+        Memo::new(move |_| card.with(|card| card.as_ref().and_then(|card| card.owner.clone())));
     let name = move || card.with(|card| card.as_ref().map(|card| card.name.clone()));
     let source = Memo::new(move |_| {
         let name = card.with(|card| card.as_ref().and_then(|card| card.source.clone()))?;
@@ -77,14 +95,14 @@ fn Stream(page: PageContext, streams: Memo<Vec<StreamCard>>, key: StreamKey, chi
     let described = move || {
         let kind = match source.read().as_ref() {
             Some(source) => kind_words(source),
-            None => {
-                card.with(|card| card.as_ref().and_then(|card| card.source.clone())).unwrap_or_else(|| "people, files, links".to_owned())
-            }
+            None => card
+                .with(|card| card.as_ref().and_then(|card| card.source.clone()))
+                .unwrap_or_else(|| "people, files, links".to_owned()),
         };
-        let owner = owner
-            .read()
-            .as_ref()
-            .map_or_else(|| "no owner yet".to_owned(), |owner| if owner.is_me { "yours".to_owned() } else { owner.name.clone() });
+        let owner = owner.read().as_ref().map_or_else(
+            || "no owner yet".to_owned(),
+            |owner| if owner.is_me { "yours".to_owned() } else { owner.name.clone() },
+        );
         let open = match questions.with(Vec::len) {
             0 => "nothing open".to_owned(),
             open => format!("{open} open"),
@@ -133,7 +151,9 @@ fn SourceHealth(
     let (class, words) = match health {
         _ if recording => ("st st-good", "a recording answers".to_owned()),
         Health::Unknown => ("st st-unk", "not asked yet".to_owned()),
-        Health::Answers { millis: took, .. } => ("st st-good", format!("answers in {}", millis(took))),
+        Health::Answers { millis: took, .. } => {
+            ("st st-good", format!("answers in {}", millis(took)))
+        }
         Health::Fails { reason, .. } => ("st st-stop", format!("does not answer: {}", reason.what)),
     };
     view! { <span class=class>{words}</span> }
@@ -194,7 +214,10 @@ fn TakeStream(
             !header.read_only
                 && header.closed.is_none()
                 && (header.solo || !header.me.coordinates)
-                && !matches!(header.me.role, Some(ledger::event::Role::Reader | ledger::event::Role::Responder))
+                && !matches!(
+                    header.me.role,
+                    Some(ledger::event::Role::Reader | ledger::event::Role::Responder)
+                )
         })
     });
     move || {

@@ -25,8 +25,11 @@ pub fn TakeOverForm(
     let hydrated = use_hydrated();
     let words = RwSignal::new(String::new());
     // What was chosen stays when one looks for other words.
-    let picked =
-        Picked { lines: RwSignal::new(BTreeSet::new()), zone: RwSignal::new(String::new()), channel: RwSignal::new(String::new()) };
+    let picked = Picked {
+        lines: RwSignal::new(BTreeSet::new()),
+        zone: RwSignal::new(String::new()),
+        channel: RwSignal::new(String::new()),
+    };
     let read = Action::new(move |words: &String| {
         let (slug, words) = (slug.clone(), words.clone());
         async move { timed(slug, evidence, words).await }
@@ -41,7 +44,9 @@ pub fn TakeOverForm(
     let fold = NodeRef::<html::Details>::new();
     // Whoever brought a file from the timeline comes here to choose.
     Effect::new(move |_| {
-        if let Some(fold) = fold.get().filter(|_| window().location().hash().is_ok_and(|hash| hash == "#timeline")) {
+        if let Some(fold) =
+            fold.get().filter(|_| window().location().hash().is_ok_and(|hash| hash == "#timeline"))
+        {
             fold.set_open(true);
             fold.scroll_into_view();
         }
@@ -52,10 +57,15 @@ pub fn TakeOverForm(
     let list = move || match read.value().get() {
         None => view! { <p class="meta">"Reading the entries."</p> }.into_any(),
         Some(Err(ApiError::Refused { refusal })) => {
-            view! { <p>{format!("Nothing to choose: {}. {}", refusal.why, refusal.todo)}</p> }.into_any()
+            view! { <p>{format!("Nothing to choose: {}. {}", refusal.why, refusal.todo)}</p> }
+                .into_any()
         }
-        Some(Err(error)) => view! { <ErrorPanel error what=format!("read the times in {evidence}")/> }.into_any(),
-        Some(Ok(found)) => view! { <Choice evidence found picked turn=read.version().get_untracked()/> }.into_any(),
+        Some(Err(error)) => {
+            view! { <ErrorPanel error what=format!("read the times in {evidence}")/> }.into_any()
+        }
+        Some(Ok(found)) => {
+            view! { <Choice evidence found picked turn=read.version().get_untracked()/> }.into_any()
+        }
     };
     view! {
         <Show when=move || hydrated.get()>
@@ -78,7 +88,12 @@ struct Picked {
 
 /// `turn` counts the lists that were read: each has commands of its own.
 #[component]
-fn Choice(evidence: EvidenceId, found: TimestampedEntries, picked: Picked, turn: usize) -> impl IntoView {
+fn Choice(
+    evidence: EvidenceId,
+    found: TimestampedEntries,
+    picked: Picked,
+    turn: usize,
+) -> impl IntoView {
     let desk = expect_context::<Desk>();
     let take = Sending::to::<TakeOver>();
     let Picked { lines: chosen, zone, channel } = picked;
@@ -88,12 +103,22 @@ fn Choice(evidence: EvidenceId, found: TimestampedEntries, picked: Picked, turn:
             chosen.update(BTreeSet::clear);
         }
     });
-    let free: StoredValue<Vec<u32>> = StoredValue::new(found.rows.iter().filter(|row| row.there.is_none()).map(|row| row.index).collect());
-    let all = move |_| chosen.update(|chosen| if chosen.is_empty() { chosen.extend(free.get_value()) } else { chosen.clear() });
-    let lines = move || chosen.with(|chosen| chosen.iter().map(u32::to_string).collect::<Vec<_>>().join(","));
+    let free: StoredValue<Vec<u32>> = StoredValue::new(
+        found.rows.iter().filter(|row| row.there.is_none()).map(|row| row.index).collect(),
+    );
+    let all = move |_| {
+        chosen.update(|chosen| {
+            if chosen.is_empty() { chosen.extend(free.get_value()) } else { chosen.clear() }
+        })
+    };
+    let lines = move || {
+        chosen.with(|chosen| chosen.iter().map(u32::to_string).collect::<Vec<_>>().join(","))
+    };
     let count = move || chosen.with(BTreeSet::len);
     let more = found.total.saturating_sub(found.rows.len());
-    let more = (more > 0).then(|| view! { <p class="meta">{format!("{more} more. Search by words to find them.")}</p> });
+    let more = (more > 0).then(
+        || view! { <p class="meta">{format!("{more} more. Search by words to find them.")}</p> },
+    );
     let left_out =
         (found.left_out > 0).then(|| view! { <p class="meta">{format!("Left out for lack of a time or a text: {}.", found.left_out)}</p> });
     let clock = (!found.zoned).then(|| {
@@ -114,7 +139,8 @@ fn Choice(evidence: EvidenceId, found: TimestampedEntries, picked: Picked, turn:
             </label>
         }
     });
-    let rows = found.rows.into_iter().map(|row| row_view(evidence, row, chosen, desk)).collect_view();
+    let rows =
+        found.rows.into_iter().map(|row| row_view(evidence, row, chosen, desk)).collect_view();
     view! {
         <CommandForm action=take name=format!("take-over-{evidence}-{turn}")>
             <input type="hidden" name="evidence" value=evidence.to_string()/>
@@ -145,7 +171,12 @@ fn Choice(evidence: EvidenceId, found: TimestampedEntries, picked: Picked, turn:
     }
 }
 
-fn row_view(evidence: EvidenceId, row: TimestampedRow, chosen: RwSignal<BTreeSet<u32>>, desk: Desk) -> impl IntoView {
+fn row_view(
+    evidence: EvidenceId,
+    row: TimestampedRow,
+    chosen: RwSignal<BTreeSet<u32>>,
+    desk: Desk,
+) -> impl IntoView {
     let index = row.index;
     let tick = match row.there {
         Some(moment) => view! { <Chip id=moment chips=desk.chips/> }.into_any(),

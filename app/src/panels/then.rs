@@ -20,7 +20,12 @@ pub fn WhatHappened(
     let slug = StoredValue::new(expect_context::<Slug>());
     let live = use_context::<Live>().unwrap_or_default();
     let beside_utc = use_context::<BesideUtc>();
-    let ask = TimelineParams { from: Some(window.start), to: Some(window.end), lanes: Lanes::Kind, ..TimelineParams::default() };
+    let ask = TimelineParams {
+        from: Some(window.start),
+        to: Some(window.end),
+        lanes: Lanes::Kind,
+        ..TimelineParams::default()
+    };
     let open = RwSignal::new(false);
     let place = NodeRef::<html::Div>::new();
     // None: it is closed, or the state has not come yet. Empty: nothing happened then.
@@ -33,9 +38,12 @@ pub fn WhatHappened(
             let room = room.filter(|room| slug.with_value(|slug| room.slug == *slug))?;
             let mut items = items(&room.state, &room.names, ask.lanes, ask.axis);
             // Lanes in which nothing happened then would only take space.
-            items.retain(|item| item.at <= window.end && item.until.unwrap_or(item.at) >= window.start);
+            items.retain(|item| {
+                item.at <= window.end && item.until.unwrap_or(item.at) >= window.start
+            });
             let zone = beside_utc.and_then(|beside| beside.0.get_value());
-            let drawn = slug.with_value(|slug| draw_window(&items, (slug, zone.as_ref()), ask, None, width));
+            let drawn = slug
+                .with_value(|slug| draw_window(&items, (slug, zone.as_ref()), ask, None, width));
             Some(drawn.map(|(_, drawing)| drawing).unwrap_or_default())
         })
     });
@@ -44,7 +52,8 @@ pub fn WhatHappened(
             glue::enhance("timeline", &place);
         }
     });
-    let is_there = move || drawing.with(|drawing| drawing.as_ref().is_some_and(|drawing| !drawing.is_empty()));
+    let is_there =
+        move || drawing.with(|drawing| drawing.as_ref().is_some_and(|drawing| !drawing.is_empty()));
     let nothing = move || {
         let is_empty = drawing.with(|drawing| drawing.as_ref().is_some_and(String::is_empty));
         is_empty.then(|| view! { <p class="meta">"Nothing on record happened in this window."</p> })

@@ -45,8 +45,8 @@ pub fn retraction_page(page: RetractionPage, desk: Desk) -> AnyView {
     let row = page.row;
     let chips = desk.chips;
     let may_write = !desk.reads_only.get();
-    let nothing =
-        (page.rests.is_empty() && page.leans.is_empty()).then(|| view! { <p class="meta">"Nothing that stands rests on it."</p> });
+    let nothing = (page.rests.is_empty() && page.leans.is_empty())
+        .then(|| view! { <p class="meta">"Nothing that stands rests on it."</p> });
     let claim = page.finding.map(|finding| view! { <h3>"The claim"</h3> <div class="file">{finding_view(*finding, chips)}</div> });
     view! {
         <h2 class="named">{format!("Retraction {}", row.id)}</h2>
@@ -69,7 +69,13 @@ pub fn retraction_page(page: RetractionPage, desk: Desk) -> AnyView {
 }
 
 /// What rests on a claim that fell, with one form to stand by all of it.
-fn dependents(heading: &'static str, words: &'static str, rows: Vec<Dependent>, may_write: bool, chips: Signal<Chips>) -> impl IntoView {
+fn dependents(
+    heading: &'static str,
+    words: &'static str,
+    rows: Vec<Dependent>,
+    may_write: bool,
+    chips: Signal<Chips>,
+) -> impl IntoView {
     if rows.is_empty() {
         return None;
     }
@@ -78,7 +84,8 @@ fn dependents(heading: &'static str, words: &'static str, rows: Vec<Dependent>, 
         .into_iter()
         .map(|row| {
             let text = move || chips.with(|chips| chips.get(&row.id).map(|chip| chip.text.clone()));
-            let lost = (row.lost < row.supports).then(|| format!(" (lost {} of {})", row.lost, row.supports));
+            let lost = (row.lost < row.supports)
+                .then(|| format!(" (lost {} of {})", row.lost, row.supports));
             view! { <li><Chip id=row.id chips/> {lost} <span class="said">{text}</span></li> }
         })
         .collect_view();
@@ -100,29 +107,40 @@ pub fn question_page(page: QuestionPage, desk: Desk) -> AnyView {
     let state = match &row.state {
         QuestionState::Unseen => "open, not seen yet".to_owned(),
         QuestionState::Seen => "open, seen".to_owned(),
-        QuestionState::Taken => row.taken.as_ref().map_or_else(|| "taken".to_owned(), |taken| format!("taken by {}", taken.by.name)),
+        QuestionState::Taken => row
+            .taken
+            .as_ref()
+            .map_or_else(|| "taken".to_owned(), |taken| format!("taken by {}", taken.by.name)),
         QuestionState::Answered { .. } => "answered, not closed".to_owned(),
-        QuestionState::Closed { how, why, .. } if why.is_empty() => format!("closed: {}", end_words(*how)),
+        QuestionState::Closed { how, why, .. } if why.is_empty() => {
+            format!("closed: {}", end_words(*how))
+        }
         QuestionState::Closed { how, why, .. } => format!("closed: {}. {why}", end_words(*how)),
     };
     let window = row.window.map(|window| view! { <dt>"Window"</dt> <dd>{window.text()}</dd> });
-    let component = row.component.map(|component| view! { <dt>"Component"</dt> <dd>{component}</dd> });
-    let metric = row.metric.map(|metric| view! { <dt>"Metric"</dt> <dd class="mono-s">{metric}</dd> });
+    let component =
+        row.component.map(|component| view! { <dt>"Component"</dt> <dd>{component}</dd> });
+    let metric =
+        row.metric.map(|metric| view! { <dt>"Metric"</dt> <dd class="mono-s">{metric}</dd> });
     let open = !closed && !desk.reads_only.get();
     let refutes = row.refutes.map(|hypothesis| {
         let look = open.then(|| view! { <LookForm question=row.id/> });
         view! { <p>"What it asks for would refute " <Chip id=hypothesis chips/> "."</p> {look} }
     });
     let expected = (open || !row.expected.is_empty()).then(|| {
-        let answers: Vec<_> =
-            row.expected.into_iter().map(|(id, answer)| view! { <li>"If " <Chip id chips/> " holds: " {answer}</li> }).collect();
+        let answers: Vec<_> = row
+            .expected
+            .into_iter()
+            .map(|(id, answer)| view! { <li>"If " <Chip id chips/> " holds: " {answer}</li> })
+            .collect();
         let answers = (!answers.is_empty()).then(|| view! { <ul>{answers}</ul> });
         let expect = open.then(|| view! { <ExpectForm question=row.id/> });
         view! { <h3>"Expected"</h3> {answers} {expect} }
     });
     let none = if closed { "No answer." } else { "No answer yet." };
     let none = page.answers.is_empty().then(|| view! { <p class="meta">{none}</p> });
-    let answers = page.answers.into_iter().map(|answer| answer_view(answer, row.id, chips)).collect_view();
+    let answers =
+        page.answers.into_iter().map(|answer| answer_view(answer, row.id, chips)).collect_view();
     view! {
         <h2 class="named">{format!("Question {}", row.id)}</h2>
         <Prose text=row.text chips/>
@@ -147,7 +165,11 @@ pub fn question_page(page: QuestionPage, desk: Desk) -> AnyView {
     .into_any()
 }
 
-fn answer_view(answer: AnswerView, question: impl std::fmt::Display, chips: Signal<Chips>) -> impl IntoView {
+fn answer_view(
+    answer: AnswerView,
+    question: impl std::fmt::Display,
+    chips: Signal<Chips>,
+) -> impl IntoView {
     let finding = answer.finding.map(|id| view! { "said by " <Chip id chips/> });
     view! {
         <div class="hold">
@@ -183,7 +205,12 @@ pub fn paragraph_page(page: ParagraphPage, desk: Desk) -> AnyView {
     });
     // The one text of a paragraph that was never revised stands above already.
     let versions = (page.versions.len() > 1).then(|| {
-        let versions = page.versions.into_iter().rev().map(|version| version_view(version, chips)).collect_view();
+        let versions = page
+            .versions
+            .into_iter()
+            .rev()
+            .map(|version| version_view(version, chips))
+            .collect_view();
         view! { <h3>"Versions, newest first"</h3> <ol reversed>{versions}</ol> }
     });
     view! {
@@ -218,10 +245,17 @@ pub fn moment_page(page: MomentPage, desk: Desk) -> AnyView {
     let earlier = earlier_view(&page, chips);
     let moment = page.moment;
     let id = moment.id;
-    let kind = (moment.kind != MomentKind::Moment).then(|| view! { <p><span class="st st-flat">{moment.kind.as_str()}</span></p> });
-    let named = moment.milestones.iter().map(|milestone| view! { <p><span class="st st-flat">{milestone.as_str()}</span></p> });
+    let kind = (moment.kind != MomentKind::Moment)
+        .then(|| view! { <p><span class="st st-flat">{moment.kind.as_str()}</span></p> });
+    let named = moment
+        .milestones
+        .iter()
+        .map(|milestone| view! { <p><span class="st st-flat">{milestone.as_str()}</span></p> });
     let is_it = named.collect_view();
-    let corrected = moment.corrected.clone().map(|by| view! { ", corrected by " {by.by.name} " " <TimeOf at=by.at form=Form::Full/> });
+    let corrected = moment
+        .corrected
+        .clone()
+        .map(|by| view! { ", corrected by " {by.by.name} " " <TimeOf at=by.at form=Form::Full/> });
     let forms = (!desk.reads_only.get() && moment.fallen.is_none())
         .then(|| view! { <Correct moment=moment.clone()/> <NameIt moment=moment.clone()/> });
     let stream = moment.stream.map(|stream| view! { ", known to " {stream_link(&stream)} });
@@ -256,9 +290,11 @@ fn told_view(told: &Provenance) -> Option<AnyView> {
     let link = (!told.link.is_empty())
         .then(|| view! { <a href=told.link.clone() rel="external noopener noreferrer">"Where it was written"</a> " " });
     let edited = told.edited.map(|at| view! { "Changed there " <TimeOf at form=Form::Full/> "." });
-    let zone = (!told.zone.is_empty()).then(|| format!(" Its time was read by a clock of {}.", told.zone));
+    let zone =
+        (!told.zone.is_empty()).then(|| format!(" Its time was read by a clock of {}.", told.zone));
     let series = (!told.series.is_empty()).then(|| format!("Noted on the series {}.", told.series));
-    let is_told = who.is_some() || link.is_some() || edited.is_some() || zone.is_some() || series.is_some();
+    let is_told =
+        who.is_some() || link.is_some() || edited.is_some() || zone.is_some() || series.is_some();
     is_told.then(|| view! { <p class="meta">{who} {link} {edited} {zone} {series}</p> }.into_any())
 }
 

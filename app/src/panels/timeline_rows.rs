@@ -19,15 +19,26 @@ use leptos::prelude::*;
 pub const CLOSEST_SECS: u32 = 60;
 
 /// The entries of the window as a table, and where to get all of them.
-pub fn rows(page: &TimelinePage, (slug, ask): (&Slug, TimelineParams), chips: Signal<Chips>, writes: bool) -> AnyView {
+pub fn rows(
+    page: &TimelinePage,
+    (slug, ask): (&Slug, TimelineParams),
+    chips: Signal<Chips>,
+    writes: bool,
+) -> AnyView {
     if page.rows.is_empty() {
-        return page.window.map(|_| view! { <p class="meta">"No entries in this window."</p> }).into_any();
+        return page
+            .window
+            .map(|_| view! { <p class="meta">"No entries in this window."</p> })
+            .into_any();
     }
-    let rows = page.rows.iter().cloned().map(|row| view! { <Row row chips writes/> }).collect_view();
+    let rows =
+        page.rows.iter().cloned().map(|row| view! { <Row row chips writes/> }).collect_view();
     let is_closest = page.window.is_some_and(|window| window.secs() <= i64::from(CLOSEST_SECS));
-    let more = (page.more > 0).then(|| match (is_closest, count(page.more, "earlier entry", "earlier entries")) {
-        (true, more) => format!("{more} of this minute: see the CSV. "),
-        (false, more) => format!("Zoom in to see {more}. "),
+    let more = (page.more > 0).then(|| {
+        match (is_closest, count(page.more, "earlier entry", "earlier entries")) {
+            (true, more) => format!("{more} of this minute: see the CSV. "),
+            (false, more) => format!("Zoom in to see {more}. "),
+        }
     });
     let files = [("CSV", "timeline.csv"), ("SVG", "timeline.svg")]
         .map(|(words, file)| view! { <a href=ask.address_of(slug, file) download="" rel="external">{words}</a> " " });
@@ -57,12 +68,18 @@ fn Row(row: TimelineRow, chips: Signal<Chips>, writes: bool) -> impl IntoView {
     let evidence = chip_list(row.evidence.iter().copied(), chips);
     let uncited = row.evidence.is_empty().then(|| view! { <span class="quiet">"uncited"</span> });
     let text = if row.fallen {
-        view! { <s><InlineProse text=row.text chips/></s> <span class="vh">" retracted"</span> }.into_any()
+        view! { <s><InlineProse text=row.text chips/></s> <span class="vh">" retracted"</span> }
+            .into_any()
     } else {
         view! { <InlineProse text=row.text chips/> }.into_any()
     };
-    let since = (row.said == Revision::Before).then(|| view! { <span class="quiet">" corrected since"</span> });
-    let recorded = format!("{}{}", row.recorded.short(), if row.said == Revision::Anew { ", corrected" } else { "" });
+    let since = (row.said == Revision::Before)
+        .then(|| view! { <span class="quiet">" corrected since"</span> });
+    let recorded = format!(
+        "{}{}",
+        row.recorded.short(),
+        if row.said == Revision::Anew { ", corrected" } else { "" }
+    );
     let who = (!row.told.who.is_empty()).then(|| format!(", {}:", row.told.who));
     let is_moment = matches!(row.id, AnyId::MomentId(_));
     // No sharper than it is known.
@@ -103,7 +120,11 @@ const UNPIN: &str = "unpin";
 /// Pins an entry to the post-mortem, or unpins it.
 fn pin_button(id: String, pinned: bool) -> impl IntoView {
     let (form, words) = if pinned { (UNPIN, "pinned") } else { (PIN, "pin") };
-    let label = if pinned { format!("{id} is pinned to the post-mortem: unpin it") } else { format!("Pin {id} to the post-mortem") };
+    let label = if pinned {
+        format!("{id} is pinned to the post-mortem: unpin it")
+    } else {
+        format!("Pin {id} to the post-mortem")
+    };
     view! {
         <button type="submit" class="bare" form=form name="id" value=id aria-pressed=pinned.to_string() aria-label=label>{words}</button>
     }

@@ -26,7 +26,9 @@ pub fn Feeds(
         let asks = Memo::new(move |_| !desk.reads_only.get() && desk.asks_stream(&feed.stream));
         // The line stays when its query is answered: it says what came of that.
         let newest = Memo::new(move |_| {
-            let now = feeds.with(|feeds| feeds.iter().find(|now| now.first == first).map(|now| (now.evidence, now.until)));
+            let now = feeds.with(|feeds| {
+                feeds.iter().find(|now| now.first == first).map(|now| (now.evidence, now.until))
+            });
             now.unwrap_or((feed.evidence, feed.until))
         });
         let asked = move || {
@@ -72,12 +74,19 @@ pub fn Gaps(
     desk: Desk,
 ) -> impl IntoView {
     // When things were recorded says nothing of when nothing happened.
-    let applies = Memo::new(move |_| ask.with(|ask| ask.axis != Axis::Recorded) && page.with(|page| page.window.is_some()));
+    let applies = Memo::new(move |_| {
+        ask.with(|ask| ask.axis != Axis::Recorded) && page.with(|page| page.window.is_some())
+    });
     let more = Memo::new(move |_| page.with(|page| page.more_gaps));
     let is_none = Memo::new(move |_| page.with(|page| page.gaps.is_empty()));
     let line = move |Gap { window: gap, during, asked }: Gap| {
         let long = span(gap.secs().saturating_mul(1_000_000));
-        let to = move || slug.with_value(|slug| TimelineParams { from: Some(gap.start), to: Some(gap.end), ..ask.get() }.address(slug));
+        let to = move || {
+            slug.with_value(|slug| {
+                TimelineParams { from: Some(gap.start), to: Some(gap.end), ..ask.get() }
+                    .address(slug)
+            })
+        };
         let question = format!("What happened from {}?", gap.text());
         let name = format!("ask-gap-{}", gap.start.secs());
         let file = match asked {
@@ -102,7 +111,9 @@ pub fn Gaps(
     let form = move || {
         let ask = ask.get();
         let others = ask.fields().into_iter().filter(|(name, _)| *name != "gap");
-        let others = others.map(|(name, value)| view! { <input type="hidden" name=name value=value/> }).collect_view();
+        let others = others
+            .map(|(name, value)| view! { <input type="hidden" name=name value=value/> })
+            .collect_view();
         let mins = if ask.gap_mins == 0 { String::new() } else { ask.gap_mins.to_string() };
         view! { {others} {text_field("gap", "Longer than, minutes", mins, "60")} }
     };

@@ -5,7 +5,10 @@ use super::clock::{PageClock, ZoneForm};
 use super::redaction::RedactionForm;
 use super::watch::WatchLine;
 use crate::api::account::{BecomePerson, SignOut};
-use crate::api::write::{ChangeSeverity, ChangeState, CloseIncident, DescribeIncident, EndSolo, HandOver, ReopenIncident, SetUpdateDue};
+use crate::api::write::{
+    ChangeSeverity, ChangeState, CloseIncident, DescribeIncident, EndSolo, HandOver,
+    ReopenIncident, SetUpdateDue,
+};
 use crate::format::{countdown, role_word, span, state_word};
 use crate::live::Live;
 use crate::ui::arrival::arrive;
@@ -37,7 +40,10 @@ pub fn Top(
     let title = StoredValue::new(match &tab {
         Tab::WarRoom => "War room".to_owned(),
         Tab::Stream(key) => page.streams.with_untracked(|streams| {
-            streams.iter().find(|(other, _)| other == key).map_or_else(|| key.to_string(), |(_, name)| name.clone())
+            streams
+                .iter()
+                .find(|(other, _)| other == key)
+                .map_or_else(|| key.to_string(), |(_, name)| name.clone())
         }),
         Tab::Hypotheses => "Hypotheses".to_owned(),
         Tab::Timeline => "Timeline".to_owned(),
@@ -61,10 +67,15 @@ pub fn Top(
         let name = slug.0.clone();
         move || {
             page.header.with(|header| {
-                let state = if header.closed.is_some() { "closed" } else { state_word(header.state) };
+                let state =
+                    if header.closed.is_some() { "closed" } else { state_word(header.state) };
                 let since = header.closed.as_ref().map_or(header.state_since, |(by, _)| by.at);
                 let solo = if header.solo { ", solo" } else { "" };
-                format!("{name}, severity {}, {state} since {}{solo}", header.severity, since.short())
+                format!(
+                    "{name}, severity {}, {state} since {}{solo}",
+                    header.severity,
+                    since.short()
+                )
             })
         }
     };
@@ -204,7 +215,11 @@ fn Tabs(page: PageContext, tab: Tab) -> impl IntoView {
     let nav = NodeRef::<html::Nav>::new();
     Effect::new(move |_| {
         let Some(nav) = nav.get() else { return };
-        let here = nav.query_selector("[aria-current]").ok().flatten().and_then(|here| here.dyn_into::<HtmlElement>().ok());
+        let here = nav
+            .query_selector("[aria-current]")
+            .ok()
+            .flatten()
+            .and_then(|here| here.dyn_into::<HtmlElement>().ok());
         if let Some(here) = here {
             nav.set_scroll_left(here.offset_left() - 40);
         }
@@ -347,13 +362,18 @@ fn Course(page: PageContext) -> impl IntoView {
 
 /// Who else takes part and may write: id and name.
 pub fn others_of(header: &Header) -> Vec<(String, String)> {
-    let writes =
-        header.members.iter().filter(|(person, role)| *role != Role::Reader && person.id != header.coordinator.id && !person.agent);
+    let writes = header.members.iter().filter(|(person, role)| {
+        *role != Role::Reader && person.id != header.coordinator.id && !person.agent
+    });
     writes.map(|(person, _)| (person.id.0.clone(), person.name.clone())).collect()
 }
 
 fn people(others: Memo<Vec<(String, String)>>) -> impl IntoView {
-    others.get().into_iter().map(|(id, name)| view! { <option value=id>{name}</option> }).collect_view()
+    others
+        .get()
+        .into_iter()
+        .map(|(id, name)| view! { <option value=id>{name}</option> })
+        .collect_view()
 }
 
 /// What could not be folded as it stands, and whether anything can be written.

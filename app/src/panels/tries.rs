@@ -49,7 +49,11 @@ pub fn Tries(
 
 /// The rows of all chains, newest first.
 fn in_order(chains: &[Chain]) -> Vec<TryRow> {
-    let mut rows: Vec<TryRow> = chains.iter().flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier)).cloned().collect();
+    let mut rows: Vec<TryRow> = chains
+        .iter()
+        .flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier))
+        .cloned()
+        .collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.by.at));
     rows
 }

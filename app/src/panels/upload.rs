@@ -11,7 +11,8 @@ use ledger::id::Slug;
 use leptos::prelude::*;
 
 /// How long a token can be good: hours, and in words.
-const LIVES: [(&str, &str); 4] = [("2", "2 hours"), ("24", "1 day"), ("168", "7 days"), ("720", "30 days")];
+const LIVES: [(&str, &str); 4] =
+    [("2", "2 hours"), ("24", "1 day"), ("168", "7 days"), ("720", "30 days")];
 
 /// The buttons, then the lines to copy. What they make is an answer to look at, so they need the browser's code.
 #[component]
@@ -23,11 +24,17 @@ pub fn UploadToken() -> impl IntoView {
     let end = Sending::to::<EndUploadTokens>();
     let hours = RwSignal::new("2".to_owned());
     // What was revoked is shown no longer.
-    let token = move || make.value.get().and_then(Result::ok).filter(|_| !matches!(end.value.get(), Some(Ok(_))));
+    let token = move || {
+        make.value.get().and_then(Result::ok).filter(|_| !matches!(end.value.get(), Some(Ok(_))))
+    };
     let send_make = move |_| {
         make.value.set(None);
         end.value.set(None);
-        make.send(&[("slug", &slug.get_value().0), ("stream", &desk.stream.get_value().0), ("hours", &hours.get_untracked())]);
+        make.send(&[
+            ("slug", &slug.get_value().0),
+            ("stream", &desk.stream.get_value().0),
+            ("hours", &hours.get_untracked()),
+        ]);
     };
     let send_end = move |_| {
         end.send(&[("slug", &slug.get_value().0), ("stream", &desk.stream.get_value().0)]);

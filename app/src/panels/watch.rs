@@ -57,11 +57,15 @@ fn reading_view(reading: Option<&WatchReading>) -> AnyView {
     match reading {
         None => view! { <span class="meta">"not read yet"</span> }.into_any(),
         Some(reading) => match reading.outcome {
-            Outcome::Value => view! { <b>{format!("{} {}", reading.headline.text, reading.headline.unit)}</b> }.into_any(),
+            Outcome::Value => {
+                view! { <b>{format!("{} {}", reading.headline.text, reading.headline.unit)}</b> }
+                    .into_any()
+            }
             Outcome::Zero => view! { <b>"0?"</b> }.into_any(),
             Outcome::NoData => view! { <span class="st st-unk">"no data"</span> }.into_any(),
             Outcome::CouldNotAsk => {
-                let why = reading.reason.as_ref().map(|reason| reason.what.clone()).unwrap_or_default();
+                let why =
+                    reading.reason.as_ref().map(|reason| reason.what.clone()).unwrap_or_default();
                 view! { <span class="st st-stop" title=why>"could not ask"</span> }.into_any()
             }
         },

@@ -25,11 +25,17 @@ pub fn arrive() {
 
 fn to_content() {
     let document = document();
-    let is_lost = document.active_element().is_none_or(|focused| focused.tag_name().eq_ignore_ascii_case("body"));
+    let is_lost = document
+        .active_element()
+        .is_none_or(|focused| focused.tag_name().eq_ignore_ascii_case("body"));
     if !is_lost {
         return;
     }
-    let target = document.query_selector("#main [autofocus]").ok().flatten().or_else(|| document.query_selector("#main").ok().flatten());
+    let target = document
+        .query_selector("#main [autofocus]")
+        .ok()
+        .flatten()
+        .or_else(|| document.query_selector("#main").ok().flatten());
     if let Some(target) = target.and_then(|target| target.dyn_into::<HtmlElement>().ok()) {
         // The page begins at its head, not where its content does.
         let top = window().scroll_y().unwrap_or(0.0);

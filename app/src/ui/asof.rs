@@ -38,9 +38,14 @@ pub fn with_time(address: &str, slug: &Slug, at: Option<Micros>) -> Option<Strin
     if !(rest.is_empty() || rest.starts_with(['/', '?', '#'])) {
         return None;
     }
-    let (address, hash) = address.split_once('#').map_or((address, None), |(address, hash)| (address, Some(hash)));
+    let (address, hash) =
+        address.split_once('#').map_or((address, None), |(address, hash)| (address, Some(hash)));
     let (path, query) = address.split_once('?').unwrap_or((address, ""));
-    let mut pairs: Vec<String> = query.split('&').filter(|pair| !pair.is_empty() && !pair.starts_with("at=")).map(str::to_owned).collect();
+    let mut pairs: Vec<String> = query
+        .split('&')
+        .filter(|pair| !pair.is_empty() && !pair.starts_with("at="))
+        .map(str::to_owned)
+        .collect();
     pairs.extend(at.map(|at| format!("at={}", at.rfc3339())));
     let query = if pairs.is_empty() { String::new() } else { format!("?{}", pairs.join("&")) };
     let hash = hash.map_or_else(String::new, |hash| format!("#{hash}"));
@@ -66,12 +71,20 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
         let slug = slug.clone();
         move || {
             let Some(at) = past.at.try_get_untracked() else { return };
-            let address =
-                format!("{}?{}{}", location.pathname.get_untracked(), location.search.get_untracked(), location.hash.get_untracked());
-            let told = query.with_untracked(asked_time).and_then(Result::ok).map(|told| told.max(opened));
+            let address = format!(
+                "{}?{}{}",
+                location.pathname.get_untracked(),
+                location.search.get_untracked(),
+                location.hash.get_untracked()
+            );
+            let told =
+                query.with_untracked(asked_time).and_then(Result::ok).map(|told| told.max(opened));
             if let Some(new) = with_time(&address, &slug, at).filter(|_| told != at) {
                 written.set_value(Some(at));
-                navigate(&new, NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() });
+                navigate(
+                    &new,
+                    NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() },
+                );
             }
         }
     };
@@ -117,7 +130,9 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
 fn carry(link: &Element, slug: &Slug, at: Option<Micros>) {
     let is_now = link.closest("[data-now]").ok().flatten().is_some();
     let Some(address) = link.get_attribute("href") else { return };
-    if let Some(new) = with_time(&address, slug, at.filter(|_| !is_now)).filter(|new| *new != address) {
+    if let Some(new) =
+        with_time(&address, slug, at.filter(|_| !is_now)).filter(|new| *new != address)
+    {
         // The name is valid: it can't fail.
         let _ = link.set_attribute("href", &new);
     }
@@ -132,7 +147,9 @@ pub fn NotYet(
     #[prop(into)]
     absent: Signal<bool>,
 ) -> impl IntoView {
-    move || absent.get().then(|| view! { <p class="notyet">{format!("{what} was not on record yet at this time.")}</p> })
+    move || {
+        absent.get().then(|| view! { <p class="notyet">{format!("{what} was not on record yet at this time.")}</p> })
+    }
 }
 
 #[cfg(test)]
@@ -146,15 +163,25 @@ mod tests {
         let slug = Slug("convoy".into());
         let at = |address| with_time(address, &slug, Some(AT));
         assert_eq!(at("/i/convoy"), Some("/i/convoy?at=2026-09-10T13:00:00Z".into()));
-        assert_eq!(at("/i/convoy/E-1#line-4"), Some("/i/convoy/E-1?at=2026-09-10T13:00:00Z#line-4".into()));
-        assert_eq!(at("/i/convoy/s/metrics?q=Q-1&at=x"), Some("/i/convoy/s/metrics?q=Q-1&at=2026-09-10T13:00:00Z".into()));
+        assert_eq!(
+            at("/i/convoy/E-1#line-4"),
+            Some("/i/convoy/E-1?at=2026-09-10T13:00:00Z#line-4".into())
+        );
+        assert_eq!(
+            at("/i/convoy/s/metrics?q=Q-1&at=x"),
+            Some("/i/convoy/s/metrics?q=Q-1&at=2026-09-10T13:00:00Z".into())
+        );
     }
 
     #[test]
     fn a_link_that_leads_elsewhere_does_not() {
         let slug = Slug("convoy".into());
         assert_eq!(
-            ["/", "/i/convoy-2/E-1", "#note", "https://example.org/i/convoy"].map(|one| with_time(one, &slug, Some(AT))),
+            ["/", "/i/convoy-2/E-1", "#note", "https://example.org/i/convoy"].map(|one| with_time(
+                one,
+                &slug,
+                Some(AT)
+            )),
             [const { None }; 4]
         );
     }
@@ -162,11 +189,17 @@ mod tests {
     #[test]
     fn back_to_now_the_time_goes_and_the_rest_stays() {
         let slug = Slug("convoy".into());
-        assert_eq!(with_time("/i/convoy?at=x&edit=N-1#N-1", &slug, None), Some("/i/convoy?edit=N-1#N-1".into()));
+        assert_eq!(
+            with_time("/i/convoy?at=x&edit=N-1#N-1", &slug, None),
+            Some("/i/convoy?edit=N-1#N-1".into())
+        );
     }
 
     #[test]
     fn a_time_relative_to_now_is_not_read_from_an_address() {
-        assert_eq!([read_time("now-3h"), read_time("-3h"), read_time("2026-09-10 13:00")], [None, None, Some(AT)]);
+        assert_eq!(
+            [read_time("now-3h"), read_time("-3h"), read_time("2026-09-10 13:00")],
+            [None, None, Some(AT)]
+        );
     }
 }

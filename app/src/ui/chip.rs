@@ -38,14 +38,16 @@ pub fn Chip(
     let preview = Memo::new(move |_| chips.with(|chips| chips.get(&id).cloned()));
     let open = use_context::<OpenPreview>().map_or_else(|| RwSignal::new(None), |open| open.0);
     let key = StoredValue::new(next_key());
-    let place = Memo::new(move |_| open.get().filter(|place| Some(place.chip) == key.try_get_value()));
+    let place =
+        Memo::new(move |_| open.get().filter(|place| Some(place.chip) == key.try_get_value()));
 
     let address = {
         let base = slug.map_or_else(String::new, |slug| format!("/i/{slug}/"));
         line.map_or_else(|| format!("{base}{id}"), |line| format!("{base}{id}#line-{line}"))
     };
     let text = line.map_or_else(|| id.to_string(), |line| format!("{id}:{line}"));
-    let standing = move || preview.read().as_ref().map_or(ItemStatus::Stands, |preview| preview.standing);
+    let standing =
+        move || preview.read().as_ref().map_or(ItemStatus::Stands, |preview| preview.standing);
     let class = move || id_class(id, standing());
     let said = move || match standing() {
         ItemStatus::Fallen => Some(" retracted"),
@@ -55,7 +57,9 @@ pub fn Chip(
         ItemStatus::Pending => Some(" pending"),
         ItemStatus::Stands => None,
     };
-    let show = move |event: &Event| open.set(Some(PreviewPlace { chip: key.get_value(), to_left: stands_right(event) }));
+    let show = move |event: &Event| {
+        open.set(Some(PreviewPlace { chip: key.get_value(), to_left: stands_right(event) }))
+    };
     let hide = move || {
         if place.get_untracked().is_some() {
             open.set(None);

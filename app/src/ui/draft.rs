@@ -46,7 +46,8 @@ pub fn DraftArea(
         let typed = area.value();
         if typed != default_of(&area) {
             storage::write(&key.get_value(), &typed);
-        } else if let Some(draft) = storage::read(&key.get_value()).filter(|draft| *draft != typed) {
+        } else if let Some(draft) = storage::read(&key.get_value()).filter(|draft| *draft != typed)
+        {
             area.set_value(&draft);
             restored.set(true);
         }

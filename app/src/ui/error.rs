@@ -56,7 +56,9 @@ pub fn NoSuchPage() -> impl IntoView {
 fn why(error: &ApiError) -> String {
     let text = error.to_string();
     let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).chain(['.']).collect())
+    letters.next().map_or_else(String::new, |first| {
+        first.to_uppercase().chain(letters).chain(['.']).collect()
+    })
 }
 
 /// To the sign-in page, and back here afterwards.

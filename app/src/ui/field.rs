@@ -26,7 +26,8 @@ pub fn CopyField(
 ) -> impl IntoView {
     let hydrated = use_hydrated();
     let (copied, set_copied) = signal(None::<bool>);
-    let copy = move |_| glue::copy(text.get_untracked(), move |worked| set_copied.set(Some(worked)));
+    let copy =
+        move |_| glue::copy(text.get_untracked(), move |worked| set_copied.set(Some(worked)));
     let said = move || match copied.get() {
         None => "",
         Some(true) => "Copied.",
@@ -46,7 +47,9 @@ pub fn CopyField(
 }
 
 /// The streams to choose from, for a `select`: address and name.
-pub fn stream_options(streams: Memo<Vec<(StreamKey, String)>>) -> impl Fn() -> AnyView + Copy + Send + Sync + 'static {
+pub fn stream_options(
+    streams: Memo<Vec<(StreamKey, String)>>,
+) -> impl Fn() -> AnyView + Copy + Send + Sync + 'static {
     move || streams.with(|streams| stream_options_with(streams, None))
 }
 

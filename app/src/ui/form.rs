@@ -92,7 +92,11 @@ pub fn CommandForm<Out>(
 where
     Out: Telling + DeserializeOwned + Clone + Send + Sync + 'static,
 {
-    let told = Signal::derive(move || action.value.with(|value| value.as_ref().and_then(|value| value.as_ref().ok().map(Telling::told))));
+    let told = Signal::derive(move || {
+        action
+            .value
+            .with(|value| value.as_ref().and_then(|value| value.as_ref().ok().map(Telling::told)))
+    });
     let said = use_context::<Said>().filter(|_| !answers_here);
     let submit = Callback::new(move |event: SubmitEvent| {
         let Some(said) = said else { return action.submit(&event) };
@@ -104,7 +108,12 @@ where
             }
         });
     });
-    form_view((action.url, submit), (name, label, class, id), (times_carried_out(action), told, form_error(action)), children)
+    form_view(
+        (action.url, submit),
+        (name, label, class, id),
+        (times_carried_out(action), told, form_error(action)),
+        children,
+    )
 }
 
 /// The form itself, once for all kinds of answers.
@@ -127,7 +136,10 @@ fn form_view(
     Effect::new(move |_| {
         if let (Some(form), Some(kept)) = (form.get(), &kept) {
             // Each page has its own: a form of this name stands on several.
-            keep_typed(&form, &format!("inquest:form:{}:{kept}", location().pathname().unwrap_or_default()));
+            keep_typed(
+                &form,
+                &format!("inquest:form:{}:{kept}", location().pathname().unwrap_or_default()),
+            );
         }
     });
     Effect::new(move |_| {
@@ -143,7 +155,9 @@ fn form_view(
     });
     Effect::new(move |_| {
         // What was attempted names fields that are all right, too.
-        if let (Some(ApiError::Refused { refusal }), Some(form)) = (error.get(), form.get_untracked()) {
+        if let (Some(ApiError::Refused { refusal }), Some(form)) =
+            (error.get(), form.get_untracked())
+        {
             mark_quoted(&form, &refusal.why);
         }
     });
@@ -167,8 +181,12 @@ fn form_view(
 }
 
 /// The error of the last sending of a form.
-pub fn form_error<Out: Clone + Send + Sync + 'static>(action: Sending<Out>) -> Signal<Option<ApiError>> {
-    Signal::derive(move || action.value.with(|value| value.as_ref().and_then(|value| value.as_ref().err().cloned())))
+pub fn form_error<Out: Clone + Send + Sync + 'static>(
+    action: Sending<Out>,
+) -> Signal<Option<ApiError>> {
+    Signal::derive(move || {
+        action.value.with(|value| value.as_ref().and_then(|value| value.as_ref().err().cloned()))
+    })
 }
 
 /// How often a form was carried out on this page.

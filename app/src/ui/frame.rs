@@ -135,7 +135,9 @@ where
 /// Makes a page that waits for nothing more. Before a server writes what it waited for, it looks through all of it for more to wait for, and
 /// would make every part twice.
 #[cfg(feature = "ssr")]
-fn made_once<V: 'static>(make: impl FnOnce() -> V + Send + 'static) -> leptos::suspense::Unsuspend<V> {
+fn made_once<V: 'static>(
+    make: impl FnOnce() -> V + Send + 'static,
+) -> leptos::suspense::Unsuspend<V> {
     let owner = Owner::current().unwrap_or_default();
     leptos::suspense::Unsuspend::new(move || owner.with(make))
 }
@@ -152,10 +154,13 @@ fn forms_elsewhere(page: PageContext, tab: &Tab) -> impl IntoView + use<> {
     let past = use_context::<Live>().unwrap_or_default().past;
     let room = format!("/i/{}", page.slug());
     let cited = match tab {
-        Tab::Other(title) => Some(title.clone()).filter(|title| title.parse::<EvidenceId>().is_ok()),
+        Tab::Other(title) => {
+            Some(title.clone()).filter(|title| title.parse::<EvidenceId>().is_ok())
+        }
         _ => None,
     };
-    let moment = (!matches!(tab, Tab::WarRoom | Tab::Timeline)).then(|| view! { <AddOver page cited/> });
+    let moment =
+        (!matches!(tab, Tab::WarRoom | Tab::Timeline)).then(|| view! { <AddOver page cited/> });
     let links = [
         ("q", format!("{room}#ask-text")),
         ("n", format!("{room}#note-text")),
@@ -183,9 +188,17 @@ fn provide_page(frame: Frame) -> PageContext {
     provide_context(Clock(Signal::derive(move || live.past.at.get().unwrap_or_else(|| now.get()))));
     Effect::new(move |_| live.enter(&slug));
 
-    let header = live_view(frame.header.clone(), move |room| ledger::view::header::header(&room.state, &room.names, &me));
+    let header = live_view(frame.header.clone(), move |room| {
+        ledger::view::header::header(&room.state, &room.names, &me)
+    });
     let streams = live_view_of(Touched::STREAMS, frame.streams.clone(), |room| {
-        Some(room.state.streams.iter().map(|stream| (stream.key.clone(), stream.name.clone())).collect())
+        Some(
+            room.state
+                .streams
+                .iter()
+                .map(|stream| (stream.key.clone(), stream.name.clone()))
+                .collect(),
+        )
     });
     let first = frame.sources.clone();
     let sources = Signal::derive(move || live.sources.get().unwrap_or_else(|| first.clone()));
@@ -221,11 +234,14 @@ fn answer_with(error: &ApiError) {
     let Some(response) = use_context::<leptos_axum::ResponseOptions>() else { return };
     match error {
         ApiError::SignIn => {
-            let path = use_context::<axum::http::request::Parts>().map_or_else(|| "/".to_owned(), |parts| parts.uri.path().to_owned());
+            let path = use_context::<axum::http::request::Parts>()
+                .map_or_else(|| "/".to_owned(), |parts| parts.uri.path().to_owned());
             leptos_axum::redirect(&format!("/sign-in?next={path}"));
         }
         ApiError::Missing => response.set_status(StatusCode::NOT_FOUND),
         ApiError::Refused { .. } => response.set_status(StatusCode::FORBIDDEN),
-        ApiError::Failed { .. } | ApiError::Unreached { .. } => response.set_status(StatusCode::INTERNAL_SERVER_ERROR),
+        ApiError::Failed { .. } | ApiError::Unreached { .. } => {
+            response.set_status(StatusCode::INTERNAL_SERVER_ERROR)
+        }
     }
 }

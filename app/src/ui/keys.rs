@@ -31,7 +31,10 @@ const KEYS: [(&str, &str); 17] = [
     ("[ ]", "one event back, one event on"),
     ("Ctrl Enter", "send or run what is being written"),
     ("Esc", "leave a field; close what is open; back to now"),
-    ("\u{2190} \u{2192} + \u{2212} 0", "in a chart or the timeline: along it, nearer, further, all of it"),
+    (
+        "\u{2190} \u{2192} + \u{2212} 0",
+        "in a chart or the timeline: along it, nearer, further, all of it",
+    ),
     ("Shift wheel", "over a chart: nearer, further"),
     ("Enter", "on a point of a chart: note it; with Shift as the end of a span"),
     ("?", "this list"),
@@ -134,8 +137,12 @@ pub fn Keys() -> impl IntoView {
 
 /// A key alone, outside any field.
 fn is_single_key(event: &KeyboardEvent) -> bool {
-    let bare = !event.ctrl_key() && !event.meta_key() && !event.alt_key() && event.key().chars().count() == 1;
-    bare && !event.default_prevented() && target(event).is_none_or(|target| target.closest(TYPED_IN).ok().flatten().is_none())
+    let bare = !event.ctrl_key()
+        && !event.meta_key()
+        && !event.alt_key()
+        && event.key().chars().count() == 1;
+    bare && !event.default_prevented()
+        && target(event).is_none_or(|target| target.closest(TYPED_IN).ok().flatten().is_none())
 }
 
 fn step_of(key: &str) -> Option<Move> {
@@ -152,7 +159,10 @@ fn press(key: &str) -> bool {
     if !key.chars().all(|letter| letter.is_ascii_lowercase()) {
         return false;
     }
-    let Some(element) = document().query_selector(&format!("[data-key='{key}']")).ok().flatten() else { return false };
+    let Some(element) = document().query_selector(&format!("[data-key='{key}']")).ok().flatten()
+    else {
+        return false;
+    };
     // What is hidden (in the past: whatever writes) can't be pressed.
     if element.dyn_ref::<HtmlElement>().is_some_and(|element| element.offset_parent().is_none()) {
         return false;
@@ -203,9 +213,14 @@ fn send_form(event: &KeyboardEvent) {
 /// Closes the fold that something stands in. Whoever stood in it goes on at what opens it again.
 pub fn close_fold(inside: &Element) {
     let Some(fold) = inside.closest("details.edit[open]").ok().flatten() else { return };
-    let stands_in_it = document().active_element().is_some_and(|focused| fold.contains(Some(&focused)));
+    let stands_in_it =
+        document().active_element().is_some_and(|focused| fold.contains(Some(&focused)));
     let _ = fold.remove_attribute("open");
-    let summary = fold.query_selector("summary").ok().flatten().and_then(|summary| summary.dyn_into::<HtmlElement>().ok());
+    let summary = fold
+        .query_selector("summary")
+        .ok()
+        .flatten()
+        .and_then(|summary| summary.dyn_into::<HtmlElement>().ok());
     if let Some(summary) = summary.filter(|_| stands_in_it) {
         let _ = summary.focus();
     }
@@ -213,7 +228,11 @@ pub fn close_fold(inside: &Element) {
 
 /// Escape leaves a field that stands in no fold, so that single keys work again. False where there is none.
 fn leave_field() -> bool {
-    let Some(focused) = document().active_element().and_then(|focused| focused.dyn_into::<HtmlElement>().ok()) else { return false };
+    let Some(focused) =
+        document().active_element().and_then(|focused| focused.dyn_into::<HtmlElement>().ok())
+    else {
+        return false;
+    };
     let is_field = focused.matches(TYPED_IN).unwrap_or(false);
     let in_fold = focused.closest("details[open]").ok().flatten().is_some();
     is_field && !in_fold && focused.blur().is_ok()

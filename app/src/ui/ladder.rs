@@ -9,7 +9,14 @@ const BOTTOM: f64 = 122.0;
 /// Pixels of ten times as much.
 const DECADE: f64 = 22.8;
 /// The lines of the scale.
-const LINES: [(f64, &str); 6] = [(0.1, "0.1 ms"), (1.0, "1 ms"), (10.0, "10 ms"), (100.0, "100 ms"), (1_000.0, "1 s"), (10_000.0, "10 s")];
+const LINES: [(f64, &str); 6] = [
+    (0.1, "0.1 ms"),
+    (1.0, "1 ms"),
+    (10.0, "10 ms"),
+    (100.0, "100 ms"),
+    (1_000.0, "1 s"),
+    (10_000.0, "10 s"),
+];
 /// The parts of a ladder: from which to which percentile, and how wide in pixels; 0 is a line.
 const PARTS: [(u16, u16, f64); 3] = [(500, 750, 20.0), (750, 950, 10.0), (950, 990, 0.0)];
 
@@ -28,12 +35,19 @@ pub fn shapes(healthy: &Ladder, incident: &Ladder, moved: bool, with_scale: bool
         }
     }
     ladder(&mut svg, healthy, 66.0, ("d-w", "d-base"));
-    ladder(&mut svg, incident, 112.0, if moved { ("d-wi m", "d-inc m") } else { ("d-wi", "d-inc") });
+    ladder(
+        &mut svg,
+        incident,
+        112.0,
+        if moved { ("d-wi m", "d-inc m") } else { ("d-wi", "d-inc") },
+    );
     svg
 }
 
 fn ladder(svg: &mut String, ladder: &Ladder, x: f64, (line, block): (&str, &str)) {
-    let at = |wanted: u16| ladder.iter().find(|(permille, _)| *permille == wanted).map(|(_, spread)| spread);
+    let at = |wanted: u16| {
+        ladder.iter().find(|(permille, _)| *permille == wanted).map(|(_, spread)| spread)
+    };
     for (from, to, width) in PARTS {
         let (Some(from), Some(to)) = (at(from), at(to)) else { continue };
         let (bottom, top) = (height(from.middle), height(to.middle));
@@ -42,11 +56,20 @@ fn ladder(svg: &mut String, ladder: &Ladder, x: f64, (line, block): (&str, &str)
         } else {
             // Equal percentiles are still seen.
             let tall = (bottom - top).max(1.5);
-            write!(svg, "<rect class=\"{block}\" x=\"{:.1}\" y=\"{top:.1}\" width=\"{width}\" height=\"{tall:.1}\"/>", x - width / 2.0)
+            write!(
+                svg,
+                "<rect class=\"{block}\" x=\"{:.1}\" y=\"{top:.1}\" width=\"{width}\" height=\"{tall:.1}\"/>",
+                x - width / 2.0
+            )
         };
     }
     if let [(_, only)] = ladder {
-        let _ = write!(svg, "<rect class=\"{block}\" x=\"{:.1}\" y=\"{:.1}\" width=\"20\" height=\"2\"/>", x - 10.0, height(only.middle));
+        let _ = write!(
+            svg,
+            "<rect class=\"{block}\" x=\"{:.1}\" y=\"{:.1}\" width=\"20\" height=\"2\"/>",
+            x - 10.0,
+            height(only.middle)
+        );
     }
 }
 

@@ -7,7 +7,11 @@ use leptos_router::hooks::{use_location, use_query_map};
 /// Reads a page number from the URL; 1 if there is none.
 pub(crate) fn use_page_number(parameter: &'static str) -> Memo<usize> {
     let query = use_query_map();
-    Memo::new(move |_| query.with(|query| query.get_str(parameter).and_then(|number| number.parse().ok())).unwrap_or(1))
+    Memo::new(move |_| {
+        query
+            .with(|query| query.get_str(parameter).and_then(|number| number.parse().ok()))
+            .unwrap_or(1)
+    })
 }
 
 /// Renders nothing while the list fits on one page.
@@ -27,8 +31,10 @@ pub(crate) fn Pager(
     };
     move || {
         let Paging { number, total, range, .. } = paging.get();
-        let previous = (range.start > 0).then(|| view! { <a rel="prev" href=url(number - 1)>"Previous"</a> });
-        let next = (range.end < total).then(|| view! { <a rel="next" href=url(number + 1)>"Next"</a> });
+        let previous =
+            (range.start > 0).then(|| view! { <a rel="prev" href=url(number - 1)>"Previous"</a> });
+        let next =
+            (range.end < total).then(|| view! { <a rel="next" href=url(number + 1)>"Next"</a> });
         let position = format!("{}\u{2013}{} of {total}", range.start + 1, range.end);
         (range.len() < total).then(|| {
             view! {

@@ -19,7 +19,10 @@ pub fn Prose(
     let blocks = text.blocks().into_iter().map(|block| match block {
         Block::Paragraph(inline) => Either::Left(view! { <p>{pieces(inline, chips)}</p> }),
         Block::List(items) => {
-            let items = items.into_iter().map(|item| view! { <li>{pieces(item, chips)}</li> }).collect_view();
+            let items = items
+                .into_iter()
+                .map(|item| view! { <li>{pieces(item, chips)}</li> })
+                .collect_view();
             Either::Right(view! { <ul class="items">{items}</ul> })
         }
     });
@@ -57,7 +60,9 @@ fn pieces(inline: Vec<Inline>, chips: Signal<Chips>) -> AnyView {
             Inline::Id { id, line } => {
                 let after = match rest.peek_mut() {
                     Some(Inline::Text(next)) => {
-                        let words = next.trim_start_matches([',', '.', ';', ':', '?', '!', ')', ']', '"']).len();
+                        let words = next
+                            .trim_start_matches([',', '.', ';', ':', '?', '!', ')', ']', '"'])
+                            .len();
                         next.drain(..next.len() - words).collect()
                     }
                     _ => String::new(),
@@ -66,14 +71,22 @@ fn pieces(inline: Vec<Inline>, chips: Signal<Chips>) -> AnyView {
             }
             Inline::Bold(inner) => views.push(view! { <b>{pieces(inner, chips)}</b> }.into_any()),
             Inline::Code(code) => views.push(view! { <code>{code}</code> }.into_any()),
-            Inline::Link { text, url } => views.push(view! { <a href=url rel="external noopener noreferrer">{text}</a> }.into_any()),
+            Inline::Link { text, url } => views.push(
+                view! { <a href=url rel="external noopener noreferrer">{text}</a> }.into_any(),
+            ),
         }
     }
     views.into_any()
 }
 
 /// An id, and the marks on either side of it: a browser may break a line between them, and leave a bracket alone.
-fn id_view(id: AnyId, line: Option<u32>, before: String, after: String, chips: Signal<Chips>) -> AnyView {
+fn id_view(
+    id: AnyId,
+    line: Option<u32>,
+    before: String,
+    after: String,
+    chips: Signal<Chips>,
+) -> AnyView {
     let chip = view! { <Chip id line chips/> };
     if before.is_empty() && after.is_empty() {
         return chip.into_any();

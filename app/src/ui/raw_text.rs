@@ -6,7 +6,10 @@ use leptos_meta::Title;
 
 /// A `<textarea>` with initial text. Attributes after `{..}` go to the element.
 #[component]
-pub(crate) fn TextArea(#[prop(into)] text: String, #[prop(optional)] node_ref: NodeRef<html::Textarea>) -> impl IntoView {
+pub(crate) fn TextArea(
+    #[prop(into)] text: String,
+    #[prop(optional)] node_ref: NodeRef<html::Textarea>,
+) -> impl IntoView {
     let content = if cfg!(feature = "ssr") {
         // HTML parsers drop one line break after the start tag.
         let padding = if text.starts_with(['\r', '\n']) { "\n" } else { "" };
@@ -21,7 +24,11 @@ pub(crate) fn TextArea(#[prop(into)] text: String, #[prop(optional)] node_ref: N
 #[component]
 pub(crate) fn PageTitle(text: impl Fn() -> String + Send + Sync + 'static) -> impl IntoView {
     // The server writes the title after the page, when the page's signals may already be disposed.
-    let text = if cfg!(feature = "ssr") { TextProp::from(escape(&untrack(text))) } else { TextProp::from(text) };
+    let text = if cfg!(feature = "ssr") {
+        TextProp::from(escape(&untrack(text)))
+    } else {
+        TextProp::from(text)
+    };
     view! { <Title text/> }
 }
 

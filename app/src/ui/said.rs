@@ -46,7 +46,9 @@ pub fn SaidOver() -> impl IntoView {
     let said = Memo::new(move |_| {
         let saying = said?.get()?;
         let at = match saying {
-            Saying::Made(AnyId::MomentId(id)) => live.shown(|room| Some(room?.state.moments.get(&id)?.occurred.at)),
+            Saying::Made(AnyId::MomentId(id)) => {
+                live.shown(|room| Some(room?.state.moments.get(&id)?.occurred.at))
+            }
             _ => None,
         };
         Some((saying, at))
@@ -57,7 +59,9 @@ pub fn SaidOver() -> impl IntoView {
                 let at = at.map(|at| format!(", {} UTC", at.short()));
                 view! { <p class="meta"><Chip id chips=Signal::stored(Chips::new())/> " is on record" {at} "."</p> }.into_any()
             }
-            (Saying::Done(done), _) => view! { <p class="meta">{format!("{done}: done.")}</p> }.into_any(),
+            (Saying::Done(done), _) => {
+                view! { <p class="meta">{format!("{done}: done.")}</p> }.into_any()
+            }
         })
     };
     view! { <div class="said-over" role="status">{words}</div> }
@@ -66,10 +70,22 @@ pub fn SaidOver() -> impl IntoView {
 /// What the button says that sends a form, without the key in it.
 pub fn button_words(event: &SubmitEvent) -> String {
     // A key that sends the form presses no button.
-    let of_form = || event.target()?.dyn_into::<Element>().ok()?.query_selector("button:not([type='button'])").ok().flatten();
-    let Some(button) = event.submitter().map(Element::from).or_else(of_form) else { return String::new() };
+    let of_form = || {
+        event
+            .target()?
+            .dyn_into::<Element>()
+            .ok()?
+            .query_selector("button:not([type='button'])")
+            .ok()
+            .flatten()
+    };
+    let Some(button) = event.submitter().map(Element::from).or_else(of_form) else {
+        return String::new();
+    };
     let nodes = button.child_nodes();
-    let nodes = (0..nodes.length()).filter_map(|place| nodes.item(place)).filter(|node| node.node_name() != "KBD");
+    let nodes = (0..nodes.length())
+        .filter_map(|place| nodes.item(place))
+        .filter(|node| node.node_name() != "KBD");
     let text: String = nodes.filter_map(|node| node.text_content()).collect();
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

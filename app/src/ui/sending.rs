@@ -76,7 +76,8 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
         let fields = form.and_then(|form| FormData::new_with_form(&form).ok());
         // The button that was pressed may say what is meant.
         if let (Some(fields), Some(button)) = (&fields, event.submitter())
-            && let (Some(name), Some(value)) = (button.get_attribute("name"), button.get_attribute("value"))
+            && let (Some(name), Some(value)) =
+                (button.get_attribute("name"), button.get_attribute("value"))
         {
             // Fails for files only.
             let _ = fields.append_with_str(&name, &value);
@@ -85,7 +86,9 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
                 let _ = fields.set_with_str("command_id", &format!("{command}-{value}"));
             }
         }
-        if let Some(fields) = fields.and_then(|fields| UrlSearchParams::new_with_str_sequence_sequence(&fields).ok()) {
+        if let Some(fields) =
+            fields.and_then(|fields| UrlSearchParams::new_with_str_sequence_sequence(&fields).ok())
+        {
             self.send_encoded(String::from(fields.to_string()), then);
         }
     }
@@ -93,7 +96,8 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
     /// Sends these fields.
     pub fn send(self, fields: &[(&str, &str)]) {
         let encode = |text: &str| String::from(js_sys::encode_uri_component(text));
-        let pairs: Vec<String> = fields.iter().map(|(name, value)| format!("{name}={}", encode(value))).collect();
+        let pairs: Vec<String> =
+            fields.iter().map(|(name, value)| format!("{name}={}", encode(value))).collect();
         self.send_encoded(pairs.join("&"), |_| ());
     }
 
@@ -104,7 +108,9 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
         self.pending.set(true);
         spawn_local(async move {
             let answer = post(self.url, &fields).await.and_then(|text| {
-                from_json(&text).map_err(|error| ApiError::Unreached { detail: format!("its answer was not understood: {error}") })
+                from_json(&text).map_err(|error| ApiError::Unreached {
+                    detail: format!("its answer was not understood: {error}"),
+                })
             });
             if let Ok(came) = &answer {
                 then(came);
@@ -137,14 +143,18 @@ async fn post(url: &str, fields: &str) -> Result<String, ApiError> {
         request.set_headers(&headers);
     }
     let answer = JsFuture::from(window().fetch_with_str_and_init(url, &request)).await;
-    let answer = answer.ok().and_then(|answer| answer.dyn_into::<Response>().ok()).ok_or_else(|| unreached("no answer came"))?;
+    let answer = answer
+        .ok()
+        .and_then(|answer| answer.dyn_into::<Response>().ok())
+        .ok_or_else(|| unreached("no answer came"))?;
     let text = match answer.text() {
         Ok(text) => JsFuture::from(text).await.ok().and_then(|text| text.as_string()),
         Err(_) => None,
     };
     let text = text.ok_or_else(|| unreached("the answer broke off"))?;
     if !answer.ok() {
-        return Err(from_json(&text).unwrap_or_else(|_| unreached(&format!("it answered {}", answer.status()))));
+        return Err(from_json(&text)
+            .unwrap_or_else(|_| unreached(&format!("it answered {}", answer.status()))));
     }
     if answer.headers().has(REDIRECT_HEADER).unwrap_or(false)
         && let Ok(Some(location)) = answer.headers().get("location")

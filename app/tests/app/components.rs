@@ -43,8 +43,16 @@ fn sample_result(sign: ResultKind) -> ResultDisplay {
 
 fn chips(id: &str, standing: ItemStatus) -> Signal<Chips> {
     let id: AnyId = id.parse().unwrap();
-    let preview =
-        Preview { id, kind: "finding".into(), stream: None, at: Micros(0), text: "It is fine.".into(), shown: None, standing, cited_by: 0 };
+    let preview = Preview {
+        id,
+        kind: "finding".into(),
+        stream: None,
+        at: Micros(0),
+        text: "It is fine.".into(),
+        shown: None,
+        standing,
+        cited_by: 0,
+    };
     Signal::stored(Chips::from([(id, preview)]))
 }
 
@@ -54,13 +62,19 @@ fn badge(shown: ResultDisplay) -> String {
 
 #[test]
 fn a_value_is_a_bare_numeral_with_its_unit() {
-    assert_eq!(badge(sample_result(ResultKind::Value)), "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>");
+    assert_eq!(
+        badge(sample_result(ResultKind::Value)),
+        "<span class=\"oc oc-value\">0.75<small>\u{a0}ratio</small></span>"
+    );
 }
 
 #[test]
 fn an_unproven_zero_reads_0_with_a_question_mark() {
     let html = badge(sample_result(ResultKind::UnprovenZero));
-    assert!(html.contains("<span class=\"z\">0?</span>") && html.contains("absence unproven"), "{html}");
+    assert!(
+        html.contains("<span class=\"z\">0?</span>") && html.contains("absence unproven"),
+        "{html}"
+    );
 }
 
 #[test]
@@ -71,21 +85,34 @@ fn no_data_never_reads_as_a_number() {
 
 #[test]
 fn a_failed_query_shows_its_reason() {
-    let reason = Reason { code: "refused".into(), what: "nobody answers".into(), detail: String::new(), todo: String::new() };
-    let html = badge(ResultDisplay { reason: Some(reason), ..sample_result(ResultKind::CouldNotAsk) });
+    let reason = Reason {
+        code: "refused".into(),
+        what: "nobody answers".into(),
+        detail: String::new(),
+        todo: String::new(),
+    };
+    let html =
+        badge(ResultDisplay { reason: Some(reason), ..sample_result(ResultKind::CouldNotAsk) });
     assert!(html.contains("oc-cant") && html.contains("could not ask: nobody answers"), "{html}");
 }
 
 #[test]
 fn a_run_without_an_answer_says_how_it_ended() {
-    let html = badge(sample_result(ResultKind::Ended { how: QueryEnd::Cancelled, why: String::new() }));
+    let html =
+        badge(sample_result(ResultKind::Ended { how: QueryEnd::Cancelled, why: String::new() }));
     assert!(html.contains("no answer: cancelled"), "{html}");
 }
 
 #[test]
 fn a_partial_result_names_the_missing_data() {
-    let html = badge(ResultDisplay { missing: vec!["2 of 5 shards did not answer".into()], ..sample_result(ResultKind::Value) });
-    assert!(html.contains("oc-part") && html.contains("partial: 2 of 5 shards did not answer"), "{html}");
+    let html = badge(ResultDisplay {
+        missing: vec!["2 of 5 shards did not answer".into()],
+        ..sample_result(ResultKind::Value)
+    });
+    assert!(
+        html.contains("oc-part") && html.contains("partial: 2 of 5 shards did not answer"),
+        "{html}"
+    );
 }
 
 #[test]
@@ -96,19 +123,25 @@ fn a_chip_leads_to_its_permanent_page() {
 
 #[test]
 fn a_chip_of_one_line_leads_to_that_line() {
-    let html = render(|| view! { <Chip id=EvidenceId(28) line=Some(4) chips=Signal::stored(Chips::new())/> });
+    let html = render(
+        || view! { <Chip id=EvidenceId(28) line=Some(4) chips=Signal::stored(Chips::new())/> },
+    );
     assert!(html.contains("/i/lock-convoy/E-28#line-4") && html.contains("E-28:4"), "{html}");
 }
 
 #[test]
 fn a_retracted_claim_is_struck_through_and_labelled() {
     let html = render(|| view! { <Chip id=FindingId(7) chips=chips("F-7", ItemStatus::Fallen)/> });
-    assert!(html.contains("id id-f is-fallen") && html.contains("<span class=\"vh\"> retracted</span>"), "{html}");
+    assert!(
+        html.contains("id id-f is-fallen") && html.contains("<span class=\"vh\"> retracted</span>"),
+        "{html}"
+    );
 }
 
 #[test]
 fn an_item_citing_a_retracted_claim_is_flagged() {
-    let html = render(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", ItemStatus::CitesFallen)/> });
+    let html =
+        render(|| view! { <Chip id=ParagraphId(9) chips=chips("N-9", ItemStatus::CitesFallen)/> });
     assert!(html.contains("id id-n is-marked") && html.contains(" cites a fallen claim"), "{html}");
 }
 
@@ -124,7 +157,12 @@ fn a_text_has_its_paragraphs_lists_and_ids() {
 fn no_line_breaks_between_an_id_and_its_brackets() {
     let text = Text("It stalls (E-17), they say.".into());
     let html = render(move || view! { <InlineProse text chips=Signal::stored(Chips::new())/> });
-    assert!(html.contains("<span class=\"nobr\">(<") && html.contains(">),<") && html.contains(" they say."), "{html}");
+    assert!(
+        html.contains("<span class=\"nobr\">(<")
+            && html.contains(">),<")
+            && html.contains(" they say."),
+        "{html}"
+    );
 }
 
 #[test]
@@ -144,7 +182,11 @@ fn a_refusal_says_what_why_and_what_to_do() {
     };
     let error = Some(ApiError::Refused { refusal });
     let html = render(move || view! { <FormError error=Signal::stored(error)/> });
-    assert!(html.contains("Could not ask the question: it is empty.") && html.contains("Write a sentence."), "{html}");
+    assert!(
+        html.contains("Could not ask the question: it is empty.")
+            && html.contains("Write a sentence."),
+        "{html}"
+    );
 }
 
 #[test]
@@ -156,7 +198,12 @@ fn a_time_has_a_machine_readable_utc_value() {
 
 #[test]
 fn a_command_id_changes_with_the_form_and_its_version() {
-    let ids = [command_id("seed", "ask", 0), command_id("seed", "ask", 1), command_id("seed", "moment", 0), command_id("other", "ask", 0)];
+    let ids = [
+        command_id("seed", "ask", 0),
+        command_id("seed", "ask", 1),
+        command_id("seed", "moment", 0),
+        command_id("other", "ask", 0),
+    ];
     let different: std::collections::BTreeSet<_> = ids.iter().collect();
     assert_eq!(different.len(), ids.len());
 }

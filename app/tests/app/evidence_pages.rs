@@ -19,7 +19,9 @@ fn card(id: &str) -> String {
 
 #[test]
 fn the_owner_sees_the_query_form() {
-    assert!(page("ana", STREAM).contains("<form method=\"post\" action=\"/rpc/run-query\" id=\"run\""));
+    assert!(
+        page("ana", STREAM).contains("<form method=\"post\" action=\"/rpc/run-query\" id=\"run\"")
+    );
 }
 
 #[test]
@@ -46,7 +48,12 @@ fn a_free_stream_can_be_taken() {
 
 #[test]
 fn url_parameters_fill_the_form() {
-    let html = page("ana", &format!("{STREAM}?text=up%20%3D%3D%200&from=2026-09-10%2013:00&to=2026-09-10%2016:00&step=60"));
+    let html = page(
+        "ana",
+        &format!(
+            "{STREAM}?text=up%20%3D%3D%200&from=2026-09-10%2013:00&to=2026-09-10%2016:00&step=60"
+        ),
+    );
     assert!(extract(&html, "<textarea name=\"text\"", "</textarea>").ends_with(">up == 0"));
     assert!(html.contains("will run 10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s, 181 points"));
 }
@@ -104,7 +111,10 @@ fn a_pending_query_can_be_cancelled() {
 #[test]
 fn a_rejected_query_shows_its_reason() {
     let html = page("ana", STREAM);
-    assert!(extract(&html, "aria-label=\"A query that was not sent\"", "</article>").contains("the query does not end"));
+    assert!(
+        extract(&html, "aria-label=\"A query that was not sent\"", "</article>")
+            .contains("the query does not end")
+    );
 }
 
 #[test]
@@ -123,7 +133,10 @@ fn a_result_has_a_form_to_record_a_finding() {
 fn a_rerun_uses_the_same_window() {
     let card = card("E-1");
     let form = extract(&card, "<form method=\"post\" action=\"/rpc/run-query\"", "</form>");
-    assert!(form.contains("name=\"rerun_of\" value=\"E-1\"") && form.contains("name=\"from\" value=\"2026-09-10 13:00:00Z\""));
+    assert!(
+        form.contains("name=\"rerun_of\" value=\"E-1\"")
+            && form.contains("name=\"from\" value=\"2026-09-10 13:00:00Z\"")
+    );
 }
 
 #[test]
@@ -189,9 +202,14 @@ fn every_kind_of_id_has_a_page() {
 #[test]
 fn the_page_of_a_run_has_its_remarks_its_source_and_its_request() {
     let html = page("ben", "/i/lock-convoy/E-1");
-    for expected in
-        ["metric might not be a counter", "Prometheus 3.16.0", "timeout 20 s", "curl -G $PROMETHEUS", "/i/lock-convoy/E-1/raw", "388"]
-    {
+    for expected in [
+        "metric might not be a counter",
+        "Prometheus 3.16.0",
+        "timeout 20 s",
+        "curl -G $PROMETHEUS",
+        "/i/lock-convoy/E-1/raw",
+        "388",
+    ] {
         assert!(html.contains(expected), "{expected}");
     }
 }

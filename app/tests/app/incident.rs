@@ -6,16 +6,20 @@ use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark,
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, fold};
 use ledger::event::{CitationKind, Cite, Event, Material, MomentKind, QueryEnd, Role};
-use ledger::id::{ActorId, EvidenceId, FindingId, MomentId, ParagraphId, QuestionId, RetractionId, StreamKey};
+use ledger::id::{
+    ActorId, EvidenceId, FindingId, MomentId, ParagraphId, QuestionId, RetractionId, StreamKey,
+};
 use ledger::state::State;
 use std::collections::BTreeMap;
 
 /// 10 Sep 2026 17:00:00 UTC.
 pub const NOW: Micros = Micros(1_789_059_600_000_000);
 /// 10 Sep 2026 13:00:00 to 16:00:00 UTC.
-pub const WINDOW: Window = Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_056_000_000_000) };
+pub const WINDOW: Window =
+    Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_056_000_000_000) };
 /// The query of E-1.
-pub const IDLE: &str = r#"min by (pod, listener) (kafka_network_processor_idle_percent{pod="broker-a"})"#;
+pub const IDLE: &str =
+    r#"min by (pod, listener) (kafka_network_processor_idle_percent{pod="broker-a"})"#;
 
 /// Has three streams: `metrics` (Prometheus, owned by `ana`), `logs` (search, unowned) and `room`
 /// (no source).
@@ -36,7 +40,13 @@ impl IncidentBuilder {
     fn append(&mut self, actor: &str, event: Event) {
         let seq = u64::try_from(self.entries.len()).unwrap() + 1;
         let at = WINDOW.end.plus_secs(i64::try_from(seq).unwrap());
-        self.entries.push(Entry { seq, at, wall: at, actor: ActorId(actor.into()), event: Content::Event(event) });
+        self.entries.push(Entry {
+            seq,
+            at,
+            wall: at,
+            actor: ActorId(actor.into()),
+            event: Content::Event(event),
+        });
     }
 
     fn open(&mut self) {
@@ -49,10 +59,19 @@ impl IncidentBuilder {
             solo: false,
         };
         self.append("cora", opened);
-        self.append("cora", Event::MemberJoined { member: ActorId("cora".into()), role: Role::Coordinator, by_link: false });
-        for (key, source, owner) in
-            [("metrics", Some("prometheus-main"), Some("ana")), ("logs", Some("search-main"), None), ("room", None, None)]
-        {
+        self.append(
+            "cora",
+            Event::MemberJoined {
+                member: ActorId("cora".into()),
+                role: Role::Coordinator,
+                by_link: false,
+            },
+        );
+        for (key, source, owner) in [
+            ("metrics", Some("prometheus-main"), Some("ana")),
+            ("logs", Some("search-main"), None),
+            ("room", None, None),
+        ] {
             let stream = Event::StreamOpened {
                 stream: key.into(),
                 name: key.into(),
@@ -79,7 +98,10 @@ impl IncidentBuilder {
             evidence: EvidenceId(number),
             stream: "metrics".into(),
             source: "prometheus-main".into(),
-            query: Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window: WINDOW },
+            query: Query {
+                ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+                window: WINDOW,
+            },
             policy: "timeout 20 s".into(),
             question: None,
             rerun_of: None,
@@ -112,15 +134,37 @@ impl IncidentBuilder {
         self.add_query(2, "queue_size");
         self.add_result(2, &matrix(&["0", "0"]));
         self.add_query(3, "no_such_metric");
-        self.add_result(3, &Reading::understood(Outcome::NoData, Headline::new("no series matched", ""), Data::Nothing));
+        self.add_result(
+            3,
+            &Reading::understood(
+                Outcome::NoData,
+                Headline::new("no series matched", ""),
+                Data::Nothing,
+            ),
+        );
         self.add_query(4, "down");
-        self.add_result(4, &Reading::could_not_ask("refused", "nobody answers", "connection refused", "Check the source."));
+        self.add_result(
+            4,
+            &Reading::could_not_ask(
+                "refused",
+                "nobody answers",
+                "connection refused",
+                "Check the source.",
+            ),
+        );
         self.add_query(5, "partial");
         let mut partial = matrix(&["1284", "1284"]);
         partial.missing.push("2 of 5 shards did not answer".into());
         self.add_result(5, &partial);
         self.add_query(6, "stopped");
-        self.append("ana", Event::QueryEnded { evidence: EvidenceId(6), how: QueryEnd::Cancelled, why: String::new() });
+        self.append(
+            "ana",
+            Event::QueryEnded {
+                evidence: EvidenceId(6),
+                how: QueryEnd::Cancelled,
+                why: String::new(),
+            },
+        );
         self.add_query(7, "slow");
         let paste = Event::EvidenceAdded {
             evidence: EvidenceId(8),
@@ -134,7 +178,10 @@ impl IncidentBuilder {
         let not_sent = Event::QueryNotSent {
             stream: "metrics".into(),
             source: "prometheus-main".into(),
-            query: Query { ask: Ask::PromqlRange { text: "sum(".into(), step_secs: 60, piece_secs: None }, window: WINDOW },
+            query: Query {
+                ask: Ask::PromqlRange { text: "sum(".into(), step_secs: 60, piece_secs: None },
+                window: WINDOW,
+            },
             reason: Reason {
                 code: "syntax".into(),
                 what: "the query does not end".into(),
@@ -148,12 +195,18 @@ impl IncidentBuilder {
 
     /// Adds F-1 (active), F-2 (retracted by R-1), N-1 (cites F-2) and M-1.
     fn add_claims(&mut self) {
-        for (number, text, evidence) in [(1, "Exactly one listener is starved.", 1), (2, "The request queue is fine.", 2)] {
+        for (number, text, evidence) in
+            [(1, "Exactly one listener is starved.", 1), (2, "The request queue is fine.", 2)]
+        {
             let finding = Event::FindingRecorded {
                 finding: FindingId(number),
                 stream: "metrics".into(),
                 text: text.into(),
-                cites: vec![Cite { id: EvidenceId(evidence).into(), line: None, how: CitationKind::RestsOn }],
+                cites: vec![Cite {
+                    id: EvidenceId(evidence).into(),
+                    line: None,
+                    how: CitationKind::RestsOn,
+                }],
                 severity: None,
                 pass: 1,
             };
@@ -176,7 +229,10 @@ impl IncidentBuilder {
         self.append("cora", paragraph);
         let moment = Event::MomentAdded {
             moment: MomentId(1),
-            occurred: ledger::event::Occurred::point(WINDOW.start, ledger::event::Precision::Minute),
+            occurred: ledger::event::Occurred::point(
+                WINDOW.start,
+                ledger::event::Precision::Minute,
+            ),
             text: "Broker A blocks completely".into(),
             cites: Vec::new(),
             stream: Some(StreamKey("metrics".into())),
@@ -193,7 +249,12 @@ pub fn matrix(values: &[&str]) -> Reading {
         at: WINDOW.start.plus_secs(60 * i64::try_from(index).unwrap()),
         value: Number::parse(text).unwrap(),
     };
-    let series = vec![Series::new(vec![("pod".into(), "broker-a".into())], values.iter().enumerate().map(point).collect(), 0)];
-    let outcome = Outcome::of_numbers(series.iter().flat_map(|one| &one.points).map(|point| &point.value));
+    let series = vec![Series::new(
+        vec![("pod".into(), "broker-a".into())],
+        values.iter().enumerate().map(point).collect(),
+        0,
+    )];
+    let outcome =
+        Outcome::of_numbers(series.iter().flat_map(|one| &one.points).map(|point| &point.value));
     Reading::understood(outcome, Headline::of_series(&series), Data::Series { series })
 }

@@ -33,7 +33,10 @@ fn a_retraction_is_shown_next_to_its_claim() {
 #[test]
 fn a_paragraph_citing_a_retracted_claim_is_flagged() {
     let marked = entry("N-1");
-    assert!(marked.contains("Cites a fallen claim") && marked.contains("id id-n is-marked"), "{marked}");
+    assert!(
+        marked.contains("Cites a fallen claim") && marked.contains("id id-n is-marked"),
+        "{marked}"
+    );
 }
 
 #[test]
@@ -46,13 +49,19 @@ fn a_finding_names_its_stream_and_no_person() {
 fn a_url_parameter_opens_the_paragraph_editor() {
     let html = page("cora", &format!("{ROOM}?edit=N-1"));
     let form = extract(&html, "<form method=\"post\" action=\"/rpc/revise-paragraph\"", "</form>");
-    assert!(form.contains("name=\"bases\"") && form.contains(">The queue is no cause F-2.</textarea>"), "{form}");
+    assert!(
+        form.contains("name=\"bases\"") && form.contains(">The queue is no cause F-2.</textarea>"),
+        "{form}"
+    );
 }
 
 #[test]
 fn every_form_has_a_unique_command_id() {
     let html = page("cora", ROOM);
-    let ids: Vec<&str> = html.match_indices("name=\"command_id\"").map(|(at, _)| extract(&html[at..], "value=\"", "\">")).collect();
+    let ids: Vec<&str> = html
+        .match_indices("name=\"command_id\"")
+        .map(|(at, _)| extract(&html[at..], "value=\"", "\">"))
+        .collect();
     let different: std::collections::BTreeSet<_> = ids.iter().collect();
     assert!(ids.len() > 5 && ids.len() == different.len(), "{ids:?}");
 }
@@ -84,14 +93,20 @@ fn the_stream_owner_is_alerted_to_an_unseen_question() {
 fn the_title_counts_items_that_need_attention() {
     let html = page("ana", ROOM);
     let title = extract(&html, "<title>", "</title>");
-    assert!(title.starts_with("<title>(") && title.ends_with("War room, lock-convoy, Inquest"), "{title}");
+    assert!(
+        title.starts_with("<title>(") && title.ends_with("War room, lock-convoy, Inquest"),
+        "{title}"
+    );
 }
 
 #[test]
 fn a_question_unseen_for_more_than_five_minutes_stands_out() {
     // The question was asked just after 16:00, and the page is rendered at 17:00.
     let html = page("cora", ROOM);
-    assert!(extract(&html, "id=\"streams\"", "id=\"note\"").contains("<span class=\"st st-warn\">not seen for"));
+    assert!(
+        extract(&html, "id=\"streams\"", "id=\"note\"")
+            .contains("<span class=\"st st-warn\">not seen for")
+    );
 }
 
 #[test]
@@ -105,8 +120,14 @@ fn a_waiting_query_is_shown_with_its_asker() {
 fn a_historical_page_starts_with_a_banner() {
     let html = page("cora", &format!("{ROOM}?at=2026-09-10T16:30:00Z"));
     let banner = extract(&html, "class=\"when-is\"", "</a>");
-    assert!(banner.contains("10 Sep 2026 16:30:00 UTC") && banner.contains(&format!("href=\"{ROOM}\"")), "{banner}");
-    assert!(html.contains("class=\"frame past\"") && html.find("class=\"when-is\"") < html.find("<main"));
+    assert!(
+        banner.contains("10 Sep 2026 16:30:00 UTC") && banner.contains(&format!("href=\"{ROOM}\"")),
+        "{banner}"
+    );
+    assert!(
+        html.contains("class=\"frame past\"")
+            && html.find("class=\"when-is\"") < html.find("<main")
+    );
 }
 
 #[test]
@@ -125,19 +146,31 @@ fn an_invalid_time_is_reported() {
 fn every_script_has_a_nonce() {
     let html = page("cora", ROOM);
     let scripts = html.matches("<script").count();
-    assert_eq!(html.matches("<script nonce=").count() + html.matches("<script type=\"module\" nonce=").count(), scripts, "{html}");
+    assert_eq!(
+        html.matches("<script nonce=").count()
+            + html.matches("<script type=\"module\" nonce=").count(),
+        scripts,
+        "{html}"
+    );
 }
 
 #[test]
 fn the_sign_in_page_has_a_plain_form() {
     let html = page("cora", "/sign-in?next=/i/lock-convoy");
     let form = extract(&html, "<form method=\"post\" action=\"/rpc/sign-in\"", "</form>");
-    assert!(form.contains("name=\"next\" value=\"/i/lock-convoy\"") && form.contains("type=\"password\""), "{form}");
+    assert!(
+        form.contains("name=\"next\" value=\"/i/lock-convoy\"")
+            && form.contains("type=\"password\""),
+        "{form}"
+    );
 }
 
 #[test]
 fn a_join_link_asks_for_a_name_only() {
     let html = page("cora", "/join/s3cret");
     let form = extract(&html, "<form method=\"post\" action=\"/rpc/join\"", "</form>");
-    assert!(form.contains("value=\"s3cret\"") && form.matches("type=\"text\"").count() == 1, "{form}");
+    assert!(
+        form.contains("value=\"s3cret\"") && form.matches("type=\"text\"").count() == 1,
+        "{form}"
+    );
 }

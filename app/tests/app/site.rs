@@ -4,9 +4,11 @@ use super::incident::{NOW, WINDOW, state};
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::error::ApiError;
 use api::records::{
-    AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd,
-    Me, ParsedPaste, QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultContent,
-    ResultView, RunForm, RunStarted, SeriesRow, SourceCard, TimelineImportForm, TimestampedEntries, UploadToken,
+    AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink, LeadershipPage,
+    LeadershipParams, LeadershipQueryForm, LogEnd, Me, ParsedPaste, QueueMapPage, QueueMapParams,
+    QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultContent, ResultView,
+    RunForm, RunStarted, SeriesRow, SourceCard, TimelineImportForm, TimestampedEntries,
+    UploadToken,
 };
 use app::App;
 use app::shell::shell;
@@ -29,7 +31,11 @@ use tokio::runtime::Runtime;
 use tower::ServiceExt;
 
 static PAGES: LazyLock<Router> = LazyLock::new(|| {
-    let options = LeptosOptions::builder().output_name("inquest").site_root(".").site_pkg_dir("pkg/test").build();
+    let options = LeptosOptions::builder()
+        .output_name("inquest")
+        .site_root(".")
+        .site_pkg_dir("pkg/test")
+        .build();
     let context = || provide_context(Arc::new(FixedBackend) as Arc<dyn Backend>);
     let (pages, _) = generate_route_list_with_exclusions_and_ssg_and_context(App, None, context);
     let router: Router<LeptosOptions> = Router::new();
@@ -52,7 +58,9 @@ async fn fetch(user: &str, path: &str) -> (StatusCode, String) {
     request.extensions_mut().insert(Session { me: Some(me(user)), only: None, zone: None });
     let response = PAGES.clone().oneshot(request).await.unwrap();
     let status = response.status();
-    let html = String::from_utf8(to_bytes(response.into_body(), usize::MAX).await.unwrap().to_vec()).unwrap();
+    let html =
+        String::from_utf8(to_bytes(response.into_body(), usize::MAX).await.unwrap().to_vec())
+            .unwrap();
     (status, html.replace("<!>", "").replace("<!---->", ""))
 }
 
@@ -64,7 +72,11 @@ pub fn page(user: &str, path: &str) -> String {
 }
 
 fn me(user: &str) -> Me {
-    let actor = Actor { id: ActorId(user.into()), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
+    let actor = Actor {
+        id: ActorId(user.into()),
+        nature: ActorKind::Person,
+        via: AuthMethod::Account { admin: false },
+    };
     Me { actor, name: Name { name: user.into(), by_link: false, agent: false } }
 }
 
@@ -96,15 +108,33 @@ impl Backend for FixedBackend {
         None
     }
 
-    async fn timed(&self, _: &Session, _: &Slug, _: EvidenceId, _: &str) -> Result<TimestampedEntries, ApiError> {
+    async fn timed(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: EvidenceId,
+        _: &str,
+    ) -> Result<TimestampedEntries, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn take_over(&self, _: &Session, _: &Slug, _: CommandId, _: TimelineImportForm) -> Result<CommandResult, ApiError> {
+    async fn take_over(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: TimelineImportForm,
+    ) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn feed_timeline(&self, _: &Session, _: &Slug, _: CommandId, _: EvidenceId) -> Result<CommandResult, ApiError> {
+    async fn feed_timeline(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: EvidenceId,
+    ) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -112,24 +142,41 @@ impl Backend for FixedBackend {
         Err(ApiError::Missing)
     }
 
-    async fn enter(&self, session: &Session, slug: &Slug, at: Option<Micros>) -> Result<IncidentSnapshot, ApiError> {
+    async fn enter(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        at: Option<Micros>,
+    ) -> Result<IncidentSnapshot, ApiError> {
         let me = session.me.clone().ok_or(ApiError::SignIn)?;
         let state = state();
         let names = Names(
-            ["ana", "cora", "ben"].map(|name| (ActorId(name.into()), Name { name: name.into(), by_link: false, agent: false })).into(),
+            ["ana", "cora", "ben"]
+                .map(|name| {
+                    (ActorId(name.into()), Name { name: name.into(), by_link: false, agent: false })
+                })
+                .into(),
         );
         let frame = Frame {
             slug: slug.clone(),
-            header: ledger::view::header::header(&state, &names, &me.actor.id).ok_or(ApiError::Missing)?,
+            header: ledger::view::header::header(&state, &names, &me.actor.id)
+                .ok_or(ApiError::Missing)?,
             me,
-            streams: state.streams.iter().map(|stream| (stream.key.clone(), stream.name.clone())).collect(),
+            streams: state
+                .streams
+                .iter()
+                .map(|stream| (stream.key.clone(), stream.name.clone()))
+                .collect(),
             seq: state.seq,
             as_of: at.map(|at| AsOf::new(at, &state, &state)),
             log: LogEnd { seq: state.seq, at: state.at },
             command_seed: "seed".into(),
             now: NOW,
             zone: None,
-            sources: vec![source("prometheus-main", SourceKind::Prometheus), source("search-main", SourceKind::Search)],
+            sources: vec![
+                source("prometheus-main", SourceKind::Prometheus),
+                source("search-main", SourceKind::Search),
+            ],
             build: "test".into(),
             demo: Vec::new(),
         };
@@ -137,7 +184,12 @@ impl Backend for FixedBackend {
         Ok(IncidentSnapshot { frame, state: state.clone(), now: state, names: Arc::new(names) })
     }
 
-    async fn state_after(&self, _: &Session, _: &Slug, _: u64) -> Result<ledger::state::State, ApiError> {
+    async fn state_after(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: u64,
+    ) -> Result<ledger::state::State, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -145,27 +197,62 @@ impl Backend for FixedBackend {
         Err(ApiError::Missing)
     }
 
-    async fn redaction(&self, _: &Session, _: &Slug, _: RedactForm) -> Result<RedactionScope, ApiError> {
+    async fn redaction(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn redact(&self, _: &Session, _: &Slug, _: CommandId, _: RedactForm) -> Result<RedactionScope, ApiError> {
+    async fn redact(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn leadership(&self, _: &Session, _: &Slug, _: &ledger::state::State, _: LeadershipParams) -> Result<LeadershipPage, ApiError> {
+    async fn leadership(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: &ledger::state::State,
+        _: LeadershipParams,
+    ) -> Result<LeadershipPage, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn take_leadership(&self, _: &Session, _: &Slug, _: CommandId, _: LeadershipQueryForm) -> Result<RunStarted, ApiError> {
+    async fn take_leadership(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: LeadershipQueryForm,
+    ) -> Result<RunStarted, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn queue_map(&self, _: &Session, _: &Slug, _: &ledger::state::State, _: QueueMapParams) -> Result<QueueMapPage, ApiError> {
+    async fn queue_map(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: &ledger::state::State,
+        _: QueueMapParams,
+    ) -> Result<QueueMapPage, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn take_queue_map(&self, _: &Session, _: &Slug, _: CommandId, _: QueueMapQueryForm) -> Result<QueueMapSubmission, ApiError> {
+    async fn take_queue_map(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: QueueMapQueryForm,
+    ) -> Result<QueueMapSubmission, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -173,10 +260,25 @@ impl Backend for FixedBackend {
         Ok(Ratings::default())
     }
 
-    async fn result(&self, _: &Session, _: &Slug, evidence: EvidenceId) -> Result<ResultView, ApiError> {
+    async fn result(
+        &self,
+        _: &Session,
+        _: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<ResultView, ApiError> {
         let holds = match evidence.0 {
-            1 => ResultContent::Series { rows: vec![row()], total: 1, chart: true, by_time: None, times: 0 },
-            5 => ResultContent::Lines { lines: vec![line()], total: Total::AtLeast(10_000), zoned: true },
+            1 => ResultContent::Series {
+                rows: vec![row()],
+                total: 1,
+                chart: true,
+                by_time: None,
+                times: 0,
+            },
+            5 => ResultContent::Lines {
+                lines: vec![line()],
+                total: Total::AtLeast(10_000),
+                zoned: true,
+            },
             4 => return Err(ApiError::Failed { reference: "4711".into() }),
             _ => ResultContent::Nothing,
         };
@@ -208,12 +310,26 @@ impl Backend for FixedBackend {
         Err(ApiError::Missing)
     }
 
-    async fn moved(&self, _: &Session, _: &Slug, _: EvidenceId, _: (Window, Window)) -> Result<String, ApiError> {
+    async fn moved(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: EvidenceId,
+        _: (Window, Window),
+    ) -> Result<String, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn read_paste(&self, _: &Session, _: Option<&Slug>, _: &str) -> Result<ParsedPaste, ApiError> {
-        let query = Query { ask: Ask::PromqlRange { text: "pasted_query".into(), step_secs: 60, piece_secs: None }, window: WINDOW };
+    async fn read_paste(
+        &self,
+        _: &Session,
+        _: Option<&Slug>,
+        _: &str,
+    ) -> Result<ParsedPaste, ApiError> {
+        let query = Query {
+            ask: Ask::PromqlRange { text: "pasted_query".into(), step_secs: 60, piece_secs: None },
+            window: WINDOW,
+        };
         Ok(ParsedPaste::Query {
             source: None,
             stream: Some("metrics".into()),
@@ -226,31 +342,74 @@ impl Backend for FixedBackend {
         Err(ApiError::Missing)
     }
 
-    async fn execute(&self, _: &Session, _: &Slug, _: CommandId, _: Command) -> Result<CommandResult, ApiError> {
+    async fn execute(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: Command,
+    ) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn run(&self, _: &Session, _: &Slug, _: CommandId, _: RunForm) -> Result<RunStarted, ApiError> {
+    async fn run(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: RunForm,
+    ) -> Result<RunStarted, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn cancel(&self, _: &Session, _: &Slug, _: CommandId, _: EvidenceId) -> Result<(), ApiError> {
+    async fn cancel(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: EvidenceId,
+    ) -> Result<(), ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn add_bytes(&self, _: &Session, _: &Slug, _: CommandId, _: Command, _: &str, _: &[u8]) -> Result<CommandResult, ApiError> {
+    async fn add_bytes(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: CommandId,
+        _: Command,
+        _: &str,
+        _: &[u8],
+    ) -> Result<CommandResult, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn join_link(&self, _: &Session, _: &Slug, _: Role, _: u32) -> Result<JoinLink, ApiError> {
+    async fn join_link(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: Role,
+        _: u32,
+    ) -> Result<JoinLink, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn upload_token(&self, _: &Session, _: &Slug, _: &StreamKey, _: u32) -> Result<UploadToken, ApiError> {
+    async fn upload_token(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: &StreamKey,
+        _: u32,
+    ) -> Result<UploadToken, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn end_upload_tokens(&self, _: &Session, _: &Slug, _: &StreamKey) -> Result<u64, ApiError> {
+    async fn end_upload_tokens(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: &StreamKey,
+    ) -> Result<u64, ApiError> {
         Err(ApiError::Missing)
     }
 

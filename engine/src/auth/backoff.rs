@@ -36,7 +36,10 @@ impl Backoff {
             attempts.retain(|_, attempt| is_recent(attempt, now));
         }
         let key = normalize(name);
-        let before = attempts.get(&key).filter(|attempt| is_recent(attempt, now)).map_or(0, |attempt| attempt.count);
+        let before = attempts
+            .get(&key)
+            .filter(|attempt| is_recent(attempt, now))
+            .map_or(0, |attempt| attempt.count);
         if before == 0 && attempts.len() >= MAX_NAMES {
             return MAX_DELAY;
         }
@@ -76,7 +79,10 @@ mod tests {
 
     #[test]
     fn three_attempts_are_free_and_then_each_takes_twice_as_long_up_to_five_seconds() {
-        assert_eq!(delays(&Backoff::default(), "ada", 10, Micros(0)), [0, 0, 0, 250, 500, 1000, 2000, 4000, 5000, 5000]);
+        assert_eq!(
+            delays(&Backoff::default(), "ada", 10, Micros(0)),
+            [0, 0, 0, 250, 500, 1000, 2000, 4000, 5000, 5000]
+        );
     }
 
     #[test]

@@ -8,18 +8,30 @@ use store::links::LinkRow;
 
 impl Auth {
     /// Limits `expires_at` to the end of the issuer's own access.
-    pub(crate) async fn effective_expiry(&self, issuer: &ActorId, expires_at: Micros) -> Result<Micros, AuthError> {
+    pub(crate) async fn effective_expiry(
+        &self,
+        issuer: &ActorId,
+        expires_at: Micros,
+    ) -> Result<Micros, AuthError> {
         Ok(self.people.effective_expiry(issuer, expires_at).await?)
     }
 
-    pub(crate) async fn find_active_link(&self, secret: &str, now: Micros) -> Result<Option<LinkRow>, AuthError> {
+    pub(crate) async fn find_active_link(
+        &self,
+        secret: &str,
+        now: Micros,
+    ) -> Result<Option<LinkRow>, AuthError> {
         let Some(sha256) = token::sha256_of(secret) else { return Ok(None) };
         let Some(link) = self.people.find_link_by_secret(&sha256).await? else { return Ok(None) };
         self.keep_if_active(link, now).await
     }
 
     /// Lists a ledger's active links, newest first, each with the names of its guests.
-    pub(crate) async fn list_active_links(&self, ledger: &LedgerId, now: Micros) -> Result<Vec<(LinkRow, Vec<String>)>, AuthError> {
+    pub(crate) async fn list_active_links(
+        &self,
+        ledger: &LedgerId,
+        now: Micros,
+    ) -> Result<Vec<(LinkRow, Vec<String>)>, AuthError> {
         let mut active = Vec::new();
         for link in self.people.list_links(ledger).await? {
             if let Some(link) = self.keep_if_active(link, now).await? {
@@ -32,12 +44,20 @@ impl Auth {
 
     /// Ends a link, its guests' sessions, and the links and tokens they issued. Returns `false` if
     /// the ledger has no such link.
-    pub(crate) async fn revoke_link(&self, ledger: &LedgerId, link: &str) -> Result<bool, AuthError> {
+    pub(crate) async fn revoke_link(
+        &self,
+        ledger: &LedgerId,
+        link: &str,
+    ) -> Result<bool, AuthError> {
         Ok(self.people.revoke_link(ledger, link).await?)
     }
 
     /// Returns the link with its effective expiry, unless that has passed.
-    pub(super) async fn keep_if_active(&self, link: LinkRow, now: Micros) -> Result<Option<LinkRow>, AuthError> {
+    pub(super) async fn keep_if_active(
+        &self,
+        link: LinkRow,
+        now: Micros,
+    ) -> Result<Option<LinkRow>, AuthError> {
         let expires_at = self.effective_expiry(&link.made_by, link.expires_at).await?;
         Ok((expires_at > now).then_some(LinkRow { expires_at, ..link }))
     }

@@ -14,7 +14,9 @@ pub(super) fn parse(raw: &str) -> Result<String, AuthError> {
         return Err(AuthError::BadName { why: "it has more than 80 characters" });
     }
     if name.chars().any(is_invisible) {
-        return Err(AuthError::BadName { why: "it has control characters or invisible marks in it" });
+        return Err(AuthError::BadName {
+            why: "it has control characters or invisible marks in it",
+        });
     }
     Ok(name.to_owned())
 }

@@ -47,28 +47,40 @@ impl Passwords {
         self.run_limited(move || {
             let mut salt = [0; 16];
             getrandom::fill(&mut salt)?;
-            let hash: PasswordHash = hasher()?.hash_password_with_salt(password.as_bytes(), &salt).map_err(AuthError::Hash)?;
+            let hash: PasswordHash = hasher()?
+                .hash_password_with_salt(password.as_bytes(), &salt)
+                .map_err(AuthError::Hash)?;
             Ok(hash.to_string())
         })
         .await
     }
 
     /// Without a hash, does the same work and returns `false`.
-    pub(super) async fn verify(&self, password: &str, hash: Option<&str>) -> Result<bool, AuthError> {
+    pub(super) async fn verify(
+        &self,
+        password: &str,
+        hash: Option<&str>,
+    ) -> Result<bool, AuthError> {
         if password.len() > MAX_BYTES {
             return Ok(false);
         }
         let (password, hash) = (password.to_owned(), hash.unwrap_or(UNUSABLE).to_owned());
-        self.run_limited(move || match hasher()?.verify_password(password.as_bytes(), hash.as_str()) {
-            Ok(()) => Ok(true),
-            Err(Error::PasswordInvalid) => Ok(false),
-            Err(error) => Err(AuthError::Hash(error)),
+        self.run_limited(move || {
+            match hasher()?.verify_password(password.as_bytes(), hash.as_str()) {
+                Ok(()) => Ok(true),
+                Err(Error::PasswordInvalid) => Ok(false),
+                Err(error) => Err(AuthError::Hash(error)),
+            }
         })
         .await
     }
 
-    async fn run_limited<T: Send + 'static>(&self, work: impl FnOnce() -> Result<T, AuthError> + Send + 'static) -> Result<T, AuthError> {
-        let permit = Arc::clone(&self.permits).acquire_owned().await.map_err(|_| AuthError::Stopping)?;
+    async fn run_limited<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> Result<T, AuthError> + Send + 'static,
+    ) -> Result<T, AuthError> {
+        let permit =
+            Arc::clone(&self.permits).acquire_owned().await.map_err(|_| AuthError::Stopping)?;
         // The thread holds the permit because it keeps running if the request is cancelled.
         let hashing = tokio::task::spawn_blocking(move || {
             let outcome = work();
@@ -80,7 +92,8 @@ impl Passwords {
 }
 
 fn hasher() -> Result<Argon2<'static>, AuthError> {
-    let params = Params::new(MEMORY_KIB, PASSES, LANES, None).map_err(|error| AuthError::Hash(error.into()))?;
+    let params = Params::new(MEMORY_KIB, PASSES, LANES, None)
+        .map_err(|error| AuthError::Hash(error.into()))?;
     Ok(Argon2::new(Algorithm::Argon2id, Version::V0x13, params))
 }
 

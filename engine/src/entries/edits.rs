@@ -14,9 +14,16 @@ pub(super) struct Messages<'a>(BTreeMap<(Micros, &'a str), Option<&'a Moment>>);
 impl<'a> Messages<'a> {
     pub fn new(state: &'a State, include_retracted: bool) -> Self {
         let mut messages: BTreeMap<(Micros, &str), Option<&Moment>> = BTreeMap::new();
-        for moment in state.moments.values().filter(|moment| include_retracted || !state.fallen.contains_key(&moment.id.into())) {
+        for moment in state
+            .moments
+            .values()
+            .filter(|moment| include_retracted || !state.fallen.contains_key(&moment.id.into()))
+        {
             let sent = moment.earlier.first().map_or(moment.occurred, |(_, occurred, _)| *occurred);
-            messages.entry((sent.at, moment.told.who.as_str())).and_modify(|known| *known = None).or_insert(Some(moment));
+            messages
+                .entry((sent.at, moment.told.who.as_str()))
+                .and_modify(|known| *known = None)
+                .or_insert(Some(moment));
         }
         Self(messages)
     }
@@ -25,7 +32,11 @@ impl<'a> Messages<'a> {
     pub fn find_original(&self, entry: &Entry, found: &Entries) -> Option<&'a Moment> {
         let edited = entry.edited.filter(|_| !entry.local && !entry.who.is_empty())?;
         let moment = self.0.get(&(entry.at, entry.who.as_str())).copied().flatten()?;
-        let simultaneous = found.entries.iter().filter(|other| other.at == entry.at && other.who == entry.who).count();
+        let simultaneous = found
+            .entries
+            .iter()
+            .filter(|other| other.at == entry.at && other.who == entry.who)
+            .count();
         (simultaneous == 1 && Some(edited) > moment.told.edited).then_some(moment)
     }
 }

@@ -10,8 +10,13 @@ pub(super) fn update_span(moment: &Moment, reported: Occurred) -> Option<Occurre
     let known_end = known.until.unwrap_or(known.at);
     // A report that starts after the known end was read in a different time zone.
     let is_longer = reported.at <= known_end && (reported.open || known_end < end);
-    let has_changed = if known.open { !reported.open } else { is_longer && !is_manually_corrected(moment) };
-    has_changed.then_some(Occurred { until: Some(end).filter(|end| !reported.open && *end > known.at), open: reported.open, ..known })
+    let has_changed =
+        if known.open { !reported.open } else { is_longer && !is_manually_corrected(moment) };
+    has_changed.then_some(Occurred {
+        until: Some(end).filter(|end| !reported.open && *end > known.at),
+        open: reported.open,
+        ..known
+    })
 }
 
 /// Every automatic update cites one more line, so a version without one is a manual correction.
@@ -31,7 +36,11 @@ mod tests {
     /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.
     fn until(end: Option<i64>) -> Occurred {
         let occurred = Occurred::point(Micros::from_secs(600), Precision::Second);
-        Occurred { until: end.map(|mins| Micros::from_secs(60 * mins)), open: end.is_none(), ..occurred }
+        Occurred {
+            until: end.map(|mins| Micros::from_secs(60 * mins)),
+            open: end.is_none(),
+            ..occurred
+        }
     }
 
     fn moment(occurred: Occurred) -> Moment {
@@ -63,10 +72,19 @@ mod tests {
 
     #[test]
     fn a_span_can_be_extended_repeatedly() {
-        let line = |evidence| Cite { id: EvidenceId(evidence).into(), line: Some(1), how: CitationKind::RestsOn };
+        let line = |evidence| Cite {
+            id: EvidenceId(evidence).into(),
+            line: Some(1),
+            how: CitationKind::RestsOn,
+        };
         let known = moment(until(Some(30)));
         let earlier = vec![(known.recorded.clone(), until(Some(20)), known.text.clone())];
-        let updated = Moment { cites: vec![line(1), line(2)], earlier, corrected: Some(known.recorded.clone()), ..known };
+        let updated = Moment {
+            cites: vec![line(1), line(2)],
+            earlier,
+            corrected: Some(known.recorded.clone()),
+            ..known
+        };
         assert_eq!(update_span(&updated, until(Some(40))), Some(until(Some(40))));
     }
 

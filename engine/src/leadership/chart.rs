@@ -35,16 +35,27 @@ impl Chosen {
             "ranking" => self.ranking_chart(),
             "broker" => {
                 let history = self.history.as_ref()?;
-                let shifts = history.shifts.iter().map(|at| Mark { id: history.id.into(), at: *at });
+                let shifts =
+                    history.shifts.iter().map(|at| Mark { id: history.id.into(), at: *at });
                 let marks = self.marks.iter().map(|(id, at, _)| Mark { id: *id, at: *at });
                 history.chart(broker, &marks.chain(shifts).collect::<Vec<_>>())
             }
             "scrapes" => {
                 let (_, query, series) = self.scrapes.as_ref()?;
-                let took = series.iter().filter(|one| one.label("__name__") == Some("scrape_duration_seconds")).cloned().collect();
+                let took = series
+                    .iter()
+                    .filter(|one| one.label("__name__") == Some("scrape_duration_seconds"))
+                    .cloned()
+                    .collect();
                 let summary = describe_scrapes(&scrapes(series, query));
-                let asked =
-                    ChartParams { query, step_secs: step_of(query), unanswered: None, near: None, unit: "s", description: &summary };
+                let asked = ChartParams {
+                    query,
+                    step_secs: step_of(query),
+                    unanswered: None,
+                    near: None,
+                    unit: "s",
+                    description: &summary,
+                };
                 chart_json(&Data::Series { series: took }, &asked)
             }
             _ => None,
@@ -54,7 +65,12 @@ impl Chosen {
     fn ranking_chart(&self) -> Option<String> {
         let distribution = &self.of.distribution;
         let Some(ranked) = &self.ranking else { return distribution_json(distribution) };
-        let row = |row: &RankedRow| RankingRow { name: row.label(), led: row.broker.led, value: row.value, paint: row.colour() };
+        let row = |row: &RankedRow| RankingRow {
+            name: row.label(),
+            led: row.broker.led,
+            value: row.value,
+            paint: row.colour(),
+        };
         let rows: Vec<RankingRow> = ranked.rows.iter().map(row).collect();
         let mut words = format!("{}, {}", ranked.signal.words(), ranked.id);
         if !is_close(ranked.at, self.of.at) {

@@ -90,8 +90,11 @@ impl Loader<'_> {
         let reading = reading.filter_topics(&topics);
         let asked = parse_time(&ask.at, now)?;
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
-        let ends_incomplete = asked.is_none() && reading.range.is_some_and(|(window, step)| at.plus_secs(step.into()) <= window.end);
-        let missed = asked.filter(|asked| !is_close(*asked, at)).map(|asked| self.missed(reading.id, (asked, at), readings));
+        let ends_incomplete = asked.is_none()
+            && reading.range.is_some_and(|(window, step)| at.plus_secs(step.into()) <= window.end);
+        let missed = asked
+            .filter(|asked| !is_close(*asked, at))
+            .map(|asked| self.missed(reading.id, (asked, at), readings));
         let mut remarks = self.limits(&reading, ask.topics.trim(), group);
         let loader = self.beside(reading.id);
         let names = match self.pick(&ask.names)? {
@@ -100,7 +103,11 @@ impl Loader<'_> {
             Pick::One(id) => Some(id),
         };
         let known = match names {
-            Some(id) => self.series(id).await.map(|(_, series)| KnownBrokers::read(&series)).unwrap_or_default(),
+            Some(id) => self
+                .series(id)
+                .await
+                .map(|(_, series)| KnownBrokers::read(&series))
+                .unwrap_or_default(),
             None => KnownBrokers::default(),
         };
         let mut of = reading.snapshot(at, &known);
@@ -108,7 +115,10 @@ impl Loader<'_> {
         let nearest_complete = reading.nearest_complete(at, &known);
         let unmatched = of.distribution.assign_groups(&ask.groups);
         if !unmatched.is_empty() {
-            remarks.push(format!("No broker is called {}: its rack or node is left out.", unmatched.join(", ")));
+            remarks.push(format!(
+                "No broker is called {}: its rack or node is left out.",
+                unmatched.join(", ")
+            ));
         }
         let Signals { usual, by, signal, second, beside } = self.signals(&loader, &ask, at).await?;
         if let Some(id) = signal.filter(|_| by.is_none()) {
@@ -125,19 +135,35 @@ impl Loader<'_> {
             Pick::One(id) if id == reading.id => Some(reading),
             Pick::One(id) => self.load_reading(id).await,
         };
-        let over = over.filter(|over| over.times().len() >= HISTORY).map(|over| over.filter_topics(&topics));
+        let over = over
+            .filter(|over| over.times().len() >= HISTORY)
+            .map(|over| over.filter_topics(&topics));
         let around = Window { start: at.plus_secs(-AROUND_SECS), end: at.plus_secs(AROUND_SECS) };
         let window = over.as_ref().and_then(LeadershipReading::window);
-        let stalled = stalls_in(self.bodies, self.ledger, self.state, &loader.apart, window.unwrap_or(around)).await;
+        let stalled = stalls_in(
+            self.bodies,
+            self.ledger,
+            self.state,
+            &loader.apart,
+            window.unwrap_or(around),
+        )
+        .await;
         let scrapes = match window {
             Some(window) => loader.scrapes(window).await,
             None => None,
         };
         let history = match over {
             Some(over) => {
-                let (known, stalls) = (known.clone(), stalled.as_ref().map_or_else(Vec::new, |stalled| stalled.stalls.clone()));
+                let (known, stalls) = (
+                    known.clone(),
+                    stalled.as_ref().map_or_else(Vec::new, |stalled| stalled.stalls.clone()),
+                );
                 // It may count thousands of partitions at hundreds of times.
-                Some(tokio::task::spawn_blocking(move || History::of(&over, &known, &stalls)).await.map_err(failed)?)
+                Some(
+                    tokio::task::spawn_blocking(move || History::of(&over, &known, &stalls))
+                        .await
+                        .map_err(failed)?,
+                )
             }
             None => None,
         };
@@ -148,12 +174,19 @@ impl Loader<'_> {
         ask.of = of.id.to_string();
         ask.at = at.rfc3339();
         let over = history.as_ref().map(|history| history.id);
-        for (field, id) in [(&mut ask.signal, signal), (&mut ask.beside, beside), (&mut ask.names, names), (&mut ask.over, over)] {
+        for (field, id) in [
+            (&mut ask.signal, signal),
+            (&mut ask.beside, beside),
+            (&mut ask.names, names),
+            (&mut ask.over, over),
+        ] {
             if *field != NOTHING {
                 *field = id.map_or_else(String::new, |id| id.to_string());
             }
         }
-        (ask.with, ask.then) = with.as_ref().map_or_else(Default::default, |with| (with.id.to_string(), with.at.rfc3339()));
+        (ask.with, ask.then) = with
+            .as_ref()
+            .map_or_else(Default::default, |with| (with.id.to_string(), with.at.rfc3339()));
         let seq = self.state.seq;
         let chosen = Chosen {
             ask,
@@ -179,38 +212,70 @@ impl Loader<'_> {
     }
 
     /// Explains that the time shown differs from the one requested.
-    fn missed(&self, of: EvidenceId, (asked, shown): (Micros, Micros), readings: &[EvidenceId]) -> MissingMinute {
+    fn missed(
+        &self,
+        of: EvidenceId,
+        (asked, shown): (Micros, Micros),
+        readings: &[EvidenceId],
+    ) -> MissingMinute {
         let has_it = |id: &&EvidenceId| {
-            let window = self.state.evidence.get(*id).and_then(|record| query_of(record)).map(|(query, _)| query.window);
+            let window = self
+                .state
+                .evidence
+                .get(*id)
+                .and_then(|record| query_of(record))
+                .map(|(query, _)| query.window);
             **id != of && window.is_some_and(|window| window.start < asked && asked < window.end)
         };
         MissingMinute { of, asked, shown, other: readings.iter().find(has_it).copied() }
     }
 
     /// Caveats about the partition counts.
-    fn limits(&self, reading: &LeadershipReading, topics: &str, group: Option<EvidenceId>) -> Vec<String> {
+    fn limits(
+        &self,
+        reading: &LeadershipReading,
+        topics: &str,
+        group: Option<EvidenceId>,
+    ) -> Vec<String> {
         let id = reading.id;
         let mut limits = Vec::new();
         if !is_active(self.state, id) {
             limits.push(format!("{id} was retracted."));
         }
         if !reading.left_out.is_empty() {
-            limits.push(format!("{id} is incomplete: {}. Brokers may lead more partitions than it counts.", reading.left_out));
+            limits.push(format!(
+                "{id} is incomplete: {}. Brokers may lead more partitions than it counts.",
+                reading.left_out
+            ));
         }
         if !topics.is_empty() && !reading.has_topics() {
-            limits.push(format!("{id} counts all topics together. To see only some, take a reading of those topics."));
+            limits.push(format!(
+                "{id} counts all topics together. To see only some, take a reading of those topics."
+            ));
         } else if let Some(group) = group {
-            limits.push(format!("Only the topics that consumer {} reads, by {group}.", topics.replacen(':', " ", 1)));
+            limits.push(format!(
+                "Only the topics that consumer {} reads, by {group}.",
+                topics.replacen(':', " ", 1)
+            ));
         }
         limits
     }
 
     /// Loads the ranking signals at a time. `loader` is limited to the reading's cluster.
-    async fn signals(&self, loader: &Self, ask: &LeadershipParams, at: Micros) -> Result<Signals, ApiError> {
+    async fn signals(
+        &self,
+        loader: &Self,
+        ask: &LeadershipParams,
+        at: Micros,
+    ) -> Result<Signals, ApiError> {
         let by_default = match loader.closest_signal(at, ranks, 3).await {
             Some(signal) if is_close(signal.at, at) => Some(signal),
             // Few brokers answer during an incident, and those that do still count.
-            distant => loader.closest_signal(at, ranks, 1).await.filter(|signal| is_close(signal.at, at)).or(distant),
+            distant => loader
+                .closest_signal(at, ranks, 1)
+                .await
+                .filter(|signal| is_close(signal.at, at))
+                .or(distant),
         };
         let usual = by_default.as_ref().map(|by| by.id);
         let signal = self.pick(&ask.signal)?;
@@ -255,22 +320,34 @@ impl Loader<'_> {
             Some(Snapshot { partitions: reading.partitions(at), ..reading.snapshot(at, known) })
         };
         Ok(match with.filter(|id| *id != reading.id) {
-            Some(id) => self.load_reading(id).await.and_then(|other| snapshot(&other.filter_topics(topics))),
+            Some(id) => {
+                self.load_reading(id).await.and_then(|other| snapshot(&other.filter_topics(topics)))
+            }
             None => snapshot(reading),
         })
     }
 
     /// Findings based on a different set of partitions, which may validly rank the brokers
     /// differently.
-    async fn describe_other_partition_sets(&self, readings: &[EvidenceId], of: &Snapshot, topics: &Topics) -> Vec<String> {
+    async fn describe_other_partition_sets(
+        &self,
+        readings: &[EvidenceId],
+        of: &Snapshot,
+        topics: &Topics,
+    ) -> Vec<String> {
         let mut remarks = Vec::new();
         let Some(here) = of.distribution.totals().map(Totals::led) else { return remarks };
         let others = readings.iter().filter(|id| **id != of.id && !self.apart.contains(id));
         let found = others.filter_map(|id| Some((id, *findings_on(self.state, &[*id]).first()?)));
         for (id, finding) in found.take(MAX_COMPARED_SETS) {
-            let Some(reading) = self.load_reading(*id).await.map(|reading| reading.filter_topics(topics)) else { continue };
+            let Some(reading) =
+                self.load_reading(*id).await.map(|reading| reading.filter_topics(topics))
+            else {
+                continue;
+            };
             let Some(at) = reading.nearest(of.at) else { continue };
-            let there = reading.distribution(at, &KnownBrokers::default()).totals().map(Totals::led);
+            let there =
+                reading.distribution(at, &KnownBrokers::default()).totals().map(Totals::led);
             if let Some(there) = there.filter(|there| is_other_set(here, *there)) {
                 remarks
                     .push(format!("{finding} rests on {id}, which counts {there} partitions and not these {here}: the order may differ."));
@@ -322,7 +399,9 @@ pub(super) fn parse_id(text: &str) -> Result<Option<EvidenceId>, ApiError> {
 pub(super) fn parse_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiError> {
     match text.trim() {
         "" => Ok(None),
-        text => parse_timestamp(text, now).map(Some).map_err(|error| invalid_parameter("the time", &error.to_string())),
+        text => parse_timestamp(text, now)
+            .map(Some)
+            .map_err(|error| invalid_parameter("the time", &error.to_string())),
     }
 }
 

@@ -37,7 +37,8 @@ impl Disagreement {
     }
 
     pub fn describe(&self, selected: &Snapshot) -> String {
-        let brokers: Vec<String> = self.differences.iter().map(|difference| called(&difference.broker)).collect();
+        let brokers: Vec<String> =
+            self.differences.iter().map(|difference| called(&difference.broker)).collect();
         let subject = match brokers.len() {
             0 => "the leader counts".to_owned(),
             1..=3 => brokers.join(" and "),
@@ -48,45 +49,81 @@ impl Disagreement {
             (None, Some(true)) => "kafka_exporter is probably serving stale metadata.",
             (None, _) => "kafka_exporter may be stale, or may not cover all topics.",
         };
-        format!("{} and {} disagree about {subject} at {} UTC. {reason}", selected.id, self.other, selected.at.day_time())
+        format!(
+            "{} and {} disagree about {subject} at {} UTC. {reason}",
+            selected.id,
+            self.other,
+            selected.at.day_time()
+        )
     }
 }
 
 impl Loader<'_> {
     /// Compares the selected reading with other sources for the same time. Readings of selected
     /// topics are not compared.
-    pub(super) async fn find_disagreements(&self, chosen: &Chosen, readings: &[EvidenceId]) -> Vec<Disagreement> {
-        let provenance = |id: EvidenceId| self.state.evidence.get(&id).and_then(|record| counts_all(record));
-        let Some(ours) = provenance(chosen.of.id).filter(|_| chosen.ask.topics.trim().is_empty()) else { return Vec::new() };
-        let mut others: Vec<_> = readings.iter().filter_map(|id| Some((*id, provenance(*id)?))).collect();
+    pub(super) async fn find_disagreements(
+        &self,
+        chosen: &Chosen,
+        readings: &[EvidenceId],
+    ) -> Vec<Disagreement> {
+        let provenance =
+            |id: EvidenceId| self.state.evidence.get(&id).and_then(|record| counts_all(record));
+        let Some(ours) = provenance(chosen.of.id).filter(|_| chosen.ask.topics.trim().is_empty())
+        else {
+            return Vec::new();
+        };
+        let mut others: Vec<_> =
+            readings.iter().filter_map(|id| Some((*id, provenance(*id)?))).collect();
         others.retain(|(id, theirs)| *theirs != ours && !self.apart.contains(id));
         others.sort_by_key(|(id, _)| !are_paired(self.state, chosen.of.id, *id));
         let mut found = Vec::new();
         for (id, theirs) in others.into_iter().take(MAX_COMPARED) {
-            let listing = [(chosen.of.id, ours), (id, theirs)].into_iter().find(|(_, side)| *side == Provenance::Tool);
+            let listing = [(chosen.of.id, ours), (id, theirs)]
+                .into_iter()
+                .find(|(_, side)| *side == Provenance::Tool);
             found.extend(self.compare(chosen, id, listing.map(|(id, _)| id)).await);
         }
         found
     }
 
-    async fn compare(&self, chosen: &Chosen, other: EvidenceId, listing: Option<EvidenceId>) -> Option<Disagreement> {
+    async fn compare(
+        &self,
+        chosen: &Chosen,
+        other: EvidenceId,
+        listing: Option<EvidenceId>,
+    ) -> Option<Disagreement> {
         let reading = self.load_reading(other).await?;
         // Tool output is often added a while after it was captured.
         let tolerance = if listing.is_some() { CLOSE_SECS } else { SAME_TIME_SECS };
-        let at = reading.nearest(chosen.of.at).filter(|at| (at.secs() - chosen.of.at.secs()).abs() <= tolerance)?;
+        let at = reading
+            .nearest(chosen.of.at)
+            .filter(|at| (at.secs() - chosen.of.at.secs()).abs() <= tolerance)?;
         let (ours, theirs) = (&chosen.of.distribution, reading.distribution(at, &chosen.known));
-        let same_total = ours.totals().map(Totals::led).zip(theirs.totals()).map(|(led, theirs)| led == theirs.led());
+        let same_total = ours
+            .totals()
+            .map(Totals::led)
+            .zip(theirs.totals())
+            .map(|(led, theirs)| led == theirs.led());
         // A listing with another total covers other topics.
         if listing.is_some() && same_total != Some(true) {
             return None;
         }
         let differences = ours.find_differences(&theirs, &chosen.known)?;
-        Some(Disagreement { other, differences, listing, same_total, is_paired: are_paired(self.state, chosen.of.id, other) })
+        Some(Disagreement {
+            other,
+            differences,
+            listing,
+            same_total,
+            is_paired: are_paired(self.state, chosen.of.id, other),
+        })
     }
 }
 
 /// `None` if all readings agree.
-pub(super) fn build_sheet(selected: &Snapshot, disagreements: &[Disagreement]) -> Option<LeadershipSection> {
+pub(super) fn build_sheet(
+    selected: &Snapshot,
+    disagreements: &[Disagreement],
+) -> Option<LeadershipSection> {
     let summary = disagreements.iter().max_by_key(|one| one.differences.len())?.describe(selected);
     let columns = vec![
         Column::new("broker", ColumnRole::Key),
@@ -95,17 +132,31 @@ pub(super) fn build_sheet(selected: &Snapshot, disagreements: &[Disagreement]) -
         Column::new("led, other reading", ColumnRole::Count),
     ];
     let row = |other: EvidenceId, one: &Difference| {
-        vec![Cell::Text(one.broker.clone()), Cell::Text(other.to_string()), Cell::count(Some(one.ours)), Cell::count(Some(one.theirs))]
+        vec![
+            Cell::Text(one.broker.clone()),
+            Cell::Text(other.to_string()),
+            Cell::count(Some(one.ours)),
+            Cell::count(Some(one.theirs)),
+        ]
     };
-    let rows: Vec<_> = disagreements.iter().flat_map(|one| one.differences.iter().map(|difference| row(one.other, difference))).collect();
+    let rows: Vec<_> = disagreements
+        .iter()
+        .flat_map(|one| one.differences.iter().map(|difference| row(one.other, difference)))
+        .collect();
     let listing = disagreements.iter().find_map(|one| one.listing);
     Some(LeadershipSection {
         title: DISAGREE.to_owned(),
-        about: "kafka_exporter reports cached metadata; each broker reports its own state.".to_owned(),
+        about: "kafka_exporter reports cached metadata; each broker reports its own state."
+            .to_owned(),
         said: summary.clone(),
-        remarks: listing.map(|id| format!("{id} has only the time that was entered or at which it was added.")).into_iter().collect(),
+        remarks: listing
+            .map(|id| format!("{id} has only the time that was entered or at which it was added."))
+            .into_iter()
+            .collect(),
         table: (!rows.is_empty()).then_some(Table { columns, rows, total: None }),
-        cites: std::iter::once(selected.id).chain(disagreements.iter().map(|one| one.other)).collect(),
+        cites: std::iter::once(selected.id)
+            .chain(disagreements.iter().map(|one| one.other))
+            .collect(),
         clash: Some(summary),
         ..LeadershipSection::default()
     })

@@ -53,7 +53,10 @@ fn names_broker(record: &Evidence, broker: &str) -> bool {
     let EvidenceKind::Material { title, material, .. } = &record.what else { return false };
     let file = if let Material::File { name } = material { name.as_str() } else { "" };
     let words = |text: &str| {
-        let words: Vec<&str> = text.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+        let words: Vec<&str> = text
+            .split(|char: char| !char.is_alphanumeric())
+            .filter(|word| !word.is_empty())
+            .collect();
         format!(" {} ", words.join(" ").to_lowercase())
     };
     words(&format!("{title} {file}")).contains(&words(&called(broker)))
@@ -62,6 +65,7 @@ fn names_broker(record: &Evidence, broker: &str) -> bool {
 /// The unretracted findings that depend on any of this evidence.
 pub(super) fn findings_on(state: &State, evidence: &[EvidenceId]) -> Vec<AnyId> {
     let citing = evidence.iter().filter_map(|id| state.cited_by.get(&(*id).into())).flatten();
-    let findings = citing.filter(|id| matches!(id, AnyId::FindingId(_)) && !state.fallen.contains_key(*id));
+    let findings =
+        citing.filter(|id| matches!(id, AnyId::FindingId(_)) && !state.fallen.contains_key(*id));
     findings.copied().collect::<BTreeSet<_>>().into_iter().collect()
 }

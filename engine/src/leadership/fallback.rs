@@ -30,21 +30,37 @@ impl Loader<'_> {
         readings: &[EvidenceId],
     ) -> Result<Selection, ApiError> {
         let newer = self.state.evidence.keys().rev().take_while(|id| !readings.contains(id));
-        let failed = newer.copied().find(|id| is_active(self.state, *id) && describe_failure(self.state, *id).is_some());
-        let pinned = readings.first().copied().filter(|id| self.state.pinned.contains(&(*id).into()));
+        let failed = newer
+            .copied()
+            .find(|id| is_active(self.state, *id) && describe_failure(self.state, *id).is_some());
+        let pinned =
+            readings.first().copied().filter(|id| self.state.pinned.contains(&(*id).into()));
         let wanted = requested.or(pinned).or(failed);
-        let reading = self.load_first(if wanted.is_some() { wanted.as_slice() } else { readings }).await;
-        let Some(id) = wanted.or(reading.as_ref().map(|reading| reading.id)) else { return Ok(Selection { reading, notices: Vec::new() }) };
+        let reading =
+            self.load_first(if wanted.is_some() { wanted.as_slice() } else { readings }).await;
+        let Some(id) = wanted.or(reading.as_ref().map(|reading| reading.id)) else {
+            return Ok(Selection { reading, notices: Vec::new() });
+        };
         if reading.is_none() && requested.is_some() && describe_failure(self.state, id).is_none() {
             return Err(invalid_parameter("the evidence", &format!("{id} has no leader data")));
         }
-        let pair =
-            self.state.evidence.keys().rev().copied().find(|other| is_active(self.state, *other) && are_paired(self.state, id, *other));
-        let mut attempts: Vec<EvidenceId> = [failed, pair, Some(id)].into_iter().flatten().collect();
+        let pair = self
+            .state
+            .evidence
+            .keys()
+            .rev()
+            .copied()
+            .find(|other| is_active(self.state, *other) && are_paired(self.state, id, *other));
+        let mut attempts: Vec<EvidenceId> =
+            [failed, pair, Some(id)].into_iter().flatten().collect();
         attempts.sort_unstable();
         attempts.dedup();
-        let mut notices: Vec<String> = attempts.into_iter().filter_map(|id| describe_failure(self.state, id)).collect();
-        let Some(fallback) = self.load_better(reading.as_ref(), pair.filter(|pair| readings.contains(pair)), at).await else {
+        let mut notices: Vec<String> =
+            attempts.into_iter().filter_map(|id| describe_failure(self.state, id)).collect();
+        let Some(fallback) = self
+            .load_better(reading.as_ref(), pair.filter(|pair| readings.contains(pair)), at)
+            .await
+        else {
             return Ok(Selection { reading, notices });
         };
         notices.extend(reading.map(|_| format!("{id} is incomplete.")));
@@ -64,7 +80,9 @@ impl Loader<'_> {
         let Some(current) = current else { return self.load_reading(other).await };
         let at = at.or(current.window().map(|window| window.end))?;
         let distance = |reading: &LeadershipReading| {
-            reading.nearest_complete(at, &KnownBrokers::default()).map_or(u64::MAX, |time| time.0.abs_diff(at.0))
+            reading
+                .nearest_complete(at, &KnownBrokers::default())
+                .map_or(u64::MAX, |time| time.0.abs_diff(at.0))
         };
         let own = Some(distance(current)).filter(|own| *own > 0)?;
         self.load_reading(other).await.filter(|other| distance(other) < own)
@@ -82,7 +100,12 @@ impl Loader<'_> {
 
 /// Whether two queries ask kafka_exporter and the brokers about the same cluster and time.
 pub(super) fn are_paired(state: &State, one: EvidenceId, other: EvidenceId) -> bool {
-    let span = |query: &Query| (matches!(query.ask, Ask::PromqlRange { .. }).then_some(query.window.start), query.window.end);
+    let span = |query: &Query| {
+        (
+            matches!(query.ask, Ask::PromqlRange { .. }).then_some(query.window.start),
+            query.window.end,
+        )
+    };
     let scope = |id| find_run(state, id).map(|run| (&run.source, span(&run.query)));
     let provenance = |id| counts_all(state.evidence.get(&id)?);
     scope(one).is_some_and(|own| Some(own) == scope(other))
@@ -95,7 +118,11 @@ fn describe_failure(state: &State, id: EvidenceId) -> Option<String> {
     let run = find_run(state, id)?;
     let Progress::Answered(answered) = &run.progress else { return None };
     let (summary, window) = (&answered.summary, run.query.window);
-    let time = if matches!(run.query.ask, Ask::PromqlRange { .. }) { window.text() } else { format!("{} UTC", window.end.day_time()) };
+    let time = if matches!(run.query.ask, Ask::PromqlRange { .. }) {
+        window.text()
+    } else {
+        format!("{} UTC", window.end.day_time())
+    };
     let text = if summary.outcome == Outcome::CouldNotAsk {
         format!("The query {id} failed: {}.", summary.headline.text)
     } else if summary.outcome == Outcome::NoData || summary.headline.text.ends_with("NaN") {

@@ -18,13 +18,21 @@ const PREFIX: &str = "group:";
 impl Loader<'_> {
     /// Resolves the topic filter. For a consumer group, also returns the newest evidence that
     /// describes it.
-    pub(super) async fn topics(&self, text: &str) -> Result<(Topics, Option<EvidenceId>), ApiError> {
+    pub(super) async fn topics(
+        &self,
+        text: &str,
+    ) -> Result<(Topics, Option<EvidenceId>), ApiError> {
         let Some(group) = text.trim().strip_prefix(PREFIX).map(str::trim) else {
-            return Topics::parse(text).map(|topics| (topics, None)).map_err(|why| invalid_parameter("the topics", &why));
+            return Topics::parse(text)
+                .map(|topics| (topics, None))
+                .map_err(|why| invalid_parameter("the topics", &why));
         };
-        let is_candidate = |record: &&Arc<Evidence>| names_groups(record) && !self.state.fallen.contains_key(&record.id.into());
+        let is_candidate = |record: &&Arc<Evidence>| {
+            names_groups(record) && !self.state.fallen.contains_key(&record.id.into())
+        };
         for record in self.state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
-            let groups = parse_evidence(self.bodies, self.ledger, self.state, record.id, groups_of).await;
+            let groups =
+                parse_evidence(self.bodies, self.ledger, self.state, record.id, groups_of).await;
             if let Some(topics) = groups.ok().and_then(|mut groups| groups.remove(group)) {
                 return Ok((Topics::Named(topics), Some(record.id)));
             }
@@ -40,6 +48,8 @@ impl Loader<'_> {
 fn groups_of(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions> {
     match record.what {
         EvidenceKind::Material { .. } => std::str::from_utf8(bytes).ok().map(subscriptions),
-        EvidenceKind::Run(_) => series_of(record, bytes).map(|(_, series)| subscriptions_in(&series)),
+        EvidenceKind::Run(_) => {
+            series_of(record, bytes).map(|(_, series)| subscriptions_in(&series))
+        }
     }
 }

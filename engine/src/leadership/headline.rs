@@ -14,11 +14,18 @@ const WIDEN_WINDOW: &str = "Take a reading over a longer window to find the near
 /// Disagreement first, then coverage, then the measurement.
 pub(super) fn summarize(chosen: &Chosen) -> Vec<String> {
     let disagreement = chosen.disagreements.iter().find(|one| one.is_direct());
-    let mut sentences: Vec<String> = disagreement.map(|one| one.describe(&chosen.of)).into_iter().collect();
+    let mut sentences: Vec<String> =
+        disagreement.map(|one| one.describe(&chosen.of)).into_iter().collect();
     sentences.push(format!("{} UTC:", chosen.of.at.day_time()));
     sentences.extend(chosen.of.distribution.describe_coverage());
     sentences.extend(describe_broker(chosen));
-    sentences.extend(chosen.ranking.as_ref().filter(|ranked| is_healthy(ranked)).map(|_| "No stall shows at this minute.".to_owned()));
+    sentences.extend(
+        chosen
+            .ranking
+            .as_ref()
+            .filter(|ranked| is_healthy(ranked))
+            .map(|_| "No stall shows at this minute.".to_owned()),
+    );
     sentences
 }
 
@@ -28,15 +35,29 @@ fn describe_broker(chosen: &Chosen) -> Option<String> {
     let Some(row) = chosen.ranking.as_ref().and_then(Ranked::worst_stall) else {
         return Some(format!("{}.", totals?.describe_share(totals?.by_load().first()?.0)));
     };
-    let subject = totals.map_or_else(|| row.broker.called(), |totals| format!("{}, and", totals.describe_share(&row.broker)));
-    let state = if row.condition == Some(Condition::Blocked) { "blocked" } else { "slower than its baseline" };
-    let time = if row.condition_at == chosen.of.at { String::new() } else { format!(" at {}", row.condition_at.clock()) };
+    let subject = totals.map_or_else(
+        || row.broker.called(),
+        |totals| format!("{}, and", totals.describe_share(&row.broker)),
+    );
+    let state = if row.condition == Some(Condition::Blocked) {
+        "blocked"
+    } else {
+        "slower than its baseline"
+    };
+    let time = if row.condition_at == chosen.of.at {
+        String::new()
+    } else {
+        format!(" at {}", row.condition_at.clock())
+    };
     Some(format!("{subject} is {state}{time}."))
 }
 
 /// A broker without a sample may be the one that stalls, unless it leads nothing.
 fn is_healthy(ranked: &Ranked) -> bool {
-    let is_normal = |row: &RankedRow| row.condition.map_or(row.broker.led == Some(0), |condition| condition <= Condition::AtBaseline);
+    let is_normal = |row: &RankedRow| {
+        row.condition
+            .map_or(row.broker.led == Some(0), |condition| condition <= Condition::AtBaseline)
+    };
     ranked.ranking.is_some() && ranked.rows.iter().all(is_normal)
 }
 
@@ -45,9 +66,14 @@ pub(super) fn advise(chosen: &Chosen) -> String {
     let distribution = &chosen.of.distribution;
     let next_step = match (distribution.coverage().shortfall, chosen.nearest_complete) {
         (Some(_), Some(at)) => format!("The nearest complete time is {} UTC.", at.day_time()),
-        (Some(Shortfall::PartialListing), _) => "Add the unfiltered output of kafka-topics --describe, with its topic headers.".to_owned(),
+        (Some(Shortfall::PartialListing), _) => {
+            "Add the unfiltered output of kafka-topics --describe, with its topic headers."
+                .to_owned()
+        }
         (Some(_), None) => WIDEN_WINDOW.to_owned(),
-        (None, _) if chosen.ends_incomplete => "This is the last complete time in the window.".to_owned(),
+        (None, _) if chosen.ends_incomplete => {
+            "This is the last complete time in the window.".to_owned()
+        }
         (None, _) if chosen.ranking.is_none() && chosen.ask.signal != NOTHING => {
             "To see who stalls, take a reading of FetchFollower local time.".to_owned()
         }
@@ -64,10 +90,22 @@ pub(super) fn advise_without_data(notices: &[String]) -> String {
 /// Actions and changes between a stall's last sample and the first sample without it. They need not
 /// have caused its end.
 pub(super) fn ended_with(state: &State, stalls: &[Stall]) -> Vec<AnyId> {
-    let as_one_ended = |at: Micros| stalls.iter().any(|stall| stall.over_at.is_some_and(|over_at| stall.window.end <= at && at <= over_at));
+    let as_one_ended = |at: Micros| {
+        stalls.iter().any(|stall| {
+            stall.over_at.is_some_and(|over_at| stall.window.end <= at && at <= over_at)
+        })
+    };
     let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change);
-    let changes = changes.map(|moment| (moment.id.into(), moment.occurred.until.unwrap_or(moment.occurred.at)));
-    let actions = state.actions.values().filter_map(|action| Some((action.id.into(), action.done.as_ref()?.at)));
+    let changes = changes
+        .map(|moment| (moment.id.into(), moment.occurred.until.unwrap_or(moment.occurred.at)));
+    let actions = state
+        .actions
+        .values()
+        .filter_map(|action| Some((action.id.into(), action.done.as_ref()?.at)));
     let is_active = |id: &AnyId| !state.fallen.contains_key(id);
-    changes.chain(actions).filter(|(id, at)| is_active(id) && as_one_ended(*at)).map(|(id, _)| id).collect()
+    changes
+        .chain(actions)
+        .filter(|(id, at)| is_active(id) && as_one_ended(*at))
+        .map(|(id, _)| id)
+        .collect()
 }

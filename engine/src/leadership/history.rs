@@ -42,25 +42,55 @@ pub(super) struct History {
 impl History {
     pub fn of(reading: &LeadershipReading, known: &KnownBrokers, stalls: &[Stall]) -> Self {
         let times = reading.times();
-        let states: Vec<Distribution> = times.iter().map(|at| reading.distribution(*at, known)).collect();
+        let states: Vec<Distribution> =
+            times.iter().map(|at| reading.distribution(*at, known)).collect();
         // Every state names every broker.
         let all = states.first().map_or(&[][..], |first| &first.counts().brokers);
-        let led_of =
-            |state: &Distribution, id: &str| state.counts().brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led);
+        let led_of = |state: &Distribution, id: &str| {
+            state
+                .counts()
+                .brokers
+                .iter()
+                .find(|broker| broker.id == id)
+                .and_then(|broker| broker.led)
+        };
         let over_time = |broker: &Broker| {
-            let led: Vec<Option<u64>> = states.iter().map(|state| led_of(state, &broker.id)).collect();
-            let stalls: Vec<Stall> = stalls.iter().filter(|stall| stall.is_of(broker, known)).cloned().collect();
-            let stalled = if stalls.is_empty() { String::new() } else { format!(" {}", describe_stalls(&stalls)) };
+            let led: Vec<Option<u64>> =
+                states.iter().map(|state| led_of(state, &broker.id)).collect();
+            let stalls: Vec<Stall> =
+                stalls.iter().filter(|stall| stall.is_of(broker, known)).cloned().collect();
+            let stalled = if stalls.is_empty() {
+                String::new()
+            } else {
+                format!(" {}", describe_stalls(&stalls))
+            };
             let name = broker.short_name();
             OverTime { summary: format!("{}{stalled}", sentence(&name, &led)), name, led, stalls }
         };
         let brokers: Vec<OverTime> = all.iter().map(over_time).collect();
-        let most = brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
-        let balanced = states.iter().map(|state| state.totals().map_or(f64::NAN, Totals::even_share)).collect();
+        let most =
+            brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
+        let balanced = states
+            .iter()
+            .map(|state| state.totals().map_or(f64::NAN, Totals::even_share))
+            .collect();
         let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
-        let silent = reading.range.map_or_else(Vec::new, |(_, step_secs)| silent(&times, window, step_secs));
-        let (id, words, names_topics) = (reading.id, reading.description.clone(), reading.has_topics());
-        Self { id, words, names_topics, window, shifts: shifts(&times, &brokers), silent, brokers, times, balanced, most }
+        let silent =
+            reading.range.map_or_else(Vec::new, |(_, step_secs)| silent(&times, window, step_secs));
+        let (id, words, names_topics) =
+            (reading.id, reading.description.clone(), reading.has_topics());
+        Self {
+            id,
+            words,
+            names_topics,
+            window,
+            shifts: shifts(&times, &brokers),
+            silent,
+            brokers,
+            times,
+            balanced,
+            most,
+        }
     }
 
     /// The small chart of one broker.
@@ -81,10 +111,16 @@ impl History {
     /// One row per timestamp and one column per broker.
     pub fn table(&self) -> Table {
         let mut columns = vec![Column::new("UTC", ColumnRole::Key)];
-        columns.extend(self.brokers.iter().map(|broker| Column::new(broker.name.as_str(), ColumnRole::Count)));
+        columns.extend(
+            self.brokers.iter().map(|broker| Column::new(broker.name.as_str(), ColumnRole::Count)),
+        );
         let rows = self.times.iter().enumerate().map(|(place, at)| {
             let mut row = vec![Cell::Time(*at)];
-            row.extend(self.brokers.iter().map(|broker| Cell::count(broker.led.get(place).copied().flatten())));
+            row.extend(
+                self.brokers
+                    .iter()
+                    .map(|broker| Cell::count(broker.led.get(place).copied().flatten())),
+            );
             row
         });
         Table { columns, rows: rows.collect(), total: None }
@@ -94,8 +130,13 @@ impl History {
 /// Finds the periods without samples: gaps longer than a step, and both ends of the window.
 fn silent(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
     let ends = [&[window.start][..], times, &[window.end]].concat();
-    let stretches = ends.windows(2).filter_map(|two| Some(Window { start: *two.first()?, end: *two.last()? }));
-    stretches.filter(|stretch| 2 * (stretch.end.0 - stretch.start.0) > 3 * i64::from(step_secs) * 1_000_000).collect()
+    let stretches =
+        ends.windows(2).filter_map(|two| Some(Window { start: *two.first()?, end: *two.last()? }));
+    stretches
+        .filter(|stretch| {
+            2 * (stretch.end.0 - stretch.start.0) > 3 * i64::from(step_secs) * 1_000_000
+        })
+        .collect()
 }
 
 /// Finds the largest changes that moved at least 1% of the partitions. Only brokers that reported
@@ -103,7 +144,9 @@ fn silent(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
 fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
     let mut found = Vec::new();
     for (place, at) in times.iter().enumerate().skip(1) {
-        let led = |broker: &OverTime| Some((broker.led.get(place - 1).copied()??, broker.led.get(place).copied()??));
+        let led = |broker: &OverTime| {
+            Some((broker.led.get(place - 1).copied()??, broker.led.get(place).copied()??))
+        };
         let both: Vec<(u64, u64)> = brokers.iter().filter_map(led).collect();
         // A partition that moves leaves one count and enters another.
         let changed: u64 = both.iter().map(|(before, after)| before.abs_diff(*after)).sum();
@@ -123,10 +166,16 @@ fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
 fn sentence(name: &str, counts: &[Option<u64>]) -> String {
     let known = || counts.iter().flatten();
     let missing = counts.iter().filter(|count| count.is_none()).count();
-    let gaps = if missing == 0 { String::new() } else { format!("; did not report at {missing} of {} times", counts.len()) };
+    let gaps = if missing == 0 {
+        String::new()
+    } else {
+        format!("; did not report at {missing} of {} times", counts.len())
+    };
     match (known().next(), known().next_back(), known().min(), known().max()) {
         (Some(first), Some(last), Some(least), Some(most)) => {
-            format!("{name} led {first} partitions at the start and {last} at the end (lowest {least}, highest {most}){gaps}.")
+            format!(
+                "{name} led {first} partitions at the start and {last} at the end (lowest {least}, highest {most}){gaps}."
+            )
         }
         _ => format!("{name} did not report."),
     }

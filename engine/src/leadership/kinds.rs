@@ -1,7 +1,10 @@
 //! Classifies evidence by its use on the leadership page.
 
 use super::super::selection::query_of;
-use evidence::kafka::{Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query, origin_of};
+use evidence::kafka::{
+    Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query,
+    origin_of,
+};
 use evidence::promql;
 use evidence::query::Ask;
 use ledger::event::Material;
@@ -9,7 +12,14 @@ use ledger::state::{Evidence, EvidenceKind};
 
 /// Whether the evidence is text that may contain tool output.
 pub(super) fn is_text(record: &Evidence) -> bool {
-    matches!(&record.what, EvidenceKind::Material { material: Material::Paste | Material::File { .. }, raw: Some(_), .. })
+    matches!(
+        &record.what,
+        EvidenceKind::Material {
+            material: Material::Paste | Material::File { .. },
+            raw: Some(_),
+            ..
+        }
+    )
 }
 
 /// Whether the evidence may list a consumer group's topics.
@@ -33,7 +43,8 @@ pub(super) fn counts_all(record: &Evidence) -> Option<Provenance> {
     }
     let EvidenceKind::Run(run) = &record.what else { return None };
     let text = run.query.ask.text();
-    let narrows = names_lag(text) || ["topic", "partition"].iter().any(|label| promql::has_matcher_on(text, label));
+    let narrows = names_lag(text)
+        || ["topic", "partition"].iter().any(|label| promql::has_matcher_on(text, label));
     origin_of(text).filter(|_| !narrows).map(|(origin, _)| Provenance::Metric(origin))
 }
 
@@ -43,7 +54,11 @@ fn names_lag(query: &str) -> bool {
 
 /// Whether the evidence maps brokers to addresses.
 pub(super) fn is_names(record: &Evidence) -> bool {
-    query_of(record).is_some_and(|(query, _)| promql::metric_names(query.ask.text()).iter().any(|name| name.ends_with("kafka_broker_info")))
+    query_of(record).is_some_and(|(query, _)| {
+        promql::metric_names(query.ask.text())
+            .iter()
+            .any(|name| name.ends_with("kafka_broker_info"))
+    })
 }
 
 /// Whether the evidence shows when the leadership exporter was scraped.
@@ -58,8 +73,13 @@ pub(super) fn is_moves(record: &Evidence) -> bool {
 
 /// Whether the evidence has several series of a metric other than leader counts.
 pub(super) fn is_signal(record: &Evidence) -> bool {
-    let counts_none = query_of(record).is_some_and(|(query, series)| series > 2 && origin_of(query.ask.text()).is_none());
-    counts_none && !is_for_queue_map(record) && !is_names(record) && !is_scrapes(record) && !is_moves(record)
+    let counts_none = query_of(record)
+        .is_some_and(|(query, series)| series > 2 && origin_of(query.ask.text()).is_none());
+    counts_none
+        && !is_for_queue_map(record)
+        && !is_names(record)
+        && !is_scrapes(record)
+        && !is_moves(record)
 }
 
 /// Whether the evidence is a default for ranking: a stall signal that covers several brokers.
@@ -77,9 +97,14 @@ pub(super) fn judges(record: &Evidence) -> bool {
 /// Whether the evidence shows broker stalls over time. It must have a single metric, because mixed
 /// samples cannot be told apart.
 pub(super) fn shows_stalls(record: &Evidence) -> bool {
-    let over_time =
-        query_of(record).is_some_and(|(query, _)| matches!(query.ask, Ask::PromqlRange { .. }) && measures_one_metric(query.ask.text()));
-    over_time && is_signal(record) && is_stall(record, |signal| matches!(signal, Signal::FollowerLocalTime | Signal::ProcessorIdle))
+    let over_time = query_of(record).is_some_and(|(query, _)| {
+        matches!(query.ask, Ask::PromqlRange { .. }) && measures_one_metric(query.ask.text())
+    });
+    over_time
+        && is_signal(record)
+        && is_stall(record, |signal| {
+            matches!(signal, Signal::FollowerLocalTime | Signal::ProcessorIdle)
+        })
 }
 
 fn measures_one_metric(query: &str) -> bool {
@@ -88,7 +113,8 @@ fn measures_one_metric(query: &str) -> bool {
 
 fn is_stall(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {
     // Rates of change and sums over brokers have another scale, or no brokers.
-    !is_for_queue_map(record) && query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
+    !is_for_queue_map(record)
+        && query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
 }
 
 /// The queue map's queries name the same metrics as a signal, but mix them or count their samples.
@@ -99,11 +125,14 @@ fn is_for_queue_map(record: &Evidence) -> bool {
 
 /// Whether the evidence counts leaderless partitions.
 pub(super) fn counts_leaderless(record: &Evidence) -> bool {
-    query_of(record).is_some_and(|(query, _)| Missing::of(query.ask.text()) == Some(Missing::Offline))
+    query_of(record)
+        .is_some_and(|(query, _)| Missing::of(query.ask.text()) == Some(Missing::Offline))
 }
 
 /// Whether evidence counts, for several brokers, partitions that lack followers.
 pub(super) fn lacks_followers(record: &Evidence) -> bool {
-    let counts = |text: &str| matches!(Missing::of(text), Some(Missing::UnderReplicated | Missing::UnderMinIsr));
+    let counts = |text: &str| {
+        matches!(Missing::of(text), Some(Missing::UnderReplicated | Missing::UnderMinIsr))
+    };
     query_of(record).is_some_and(|(query, series)| series > 1 && counts(query.ask.text()))
 }

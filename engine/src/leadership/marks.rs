@@ -21,11 +21,18 @@ impl Loader<'_> {
     /// priority, then turning points, changes and pinned entries, then leadership moves.
     pub(super) async fn marks(&self, window: Window) -> (Vec<Marked>, usize) {
         let within = |at: Micros| window.start <= at && at <= window.end;
-        let done = self.state.actions.values().filter_map(|action| Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new())));
-        let moments = self.state.moments.values().filter(|moment| !self.state.fallen.contains_key(&moment.id.into()));
-        let (important, others): (Vec<_>, Vec<_>) = moments
-            .filter(|moment| within(moment.occurred.at))
-            .partition(|moment| moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into()));
+        let done = self.state.actions.values().filter_map(|action| {
+            Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new()))
+        });
+        let moments = self
+            .state
+            .moments
+            .values()
+            .filter(|moment| !self.state.fallen.contains_key(&moment.id.into()));
+        let (important, others): (Vec<_>, Vec<_>) =
+            moments.filter(|moment| within(moment.occurred.at)).partition(|moment| {
+                moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into())
+            });
         let mut marks: Vec<Marked> = done.filter(|(_, at, _)| within(*at)).collect();
         let words = |moment: &Moment| (AnyId::from(moment.id), moment.occurred.at, String::new());
         marks.extend(important.iter().map(|moment| words(moment)));
@@ -45,12 +52,17 @@ impl Loader<'_> {
     async fn moves(&self, window: Window) -> Option<Vec<Marked>> {
         let id = *self.closest(window.start, is_moves).first()?;
         let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());
-        let imported_times: BTreeSet<Micros> = self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
+        let imported_times: BTreeSet<Micros> =
+            self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
         let (query, series) = self.series(id).await?;
         let entries = of_series(&series, step_of(&query)?, None).entries.into_iter();
         Some(
             entries
-                .filter(|entry| window.start <= entry.at && entry.at <= window.end && !imported_times.contains(&entry.at))
+                .filter(|entry| {
+                    window.start <= entry.at
+                        && entry.at <= window.end
+                        && !imported_times.contains(&entry.at)
+                })
                 .map(|entry| (AnyId::from(id), entry.at, entry.text))
                 .collect(),
         )

@@ -1,7 +1,9 @@
 //! Joins leader counts with the signals that show stalls.
 
 use super::is_close;
-use evidence::kafka::{Broker, Condition, Conditions, Distribution, KnownBrokers, Out, Ranking, Signal};
+use evidence::kafka::{
+    Broker, Condition, Conditions, Distribution, KnownBrokers, Out, Ranking, Signal,
+};
 use evidence::number::Number;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -39,44 +41,83 @@ pub(super) struct Ranked {
 
 impl Ranked {
     /// `second` contributes only to the brokers' conditions.
-    pub fn new(distribution: &Distribution, known: &KnownBrokers, at: Micros, by: PerBroker, second: Option<PerBroker>) -> Self {
-        let ranking = distribution.totals().filter(|_| is_close(by.at, at)).map(|totals| totals.rank(&by.signal, &by.values, known));
+    pub fn new(
+        distribution: &Distribution,
+        known: &KnownBrokers,
+        at: Micros,
+        by: PerBroker,
+        second: Option<PerBroker>,
+    ) -> Self {
+        let ranking = distribution
+            .totals()
+            .filter(|_| is_close(by.at, at))
+            .map(|totals| totals.rank(&by.signal, &by.values, known));
         let sentence = match &ranking {
             Some(ranking) => ranking.sentence(&by.signal),
             None if is_close(by.at, at) => "The brokers are not ranked.".to_owned(),
-            None => format!("{} is from another time, {} UTC, so the brokers are not ranked by it.", by.id, by.at.short()),
+            None => format!(
+                "{} is from another time, {} UTC, so the brokers are not ranked by it.",
+                by.id,
+                by.at.short()
+            ),
         };
         let signals = || std::iter::once(&by).chain(&second);
         let row = |broker: &Broker| {
             let current = signals().filter(|one| is_close(one.at, at));
-            let worst = current.filter_map(|one| Some((one.conditions.get(broker, one.at, known)?, one.at))).max();
-            let values = signals().filter_map(|one| Some(format!("{} {}", round(one.value_of(broker, known)?), one.signal.words())));
+            let worst = current
+                .filter_map(|one| Some((one.conditions.get(broker, one.at, known)?, one.at)))
+                .max();
+            let values = signals().filter_map(|one| {
+                Some(format!("{} {}", round(one.value_of(broker, known)?), one.signal.words()))
+            });
             RankedRow {
                 broker: broker.clone(),
-                value: by.value_of(broker, known).map(Number::value).filter(|value| value.is_finite()),
+                value: by
+                    .value_of(broker, known)
+                    .map(Number::value)
+                    .filter(|value| value.is_finite()),
                 condition: worst.map(|(condition, _)| condition),
                 condition_at: worst.map_or(at, |(_, at)| at),
-                measured: values.chain(broker.out.map(|out| out.words().to_owned())).collect::<Vec<_>>().join("; "),
+                measured: values
+                    .chain(broker.out.map(|out| out.words().to_owned()))
+                    .collect::<Vec<_>>()
+                    .join("; "),
             }
         };
         let rows = match distribution.totals() {
             Some(totals) => totals.by_load().into_iter().map(|(broker, _)| row(broker)).collect(),
             None => distribution.counts().brokers.iter().map(row).collect(),
         };
-        Self { id: by.id, at: by.at, rows, ranking, sentence, beside: second.map(|second| (second.id, second.signal)), signal: by.signal }
+        Self {
+            id: by.id,
+            at: by.at,
+            rows,
+            ranking,
+            sentence,
+            beside: second.map(|second| (second.id, second.signal)),
+            signal: by.signal,
+        }
     }
 
     /// The first row with the most serious stall.
     pub fn worst_stall(&self) -> Option<&RankedRow> {
-        self.rows.iter().rev().filter(|row| row.condition.and_then(Condition::stall).is_some()).max_by_key(|row| row.condition)
+        self.rows
+            .iter()
+            .rev()
+            .filter(|row| row.condition.and_then(Condition::stall).is_some())
+            .max_by_key(|row| row.condition)
     }
 
     pub fn title(&self, at: Micros) -> String {
         let most_led = self.rows.first().and_then(|row| row.condition);
         let finding = match self.ranking.as_ref().zip(self.worst_stall()) {
-            Some((ranking, _)) if ranking.same_order => "The more a broker leads, the more it stalls",
+            Some((ranking, _)) if ranking.same_order => {
+                "The more a broker leads, the more it stalls"
+            }
             Some((ranking, worst))
-                if ranking.spearman.is_some_and(|rho| rho < WEAK) && most_led.is_some() && worst.condition > most_led =>
+                if ranking.spearman.is_some_and(|rho| rho < WEAK)
+                    && most_led.is_some()
+                    && worst.condition > most_led =>
             {
                 "Who leads most does not stall most"
             }
@@ -99,7 +140,10 @@ pub(super) struct RankedRow {
 impl RankedRow {
     /// The chart label. It includes the state, which must not be shown by colour alone.
     pub fn label(&self) -> String {
-        let state = self.condition.filter(|condition| *condition >= Condition::Starting).map(Condition::label);
+        let state = self
+            .condition
+            .filter(|condition| *condition >= Condition::Starting)
+            .map(Condition::label);
         [Some(self.broker.short_name().as_str()), state, self.broker.out.map(Out::words)]
             .into_iter()
             .flatten()

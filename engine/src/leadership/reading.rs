@@ -46,21 +46,32 @@ impl LeadershipReading {
     pub fn read(record: &Evidence, bytes: &[u8]) -> Option<Self> {
         let id = record.id;
         if let EvidenceKind::Material { title, .. } = &record.what {
-            let (listing, taken_at) = (Listing::parse(&String::from_utf8_lossy(bytes))?, capture_time::parse(title));
-            let description =
-                format!("from output of {}{}", listing.tool(), if taken_at.is_some() { "" } else { ", dated when it was added" });
+            let (listing, taken_at) =
+                (Listing::parse(&String::from_utf8_lossy(bytes))?, capture_time::parse(title));
+            let description = format!(
+                "from output of {}{}",
+                listing.tool(),
+                if taken_at.is_some() { "" } else { ", dated when it was added" }
+            );
             let content = Content::Listing(listing, taken_at.unwrap_or(record.recorded.at));
             return Some(Self { id, description, left_out: String::new(), range: None, content });
         }
         let (query, reading) = parse_response(record, bytes)?;
         let led = Led::from_reading(query, &reading)?;
-        let left_out = reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");
+        let left_out =
+            reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");
         let source = match led.origin {
             Origin::Exporter => "the Kafka exporter",
             Origin::ReplicaManager => "the brokers",
         };
         let range = step_of(query).map(|step_secs| (query.window, step_secs));
-        Some(Self { id, description: format!("from {source} ({})", led.metric), left_out, range, content: Content::Metric(Box::new(led)) })
+        Some(Self {
+            id,
+            description: format!("from {source} ({})", led.metric),
+            left_out,
+            range,
+            content: Content::Metric(Box::new(led)),
+        })
     }
 
     /// Keeps only these topics, if the evidence names topics.
@@ -100,7 +111,11 @@ impl LeadershipReading {
 
     /// The time closest to `at` at which a metric's total is known.
     pub fn nearest_complete(&self, at: Micros, known: &KnownBrokers) -> Option<Micros> {
-        if let Content::Metric(led) = &self.content { led.nearest_complete(at, known) } else { None }
+        if let Content::Metric(led) = &self.content {
+            led.nearest_complete(at, known)
+        } else {
+            None
+        }
     }
 
     /// The time to show. Without a request, a window opens at its last complete time.
@@ -124,7 +139,13 @@ impl LeadershipReading {
     }
 
     pub fn snapshot(&self, at: Micros, known: &KnownBrokers) -> Snapshot {
-        Snapshot { id: self.id, description: self.description.clone(), at, distribution: self.distribution(at, known), partitions: None }
+        Snapshot {
+            id: self.id,
+            description: self.description.clone(),
+            at,
+            distribution: self.distribution(at, known),
+            partitions: None,
+        }
     }
 }
 
@@ -145,9 +166,17 @@ impl Topics {
         if let Some(expression) = text.strip_prefix('/') {
             let expression = expression.strip_suffix('/').unwrap_or(expression);
             let whole = format!("^(?:{expression})$");
-            return RegexBuilder::new(&whole).size_limit(COMPILED_BYTES).build().map(Self::Matching).map_err(|error| error.to_string());
+            return RegexBuilder::new(&whole)
+                .size_limit(COMPILED_BYTES)
+                .build()
+                .map(Self::Matching)
+                .map_err(|error| error.to_string());
         }
-        let names: BTreeSet<String> = text.split([',', ' ', '\n']).filter(|name| !name.is_empty()).map(str::to_owned).collect();
+        let names: BTreeSet<String> = text
+            .split([',', ' ', '\n'])
+            .filter(|name| !name.is_empty())
+            .map(str::to_owned)
+            .collect();
         Ok(if names.is_empty() { Self::All } else { Self::Named(names) })
     }
 

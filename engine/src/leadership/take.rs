@@ -30,37 +30,76 @@ impl Engine {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
         let wanted = parse_wanted(&form.what)?;
-        let only = Only { topics: form.topics.trim(), group: form.group.trim(), series: parse_matchers(&form.only)? };
+        let only = Only {
+            topics: form.topics.trim(),
+            group: form.group.trim(),
+            series: parse_matchers(&form.only)?,
+        };
         let (window, step_secs) = self.resolve_window(&form, wanted, &source)?;
-        let scope = LookupScope { ledger, stream: &form.stream, source: &source, matchers: only.series, window };
+        let scope = LookupScope {
+            ledger,
+            stream: &form.stream,
+            source: &source,
+            matchers: only.series,
+            window,
+        };
         let names = self.list_metric_names(scope).await?;
         let queries = build_queries(wanted, &names, only, step_secs);
-        let (preferred, others) = queries.split_last().ok_or_else(|| refuse_missing_metric(scope, wanted, only))?;
+        let (preferred, others) =
+            queries.split_last().ok_or_else(|| refuse_missing_metric(scope, wanted, only))?;
         for query in &queries {
             self.check_one_cluster(scope, &list_measured_metrics(query, &names)).await?;
         }
         let step = step_secs.map_or_else(|| INSTANT.to_owned(), |secs| secs.to_string());
-        let run = |text: &String| promql_run(form.stream.clone(), text.clone(), window.start.rfc3339(), window.end.rfc3339(), step.clone());
+        let run = |text: &String| {
+            promql_run(
+                form.stream.clone(),
+                text.clone(),
+                window.start.rfc3339(),
+                window.end.rfc3339(),
+                step.clone(),
+            )
+        };
         for (index, query) in others.iter().enumerate() {
-            self.run(actor, (ledger, state), &ids::derive_command(command_id, &index.to_string()), run(query)).await?;
+            self.run(
+                actor,
+                (ledger, state),
+                &ids::derive_command(command_id, &index.to_string()),
+                run(query),
+            )
+            .await?;
         }
         self.run(actor, (ledger, state), command_id, run(preferred)).await
     }
 
     /// Makes the form's times absolute once, so that all queries of a reading share them. The step
     /// is `None` for an instant.
-    fn resolve_window(&self, form: &LeadershipQueryForm, wanted: Wanted, source: &str) -> Result<(Window, Option<u32>), ApiError> {
+    fn resolve_window(
+        &self,
+        form: &LeadershipQueryForm,
+        wanted: Wanted,
+        source: &str,
+    ) -> Result<(Window, Option<u32>), ApiError> {
         let step = match wanted {
             _ if form.from.trim().is_empty() => INSTANT,
             // Shorter than the query looks back, so that no change falls between two steps.
             Wanted::Moves => "5m",
             _ => "",
         };
-        let plan = plan("promql", &form.from, &form.to, step, self.clock.now(), self.find_source(source)?.max_points)
-            .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
+        let plan = plan(
+            "promql",
+            &form.from,
+            &form.to,
+            step,
+            self.clock.now(),
+            self.find_source(source)?.max_points,
+        )
+        .map_err(|error| refuse(QUERY_METRICS, error.to_string(), "Correct the time."))?;
         Ok(match plan.step {
             Step::Every { secs, .. } => (plan.window, Some(secs)),
-            Step::Instant | Step::None => (Window { start: plan.window.end, end: plan.window.end }, None),
+            Step::Instant | Step::None => {
+                (Window { start: plan.window.end, end: plan.window.end }, None)
+            }
         })
     }
 }
@@ -78,7 +117,13 @@ fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
         "noleader" => Wanted::NoLeader,
         "followers" => Wanted::Followers,
         "moves" => Wanted::Moves,
-        other => return Err(refuse(QUERY_METRICS, format!("\"{other}\" is not a known reading"), "Choose one from the list.")),
+        other => {
+            return Err(refuse(
+                QUERY_METRICS,
+                format!("\"{other}\" is not a known reading"),
+                "Choose one from the list.",
+            ));
+        }
     })
 }
 
@@ -86,7 +131,9 @@ fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
 /// second scheme may be a second cluster.
 fn list_measured_metrics(query: &str, names: &[String]) -> Vec<String> {
     match promql::metric_names(query).into_iter().find(|metric| names.contains(metric)) {
-        Some(metric) if has_leader_counts(&metric) => names.iter().filter(|name| has_leader_counts(name)).cloned().collect(),
+        Some(metric) if has_leader_counts(&metric) => {
+            names.iter().filter(|name| has_leader_counts(name)).cloned().collect()
+        }
         metric => metric.into_iter().collect(),
     }
 }
@@ -95,7 +142,12 @@ fn refuse_missing_metric(scope: LookupScope<'_>, wanted: Wanted, only: Only<'_>)
     let selection = if only == Only::default() { "" } else { " for this selection" };
     refuse(
         QUERY_METRICS,
-        format!("{} has no {}{selection} around {} UTC", scope.source, wanted.words(), scope.window.end.day_time()),
+        format!(
+            "{} has no {}{selection} around {} UTC",
+            scope.source,
+            wanted.words(),
+            scope.window.end.day_time()
+        ),
         "Choose another time, or paste the output of kafka-topics --describe into a stream.",
     )
 }

@@ -30,18 +30,32 @@ impl View {
 
     /// A chart's title and attribution, taken from its section.
     pub fn caption(&self, part: &str, broker: &str) -> (String, String) {
-        let parts: Vec<(&str, &str)> = [("part", part), ("broker", broker)].into_iter().filter(|(_, value)| !value.is_empty()).collect();
+        let parts: Vec<(&str, &str)> = [("part", part), ("broker", broker)]
+            .into_iter()
+            .filter(|(_, value)| !value.is_empty())
+            .collect();
         let query = self.chosen.address(&parts);
-        let found = self.sheets.iter().find_map(|sheet| Some((sheet, sheet.charts.iter().find(|chart| chart.query == query)?)));
+        let found = self.sheets.iter().find_map(|sheet| {
+            Some((sheet, sheet.charts.iter().find(|chart| chart.query == query)?))
+        });
         let Some((sheet, chart)) = found else { return Default::default() };
-        let title = if chart.title.is_empty() { sheet.title.clone() } else { format!("{}: {}", chart.title, sheet.title) };
+        let title = if chart.title.is_empty() {
+            sheet.title.clone()
+        } else {
+            format!("{}: {}", chart.title, sheet.title)
+        };
         let cites = sheet.cites.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         (title, format!("{} {cites}", sheet.about))
     }
 
     /// A section's untruncated table as CSV.
     pub fn table(&self, sheet: usize) -> Result<Vec<u8>, ApiError> {
-        write_rows(format_table(self.sheets.get(sheet).and_then(|sheet| sheet.table.as_ref()).ok_or(ApiError::Missing)?))
+        write_rows(format_table(
+            self.sheets
+                .get(sheet)
+                .and_then(|sheet| sheet.table.as_ref())
+                .ok_or(ApiError::Missing)?,
+        ))
     }
 }
 
@@ -134,7 +148,11 @@ impl Engine {
         }
         let place = self.0.leadership.place((ledger.clone(), seq, ask.clone()));
         let made = place.get_or_try_init(|| async {
-            let state = if seq == now.seq { now.clone() } else { Arc::new(self.state_after(ledger, seq).await?) };
+            let state = if seq == now.seq {
+                now.clone()
+            } else {
+                Arc::new(self.state_after(ledger, seq).await?)
+            };
             let loader = Loader::new(self.bodies.as_ref(), ledger, &state);
             let (view, _) = loader.view(ask, &loader.readings().await, Micros(0)).await?;
             view.map(Arc::new).ok_or(ApiError::Missing)
@@ -170,7 +188,8 @@ mod tests {
     #[test]
     fn a_view_is_cached_until_a_redaction() {
         let views = Views::default();
-        let place = || views.place((LedgerId("0199-test".to_owned()), 7, LeadershipParams::default()));
+        let place =
+            || views.place((LedgerId("0199-test".to_owned()), 7, LeadershipParams::default()));
         let first = place();
         let same = Arc::ptr_eq(&first, &place());
         views.clear();

@@ -25,10 +25,11 @@ impl Loader<'_> {
     ) -> Result<Option<ClientLatency>, ApiError> {
         let Some(of) = parse_evidence_id(&ask.client, PAGE)? else { return Ok(None) };
         // One result may span both windows.
-        let before = match parse_evidence_id(&ask.client_healthy, PAGE)?.filter(|before| *before != of) {
-            Some(before) => Some(self.load_series(before).await?),
-            None => None,
-        };
+        let before =
+            match parse_evidence_id(&ask.client_healthy, PAGE)?.filter(|before| *before != of) {
+                Some(before) => Some(self.load_series(before).await?),
+                None => None,
+            };
         let latency = self.load_series(of).await?;
         let before = &before.as_ref().unwrap_or(&latency).series;
         let healthy = healthy.map_or_else(Vec::new, |window| within(before, window));
@@ -37,15 +38,21 @@ impl Loader<'_> {
 
     async fn load_series(&self, id: EvidenceId) -> Result<SeriesResult, ApiError> {
         let latency = parse_evidence(self.bodies, self.ledger, self.state, id, parse_series).await;
-        latency.map_err(|_| invalid_parameter("the client latency", PAGE, &format!("{id} has no series over time")))
+        latency.map_err(|_| {
+            invalid_parameter("the client latency", PAGE, &format!("{id} has no series over time"))
+        })
     }
 }
 
 pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
     let EvidenceKind::Run(run) = &record.what else { return false };
     match &run.query.ask {
-        Ask::PromqlRange { .. } => query_of(record).is_some() && RequestQueryKind::classify(&run.query).is_none(),
-        Ask::QueryDsl { text, .. } => text.contains("date_histogram") && matches!(run.progress, Progress::Answered(_)),
+        Ask::PromqlRange { .. } => {
+            query_of(record).is_some() && RequestQueryKind::classify(&run.query).is_none()
+        }
+        Ask::QueryDsl { text, .. } => {
+            text.contains("date_histogram") && matches!(run.progress, Progress::Answered(_))
+        }
         Ask::PromqlInstant { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => false,
     }
 }
@@ -57,7 +64,12 @@ fn parse_series(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> {
         Data::Table(table) => table_to_series(&table),
         _ => return None,
     };
-    (!series.is_empty()).then_some(SeriesResult { window: query.window, series, unit: reading.headline.unit, step_secs: None })
+    (!series.is_empty()).then_some(SeriesResult {
+        window: query.window,
+        series,
+        unit: reading.headline.unit,
+        step_secs: None,
+    })
 }
 
 /// Converts a date histogram to one series per value column and combination of keys.
@@ -66,7 +78,11 @@ pub(super) fn table_to_series(table: &Table) -> Vec<Series> {
     for row in &table.rows {
         let cells = || table.columns.iter().zip(row);
         let keys = || cells().filter(|(column, _)| column.role == ColumnRole::Key);
-        let Some(at) = keys().find_map(|(_, cell)| if let Cell::Time(at) = cell { Some(*at) } else { None }) else { continue };
+        let Some(at) =
+            keys().find_map(|(_, cell)| if let Cell::Time(at) = cell { Some(*at) } else { None })
+        else {
+            continue;
+        };
         for (column, cell) in cells() {
             let (ColumnRole::Value, Cell::Number(value)) = (column.role, cell) else { continue };
             let others = keys().filter_map(|(key, cell)| match cell {
@@ -74,7 +90,9 @@ pub(super) fn table_to_series(table: &Table) -> Vec<Series> {
                 Cell::Number(number) => Some((key.name.clone(), number.text().to_owned())),
                 Cell::Time(_) | Cell::None => None,
             });
-            let labels = std::iter::once(("__name__".to_owned(), column.name.clone())).chain(others).collect();
+            let labels = std::iter::once(("__name__".to_owned(), column.name.clone()))
+                .chain(others)
+                .collect();
             found.entry(labels).or_default().push(Point { at, value: value.clone() });
         }
     }

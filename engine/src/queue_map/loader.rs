@@ -38,7 +38,8 @@ impl Candidate {
         let Progress::Answered(answered) = &run.progress else { return None };
         let kind = RequestQueryKind::classify(&run.query)?;
         let is_complete = kind == RequestQueryKind::Complete;
-        let is_usable = is_complete || kind == RequestQueryKind::Subset && answered.summary.series > 2;
+        let is_usable =
+            is_complete || kind == RequestQueryKind::Subset && answered.summary.series > 2;
         (is_usable && answered.summary.outcome != Outcome::CouldNotAsk).then_some(Self {
             id: record.id,
             window: run.query.window,
@@ -66,32 +67,57 @@ impl Loader<'_> {
     /// Unretracted candidates in order of preference: complete readings, then pinned ones, then the
     /// latest window.
     pub(super) fn list_candidates(&self) -> Vec<Candidate> {
-        let active = self.state.evidence.values().filter(|record| !self.state.fallen.contains_key(&record.id.into()));
-        let mut candidates: Vec<Candidate> = active.filter_map(|record| Candidate::new(record)).collect();
-        candidates.sort_by_key(|one| Reverse((one.is_complete, self.state.pinned.contains(&one.id.into()), one.window.end, one.id)));
+        let active = self
+            .state
+            .evidence
+            .values()
+            .filter(|record| !self.state.fallen.contains_key(&record.id.into()));
+        let mut candidates: Vec<Candidate> =
+            active.filter_map(|record| Candidate::new(record)).collect();
+        candidates.sort_by_key(|one| {
+            Reverse((
+                one.is_complete,
+                self.state.pinned.contains(&one.id.into()),
+                one.window.end,
+                one.id,
+            ))
+        });
         candidates
     }
 
     /// A status message if the named evidence is a query that is still running or has failed.
     pub(super) fn describe_unavailable(&self, id: &str) -> Option<String> {
-        let EvidenceKind::Run(run) = &self.state.evidence.get(&id.parse::<EvidenceId>().ok()?)?.what else { return None };
+        let EvidenceKind::Run(run) =
+            &self.state.evidence.get(&id.parse::<EvidenceId>().ok()?)?.what
+        else {
+            return None;
+        };
         match &run.progress {
             Progress::Pending => Some(format!("Waiting for {id}. The map will appear here.")),
-            Progress::Answered(answered) => {
-                answered.summary.reason.as_ref().map(|reason| format!("Query {id} failed: {}. {}", reason.what, reason.todo))
-            }
+            Progress::Answered(answered) => answered
+                .summary
+                .reason
+                .as_ref()
+                .map(|reason| format!("Query {id} failed: {}. {}", reason.what, reason.todo)),
             _ => Some(format!("Query {id} ended without a result.")),
         }
     }
 
     /// Whether a window ends before the recorded onset or starts after the recorded resolution.
     fn is_outside_incident(&self, window: Window) -> bool {
-        let at = |wanted: Milestone| milestone_times(self.state).into_iter().find(|turn| turn.milestone == wanted)?.at;
-        at(Milestone::Onset).is_some_and(|onset| window.end <= onset) || at(Milestone::Resolved).is_some_and(|end| end <= window.start)
+        let at = |wanted: Milestone| {
+            milestone_times(self.state).into_iter().find(|turn| turn.milestone == wanted)?.at
+        };
+        at(Milestone::Onset).is_some_and(|onset| window.end <= onset)
+            || at(Milestone::Resolved).is_some_and(|end| end <= window.start)
     }
 
     /// Loads the windows named in the URL, choosing any that it leaves out.
-    pub(super) async fn load_pair(&self, ask: &QueueMapParams, mut candidates: Vec<Candidate>) -> Result<Option<Pair>, ApiError> {
+    pub(super) async fn load_pair(
+        &self,
+        ask: &QueueMapParams,
+        mut candidates: Vec<Candidate>,
+    ) -> Result<Option<Pair>, ApiError> {
         let mut incident = self.load_named(&ask.of, "the incident window").await?;
         if incident.is_none() {
             candidates.sort_by_key(|one| (!one.is_complete, self.is_outside_incident(one.window)));
@@ -99,15 +125,25 @@ impl Loader<'_> {
         }
         let Some(incident) = incident else { return Ok(None) };
         let wants_none = ask.healthy == NOTHING;
-        let chosen = if wants_none { None } else { self.load_named(&ask.healthy, "the healthy window").await? };
+        let chosen = if wants_none {
+            None
+        } else {
+            self.load_named(&ask.healthy, "the healthy window").await?
+        };
         if wants_none || chosen.is_some() {
             return Ok(Some(Pair { incident, healthy: chosen, is_assumed: false }));
         }
         let healthy = self.load_first(&self.list_baselines(&incident, candidates)).await;
-        let is_assumed = healthy.as_ref().is_some_and(|healthy| !self.is_outside_incident(healthy.window));
+        let is_assumed =
+            healthy.as_ref().is_some_and(|healthy| !self.is_outside_incident(healthy.window));
         Ok(Some(match healthy {
             // The record does not tell the two apart, so the slower one is taken as the incident.
-            Some(slower) if is_assumed && ask.of.is_empty() && is_slower(&slower, &incident) && !is_slower(&incident, &slower) => {
+            Some(slower)
+                if is_assumed
+                    && ask.of.is_empty()
+                    && is_slower(&slower, &incident)
+                    && !is_slower(&incident, &slower) =>
+            {
                 Pair { incident: slower, healthy: Some(incident), is_assumed }
             }
             healthy => Pair { incident, healthy, is_assumed },
@@ -118,8 +154,11 @@ impl Loader<'_> {
         let other_clusters = find_other_clusters(self.state, incident.id);
         let must_be_outside = self.is_outside_incident(incident.window);
         candidates.retain(|Candidate { id, window, .. }| {
-            let is_apart = window.end <= incident.window.start || incident.window.end <= window.start;
-            is_apart && !other_clusters.contains(id) && (!must_be_outside || self.is_outside_incident(*window))
+            let is_apart =
+                window.end <= incident.window.start || incident.window.end <= window.start;
+            is_apart
+                && !other_clusters.contains(id)
+                && (!must_be_outside || self.is_outside_incident(*window))
         });
         candidates.sort_by_key(|one| (!one.is_complete, !self.is_outside_incident(one.window)));
         candidates
@@ -127,14 +166,22 @@ impl Loader<'_> {
 
     async fn load_named(&self, field: &str, description: &str) -> Result<Option<Loaded>, ApiError> {
         let Some(id) = parse_evidence_id(field, PAGE)? else { return Ok(None) };
-        let error = || invalid_parameter(description, PAGE, &format!("{id} has no request timers over a window"));
+        let error = || {
+            invalid_parameter(
+                description,
+                PAGE,
+                &format!("{id} has no request timers over a window"),
+            )
+        };
         self.load(id).await.map(Some).ok_or_else(error)
     }
 
     /// The first candidate with any samples.
     async fn load_first(&self, candidates: &[Candidate]) -> Option<Loaded> {
         for candidate in candidates {
-            if let Some(loaded) = self.load(candidate.id).await.filter(|loaded| !loaded.metrics.brokers().is_empty()) {
+            if let Some(loaded) =
+                self.load(candidate.id).await.filter(|loaded| !loaded.metrics.brokers().is_empty())
+            {
                 return Some(loaded);
             }
         }
@@ -143,34 +190,51 @@ impl Loader<'_> {
 
     /// A complete reading loads even if it is empty, because that means every scrape failed.
     async fn load(&self, id: EvidenceId) -> Option<Loaded> {
-        let loaded = parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            let (query, reading) = parse_measurement(record, bytes)?;
-            let series = if let Data::Series { series } = &reading.data { series.as_slice() } else { &[] };
-            let metrics = RequestMetrics::read_response(query, series);
-            let is_usable = !metrics.brokers().is_empty() || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
-            let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
-            is_usable.then_some(Loaded { id, window: query.window, metrics, is_partial })
-        });
+        let loaded =
+            parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
+                let (query, reading) = parse_measurement(record, bytes)?;
+                let series = if let Data::Series { series } = &reading.data {
+                    series.as_slice()
+                } else {
+                    &[]
+                };
+                let metrics = RequestMetrics::read_response(query, series);
+                let is_usable = !metrics.brokers().is_empty()
+                    || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
+                let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
+                is_usable.then_some(Loaded { id, window: query.window, metrics, is_partial })
+            });
         loaded.await.ok()
     }
 
     /// The first list of scrapes that was queried after the reading, in the same stream and
     /// cluster, and surrounds its window.
     pub(super) async fn load_nearby_scrapes(&self, incident: &Loaded) -> Option<ScrapeTimes> {
-        let (stream, other_clusters) = (&self.state.evidence.get(&incident.id)?.stream, find_other_clusters(self.state, incident.id));
+        let (stream, other_clusters) = (
+            &self.state.evidence.get(&incident.id)?.stream,
+            find_other_clusters(self.state, incident.id),
+        );
         let (id, step_secs) = self.state.evidence.values().find_map(|record| {
             let (query, _) = query_of(record)?;
             let Ask::PromqlRange { step_secs, .. } = query.ask else { return None };
-            let is_related = record.id > incident.id && record.stream == *stream && !other_clusters.contains(&record.id);
-            let surrounds = query.window.start <= incident.window.start && incident.window.end <= query.window.end;
-            (is_related && surrounds && RequestQueryKind::classify(query) == Some(RequestQueryKind::Scrapes))
-                .then_some((record.id, step_secs))
+            let is_related = record.id > incident.id
+                && record.stream == *stream
+                && !other_clusters.contains(&record.id);
+            let surrounds = query.window.start <= incident.window.start
+                && incident.window.end <= query.window.end;
+            (is_related
+                && surrounds
+                && RequestQueryKind::classify(query) == Some(RequestQueryKind::Scrapes))
+            .then_some((record.id, step_secs))
         })?;
-        let parse = move |record: &Evidence, bytes: &[u8]| Some(ScrapeTimes::read(&series_of(record, bytes)?.1, step_secs));
+        let parse = move |record: &Evidence, bytes: &[u8]| {
+            Some(ScrapeTimes::read(&series_of(record, bytes)?.1, step_secs))
+        };
         parse_evidence(self.bodies, self.ledger, self.state, id, parse).await.ok()
     }
 }
 
 fn is_slower(one: &Loaded, baseline: &Loaded) -> bool {
-    queue_map(None, &one.metrics, Some(&baseline.metrics), None).is_some_and(|map| map.first.is_some())
+    queue_map(None, &one.metrics, Some(&baseline.metrics), None)
+        .is_some_and(|map| map.first.is_some())
 }

@@ -30,13 +30,28 @@ impl Engine {
         may(state, actor, Act::GetHelp(&form.stream))?;
         let source = source_of(state, &form.stream)?;
         let (incident, healthy) = self.parse_map_windows(&form, &source)?;
-        let scope = LookupScope { ledger, stream: &form.stream, source: &source, matchers: parse_matchers(&form.only)?, window: incident };
+        let scope = LookupScope {
+            ledger,
+            stream: &form.stream,
+            source: &source,
+            matchers: parse_matchers(&form.only)?,
+            window: incident,
+        };
         let selection = self.select_request_metrics(&form, scope).await?;
         let max_points = self.find_source(&source)?.max_points;
         let enqueue = |name: &str, query: Query| {
-            let (stream, source, command_id) = (form.stream.clone(), source.clone(), ids::derive_command(command_id, name));
-            let request =
-                RunRequest { stream, source, query, question: None, rerun_of: None, control_of: None, expects: None, then: None };
+            let (stream, source, command_id) =
+                (form.stream.clone(), source.clone(), ids::derive_command(command_id, name));
+            let request = RunRequest {
+                stream,
+                source,
+                query,
+                question: None,
+                rerun_of: None,
+                control_of: None,
+                expects: None,
+                then: None,
+            };
             async move { self.enqueue(actor, (ledger, state), &command_id, request).await }
         };
         let mut taken = QueueMapSubmission::default();
@@ -55,25 +70,48 @@ impl Engine {
         Ok(taken)
     }
 
-    fn parse_map_windows(&self, form: &QueueMapQueryForm, source: &str) -> Result<(Window, Option<Window>), ApiError> {
+    fn parse_map_windows(
+        &self,
+        form: &QueueMapQueryForm,
+        source: &str,
+    ) -> Result<(Window, Option<Window>), ApiError> {
         let parse = |from: &str, to: &str| {
-            let run = promql_run(form.stream.clone(), "up".to_owned(), from.to_owned(), to.to_owned(), String::new());
+            let run = promql_run(
+                form.stream.clone(),
+                "up".to_owned(),
+                from.to_owned(),
+                to.to_owned(),
+                String::new(),
+            );
             self.resolve_query(&run, source).map(|query| query.window)
         };
-        let healthy = match [&form.healthy_from, &form.healthy_to].map(|end| end.trim().is_empty()) {
+        let healthy = match [&form.healthy_from, &form.healthy_to].map(|end| end.trim().is_empty())
+        {
             [true, true] => None,
             [false, false] => Some(parse(&form.healthy_from, &form.healthy_to)?),
             _ => {
-                return Err(refuse(QUERY_METRICS, "the healthy window has only one end", "Enter both its start and its end, or neither."));
+                return Err(refuse(
+                    QUERY_METRICS,
+                    "the healthy window has only one end",
+                    "Enter both its start and its end, or neither.",
+                ));
             }
         };
         Ok((parse(&form.from, &form.to)?, healthy))
     }
 
-    async fn select_request_metrics(&self, form: &QueueMapQueryForm, scope: LookupScope<'_>) -> Result<RequestSelection, ApiError> {
+    async fn select_request_metrics(
+        &self,
+        form: &QueueMapQueryForm,
+        scope: LookupScope<'_>,
+    ) -> Result<RequestSelection, ApiError> {
         let LookupScope { source, matchers, .. } = scope;
         let names = self.list_metric_names(scope).await?;
-        let requests = if form.requests.is_empty() { REQUESTS.to_vec() } else { form.requests.iter().map(String::as_str).collect() };
+        let requests = if form.requests.is_empty() {
+            REQUESTS.to_vec()
+        } else {
+            form.requests.iter().map(String::as_str).collect()
+        };
         let selection = RequestSelection::new(&names, &requests, matchers).ok_or_else(|| {
             refuse(
                 QUERY_METRICS,
@@ -87,10 +125,18 @@ impl Engine {
 }
 
 /// Adds a status message for one window, and returns its evidence ID if the query was queued.
-fn report(window_name: &str, started: RunStarted, messages: &mut Vec<String>) -> Option<EvidenceId> {
+fn report(
+    window_name: &str,
+    started: RunStarted,
+    messages: &mut Vec<String>,
+) -> Option<EvidenceId> {
     let (id, status) = match started {
-        RunStarted::InLine { evidence, query } => (Some(evidence), format!("is queued as {evidence}: {}.", query.window.text())),
-        RunStarted::NotSent { reason, .. } => (None, format!("was not queried: {}. {}", reason.what, reason.todo)),
+        RunStarted::InLine { evidence, query } => {
+            (Some(evidence), format!("is queued as {evidence}: {}.", query.window.text()))
+        }
+        RunStarted::NotSent { reason, .. } => {
+            (None, format!("was not queried: {}. {}", reason.what, reason.todo))
+        }
     };
     messages.push(format!("The {window_name} window {status}"));
     id

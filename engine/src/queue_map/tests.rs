@@ -26,20 +26,42 @@ impl Fixture {
     fn new(onset: Option<Micros>) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let bodies = FileBlobStore::new(folder.path().to_owned());
-        let mut fixture = Self { state: State::default(), ledger: LedgerId("0199-test".to_owned()), bodies, _folder: folder };
-        let (title, description, labels) = ("Requests wait".to_owned(), String::new(), BTreeMap::new());
-        fixture.apply_event(Event::IncidentOpened { title, severity: 1, onset, description, labels, solo: true });
+        let mut fixture = Self {
+            state: State::default(),
+            ledger: LedgerId("0199-test".to_owned()),
+            bodies,
+            _folder: folder,
+        };
+        let (title, description, labels) =
+            ("Requests wait".to_owned(), String::new(), BTreeMap::new());
+        fixture.apply_event(Event::IncidentOpened {
+            title,
+            severity: 1,
+            onset,
+            description,
+            labels,
+            solo: true,
+        });
         fixture
     }
 
     fn apply_event(&mut self, event: Event) {
-        let entry = Entry { seq: self.state.seq + 1, at: DAY, wall: DAY, actor: "ana".into(), event: Content::Event(event) };
+        let entry = Entry {
+            seq: self.state.seq + 1,
+            at: DAY,
+            wall: DAY,
+            actor: "ana".into(),
+            event: Content::Event(event),
+        };
         apply(&mut self.state, &entry);
     }
 
     fn ask(&mut self, text: &str, window: Window) -> (EvidenceId, Query) {
         let evidence = EvidenceId::next(&self.state.evidence);
-        let query = Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None }, window };
+        let query = Query {
+            ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None },
+            window,
+        };
         self.apply_event(Event::QueryAsked {
             evidence,
             stream: "metrics".into(),
@@ -58,17 +80,24 @@ impl Fixture {
         let (evidence, query) = self.ask(text, window);
         let times = (window.start.secs()..=window.end.secs()).step_by(600);
         let one = |(labels, value): &(String, f64)| {
-            let values: Vec<String> = times.clone().map(|at| format!(r#"[{at},"{value}"]"#)).collect();
+            let values: Vec<String> =
+                times.clone().map(|at| format!(r#"[{at},"{value}"]"#)).collect();
             format!(r#"{{"metric":{{{labels}}},"values":[{}]}}"#, values.join(","))
         };
         let series: Vec<String> = series.iter().map(one).collect();
-        let body = format!(r#"{{"status":"success","data":{{"resultType":"matrix","result":[{}]}}}}"#, series.join(","));
+        let body = format!(
+            r#"{{"status":"success","data":{{"resultType":"matrix","result":[{}]}}}}"#,
+            series.join(",")
+        );
         let mut writer = self.bodies.begin(&self.ledger, "application/json").await.unwrap();
         writer.write(body.as_bytes()).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         self.apply_event(Event::QueryAnswered {
             evidence,
-            summary: Box::new(parse_response(&query, 200, "application/json", body.as_bytes(), usize::MAX).summary()),
+            summary: Box::new(
+                parse_response(&query, 200, "application/json", body.as_bytes(), usize::MAX)
+                    .summary(),
+            ),
             raw: Some(raw),
             executed_at: DAY,
             took_us: 1,
@@ -92,7 +121,12 @@ impl Fixture {
             })
         });
         let timers: Vec<(String, f64)> = timers.collect();
-        self.read(r#"{__name__=~"kafka_network_requestmetrics_.*",request=~"Produce|"}"#, window, &timers).await;
+        self.read(
+            r#"{__name__=~"kafka_network_requestmetrics_.*",request=~"Produce|"}"#,
+            window,
+            &timers,
+        )
+        .await;
     }
 
     async fn file_dump(&mut self, name: &str) -> EvidenceId {
@@ -100,13 +134,25 @@ impl Fixture {
         writer.write(b"   java.lang.Thread.State: WAITING (parking)").await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         let evidence = EvidenceId::next(&self.state.evidence);
-        let (title, material) = ("Thread dump".to_owned(), Material::File { name: name.to_owned() });
-        self.apply_event(Event::EvidenceAdded { evidence, stream: "responders".into(), title, material, raw: Some(raw), question: None });
+        let (title, material) =
+            ("Thread dump".to_owned(), Material::File { name: name.to_owned() });
+        self.apply_event(Event::EvidenceAdded {
+            evidence,
+            stream: "responders".into(),
+            title,
+            material,
+            raw: Some(raw),
+            question: None,
+        });
         evidence
     }
 
     async fn page(&self, of: &str, healthy: &str) -> QueueMapPage {
-        let ask = QueueMapParams { of: of.to_owned(), healthy: healthy.to_owned(), ..QueueMapParams::default() };
+        let ask = QueueMapParams {
+            of: of.to_owned(),
+            healthy: healthy.to_owned(),
+            ..QueueMapParams::default()
+        };
         page(&self.bodies, &self.ledger, &self.state, ask).await.unwrap()
     }
 }
@@ -127,7 +173,10 @@ async fn a_stall_is_not_the_baseline_for_a_later_healthy_window() {
     fixture.read_timers(from(13, 30), STALLED_MS).await;
     fixture.read_timers(from(16, 30), HEALTHY_MS).await;
     let page = fixture.page("", "").await;
-    assert_eq!((page.ask.of.as_str(), page.assumed, moved(&page)), ("E-1", Some(EvidenceId(2)), true));
+    assert_eq!(
+        (page.ask.of.as_str(), page.assumed, moved(&page)),
+        ("E-1", Some(EvidenceId(2)), true)
+    );
 }
 
 #[tokio::test]
@@ -146,7 +195,10 @@ async fn a_follow_up_is_compared_with_the_window_before_the_onset() {
     fixture.read_timers(from(13, 30), STALLED_MS).await;
     fixture.read_timers(from(15, 0), STALLED_MS).await;
     let page = fixture.page("", "").await;
-    assert_eq!((page.ask.of.as_str(), page.ask.healthy.as_str(), page.assumed, moved(&page)), ("E-3", "E-1", None, true));
+    assert_eq!(
+        (page.ask.of.as_str(), page.ask.healthy.as_str(), page.assumed, moved(&page)),
+        ("E-3", "E-1", None, true)
+    );
 }
 
 #[tokio::test]
@@ -155,13 +207,22 @@ async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read(
     fixture.read_timers(from(9, 0), HEALTHY_MS).await;
     fixture.read_timers(from(10, 0), STALLED_MS).await;
     let name = "kafka_network_requestmetrics_localtimems";
-    let local =
-        ["a", "b", "c"].map(|pod| (format!(r#""__name__":"{name}","pod":"{pod}","request":"FetchFollower","quantile":"0.75""#), 2.0));
+    let local = ["a", "b", "c"].map(|pod| {
+        (
+            format!(
+                r#""__name__":"{name}","pod":"{pod}","request":"FetchFollower","quantile":"0.75""#
+            ),
+            2.0,
+        )
+    });
     fixture.read(name, Window { start: from(8, 0).start, end: from(12, 0).end }, &local).await;
     let page = fixture.page("", "").await;
     assert_eq!((page.ask.of.as_str(), moved(&page)), ("E-2", true));
     let subset = fixture.page("E-3", "").await.map.unwrap();
-    assert_eq!((subset.rows[0].cells[0].qualifier, subset.export.len()), (Some(evidence::kafka::Qualifier::NotRead), 0));
+    assert_eq!(
+        (subset.rows[0].cells[0].qualifier, subset.export.len()),
+        (Some(evidence::kafka::Qualifier::NotRead), 0)
+    );
 }
 
 #[tokio::test]
@@ -170,7 +231,10 @@ async fn a_window_that_is_not_answered_yet_is_waited_for() {
     fixture.read_timers(from(13, 30), STALLED_MS).await;
     fixture.ask("kafka_network_requestmetrics_localtimems", from(16, 30));
     let page = fixture.page("E-1", "E-2").await;
-    assert_eq!((page.map, page.about.as_str()), (None, "Waiting for E-2. The map will appear here."));
+    assert_eq!(
+        (page.map, page.about.as_str()),
+        (None, "Waiting for E-2. The map will appear here.")
+    );
 }
 
 #[tokio::test]
@@ -182,14 +246,17 @@ async fn thread_dumps_of_the_broker_are_listed_with_their_question() {
     fixture.file_dump("broker-b-1.txt").await;
     let page = fixture.page("E-2", "E-1").await;
     let checks = &page.map.as_ref().unwrap().separating.as_ref().unwrap().checks;
-    let on_record: Vec<&[EvidenceId]> = checks.iter().map(|check| page.on_record(&check.ask)).collect();
+    let on_record: Vec<&[EvidenceId]> =
+        checks.iter().map(|check| page.on_record(&check.ask)).collect();
     assert_eq!(on_record, [&[dump][..], &[], &[], &[]]);
 }
 
 #[tokio::test]
 async fn the_worst_broker_is_looked_for_in_each_window_until_one_is_chosen() {
     let mut fixture = Fixture::new(None);
-    for (hour, a, b) in [(9, HEALTHY_MS, HEALTHY_MS), (10, STALLED_MS, HEALTHY_MS), (11, HEALTHY_MS, STALLED_MS)] {
+    for (hour, a, b) in
+        [(9, HEALTHY_MS, HEALTHY_MS), (10, STALLED_MS, HEALTHY_MS), (11, HEALTHY_MS, STALLED_MS)]
+    {
         fixture.read_timers_of(from(hour, 0), &[("broker-a", a), ("broker-b", b)]).await;
     }
     for (of, worst) in [("E-2", "broker-a"), ("E-3", "broker-b")] {
@@ -208,7 +275,12 @@ fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
         let number = |value| Cell::Number(Number::count(value));
         vec![Cell::Time(DAY.plus_secs(secs)), Cell::Text(host.to_owned()), number(7), number(p99)]
     };
-    let named = [("minutes", ColumnRole::Key), ("hosts", ColumnRole::Key), ("count", ColumnRole::Count), ("p99", ColumnRole::Value)];
+    let named = [
+        ("minutes", ColumnRole::Key),
+        ("hosts", ColumnRole::Key),
+        ("count", ColumnRole::Count),
+        ("p99", ColumnRole::Value),
+    ];
     let table = Table {
         columns: named.map(|(name, role)| column(name, role)).to_vec(),
         rows: vec![row(0, "one", 20), row(0, "two", 21), row(60, "one", 240_000)],
@@ -218,16 +290,29 @@ fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
         .iter()
         .map(|one| (one.name(), one.points.iter().map(|point| point.value.value()).collect()))
         .collect();
-    assert_eq!(read, [("p99{hosts=\"one\"}".to_owned(), vec![20.0, 240_000.0]), ("p99{hosts=\"two\"}".to_owned(), vec![21.0])]);
+    assert_eq!(
+        read,
+        [
+            ("p99{hosts=\"one\"}".to_owned(), vec![20.0, 240_000.0]),
+            ("p99{hosts=\"two\"}".to_owned(), vec![21.0])
+        ]
+    );
 }
 
 #[tokio::test]
 async fn another_broker_that_stalled_later_is_named() {
     let mut fixture = Fixture::new(None);
     fixture.read_timers(from(13, 30), STALLED_MS).await;
-    let idle = |pod: &str, share| (format!(r#""__name__":"kafka_network_processor_idle_percent","pod":"{pod}""#), share);
+    let idle = |pod: &str, share| {
+        (format!(r#""__name__":"kafka_network_processor_idle_percent","pod":"{pod}""#), share)
+    };
     let idle = [idle("broker-a", 0.9), idle("broker-b", 0.0), idle("broker-c", 0.9)];
     fixture.read("kafka_network_processor_idle_percent", from(17, 0), &idle).await;
     let about = fixture.page("", "").await.about;
-    assert!(about.ends_with("At other times: broker-b was blocked 10 Sep 17:00 or earlier to 17:30 or later."), "{about}");
+    assert!(
+        about.ends_with(
+            "At other times: broker-b was blocked 10 Sep 17:00 or earlier to 17:30 or later."
+        ),
+        "{about}"
+    );
 }

@@ -6,5 +6,9 @@ use evidence::kafka::{KnownBrokers, Listing};
 
 pub(super) fn read(file: &TextFile<'_>) -> Option<Box<dyn ParsedFile>> {
     let leaders = Listing::parse(file.text)?.distribution(&KnownBrokers::default());
-    Some(Box::new(TableReport { summary: leaders.describe(), table: leaders.table(), chart: distribution_json(&leaders) }))
+    Some(Box::new(TableReport {
+        summary: leaders.describe(),
+        table: leaders.table(),
+        chart: distribution_json(&leaders),
+    }))
 }

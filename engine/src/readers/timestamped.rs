@@ -36,10 +36,17 @@ impl ParsedFile for TimestampedFile {
         }
     }
 
-    fn visit_csv_rows(&self, file: &TextFile<'_>, visit: &mut dyn FnMut(Vec<String>)) -> Option<()> {
+    fn visit_csv_rows(
+        &self,
+        file: &TextFile<'_>,
+        visit: &mut dyn FnMut(Vec<String>),
+    ) -> Option<()> {
         visit(line_header());
         // A second pass, because the time format depends on all entries.
-        scan_entries(file.text, file.recorded_at, |entry| visit(format_line(&entry.to_line(), self.overview.zoned))).ok()?;
+        scan_entries(file.text, file.recorded_at, |entry| {
+            visit(format_line(&entry.to_line(), self.overview.zoned))
+        })
+        .ok()?;
         Some(())
     }
 }

@@ -40,8 +40,11 @@ impl Engine {
     /// The warning about a delayed purge, for those who may redact.
     pub(crate) fn purge_warning(&self, session: &Session, state: &State) -> Option<String> {
         let actor = &session.me.as_ref()?.actor;
-        let applies = self.is_purge_pending() && !state.redactions.is_empty() && may(state, actor, Act::Redact).is_ok();
-        applies.then(|| format!("Redacted text may still be on the server's disk: {CAUSE}. {REMEDY}"))
+        let applies = self.is_purge_pending()
+            && !state.redactions.is_empty()
+            && may(state, actor, Act::Redact).is_ok();
+        applies
+            .then(|| format!("Redacted text may still be on the server's disk: {CAUSE}. {REMEDY}"))
     }
 
     /// Fails if redacted content is still on disk, leaving it to
@@ -50,7 +53,13 @@ impl Engine {
         if self.purge(ATTEMPTS).await {
             return Ok(());
         }
-        Err(Refusal::new(RefusalKind::Conflict, "the redaction is recorded, but the text is still on disk", CAUSE, REMEDY).into())
+        Err(Refusal::new(
+            RefusalKind::Conflict,
+            "the redaction is recorded, but the text is still on disk",
+            CAUSE,
+            REMEDY,
+        )
+        .into())
     }
 
     fn is_purge_pending(&self) -> bool {

@@ -14,17 +14,25 @@ impl Engine {
     /// Renames the incident if any part of `text` went into its slug.
     pub(super) async fn redact_slug(&self, ledger: &LedgerId, text: &str) -> Result<(), ApiError> {
         let first = self.store.read_after(ledger, 0, 1).await.map_err(failed)?;
-        let Some(Content::Event(Event::IncidentOpened { title, .. })) = first.first().map(|record| decode::<Event>(record).event) else {
+        let Some(Content::Event(Event::IncidentOpened { title, .. })) =
+            first.first().map(|record| decode::<Event>(record).event)
+        else {
             return Ok(());
         };
-        let Some(base) = replacement_slug(&self.find_slug(ledger).await?.0, &title, text) else { return Ok(()) };
+        let Some(base) = replacement_slug(&self.find_slug(ledger).await?.0, &title, text) else {
+            return Ok(());
+        };
         for number in 1..1000 {
             let slug = Slug(if number == 1 { base.clone() } else { format!("{base}-{number}") });
             if self.store.rename_ledger(ledger, &slug).await.map_err(failed)? {
                 return Ok(());
             }
         }
-        Err(refuse(REDACTION_FAILED, "the incident's URL contains the text and could not be changed", "Redact a longer part of the title."))
+        Err(refuse(
+            REDACTION_FAILED,
+            "the incident's URL contains the text and could not be changed",
+            "Redact a longer part of the title.",
+        ))
     }
 }
 
@@ -39,13 +47,21 @@ mod tests {
 
     #[test]
     fn a_secret_is_removed_whatever_its_case_and_punctuation() {
-        assert_eq!(replacement_slug("leak-of-hunter2-pass-2", "Leak of Hunter2_Pass", "Hunter2_Pass").unwrap(), "leak-of-redacted");
+        assert_eq!(
+            replacement_slug("leak-of-hunter2-pass-2", "Leak of Hunter2_Pass", "Hunter2_Pass")
+                .unwrap(),
+            "leak-of-redacted"
+        );
     }
 
     #[test]
     fn a_secret_that_the_slug_truncates_is_removed() {
         let secret = "x".repeat(80);
-        assert_eq!(replacement_slug(&format!("key-{}", "x".repeat(56)), &format!("Key {secret}"), &secret).unwrap(), "key-redacted");
+        assert_eq!(
+            replacement_slug(&format!("key-{}", "x".repeat(56)), &format!("Key {secret}"), &secret)
+                .unwrap(),
+            "key-redacted"
+        );
     }
 
     #[test]

@@ -61,7 +61,10 @@ async fn the_right_password_opens_a_session_of_the_account() {
     let (fixture, actor) = Fixture::with_ada().await;
     let cookie = fixture.sign_in(" ada ", PASSWORD).await.unwrap();
     let visitor = fixture.auth.session(&cookie, START).await.unwrap().unwrap();
-    assert_eq!(visitor.actor, Actor { id: actor, nature: ActorKind::Person, via: AuthMethod::Account { admin: false } });
+    assert_eq!(
+        visitor.actor,
+        Actor { id: actor, nature: ActorKind::Person, via: AuthMethod::Account { admin: false } }
+    );
     assert_eq!(visitor.name, Name { name: "Ada".to_owned(), by_link: false, agent: false });
     assert_eq!(visitor.only, None);
 }
@@ -81,7 +84,11 @@ async fn an_unknown_name_is_rejected() {
 #[tokio::test]
 async fn a_session_carries_the_agent_and_admin_flags() {
     let fixture = Fixture::new().await;
-    fixture.auth.add_person(NewPerson { name: "Robot", admin: true, agent: true }, PASSWORD, START).await.unwrap();
+    fixture
+        .auth
+        .add_person(NewPerson { name: "Robot", admin: true, agent: true }, PASSWORD, START)
+        .await
+        .unwrap();
     let cookie = fixture.sign_in("Robot", PASSWORD).await.unwrap();
     let actor = fixture.auth.session(&cookie, START).await.unwrap().unwrap().actor;
     assert_eq!((actor.nature, actor.via), (ActorKind::Agent, AuthMethod::Account { admin: true }));
@@ -146,11 +153,19 @@ async fn malformed_and_unknown_cookies_are_rejected() {
 async fn a_guest_joins_by_link_under_their_own_name() {
     let (fixture, ada) = Fixture::with_ada().await;
     let ledger = fixture.ledger().await;
-    let secret = fixture.auth.make_link(&ledger, Role::Investigator, &ada, later(HOUR)).await.unwrap();
+    let secret =
+        fixture.auth.make_link(&ledger, Role::Investigator, &ada, later(HOUR)).await.unwrap();
     let entered = fixture.auth.enter_by_link(&secret, " Grace ", START).await.unwrap().unwrap();
     assert_eq!((&entered.ledger, entered.role), (&ledger, Role::Investigator));
     let visitor = fixture.auth.session(&entered.cookie, START).await.unwrap().unwrap();
-    assert_eq!(visitor.actor, Actor { id: entered.actor, nature: ActorKind::Person, via: AuthMethod::Link { role: Role::Investigator } });
+    assert_eq!(
+        visitor.actor,
+        Actor {
+            id: entered.actor,
+            nature: ActorKind::Person,
+            via: AuthMethod::Link { role: Role::Investigator }
+        }
+    );
     assert_eq!(visitor.name, Name { name: "Grace".to_owned(), by_link: true, agent: false });
     assert_eq!(visitor.only, Some(Slug::from("lock-convoy")));
 }
@@ -161,20 +176,31 @@ async fn a_link_can_be_inspected_before_joining() {
     let ledger = fixture.ledger().await;
     let secret = fixture.auth.make_link(&ledger, Role::Reader, &ada, later(HOUR)).await.unwrap();
     let invitation = fixture.auth.invitation(&secret, START).await.unwrap().unwrap();
-    assert_eq!((invitation.slug, invitation.role, invitation.expires_at), (Slug::from("lock-convoy"), Role::Reader, later(HOUR)));
+    assert_eq!(
+        (invitation.slug, invitation.role, invitation.expires_at),
+        (Slug::from("lock-convoy"), Role::Reader, later(HOUR))
+    );
 }
 
 #[tokio::test]
 async fn an_expired_link_admits_no_guests() {
     let (fixture, ada) = Fixture::with_ada().await;
-    let secret = fixture.auth.make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR)).await.unwrap();
+    let secret = fixture
+        .auth
+        .make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR))
+        .await
+        .unwrap();
     assert!(fixture.auth.enter_by_link(&secret, "Grace", later(HOUR)).await.unwrap().is_none());
 }
 
 #[tokio::test]
 async fn an_active_guest_session_expires_with_its_link() {
     let (fixture, ada) = Fixture::with_ada().await;
-    let secret = fixture.auth.make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR)).await.unwrap();
+    let secret = fixture
+        .auth
+        .make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR))
+        .await
+        .unwrap();
     let entered = fixture.auth.enter_by_link(&secret, "Grace", START).await.unwrap().unwrap();
     assert!(fixture.is_signed_in(&entered.cookie, HOUR - SECOND).await);
     assert!(!fixture.is_signed_in(&entered.cookie, HOUR).await);
@@ -183,29 +209,52 @@ async fn an_active_guest_session_expires_with_its_link() {
 #[tokio::test]
 async fn a_guest_needs_a_name() {
     let (fixture, ada) = Fixture::with_ada().await;
-    let secret = fixture.auth.make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR)).await.unwrap();
-    let refused = fixture.auth.enter_by_link(&secret, "  ", START).await.map(|entered| entered.map(|entered| entered.actor));
+    let secret = fixture
+        .auth
+        .make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR))
+        .await
+        .unwrap();
+    let refused = fixture
+        .auth
+        .enter_by_link(&secret, "  ", START)
+        .await
+        .map(|entered| entered.map(|entered| entered.actor));
     assert!(matches!(refused, Err(AuthError::BadName { .. })), "{refused:?}");
 }
 
 #[tokio::test]
 async fn names_include_accounts_and_guests() {
     let (fixture, ada) = Fixture::with_ada().await;
-    let secret = fixture.auth.make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR)).await.unwrap();
+    let secret = fixture
+        .auth
+        .make_link(&fixture.ledger().await, Role::Reader, &ada, later(HOUR))
+        .await
+        .unwrap();
     let entered = fixture.auth.enter_by_link(&secret, "Grace", START).await.unwrap().unwrap();
     let names = fixture.auth.names().await.unwrap().0;
     assert_eq!(names.len(), 2);
     assert_eq!(names[&ada], Name { name: "Ada".to_owned(), by_link: false, agent: false });
-    assert_eq!(names[&entered.actor], Name { name: "Grace".to_owned(), by_link: true, agent: false });
+    assert_eq!(
+        names[&entered.actor],
+        Name { name: "Grace".to_owned(), by_link: true, agent: false }
+    );
 }
 
 #[tokio::test]
 async fn an_upload_token_acts_as_its_issuer_on_one_stream() {
     let (fixture, ada) = Fixture::with_ada().await;
     let (ledger, stream) = (fixture.ledger().await, StreamKey::from("broker-logs"));
-    let (token, _) = fixture.auth.create_upload_token(&ledger, &stream, &ada, later(HOUR)).await.unwrap();
+    let (token, _) =
+        fixture.auth.create_upload_token(&ledger, &stream, &ada, later(HOUR)).await.unwrap();
     let upload = fixture.auth.find_upload_token(&token, START).await.unwrap().unwrap();
-    assert_eq!(upload.actor, Actor { id: ada, nature: ActorKind::Person, via: AuthMethod::Upload { stream: stream.clone() } });
+    assert_eq!(
+        upload.actor,
+        Actor {
+            id: ada,
+            nature: ActorKind::Person,
+            via: AuthMethod::Upload { stream: stream.clone() }
+        }
+    );
     assert_eq!((upload.ledger, upload.stream), (ledger, stream));
 }
 
@@ -213,8 +262,16 @@ async fn an_upload_token_acts_as_its_issuer_on_one_stream() {
 async fn an_upload_token_is_valid_until_it_expires() {
     let (fixture, ada) = Fixture::with_ada().await;
     let month = 30 * 24 * HOUR;
-    let (token, _) =
-        fixture.auth.create_upload_token(&fixture.ledger().await, &StreamKey::from("broker-logs"), &ada, later(month)).await.unwrap();
+    let (token, _) = fixture
+        .auth
+        .create_upload_token(
+            &fixture.ledger().await,
+            &StreamKey::from("broker-logs"),
+            &ada,
+            later(month),
+        )
+        .await
+        .unwrap();
     assert!(fixture.auth.find_upload_token(&token, later(month - 1)).await.unwrap().is_some());
     assert_eq!(fixture.auth.find_upload_token(&token, later(month)).await.unwrap(), None);
 }
@@ -222,12 +279,20 @@ async fn an_upload_token_is_valid_until_it_expires() {
 #[tokio::test]
 async fn the_upload_tokens_of_a_stream_are_revoked_at_once_and_no_others() {
     let (fixture, ada) = Fixture::with_ada().await;
-    let (ledger, logs, metrics) = (fixture.ledger().await, StreamKey::from("broker-logs"), StreamKey::from("metrics"));
+    let (ledger, logs, metrics) =
+        (fixture.ledger().await, StreamKey::from("broker-logs"), StreamKey::from("metrics"));
     let mut tokens = Vec::new();
-    for (stream, end) in [(&logs, HOUR), (&logs, 3 * HOUR), (&logs, 4 * HOUR), (&metrics, 3 * HOUR)] {
-        tokens.push(fixture.auth.create_upload_token(&ledger, stream, &ada, later(end)).await.unwrap().0);
+    for (stream, end) in [(&logs, HOUR), (&logs, 3 * HOUR), (&logs, 4 * HOUR), (&metrics, 3 * HOUR)]
+    {
+        tokens.push(
+            fixture.auth.create_upload_token(&ledger, stream, &ada, later(end)).await.unwrap().0,
+        );
     }
-    assert_eq!(fixture.auth.revoke_upload_tokens(&ledger, &logs, later(2 * HOUR)).await.unwrap(), 2, "the first had already expired");
+    assert_eq!(
+        fixture.auth.revoke_upload_tokens(&ledger, &logs, later(2 * HOUR)).await.unwrap(),
+        2,
+        "the first had already expired"
+    );
     let mut valid = Vec::new();
     for token in &tokens {
         valid.push(fixture.auth.find_upload_token(token, later(2 * HOUR)).await.unwrap().is_some());
@@ -239,19 +304,38 @@ async fn the_upload_tokens_of_a_stream_are_revoked_at_once_and_no_others() {
 async fn the_upload_token_of_a_guest_ends_with_the_guests_link() {
     let (fixture, ada) = Fixture::with_ada().await;
     let ledger = fixture.ledger().await;
-    let secret = fixture.auth.make_link(&ledger, Role::Investigator, &ada, later(HOUR)).await.unwrap();
+    let secret =
+        fixture.auth.make_link(&ledger, Role::Investigator, &ada, later(HOUR)).await.unwrap();
     let guest = fixture.auth.enter_by_link(&secret, "Grace", START).await.unwrap().unwrap().actor;
-    let (_, end) = fixture.auth.create_upload_token(&ledger, &StreamKey::from("broker-logs"), &guest, later(24 * HOUR)).await.unwrap();
+    let (_, end) = fixture
+        .auth
+        .create_upload_token(&ledger, &StreamKey::from("broker-logs"), &guest, later(24 * HOUR))
+        .await
+        .unwrap();
     assert_eq!(end, later(HOUR));
 }
 
 #[tokio::test]
 async fn upload_tokens_and_sessions_are_not_interchangeable() {
     let (fixture, ada) = Fixture::with_ada().await;
-    let (token, _) =
-        fixture.auth.create_upload_token(&fixture.ledger().await, &StreamKey::from("broker-logs"), &ada, later(HOUR)).await.unwrap();
+    let (token, _) = fixture
+        .auth
+        .create_upload_token(
+            &fixture.ledger().await,
+            &StreamKey::from("broker-logs"),
+            &ada,
+            later(HOUR),
+        )
+        .await
+        .unwrap();
     let cookie = fixture.sign_in("Ada", PASSWORD).await.unwrap();
-    assert_eq!((fixture.is_signed_in(&token, 0).await, fixture.auth.find_upload_token(&cookie, START).await.unwrap()), (false, None));
+    assert_eq!(
+        (
+            fixture.is_signed_in(&token, 0).await,
+            fixture.auth.find_upload_token(&cookie, START).await.unwrap()
+        ),
+        (false, None)
+    );
 }
 
 #[tokio::test]
@@ -262,13 +346,24 @@ async fn no_secret_is_on_disk() {
         PASSWORD.to_owned(),
         fixture.sign_in("Ada", PASSWORD).await.unwrap(),
         fixture.auth.make_link(&ledger, Role::Reader, &ada, later(HOUR)).await.unwrap(),
-        fixture.auth.create_upload_token(&ledger, &StreamKey::from("broker-logs"), &ada, later(HOUR)).await.unwrap().0,
+        fixture
+            .auth
+            .create_upload_token(&ledger, &StreamKey::from("broker-logs"), &ada, later(HOUR))
+            .await
+            .unwrap()
+            .0,
     ];
-    for file in fs::read_dir(fixture.folder.path()).unwrap().map(Result::unwrap).filter(|file| file.path().is_file()) {
+    for file in fs::read_dir(fixture.folder.path())
+        .unwrap()
+        .map(Result::unwrap)
+        .filter(|file| file.path().is_file())
+    {
         let bytes = fs::read(file.path()).unwrap();
         for secret in &secrets {
             let raw = hex::decode(secret).unwrap_or_else(|_| secret.as_bytes().to_vec());
-            let found = [secret.as_bytes(), &raw].iter().any(|needle| bytes.windows(needle.len()).any(|window| window == *needle));
+            let found = [secret.as_bytes(), &raw]
+                .iter()
+                .any(|needle| bytes.windows(needle.len()).any(|window| window == *needle));
             assert!(!found, "a secret is readable in {}", file.path().display());
         }
     }

@@ -30,8 +30,7 @@ use tempfile::TempDir;
 /// Far longer than anything here takes.
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// Two partitions, as `kafka-topics --describe` prints them.
-const LEADERS: &str =
-    "\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: a\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
+const LEADERS: &str = "\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n\tTopic: a\tPartition: 1\tLeader: 2\tReplicas: 2\tIsr: 2\n";
 
 /// Ada's solo incident with one stream. Its source refuses connections, so queries are recorded as
 /// failed.
@@ -49,8 +48,16 @@ impl Fixture {
         let folder = tempfile::tempdir().unwrap();
         let data = DataFolder::create(folder.path()).unwrap();
         let engine = start_engine(&data).await;
-        let actor = Actor { id: ActorId::from("ada"), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
-        let stream = NewStream { name: "metrics".into(), source: Some("metrics".into()), owner: Some(actor.id.clone()) };
+        let actor = Actor {
+            id: ActorId::from("ada"),
+            nature: ActorKind::Person,
+            via: AuthMethod::Account { admin: false },
+        };
+        let stream = NewStream {
+            name: "metrics".into(),
+            source: Some("metrics".into()),
+            owner: Some(actor.id.clone()),
+        };
         let incident = NewIncident {
             title: "Consumers lag".into(),
             severity: 2,
@@ -60,7 +67,10 @@ impl Fixture {
             streams: vec![stream],
             solo: true,
         };
-        let slug = engine.open_incident(&actor, &"open-incident".into(), &Command::OpenIncident(incident)).await.unwrap();
+        let slug = engine
+            .open_incident(&actor, &"open-incident".into(), &Command::OpenIncident(incident))
+            .await
+            .unwrap();
         let ledger = engine.ledger_at(&slug).await.unwrap();
         let name = Name { name: "Ada".into(), by_link: false, agent: false };
         let ada = Session { me: Some(Me { actor, name }), only: None, zone: None };
@@ -74,10 +84,17 @@ impl Fixture {
     async fn add_member(&self, name: &str, nature: ActorKind) -> ActorId {
         let actor = Actor { id: name.into(), nature, via: AuthMethod::Account { admin: false } };
         let person = NewPerson { name, admin: false, agent: actor.nature == ActorKind::Agent };
-        self.engine.auth.add_without_password(&actor.id, person, self.engine.clock.now()).await.unwrap();
+        self.engine
+            .auth
+            .add_without_password(&actor.id, person, self.engine.clock.now())
+            .await
+            .unwrap();
         let state = self.engine.state(&self.ledger).await.unwrap();
         let role = may(&state, &actor, Act::ReadIncident).unwrap().role();
-        self.engine.execute(&actor, &self.ledger, &ids::command(), &Command::Join { role }).await.unwrap();
+        self.engine
+            .execute(&actor, &self.ledger, &ids::command(), &Command::Join { role })
+            .await
+            .unwrap();
         actor.id
     }
 
@@ -97,7 +114,10 @@ impl Fixture {
             control_of: None,
             expects: None,
         };
-        match Backend::run(&self.engine, &self.ada, &self.slug, "run-a-query".into(), form).await.unwrap() {
+        match Backend::run(&self.engine, &self.ada, &self.slug, "run-a-query".into(), form)
+            .await
+            .unwrap()
+        {
             RunStarted::InLine { evidence, .. } => evidence,
             not_sent @ RunStarted::NotSent { .. } => unreachable!("{not_sent:?}"),
         }
@@ -110,7 +130,9 @@ impl Fixture {
             loop {
                 let state = engine.state(&self.ledger).await.unwrap();
                 match &state.evidence.get(&evidence).unwrap().what {
-                    EvidenceKind::Run(run) if run.progress != Progress::Pending => return run.progress.clone(),
+                    EvidenceKind::Run(run) if run.progress != Progress::Pending => {
+                        return run.progress.clone();
+                    }
                     _ => events.changed().await.unwrap(),
                 }
             }
@@ -133,18 +155,40 @@ impl Fixture {
     /// Waits until the source's queue shows an unsaved result.
     async fn wait_until_unsaved(&self) {
         let shown = async {
-            while !self.engine.list_sources(Some((&self.ledger, &self.slug))).iter().flat_map(|card| &card.line).any(|run| run.unsaved) {
+            while !self
+                .engine
+                .list_sources(Some((&self.ledger, &self.slug)))
+                .iter()
+                .flat_map(|card| &card.line)
+                .any(|run| run.unsaved)
+            {
                 tokio::task::yield_now().await;
             }
         };
-        tokio::time::timeout(TIMEOUT, shown).await.expect("the page is told that the answer is not saved");
+        tokio::time::timeout(TIMEOUT, shown)
+            .await
+            .expect("the page is told that the answer is not saved");
     }
 
     async fn paste(&self, command: &str, text: &str) -> EvidenceId {
         let (stream, material) = (StreamKey::from("metrics"), Material::Paste);
-        let paste = Command::AddEvidence { stream, title: "a paste".into(), material, raw: None, question: None };
-        let adding = self.engine.add_bytes(&self.ada, &self.slug, command.into(), paste, "text/plain", text.as_bytes());
-        let made = tokio::time::timeout(TIMEOUT, adding).await.expect("writes are not blocked").unwrap();
+        let paste = Command::AddEvidence {
+            stream,
+            title: "a paste".into(),
+            material,
+            raw: None,
+            question: None,
+        };
+        let adding = self.engine.add_bytes(
+            &self.ada,
+            &self.slug,
+            command.into(),
+            paste,
+            "text/plain",
+            text.as_bytes(),
+        );
+        let made =
+            tokio::time::timeout(TIMEOUT, adding).await.expect("writes are not blocked").unwrap();
         made.ids.first().unwrap().to_string().parse().unwrap()
     }
 
@@ -160,17 +204,31 @@ impl Fixture {
         (file, bytes)
     }
 
-    async fn import_all(&self, command: &str, evidence: EvidenceId) -> Result<CommandResult, ApiError> {
+    async fn import_all(
+        &self,
+        command: &str,
+        evidence: EvidenceId,
+    ) -> Result<CommandResult, ApiError> {
         let (kind, stream) = (MomentKind::Moment, StreamKey::from("metrics"));
-        let form =
-            TimelineImportForm { evidence, lines: String::new(), all: true, kind, zone: String::new(), channel: String::new(), stream };
+        let form = TimelineImportForm {
+            evidence,
+            lines: String::new(),
+            all: true,
+            kind,
+            zone: String::new(),
+            channel: String::new(),
+            stream,
+        };
         Backend::take_over(&self.engine, &self.ada, &self.slug, command.into(), form).await
     }
 }
 
 /// Opens a FIFO for writing, which waits for a reader.
 async fn open_pipe(pipe: PathBuf) -> File {
-    tokio::task::spawn_blocking(move || OpenOptions::new().write(true).open(pipe)).await.unwrap().unwrap()
+    tokio::task::spawn_blocking(move || OpenOptions::new().write(true).open(pipe))
+        .await
+        .unwrap()
+        .unwrap()
 }
 
 async fn start_engine(data: &DataFolder) -> Engine {
@@ -178,7 +236,9 @@ async fn start_engine(data: &DataFolder) -> Engine {
 }
 
 async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
-    let config = format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:1\"\n{source_settings}");
+    let config = format!(
+        "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:1\"\n{source_settings}"
+    );
     let config = Config::parse(&config, Path::new("inquest.toml"), &|_| None).unwrap();
     let store = SqliteStore::open(data).await.unwrap();
     let clock = Clock::system();
@@ -198,10 +258,18 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
 async fn execute_hands_over_to_a_person_but_not_to_an_agent() {
     let fixture = Fixture::new().await;
     let to_agent = Command::HandOver { to: fixture.add_member("robot", ActorKind::Agent).await };
-    let error = fixture.engine.execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent).await.unwrap_err();
+    let error = fixture
+        .engine
+        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_agent)
+        .await
+        .unwrap_err();
     assert!(error.to_string().contains("an agent does not coordinate"), "{error}");
     let to_person = Command::HandOver { to: fixture.add_member("grace", ActorKind::Person).await };
-    fixture.engine.execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person).await.unwrap();
+    fixture
+        .engine
+        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &to_person)
+        .await
+        .unwrap();
 }
 
 #[tokio::test]
@@ -211,7 +279,10 @@ async fn execute_refuses_to_watch_a_stressed_source() {
     fixture.wait_for_outcome(&fixture.engine, evidence).await;
     let stressed = start_engine_with(&fixture.data, "policy = { stressed = true }\n").await;
     let watch = Command::Watch(WatchCommand::Pin { evidence, every_secs: 60 });
-    let error = stressed.execute(fixture.actor(), &fixture.ledger, &ids::command(), &watch).await.unwrap_err();
+    let error = stressed
+        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &watch)
+        .await
+        .unwrap_err();
     assert!(error.to_string().contains("under stress"), "{error}");
 }
 
@@ -228,7 +299,10 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
             engine.download_raw(&session, slug, evidence).await.err(),
             engine.download_bundle(&session, slug).await.err(),
             engine.read_log(&session, slug, 0, 0, 10).await.err(),
-            engine.list_completions(&session, slug, &stream, CompletionRequest::MetricNames).await.err(),
+            engine
+                .list_completions(&session, slug, &stream, CompletionRequest::MetricNames)
+                .await
+                .err(),
         ];
         assert!(errors.iter().all(|error| error.as_ref() == Some(&expected)), "{errors:?}");
         let upload = NewUpload {
@@ -242,8 +316,12 @@ async fn downloads_completions_and_uploads_require_access_to_the_incident() {
             import_as: None,
             zone: String::new(),
         };
-        let result = engine.upload(&session, None, slug, upload, futures::stream::empty().boxed()).await;
-        assert!(matches!(&result, Err(UploadError::Api(error)) if *error == expected), "{result:?}");
+        let result =
+            engine.upload(&session, None, slug, upload, futures::stream::empty().boxed()).await;
+        assert!(
+            matches!(&result, Err(UploadError::Api(error)) if *error == expected),
+            "{result:?}"
+        );
     }
 }
 
@@ -252,11 +330,15 @@ async fn a_subscription_delivers_nothing_after_sign_out() {
     let fixture = Fixture::new().await;
     let grace = fixture.add_member("grace", ActorKind::Person).await;
     let cookie = fixture.engine.auth.session_for(&grace, fixture.engine.clock.now()).await.unwrap();
-    let subscription = fixture.engine.subscribe(Some(cookie.as_str()), &fixture.slug).await.unwrap();
+    let subscription =
+        fixture.engine.subscribe(Some(cookie.as_str()), &fixture.slug).await.unwrap();
     let last = subscription.read_after(0).await.unwrap().last().unwrap().0;
     fixture.engine.auth.end_session(&cookie).await.unwrap();
     fixture.paste("first-paste", LEADERS).await;
-    assert!(matches!(subscription.read_after(last).await, Err(SubscriptionEnd::Failed(ApiError::SignIn))));
+    assert!(matches!(
+        subscription.read_after(last).await,
+        Err(SubscriptionEnd::Failed(ApiError::SignIn))
+    ));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -287,7 +369,8 @@ async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
     let first = fixture.paste("first-paste", "password=hunter2").await;
     let (file, bytes) = fixture.make_pipe(first).await;
     let form = RedactForm { text: "hunter2".into(), evidence: None, why: "A password.".into() };
-    let redacting = Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form);
+    let redacting =
+        Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form);
     let meanwhile = async {
         let mut pipe = open_pipe(file).await;
         let second = fixture.paste("second-paste", "hunter2 again").await;
@@ -301,12 +384,16 @@ async fn evidence_added_during_a_redaction_is_neither_blocked_nor_missed() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_file_does_not_block_another_import() {
     let fixture = Fixture::new().await;
-    let slow = fixture.paste("first-paste", "2020-09-10 13:18:00 blocked\n2020-09-10 13:19:00 paged").await;
-    let quick = fixture.paste("second-paste", "2020-09-10 13:20:00 seen\n2020-09-10 13:21:00 asked").await;
+    let slow = fixture
+        .paste("first-paste", "2020-09-10 13:18:00 blocked\n2020-09-10 13:19:00 paged")
+        .await;
+    let quick =
+        fixture.paste("second-paste", "2020-09-10 13:20:00 seen\n2020-09-10 13:21:00 asked").await;
     let (file, bytes) = fixture.make_pipe(slow).await;
     let meanwhile = async {
         let mut pipe = open_pipe(file).await;
-        let imported = tokio::time::timeout(TIMEOUT, fixture.import_all("take-second", quick)).await;
+        let imported =
+            tokio::time::timeout(TIMEOUT, fixture.import_all("take-second", quick)).await;
         pipe.write_all(&bytes).unwrap();
         imported
     };
@@ -320,7 +407,12 @@ async fn a_leadership_chart_of_a_future_state_is_missing() {
     let fixture = Fixture::new().await;
     fixture.paste("first-paste", LEADERS).await;
     let state = fixture.engine.state(&fixture.ledger).await.unwrap();
-    let view = async |seq| fixture.engine.leadership_view(&fixture.ledger, &state, Some(seq), LeadershipParams::default()).await;
+    let view = async |seq| {
+        fixture
+            .engine
+            .leadership_view(&fixture.ledger, &state, Some(seq), LeadershipParams::default())
+            .await
+    };
     assert!(view(state.seq).await.is_ok());
     assert_eq!(view(state.seq + 1).await.err(), Some(ApiError::Missing));
 }
@@ -330,7 +422,12 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let fixture = Fixture::new().await;
     let evidence = fixture.paste("first-paste", LEADERS).await;
     let state = fixture.engine.state(&fixture.ledger).await.unwrap();
-    let view = async || fixture.engine.leadership_view(&fixture.ledger, &state, None, LeadershipParams::default()).await;
+    let view = async || {
+        fixture
+            .engine
+            .leadership_view(&fixture.ledger, &state, None, LeadershipParams::default())
+            .await
+    };
     assert!(view().await.is_ok());
     // Corrupt the hash of the redaction event.
     let mut database = fixture.database().await;
@@ -338,7 +435,9 @@ async fn a_redaction_clears_leadership_charts_even_if_reloading_fails() {
     let trigger = "create trigger damage after insert on events when new.kind = 'text.redacted' begin update events set hash = x'00' where ledger_id = new.ledger_id and seq = new.seq; end";
     database.execute(trigger).await.unwrap();
     let form = RedactForm { text: String::new(), evidence: Some(evidence), why: "A name.".into() };
-    let redacted = Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form).await;
+    let redacted =
+        Backend::redact(&fixture.engine, &fixture.ada, &fixture.slug, "redact-it".into(), form)
+            .await;
     assert!(matches!(redacted, Err(ApiError::Failed { .. })), "{redacted:?}");
     assert!(view().await.is_err());
 }

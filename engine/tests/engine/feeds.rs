@@ -33,7 +33,10 @@ struct Incident {
 
 impl Incident {
     async fn open(url: &str) -> Self {
-        Self::open_with_source(&format!("kind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n")).await
+        Self::open_with_source(&format!(
+            "kind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n"
+        ))
+        .await
     }
 
     /// `source` holds the source's settings as TOML.
@@ -53,14 +56,22 @@ impl Incident {
             public_url: String::new(),
             demo: false,
         });
-        let ada = Actor { id: "ada".into(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
+        let ada = Actor {
+            id: "ada".into(),
+            nature: ActorKind::Person,
+            via: AuthMethod::Account { admin: false },
+        };
         let command = Command::OpenIncident(NewIncident {
             title: "Under test".to_owned(),
             severity: 2,
             onset: None,
             description: String::new(),
             labels: BTreeMap::new(),
-            streams: vec![NewStream { name: "Logs".to_owned(), source: Some("logs".to_owned()), owner: Some(ada.id.clone()) }],
+            streams: vec![NewStream {
+                name: "Logs".to_owned(),
+                source: Some("logs".to_owned()),
+                owner: Some(ada.id.clone()),
+            }],
             solo: true,
         });
         let slug = engine.open_incident(&ada, &ids::command(), &command).await.unwrap();
@@ -69,7 +80,12 @@ impl Incident {
     }
 
     async fn execute(&self, command: Command) -> Vec<AnyId> {
-        self.engine.execute(&self.ada, &self.ledger, &ids::command(), &command).await.unwrap().made.ids
+        self.engine
+            .execute(&self.ada, &self.ledger, &ids::command(), &command)
+            .await
+            .unwrap()
+            .made
+            .ids
     }
 
     /// Searches for at most two deployments since noon and imports them.
@@ -84,7 +100,13 @@ impl Incident {
         evidence
     }
 
-    async fn run_query(&self, language: &str, text: &str, [from, to, step]: [&str; 3], rerun_of: Option<EvidenceId>) -> EvidenceId {
+    async fn run_query(
+        &self,
+        language: &str,
+        text: &str,
+        [from, to, step]: [&str; 3],
+        rerun_of: Option<EvidenceId>,
+    ) -> EvidenceId {
         let form = RunForm {
             stream: "logs".into(),
             language: language.to_owned(),
@@ -109,7 +131,10 @@ impl Incident {
     /// Returns the message shown to the user.
     async fn refresh_feed(&self, first: EvidenceId) -> Result<String, ApiError> {
         let state = self.engine.state(&self.ledger).await.unwrap();
-        let made = self.engine.feed_timeline(&self.ada, (&self.ledger, &state), &ids::command(), first).await?;
+        let made = self
+            .engine
+            .feed_timeline(&self.ada, (&self.ledger, &state), &ids::command(), first)
+            .await?;
         Ok(made.hint.unwrap())
     }
 
@@ -118,7 +143,13 @@ impl Incident {
         writer.write(text.as_bytes()).await.unwrap();
         let raw = Some(writer.finish(false).await.unwrap().0);
         let material = Material::File { name: "file".to_owned() };
-        let command = Command::AddEvidence { stream: "logs".into(), title: "A file".to_owned(), material, raw, question: None };
+        let command = Command::AddEvidence {
+            stream: "logs".into(),
+            title: "A file".to_owned(),
+            material,
+            raw,
+            question: None,
+        };
         match self.execute(command).await[..] {
             [AnyId::EvidenceId(id)] => id,
             ref other => panic!("{other:?}"),
@@ -136,7 +167,12 @@ impl Incident {
             channel: String::new(),
             stream: "logs".into(),
         };
-        self.engine.import_entries(actor, &self.ledger, &ids::command(), &form).await.unwrap().hint.unwrap()
+        self.engine
+            .import_entries(actor, &self.ledger, &ids::command(), &form)
+            .await
+            .unwrap()
+            .hint
+            .unwrap()
     }
 
     /// Each entry's text, start and end in minutes after 12:00, and whether it is ongoing.
@@ -180,16 +216,27 @@ async fn search_engine(lines: Arc<Mutex<Vec<(i64, &'static str)>>>) -> Stub {
 
 #[tokio::test]
 async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
-    let lines = Arc::new(Mutex::new(vec![(10, "deployed A"), (20, "deployed B"), (30, "deployed C")]));
+    let lines =
+        Arc::new(Mutex::new(vec![(10, "deployed A"), (20, "deployed B"), (30, "deployed C")]));
     let stub = search_engine(lines.clone()).await;
     let incident = Incident::open(&stub.url).await;
     let first = incident.import_deployments().await;
-    let retract =
-        Command::RetractClaim { claim: MomentId(2).into(), killed_by: vec![first], why: "A test.".to_owned(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: MomentId(2).into(),
+        killed_by: vec![first],
+        why: "A test.".to_owned(),
+        believed: String::new(),
+    };
     incident.execute(retract).await;
-    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:30 UTC. Already there: 1.");
+    assert_eq!(
+        incident.refresh_feed(first).await.unwrap(),
+        "Added 1 moment, 10 Sep 12:30 UTC. Already there: 1."
+    );
     lines.lock().unwrap().push((40, "deployed D"));
-    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC. Already there: 1.");
+    assert_eq!(
+        incident.refresh_feed(first).await.unwrap(),
+        "Added 1 moment, 10 Sep 12:40 UTC. Already there: 1."
+    );
     let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["deployed A", "deployed B", "deployed C", "deployed D"]);
     lines.lock().unwrap().clear();
@@ -199,12 +246,20 @@ async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
 
 #[tokio::test]
 async fn a_result_filled_by_one_timestamp_warns_and_the_feed_advances() {
-    let lines = Arc::new(Mutex::new(vec![(10, "deployed A"), (20, "deployed B"), (20, "deployed C"), (20, "deployed D")]));
+    let lines = Arc::new(Mutex::new(vec![
+        (10, "deployed A"),
+        (20, "deployed B"),
+        (20, "deployed C"),
+        (20, "deployed D"),
+    ]));
     let stub = search_engine(lines.clone()).await;
     let incident = Incident::open(&stub.url).await;
     let first = incident.import_deployments().await;
     let output = incident.refresh_feed(first).await.unwrap();
-    assert!(output.contains("E-2 reached its size limit with lines from 10 Sep 2026 12:20:00 UTC"), "{output}");
+    assert!(
+        output.contains("E-2 reached its size limit with lines from 10 Sep 2026 12:20:00 UTC"),
+        "{output}"
+    );
     lines.lock().unwrap().push((40, "deployed E"));
     assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC.");
 }
@@ -218,17 +273,25 @@ async fn prometheus_with(fires: Arc<Mutex<RangeInclusive<i64>>>) -> Stub {
     Stub::start(move |request| {
         let fires = fires.lock().unwrap().clone();
         let parameter = |key: &str| {
-            let found = url::form_urlencoded::parse(request.body.as_bytes()).find(|(name, _)| name == key);
+            let found =
+                url::form_urlencoded::parse(request.body.as_bytes()).find(|(name, _)| name == key);
             found.and_then(|(_, value)| value.parse::<i64>().ok())
         };
         let (Some(start), Some(end)) = (parameter("start"), parameter("end")) else {
             return json(r#"{"status":"success","data":{"version":"3.5.0"}}"#);
         };
-        let times = (start..=end).step_by(60).filter(|at| fires.contains(&((at - START.secs()) / 60 + 60)));
+        let times =
+            (start..=end).step_by(60).filter(|at| fires.contains(&((at - START.secs()) / 60 + 60)));
         let values = times.map(|at| format!(r#"[{at},"1"]"#)).collect::<Vec<_>>().join(",");
         let alert = r#"{"__name__":"ALERTS","alertname":"QueueFull","alertstate":"firing"}"#;
-        let result = if values.is_empty() { "[]".to_owned() } else { format!(r#"[{{"metric":{alert},"values":[{values}]}}]"#) };
-        json(format!(r#"{{"status":"success","data":{{"resultType":"matrix","result":{result}}}}}"#))
+        let result = if values.is_empty() {
+            "[]".to_owned()
+        } else {
+            format!(r#"[{{"metric":{alert},"values":[{values}]}}]"#)
+        };
+        json(format!(
+            r#"{{"status":"success","data":{{"resultType":"matrix","result":{result}}}}}"#
+        ))
     })
     .await
 }
@@ -236,19 +299,36 @@ async fn prometheus_with(fires: Arc<Mutex<RangeInclusive<i64>>>) -> Stub {
 #[tokio::test]
 async fn a_long_refresh_is_split_and_extends_the_existing_entry() {
     let stub = prometheus(42..=55).await;
-    let incident =
-        Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\npolicy = {{ max_points = 10 }}\n", stub.url)).await;
-    let first = incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:48", "60"]).await;
-    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Nothing new. Already there: 1. Updated: 1.");
-    let times: Vec<_> = incident.moments().await.into_iter().map(|(_, from, until, open)| (from, until, open)).collect();
+    let incident = Incident::open_with_source(&format!(
+        "kind = \"prometheus\"\nurl = \"{}\"\npolicy = {{ max_points = 10 }}\n",
+        stub.url
+    ))
+    .await;
+    let first = incident
+        .query_and_import("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:48", "60"])
+        .await;
+    assert_eq!(
+        incident.refresh_feed(first).await.unwrap(),
+        "Nothing new. Already there: 1. Updated: 1."
+    );
+    let times: Vec<_> = incident
+        .moments()
+        .await
+        .into_iter()
+        .map(|(_, from, until, open)| (from, until, open))
+        .collect();
     assert_eq!(times, [(42, Some(55), false)]);
 }
 
 #[tokio::test]
 async fn an_alert_that_ended_long_ago_is_nothing_new() {
     let stub = prometheus(42..=44).await;
-    let incident = Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
-    let first = incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:52", "60"]).await;
+    let incident =
+        Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url))
+            .await;
+    let first = incident
+        .query_and_import("promql", "ALERTS", ["2026-09-10 12:40", "2026-09-10 12:52", "60"])
+        .await;
     assert_eq!(incident.refresh_feed(first).await.unwrap(), "Nothing new.");
 }
 
@@ -256,12 +336,19 @@ async fn an_alert_that_ended_long_ago_is_nothing_new() {
 async fn a_manual_rerun_of_a_later_window_leaves_no_gap() {
     let fires = Arc::new(Mutex::new(5..=6));
     let stub = prometheus_with(fires.clone()).await;
-    let incident = Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
-    let first = incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:10", "60"]).await;
+    let incident =
+        Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url))
+            .await;
+    let first = incident
+        .query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:10", "60"])
+        .await;
     *fires.lock().unwrap() = 20..=22;
-    incident.run_query("promql", "ALERTS", ["2026-09-10 12:30", "2026-09-10 12:40", "60"], Some(first)).await;
+    incident
+        .run_query("promql", "ALERTS", ["2026-09-10 12:30", "2026-09-10 12:40", "60"], Some(first))
+        .await;
     assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:20 UTC.");
-    let times: Vec<_> = incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
+    let times: Vec<_> =
+        incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
     assert_eq!(times, [(5, Some(6)), (20, Some(22))]);
 }
 
@@ -270,13 +357,20 @@ async fn a_manual_rerun_of_a_later_window_leaves_no_gap() {
 async fn an_alert_that_fires_again_is_another_entry() {
     let fires = Arc::new(Mutex::new(10..=60));
     let stub = prometheus_with(fires.clone()).await;
-    let incident = Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url)).await;
+    let incident =
+        Incident::open_with_source(&format!("kind = \"prometheus\"\nurl = \"{}\"\n", stub.url))
+            .await;
     incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "now", "60"]).await;
     *fires.lock().unwrap() = 10..=20;
-    incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:30", "60"]).await;
+    incident
+        .query_and_import("promql", "ALERTS", ["2026-09-10 12:00", "2026-09-10 12:30", "60"])
+        .await;
     *fires.lock().unwrap() = 45..=50;
-    incident.query_and_import("promql", "ALERTS", ["2026-09-10 12:45", "2026-09-10 12:55", "60"]).await;
-    let times: Vec<_> = incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
+    incident
+        .query_and_import("promql", "ALERTS", ["2026-09-10 12:45", "2026-09-10 12:55", "60"])
+        .await;
+    let times: Vec<_> =
+        incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
     assert_eq!(times, [(10, Some(20)), (45, Some(50))]);
 }
 
@@ -288,7 +382,10 @@ fn webhook(status: &str, ends: &str, brokers: &[&str]) -> String {
             "startsAt":"2026-09-10T12:10:00Z","endsAt":"{ends}","fingerprint":"00000000000000a{broker}"}}"#
         )
     };
-    format!(r#"{{"version":"4","status":"{status}","alerts":[{}]}}"#, brokers.iter().map(alert).collect::<Vec<_>>().join(","))
+    format!(
+        r#"{{"version":"4","status":"{status}","alerts":[{}]}}"#,
+        brokers.iter().map(alert).collect::<Vec<_>>().join(",")
+    )
 }
 
 #[tokio::test]
@@ -297,14 +394,19 @@ async fn an_alert_has_one_entry_per_broker_and_ends_when_resolved() {
     // Alertmanager authenticates with an upload token.
     let token = Actor { via: AuthMethod::Upload { stream: "logs".into() }, ..incident.ada.clone() };
     let never = "0001-01-01T00:00:00Z";
-    for post in
-        [webhook("firing", never, &["1"]), webhook("firing", never, &["1", "2"]), webhook("resolved", "2026-09-10T12:50:00Z", &["1"])]
-    {
+    for post in [
+        webhook("firing", never, &["1"]),
+        webhook("firing", never, &["1", "2"]),
+        webhook("resolved", "2026-09-10T12:50:00Z", &["1"]),
+    ] {
         let evidence = incident.add_file(&post).await;
         incident.import_all(&token, evidence, "").await;
     }
     let alert = |broker: u8| format!("Alert QueueFull: Requests wait (broker {broker})");
-    assert_eq!(incident.moments().await, [(alert(1), 10, Some(50), false), (alert(2), 10, None, true)]);
+    assert_eq!(
+        incident.moments().await,
+        [(alert(1), 10, Some(50), false), (alert(2), 10, None, true)]
+    );
 }
 
 #[tokio::test]
@@ -313,7 +415,10 @@ async fn the_given_zone_applies_only_to_times_without_one() {
     let log = "2026-09-10 14:10:00,000 WARN blocked\n[2026-09-10T14:20:00.000+0200] Pause";
     let evidence = incident.add_file(log).await;
     let output = incident.import_all(&incident.ada, evidence, "+02:00").await;
-    assert_eq!(output, "Added 2 moments, 10 Sep 12:10 to 12:20 UTC; times without a zone were read as +02:00.");
+    assert_eq!(
+        output,
+        "Added 2 moments, 10 Sep 12:10 to 12:20 UTC; times without a zone were read as +02:00."
+    );
 }
 
 #[tokio::test]
@@ -321,8 +426,12 @@ async fn an_edited_message_updates_its_entry() {
     let incident = Incident::open("http://127.0.0.1:9").await;
     let export = |text: &str, edited: &str| {
         // Written at 12:10.
-        let message = format!(r#"{{"type":"message","user":"U1","text":"{text}","ts":"1789042200.000100"{edited}}}"#);
-        format!(r#"[{message},{{"type":"message","user":"U2","text":"lunch?","ts":"1789042200.000100"}}]"#)
+        let message = format!(
+            r#"{{"type":"message","user":"U1","text":"{text}","ts":"1789042200.000100"{edited}}}"#
+        );
+        format!(
+            r#"[{message},{{"type":"message","user":"U2","text":"lunch?","ts":"1789042200.000100"}}]"#
+        )
     };
     let edited = export("Broker B blocks", r#","edited":{"ts":"1789042800.000000"}"#);
     let mut output = Vec::new();
@@ -330,8 +439,11 @@ async fn an_edited_message_updates_its_entry() {
         let evidence = incident.add_file(&text).await;
         output.push(incident.import_all(&incident.ada, evidence, "").await);
     }
-    let expected =
-        ["Added 2 moments, 10 Sep 12:10 UTC.", "Nothing new. Already there: 2. Edited since: 1.", "Nothing new. Already there: 2."];
+    let expected = [
+        "Added 2 moments, 10 Sep 12:10 UTC.",
+        "Nothing new. Already there: 2. Edited since: 1.",
+        "Nothing new. Already there: 2.",
+    ];
     assert_eq!(output, expected);
     let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["Broker B blocks", "lunch?"]);

@@ -31,8 +31,18 @@ const TIMES: [&str; 15] = [
     "start",
 ];
 const ENDS: [&str; 5] = ["endsAt", "timeEnd", "ended_at", "until", "end"];
-const TEXTS: [&str; 10] =
-    ["text", "message", "msg", "content", "body", "summary", "description", "title", "annotations.summary", "annotations.description"];
+const TEXTS: [&str; 10] = [
+    "text",
+    "message",
+    "msg",
+    "content",
+    "body",
+    "summary",
+    "description",
+    "title",
+    "annotations.summary",
+    "annotations.description",
+];
 const PEOPLE: [&str; 15] = [
     "user_profile.real_name",
     "user_profile.display_name",
@@ -51,7 +61,14 @@ const PEOPLE: [&str; 15] = [
     "author",
 ];
 const LINKS: [&str; 5] = ["permalink", "webUrl", "html_url", "url", "link"];
-const EDITS: [&str; 6] = ["edited.ts", "lastEditedDateTime", "timestampEdited", "edited_unixtime", "edit_at", "editedAt"];
+const EDITS: [&str; 6] = [
+    "edited.ts",
+    "lastEditedDateTime",
+    "timestampEdited",
+    "edited_unixtime",
+    "edit_at",
+    "editedAt",
+];
 
 pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Option<usize> {
     let messages = Messages::locate(text)?;
@@ -61,9 +78,15 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
     messages.for_each(|text| {
         index += 1;
         let parsed = parse_bounded(text);
-        match parsed.as_ref().and_then(message).and_then(|object| Some((object, entry(object, &names, days)?))) {
+        match parsed
+            .as_ref()
+            .and_then(message)
+            .and_then(|object| Some((object, entry(object, &names, days)?)))
+        {
             Some((object, mut entry)) => {
-                if let Some((channel, id)) = channel.as_ref().zip(object.get("id").and_then(Json::text)) {
+                if let Some((channel, id)) =
+                    channel.as_ref().zip(object.get("id").and_then(Json::text))
+                {
                     entry.link = format!("{channel}/{id}");
                 }
                 visit(Entry { index, ..entry });
@@ -86,31 +109,59 @@ fn entry(object: &Json, names: &BTreeMap<String, String>, days: Days) -> Option<
     let parse_stamp = |json: &Json| parse_stamp(json, days);
     let subtype = object.get("subtype").and_then(Json::text).unwrap_or_default();
     // Skip join and leave notices, and deleted messages.
-    if subtype.ends_with("_join") || subtype.ends_with("_leave") || first(object, &["deletedDateTime"], parse_stamp).is_some() {
+    if subtype.ends_with("_join")
+        || subtype.ends_with("_leave")
+        || first(object, &["deletedDateTime"], parse_stamp).is_some()
+    {
         return None;
     }
     let stamp = first(object, &TIMES, parse_stamp)?;
-    let summary = first(object, &TEXTS, |json| Some(words(json, names)).filter(|text| !text.trim().is_empty()));
+    let summary = first(object, &TEXTS, |json| {
+        Some(words(json, names)).filter(|text| !text.trim().is_empty())
+    });
     let alert = alert(object, summary.as_deref());
     let who = first(object, &PEOPLE, |json| json.text().map(str::to_owned)).unwrap_or_default();
     let who = names.get(&who).cloned().unwrap_or(who);
     let until = first(object, &ENDS, parse_stamp).map(|end| end.at).filter(|end| *end > stamp.at);
-    let link = first(object, &LINKS, |json| Some(address(json.text()?)).filter(|link| !link.is_empty())).unwrap_or_default();
+    let link =
+        first(object, &LINKS, |json| Some(address(json.text()?)).filter(|link| !link.is_empty()))
+            .unwrap_or_default();
     let edited = first(object, &EDITS, parse_stamp).map(|edited| edited.at);
     let open = alert.is_some() && fires(object, until);
-    let id = object.get("fingerprint").and_then(Json::text).filter(|_| alert.is_some()).unwrap_or_default().to_owned();
+    let id = object
+        .get("fingerprint")
+        .and_then(Json::text)
+        .filter(|_| alert.is_some())
+        .unwrap_or_default()
+        .to_owned();
     let text = short(&alert.or(summary)?);
     let place = links::slack(object).unwrap_or_default();
-    Some(Entry { until: until.filter(|_| !open), open, text, who: short(&who), link, place, edited, id, ..stamp.entry() })
+    Some(Entry {
+        until: until.filter(|_| !open),
+        open,
+        text,
+        who: short(&who),
+        link,
+        place,
+        edited,
+        id,
+        ..stamp.entry()
+    })
 }
 
 /// Describes an Alertmanager or Grafana alert. Labels distinguish alerts with the same summary.
 fn alert(object: &Json, summary: Option<&str>) -> Option<String> {
     let labels = object.get("labels")?;
     let name = labels.get("alertname")?.text()?;
-    let about = about(labels.entries().iter().filter_map(|(name, value)| Some((name.as_str(), value.text()?))));
+    let about = about(
+        labels.entries().iter().filter_map(|(name, value)| Some((name.as_str(), value.text()?))),
+    );
     let summary = summary.map_or_else(String::new, |summary| format!(": {summary}"));
-    Some(if about.is_empty() { format!("Alert {name}{summary}") } else { format!("Alert {name}{summary} ({about})") })
+    Some(if about.is_empty() {
+        format!("Alert {name}{summary}")
+    } else {
+        format!("Alert {name}{summary} ({about})")
+    })
 }
 
 /// Whether an alert still fired when this was written.
@@ -144,7 +195,9 @@ fn words(json: &Json, names: &BTreeMap<String, String>) -> String {
         Json::Text(text) => plain(text, names),
         Json::List(pieces) => pieces.iter().map(|piece| words(piece, names)).collect(),
         Json::Object(_) => match (json.get("content"), json.get("body"), json.get("text")) {
-            (Some(inner), _, _) | (None, Some(inner), _) | (None, None, Some(inner)) => words(inner, names),
+            (Some(inner), _, _) | (None, Some(inner), _) | (None, None, Some(inner)) => {
+                words(inner, names)
+            }
             _ => String::new(),
         },
         _ => String::new(),
@@ -155,7 +208,11 @@ fn words(json: &Json, names: &BTreeMap<String, String>) -> String {
 fn plain(text: &str, names: &BTreeMap<String, String>) -> String {
     let mut out = String::new();
     // What is cut off here would be cut off anyway.
-    let mut rest = text.char_indices().nth(MAX_INPUT_CHARS).and_then(|(end, _)| text.get(..end)).unwrap_or(text);
+    let mut rest = text
+        .char_indices()
+        .nth(MAX_INPUT_CHARS)
+        .and_then(|(end, _)| text.get(..end))
+        .unwrap_or(text);
     while let Some((before, after)) = rest.split_once('<') {
         out.push_str(before);
         let Some((inside, next)) = after.split_once('>') else {
@@ -163,10 +220,16 @@ fn plain(text: &str, names: &BTreeMap<String, String>) -> String {
             rest = after;
             continue;
         };
-        let is_link = |inside: &str| inside.starts_with(['@', '#', '!']) || inside.starts_with("http") || inside.starts_with("mailto:");
+        let is_link = |inside: &str| {
+            inside.starts_with(['@', '#', '!'])
+                || inside.starts_with("http")
+                || inside.starts_with("mailto:")
+        };
         match inside.split_once('|').filter(|(target, _)| is_link(target)) {
             Some((_, label)) => out.push_str(label),
-            None if inside.starts_with("http") || inside.starts_with("mailto:") => out.push_str(inside),
+            None if inside.starts_with("http") || inside.starts_with("mailto:") => {
+                out.push_str(inside)
+            }
             None => match inside.strip_prefix(['@', '#', '!']) {
                 Some(name) => {
                     out.push('@');
@@ -183,7 +246,14 @@ fn plain(text: &str, names: &BTreeMap<String, String>) -> String {
         rest = next;
     }
     out.push_str(rest);
-    let entities = [("&nbsp;", " "), ("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'"), ("&amp;", "&")];
+    let entities = [
+        ("&nbsp;", " "),
+        ("&lt;", "<"),
+        ("&gt;", ">"),
+        ("&quot;", "\""),
+        ("&#39;", "'"),
+        ("&amp;", "&"),
+    ];
     entities.into_iter().fold(out, |text, (entity, letter)| text.replace(entity, letter))
 }
 
@@ -226,9 +296,10 @@ fn is_element(inside: &str) -> bool {
 fn collect_names(messages: &Messages<'_>) -> BTreeMap<String, String> {
     let named = |object: &Json| {
         let id = object.get("user")?.text()?;
-        let name = first(object, &["user_profile.real_name", "user_profile.display_name"], |json| {
-            json.text().filter(|name| !name.is_empty()).map(str::to_owned)
-        })?;
+        let name =
+            first(object, &["user_profile.real_name", "user_profile.display_name"], |json| {
+                json.text().filter(|name| !name.is_empty()).map(str::to_owned)
+            })?;
         Some((id.to_owned(), name))
     };
     let mut names = BTreeMap::new();

@@ -22,13 +22,18 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
         };
         let is_level = !prefix.is_empty() && prefix.bytes().all(|byte| byte.is_ascii_uppercase());
         let content = short(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
-        match (content.is_empty(), is_level || prefix.ends_with('|') || prefix == *usual.get_or_insert(prefix)) {
+        match (
+            content.is_empty(),
+            is_level || prefix.ends_with('|') || prefix == *usual.get_or_insert(prefix),
+        ) {
             // A timestamp on its own line starts a thread dump.
             (true, _) if held.is_none() => return None,
             (false, true) => {
                 let who = if is_level { "" } else { prefix.trim_end_matches(['|', ' ']) };
                 let text = if is_level { format!("{prefix} {content}") } else { content };
-                if let Some(previous) = held.replace(Entry { index, text, who: who.to_owned(), ..stamp.entry() }) {
+                if let Some(previous) =
+                    held.replace(Entry { index, text, who: who.to_owned(), ..stamp.entry() })
+                {
                     is_log = true;
                     visit(previous);
                 }
@@ -42,10 +47,16 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
 
 /// Splits a line into prefix, timestamp and message.
 fn split_at_timestamp(line: &str, days: Days) -> Option<(&str, Stamp, &str)> {
-    let begins = |place: usize| place == 0 || line.as_bytes().get(place - 1).is_some_and(u8::is_ascii_whitespace);
+    let begins = |place: usize| {
+        place == 0 || line.as_bytes().get(place - 1).is_some_and(u8::is_ascii_whitespace)
+    };
     // A number, a bracket, or the name of a month or a weekday.
     let may_begin = |byte: u8| byte.is_ascii_digit() || byte == b'[' || byte.is_ascii_uppercase();
-    let places = line.bytes().take(MAX_PREFIX_BYTES).enumerate().filter(|(place, byte)| may_begin(*byte) && begins(*place));
+    let places = line
+        .bytes()
+        .take(MAX_PREFIX_BYTES)
+        .enumerate()
+        .filter(|(place, byte)| may_begin(*byte) && begins(*place));
     places.map(|(place, _)| place).find_map(|place| {
         let (stamp, rest) = days.leading(line.get(place..)?)?;
         Some((line.get(..place)?.trim_end(), stamp, rest))

@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// Top-level keys that may hold the messages, in order of preference.
-const LISTS: [&str; 8] = ["messages", "value", "posts", "events", "items", "alerts", "annotations", "data"];
+const LISTS: [&str; 8] =
+    ["messages", "value", "posts", "events", "items", "alerts", "annotations", "data"];
 /// Top-level keys that say where the messages were posted.
 const ENVELOPE: [&str; 2] = ["guild", "channel"];
 /// An object with more values than this is a data dump, not a message.
@@ -31,7 +32,9 @@ impl<'a> Messages<'a> {
     pub fn locate(text: &'a str) -> Option<Self> {
         let is_json = |text: &str| serde_json::from_str::<IgnoredAny>(text).is_ok();
         if !is_json(text) {
-            return split_lines(text).all(is_json).then_some(Self { layout: Layout::Lines(text), envelope: Json::Null });
+            return split_lines(text)
+                .all(is_json)
+                .then_some(Self { layout: Layout::Lines(text), envelope: Json::Null });
         }
         if !text.starts_with('{') {
             return Some(Self { layout: Layout::Children(text), envelope: Json::Null });
@@ -43,10 +46,17 @@ impl<'a> Messages<'a> {
             }
         });
         // Mattermost keeps its posts in an object, by ID.
-        let find_list =
-            |key: &str| members.get(key).copied().filter(|value| value.starts_with('[') || key == "posts" && value.starts_with('{'));
-        let layout = LISTS.into_iter().find_map(find_list).map_or(Layout::Single(text), Layout::Children);
-        let envelope = ENVELOPE.into_iter().filter_map(|key| Some((key.to_owned(), parse_bounded(members.get(key)?)?)));
+        let find_list = |key: &str| {
+            members
+                .get(key)
+                .copied()
+                .filter(|value| value.starts_with('[') || key == "posts" && value.starts_with('{'))
+        };
+        let layout =
+            LISTS.into_iter().find_map(find_list).map_or(Layout::Single(text), Layout::Children);
+        let envelope = ENVELOPE
+            .into_iter()
+            .filter_map(|key| Some((key.to_owned(), parse_bounded(members.get(key)?)?)));
         Some(Self { layout, envelope: Json::Object(envelope.collect()) })
     }
 
@@ -67,12 +77,15 @@ impl<'a> Messages<'a> {
 
 /// Parses a value unless it has too many parts to be a message.
 pub(super) fn parse_bounded(text: &str) -> Option<Json> {
-    let is_small = text.len() <= MAX_VALUES || text.bytes().filter(|byte| matches!(byte, b',' | b'[' | b'{')).count() <= MAX_VALUES;
+    let is_small = text.len() <= MAX_VALUES
+        || text.bytes().filter(|byte| matches!(byte, b',' | b'[' | b'{')).count() <= MAX_VALUES;
     if is_small { parse(text.as_bytes()).ok() } else { None }
 }
 
 fn split_lines(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().map(|line| line.trim_start_matches('\u{feff}').trim()).filter(|line| !line.is_empty())
+    text.lines()
+        .map(|line| line.trim_start_matches('\u{feff}').trim())
+        .filter(|line| !line.is_empty())
 }
 
 /// Passes the key and text of each child of a valid JSON value to `visit`. Array items have an empty key.

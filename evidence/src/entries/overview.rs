@@ -32,9 +32,15 @@ impl Overview {
 
     /// States the number of entries, their time span and their zone.
     pub fn describe(&self) -> String {
-        let span = self.span.map_or_else(String::new, |(first, last)| format!(", {} to {}", first.day_time(), last.day_time()));
+        let span = self.span.map_or_else(String::new, |(first, last)| {
+            format!(", {} to {}", first.day_time(), last.day_time())
+        });
         let clock = if self.zoned { " UTC" } else { " by a clock whose zone it does not name" };
-        let left_out = if self.left_out > 0 { format!(" {} without a time or a text are left out.", self.left_out) } else { String::new() };
+        let left_out = if self.left_out > 0 {
+            format!(" {} without a time or a text are left out.", self.left_out)
+        } else {
+            String::new()
+        };
         format!("{} entries ({}){span}{clock}.{left_out}", self.count, self.form)
     }
 }

@@ -34,7 +34,8 @@ pub(super) struct Days {
 
 impl Days {
     pub fn of(text: &str, recorded: Micros) -> Self {
-        let latest = DateTime::from_timestamp_micros(recorded.plus_secs(AHEAD_SECS).0).map(|latest| latest.date_naive());
+        let latest = DateTime::from_timestamp_micros(recorded.plus_secs(AHEAD_SECS).0)
+            .map(|latest| latest.date_naive());
         Self { latest: latest.unwrap_or_default(), first: DateOrder::of(text) }
     }
 
@@ -69,7 +70,8 @@ impl Days {
         let line = weekday.map_or(line, |(_, rest)| rest.trim_start_matches([',', ' ']));
         let (day, rest) = written::day(line, self.latest, self.first)?;
         let (clock, rest) = written::clock(written::after_day(rest)?)?;
-        let (offset_mins, rest) = written::zone(rest).map_or((None, rest), |(mins, rest)| (Some(mins), rest));
+        let (offset_mins, rest) =
+            written::zone(rest).map_or((None, rest), |(mins, rest)| (Some(mins), rest));
         // `Thu Sep 10 13:18:05 2026`: date, dmesg and Apache write the year last.
         let dated = weekday.and_then(|(weekday, _)| {
             let (year, rest) = written::number(rest.trim_start(), 4..=4)?;
@@ -77,7 +79,8 @@ impl Days {
         });
         let (day, rest) = dated.unwrap_or((day, rest));
         let rest = if bracketed.is_some() { rest.trim_start().strip_prefix(']')? } else { rest };
-        let at = Micros(day.and_time(clock.time).and_utc().timestamp_micros()).plus_secs(-60 * i64::from(offset_mins.unwrap_or(0)));
+        let at = Micros(day.and_time(clock.time).and_utc().timestamp_micros())
+            .plus_secs(-60 * i64::from(offset_mins.unwrap_or(0)));
         Some((Stamp { at, zoned: offset_mins.is_some(), within_secs: clock.within_secs }, rest))
     }
 }

@@ -40,18 +40,30 @@ impl Wanted {
     /// The display name, for use in a sentence.
     pub fn words(self) -> &'static str {
         match self {
-            Self::Leaders => "partitions led (kafka_topic_partition_leader of the Kafka exporter, LeaderCount of the replica manager)",
-            Self::BrokerCounts => "partitions led by the brokers' own count (LeaderCount of the replica manager)",
-            Self::Partitions => "leaders of partitions (kafka_topic_partition_leader of the Kafka exporter)",
-            Self::RequestQueue => "length of the request queue (kafka_network_requestchannel_requestqueuesize)",
+            Self::Leaders => {
+                "partitions led (kafka_topic_partition_leader of the Kafka exporter, LeaderCount of the replica manager)"
+            }
+            Self::BrokerCounts => {
+                "partitions led by the brokers' own count (LeaderCount of the replica manager)"
+            }
+            Self::Partitions => {
+                "leaders of partitions (kafka_topic_partition_leader of the Kafka exporter)"
+            }
+            Self::RequestQueue => {
+                "length of the request queue (kafka_network_requestchannel_requestqueuesize)"
+            }
             Self::Names => "addresses of brokers (kafka_broker_info)",
-            Self::FollowerLocalTime => "local time of requests (kafka_network_requestmetrics_localtimems)",
+            Self::FollowerLocalTime => {
+                "local time of requests (kafka_network_requestmetrics_localtimems)"
+            }
             Self::ProcessorIdle => "idle network processors",
             Self::Scrapes => "partitions led, whose scrapes could be looked at",
             Self::NoLeader => {
                 "partitions without a leader (kafka_controller_kafkacontroller_offlinepartitionscount, kafka_topic_partitions)"
             }
-            Self::Followers => "partitions without all their followers (kafka_server_replicamanager_underreplicatedpartitions)",
+            Self::Followers => {
+                "partitions without all their followers (kafka_server_replicamanager_underreplicatedpartitions)"
+            }
             Self::Moves => "leaders of partitions, elections or reassignments",
         }
     }
@@ -83,31 +95,43 @@ struct Source<'a> {
 impl Source<'_> {
     /// Builds a selector with `matchers` and the series filter.
     fn select(&self, name: &str, matchers: &str) -> String {
-        let matchers: Vec<&str> = [matchers, self.only.series].into_iter().filter(|one| !one.is_empty()).collect();
-        if matchers.is_empty() { name.to_owned() } else { format!("{name}{{{}}}", matchers.join(",")) }
+        let matchers: Vec<&str> =
+            [matchers, self.only.series].into_iter().filter(|one| !one.is_empty()).collect();
+        if matchers.is_empty() {
+            name.to_owned()
+        } else {
+            format!("{name}{{{}}}", matchers.join(","))
+        }
     }
 
     /// Selects the first metric whose normalized name fits.
     fn first(&self, matchers: &str, fits: impl Fn(&str) -> bool) -> Option<String> {
-        self.names.iter().find(|name| fits(&normalize_name(name))).map(|name| self.select(name, matchers))
+        self.names
+            .iter()
+            .find(|name| fits(&normalize_name(name)))
+            .map(|name| self.select(name, matchers))
     }
 
     /// Selects a value by its `own` metric, or by the `name` label of a `shared` one, as managed
     /// services and the JMX exporter without rules expose it.
     fn value(&self, own: &str, shared: &str, name: &str) -> Option<String> {
-        let by_label = || self.first(&format!("name={}", quoted(name)), |metric| metric.contains(shared));
+        let by_label =
+            || self.first(&format!("name={}", quoted(name)), |metric| metric.contains(shared));
         self.first("", |metric| metric.contains(own)).or_else(by_label)
     }
 
     /// The exporter's series for the selected partitions.
     fn select_partitions(&self) -> Option<String> {
         let Only { topics, group, .. } = self.only;
-        let topics = if topics.is_empty() { String::new() } else { format!("topic=~{}", quoted(topics)) };
+        let topics =
+            if topics.is_empty() { String::new() } else { format!("topic=~{}", quoted(topics)) };
         let leaders = self.first(&topics, |name| name.ends_with(LEADER))?;
         Some(if group.is_empty() {
             leaders
         } else {
-            let lag = self.first(&format!("consumergroup={}", quoted(group)), |name| name.ends_with("kafka_consumergroup_lag"))?;
+            let lag = self.first(&format!("consumergroup={}", quoted(group)), |name| {
+                name.ends_with("kafka_consumergroup_lag")
+            })?;
             format!("{leaders} and on (topic, partition) {lag}")
         })
     }
@@ -124,7 +148,8 @@ impl Source<'_> {
     /// Adds to a query of kafka_exporter the brokers that lead nothing, and the context for checking its total.
     fn add_exporter_context(&self, leaders: String) -> Option<String> {
         let ending = |end: &str| self.first("", |name| name.ends_with(end));
-        let conflicts = format!("count(stddev by (topic, partition) ({}) > 0)", self.select_partitions()?);
+        let conflicts =
+            format!("count(stddev by (topic, partition) ({}) > 0)", self.select_partitions()?);
         let mut parts = vec![leaders, Role::Conflicts.tag(&conflicts)];
         if let Some(info) = ending("kafka_broker_info") {
             parts.extend([
@@ -135,9 +160,17 @@ impl Source<'_> {
             ]);
         }
         if self.covers_all_topics() {
-            let total = |role: Role, flags: String| role.tag(&format!("sum(max by (topic, partition) ({flags}))"));
-            parts.extend(ending("partition_under_replicated_partition").map(|flags| total(Role::UnderReplicated, flags)));
-            parts.extend(ending("partition_leader_is_preferred").map(|flags| total(Role::NonPreferred, format!("1 - {flags}"))));
+            let total = |role: Role, flags: String| {
+                role.tag(&format!("sum(max by (topic, partition) ({flags}))"))
+            };
+            parts.extend(
+                ending("partition_under_replicated_partition")
+                    .map(|flags| total(Role::UnderReplicated, flags)),
+            );
+            parts.extend(
+                ending("partition_leader_is_preferred")
+                    .map(|flags| total(Role::NonPreferred, format!("1 - {flags}"))),
+            );
             parts.extend(self.controller_context());
         }
         Some(parts.join(" or "))
@@ -151,7 +184,11 @@ impl Source<'_> {
             (Role::NonPreferred, "PreferredReplicaImbalanceCount"),
         ];
         gauges.into_iter().filter_map(|(role, name)| {
-            let gauge = self.value(&format!("kafkacontroller_{}", name.to_ascii_lowercase()), "kafkacontroller_value", name)?;
+            let gauge = self.value(
+                &format!("kafkacontroller_{}", name.to_ascii_lowercase()),
+                "kafkacontroller_value",
+                name,
+            )?;
             Some(role.tag(&format!("max({gauge}) or max(last_over_time({gauge}[1m]))")))
         })
     }
@@ -164,21 +201,30 @@ impl Source<'_> {
     /// The brokers' own counts, with the context for checking their total. `None` for a selection of topics: brokers count all.
     fn counted_by_brokers(&self) -> Option<String> {
         let led = self.led_by_broker().filter(|_| self.covers_all_topics())?;
-        let net_change = |span: &str| format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))");
+        let net_change = |span: &str| {
+            format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))")
+        };
         let mut parts = vec![
             led.clone(),
             Role::Expected.tag(&format!("count_over_time({led}[1d])")),
             Role::LastValue.tag(&format!("last_over_time({led}[1m]) unless {led}")),
-            Role::SampledAt.tag(&format!("timestamp({led}) or max_over_time(timestamp({led})[1m:5s])")),
+            Role::SampledAt
+                .tag(&format!("timestamp({led}) or max_over_time(timestamp({led})[1m:5s])")),
             Role::Samples.tag(&format!("count_over_time({led}[5m])")),
             Role::NetChange1m.tag(&net_change("1m")),
             Role::NetChange5m.tag(&net_change("5m")),
         ];
-        let gauge = |name: &str| self.value(&format!("replicamanager_{}", name.to_ascii_lowercase()), "replicamanager_value", name);
+        let gauge = |name: &str| {
+            self.value(
+                &format!("replicamanager_{}", name.to_ascii_lowercase()),
+                "replicamanager_value",
+                name,
+            )
+        };
         parts.extend(gauge("PartitionCount").map(|held| labelled(&held, COUNTS_LABEL, REPLICAS)));
-        parts.extend(
-            gauge("UnderReplicatedPartitions").map(|count| Role::UnderReplicated.tag(&format!("{count} or last_over_time({count}[1m])"))),
-        );
+        parts.extend(gauge("UnderReplicatedPartitions").map(|count| {
+            Role::UnderReplicated.tag(&format!("{count} or last_over_time({count}[1m])"))
+        }));
         parts.extend(self.controller_context());
         Some(parts.join(" or "))
     }
@@ -186,13 +232,21 @@ impl Source<'_> {
     /// Adds the context for judging a signal: the broker's uptime and, for a latency, its baseline and trend.
     fn add_signal_context(&self, wanted: Wanted, signal: &str, step_secs: Option<u32>) -> String {
         let is_selector = !signal.ends_with(')');
-        let over = |span: &str| if is_selector { format!("{signal}[{span}]") } else { format!("{signal}[{span}:1m]") };
+        let over = |span: &str| {
+            if is_selector { format!("{signal}[{span}]") } else { format!("{signal}[{span}:1m]") }
+        };
         let worst = if wanted == Wanted::ProcessorIdle { "min" } else { "max" };
         let measured = match step_secs.filter(|secs| *secs > MAX_PLAIN_STEP_SECS) {
-            Some(secs) => format!("{worst} without () ({worst}_over_time({}) or {signal})", over(&format!("{secs}s"))),
+            Some(secs) => format!(
+                "{worst} without () ({worst}_over_time({}) or {signal})",
+                over(&format!("{secs}s"))
+            ),
             None => signal.to_owned(),
         };
-        let uptime = format!("(time() - {}) and on (job, instance, pod) {signal}", self.select("process_start_time_seconds", ""));
+        let uptime = format!(
+            "(time() - {}) and on (job, instance, pod) {signal}",
+            self.select("process_start_time_seconds", "")
+        );
         let mut parts = vec![measured, Role::Uptime.tag(&uptime)];
         if wanted == Wanted::FollowerLocalTime {
             let (history, recent) = (over("6h"), over("1m"));
@@ -201,7 +255,10 @@ impl Source<'_> {
                     .tag(&format!("quantile_over_time(0.25, {history}) and count_over_time({history}) >= {MIN_BASELINE_SAMPLES}")),
             );
             // Applied to a gauge, `resets` counts its decreases.
-            parts.push(Role::Falling.tag(&format!("resets({recent}) == changes({recent}) >= {MIN_DECREASES}")));
+            parts.push(
+                Role::Falling
+                    .tag(&format!("resets({recent}) == changes({recent}) >= {MIN_DECREASES}")),
+            );
         }
         parts.join(" or ")
     }
@@ -215,11 +272,18 @@ impl Source<'_> {
 /// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the metrics.
 ///
 /// Leaders are read from both kafka_exporter and the brokers where both exist. `step_secs` is `None` for an instant.
-pub fn build_queries(wanted: Wanted, names: &[String], only: Only<'_>, step_secs: Option<u32>) -> Vec<String> {
+pub fn build_queries(
+    wanted: Wanted,
+    names: &[String],
+    only: Only<'_>,
+    step_secs: Option<u32>,
+) -> Vec<String> {
     let source = Source { names, only };
     let Some(query) = query_for(wanted, names, only) else { return Vec::new() };
     match wanted {
-        Wanted::Leaders if source.leaders().is_some() => std::iter::once(query).chain(source.counted_by_brokers()).collect(),
+        Wanted::Leaders if source.leaders().is_some() => {
+            std::iter::once(query).chain(source.counted_by_brokers()).collect()
+        }
         Wanted::FollowerLocalTime | Wanted::ProcessorIdle | Wanted::RequestQueue => {
             vec![source.add_signal_context(wanted, &query, step_secs)]
         }
@@ -235,34 +299,60 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
     let source = Source { names, only };
     let ending = |end: &str| source.first("", |name| name.ends_with(end));
     match wanted {
-        Wanted::Partitions => source.leaders().and_then(|leaders| source.add_exporter_context(leaders)),
+        Wanted::Partitions => {
+            source.leaders().and_then(|leaders| source.add_exporter_context(leaders))
+        }
         Wanted::Leaders => {
-            let counted = source.leaders().and_then(|leaders| source.add_exporter_context(format!("count_values(\"broker\", {leaders})")));
+            let counted = source.leaders().and_then(|leaders| {
+                source.add_exporter_context(format!("count_values(\"broker\", {leaders})"))
+            });
             counted.or_else(|| source.counted_by_brokers())
         }
         Wanted::BrokerCounts => source.counted_by_brokers(),
-        Wanted::RequestQueue => source.value("requestchannel_requestqueuesize", "requestchannel_value", "RequestQueueSize"),
+        Wanted::RequestQueue => source.value(
+            "requestchannel_requestqueuesize",
+            "requestchannel_value",
+            "RequestQueueSize",
+        ),
         Wanted::Names => ending("kafka_broker_info"),
         Wanted::FollowerLocalTime => source
-            .first("request=\"FetchFollower\",quantile=\"0.75\"", |name| name.ends_with("requestmetrics_localtimems"))
+            .first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
+                name.ends_with("requestmetrics_localtimems")
+            })
             .or_else(|| {
-                let buckets = source.first("request=\"FetchFollower\"", |name| name.ends_with("requestmetrics_localtimems_bucket"))?;
+                let buckets = source.first("request=\"FetchFollower\"", |name| {
+                    name.ends_with("requestmetrics_localtimems_bucket")
+                })?;
                 Some(format!("histogram_quantile(0.75, rate({buckets}[5m]))"))
             })
             // The JMX exporter without rules names the attribute, and has the timer as a label.
             .or_else(|| {
-                source.first("name=\"LocalTimeMs\",request=\"FetchFollower\"", |name| name.ends_with("requestmetrics_75thpercentile"))
+                source.first("name=\"LocalTimeMs\",request=\"FetchFollower\"", |name| {
+                    name.ends_with("requestmetrics_75thpercentile")
+                })
             }),
         Wanted::Scrapes => {
             // The leadership series end when scrapes fail, so a job is recognised by what it exported within the last hour.
             let job = |metric: String| format!("group by (job) (last_over_time({metric}[1h]))");
-            let jobs: Vec<String> = [ending(LEADER), source.led_by_broker()].into_iter().flatten().map(job).collect();
+            let jobs: Vec<String> =
+                [ending(LEADER), source.led_by_broker()].into_iter().flatten().map(job).collect();
             // `or` ignores metric names, so the durations need a label of their own.
-            let durations = labelled(&source.select("scrape_duration_seconds", ""), "unit", "seconds");
-            (!jobs.is_empty()).then(|| format!("({} or {durations}) and on (job) ({})", source.select("up", ""), jobs.join(" or ")))
+            let durations =
+                labelled(&source.select("scrape_duration_seconds", ""), "unit", "seconds");
+            (!jobs.is_empty()).then(|| {
+                format!(
+                    "({} or {durations}) and on (job) ({})",
+                    source.select("up", ""),
+                    jobs.join(" or ")
+                )
+            })
         }
         Wanted::NoLeader => {
-            let offline = source.value("kafkacontroller_offlinepartitionscount", "kafkacontroller_value", "OfflinePartitionsCount");
+            let offline = source.value(
+                "kafkacontroller_offlinepartitionscount",
+                "kafkacontroller_value",
+                "OfflinePartitionsCount",
+            );
             offline.map(|offline| format!("max({offline})")).or_else(|| {
                 let (all, led) = (ending("kafka_topic_partitions")?, ending(LEADER)?);
                 // The exporter leaves such partitions out of the leaders, or says -1: every id counts 1, and -1 counts 0.
@@ -270,34 +360,71 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
             })
         }
         Wanted::Followers => source
-            .value("replicamanager_underreplicatedpartitions", "replicamanager_value", "UnderReplicatedPartitions")
-            .or_else(|| source.first("", |name| name.contains("replicamanager_underminisrpartitioncount")))
+            .value(
+                "replicamanager_underreplicatedpartitions",
+                "replicamanager_value",
+                "UnderReplicatedPartitions",
+            )
             .or_else(|| {
-                let (leaders, under) = (source.leaders()?, ending("kafka_topic_partition_under_replicated_partition")?);
-                Some(format!("count_values(\"broker\", {leaders} and on (topic, partition) {under} == 1)"))
+                source.first("", |name| name.contains("replicamanager_underminisrpartitioncount"))
+            })
+            .or_else(|| {
+                let (leaders, under) = (
+                    source.leaders()?,
+                    ending("kafka_topic_partition_under_replicated_partition")?,
+                );
+                Some(format!(
+                    "count_values(\"broker\", {leaders} and on (topic, partition) {under} == 1)"
+                ))
             }),
         Wanted::Moves => {
-            let reassigning = source.value("replicamanager_reassigningpartitions", "replicamanager_value", "ReassigningPartitions");
+            let reassigning = source.value(
+                "replicamanager_reassigningpartitions",
+                "replicamanager_value",
+                "ReassigningPartitions",
+            );
             let elected = "controllerstats_leaderelectionrateandtimems_count";
-            let elected = source.value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");
-            let unclean = source.value("controllerstats_uncleanleaderelections", "controllerstats_count", "UncleanLeaderElectionsPerSec");
+            let elected =
+                source.value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");
+            let unclean = source.value(
+                "controllerstats_uncleanleaderelections",
+                "controllerstats_count",
+                "UncleanLeaderElectionsPerSec",
+            );
             // The step is five minutes. The extra minute includes the previous scrape, so that no
             // change falls between steps.
-            let over = |function: &str, metric: Option<String>| Some(format!("sum({function}({}[6m]))", metric?));
+            let over = |function: &str, metric: Option<String>| {
+                Some(format!("sum({function}({}[6m]))", metric?))
+            };
             let changes = [
                 (over("changes", source.any_leaders()), "Leadership moved in the 6 min before"),
-                (over("max_over_time", reassigning), "Partitions were reassigned in the 6 min before"),
+                (
+                    over("max_over_time", reassigning),
+                    "Partitions were reassigned in the 6 min before",
+                ),
                 (over("increase", elected), "Leaders were elected in the 6 min before"),
                 (over("increase", unclean), "Unclean leader election in the 6 min before"),
             ];
-            let operands: Vec<String> = changes.into_iter().filter_map(|(count, words)| Some(changed(&count?, words))).collect();
+            let operands: Vec<String> = changes
+                .into_iter()
+                .filter_map(|(count, words)| Some(changed(&count?, words)))
+                .collect();
             (!operands.is_empty()).then(|| operands.join(" or "))
         }
         Wanted::ProcessorIdle => source
-            .first("", |name| name.contains("processor") && name.contains("idle") && !name.contains("handler"))
+            .first("", |name| {
+                name.contains("processor") && name.contains("idle") && !name.contains("handler")
+            })
             // Per-processor values are more informative than their average.
-            .or_else(|| source.first("name=\"IdlePercent\"", |name| name.contains("network_processor_value")))
-            .or_else(|| source.first("name=\"NetworkProcessorAvgIdlePercent\"", |name| name.contains("socketserver_value"))),
+            .or_else(|| {
+                source
+                    .first("name=\"IdlePercent\"", |name| name.contains("network_processor_value"))
+            })
+            .or_else(|| {
+                source.first("name=\"NetworkProcessorAvgIdlePercent\"", |name| {
+                    name.contains("socketserver_value")
+                })
+            }),
     }
 }
 

@@ -29,7 +29,11 @@ impl KnownBrokers {
             id: one.label("id").unwrap_or_default().to_owned(),
             host: without_port(one.label("address").unwrap_or_default()).to_owned(),
             rack: one.label("rack").filter(|rack| !rack.is_empty()).map(str::to_owned),
-            samples: one.points.iter().map(|point| (point.at, !is_context(one) && !point.value.value().is_nan())).collect(),
+            samples: one
+                .points
+                .iter()
+                .map(|point| (point.at, !is_context(one) && !point.value.value().is_nan()))
+                .collect(),
         };
         Self(series.iter().filter(|one| gives_address(one)).map(known).collect())
     }
@@ -53,7 +57,9 @@ impl KnownBrokers {
 
     /// The broker's latest address, which changes when its pod restarts.
     fn newest(&self, id: &str) -> Option<&Known> {
-        let last_seen = |known: &&Known| known.samples.iter().rfind(|(_, is_there)| *is_there).map(|(at, _)| *at);
+        let last_seen = |known: &&Known| {
+            known.samples.iter().rfind(|(_, is_there)| *is_there).map(|(at, _)| *at)
+        };
         self.0.iter().filter(|known| known.id == id).max_by_key(last_seen)
     }
 
@@ -61,7 +67,11 @@ impl KnownBrokers {
     /// brokers share that host.
     pub fn id(&self, name: &str) -> Option<&str> {
         let host = without_port(name);
-        let mut ids = self.0.iter().filter(|known| known.id == name || is_host(&known.host, host)).map(|known| known.id.as_str());
+        let mut ids = self
+            .0
+            .iter()
+            .filter(|known| known.id == name || is_host(&known.host, host))
+            .map(|known| known.id.as_str());
         let id = ids.next()?;
         ids.all(|other| other == id).then_some(id)
     }
@@ -84,7 +94,9 @@ pub(super) fn gives_address(series: &Series) -> bool {
 /// The label by which all series of an answer name their broker.
 pub(super) fn broker_label(series: &[Series]) -> Option<&'static str> {
     let measured = || series.iter().filter(|one| !is_context(one));
-    BROKER_LABELS.into_iter().find(|label| measured().next().is_some() && measured().all(|one| one.label(label).is_some()))
+    BROKER_LABELS.into_iter().find(|label| {
+        measured().next().is_some() && measured().all(|one| one.label(label).is_some())
+    })
 }
 
 /// Whether `name` is the host or its first DNS label. The first octet of an IP address does not
@@ -99,7 +111,9 @@ pub(super) fn same(left: &str, right: &str, known: &KnownBrokers) -> bool {
     if is_number(left) && is_number(right) {
         return left == right;
     }
-    let is_pod_of = |pod: &str, id: &str| is_number(id) && parse_ordinal(pod) == Some(id) && known.id(pod).is_none();
+    let is_pod_of = |pod: &str, id: &str| {
+        is_number(id) && parse_ordinal(pod) == Some(id) && known.id(pod).is_none()
+    };
     let is_known = || known.id(left).is_some_and(|id| known.id(right) == Some(id));
     left == right || is_known() || is_pod_of(left, right) || is_pod_of(right, left)
 }
@@ -127,7 +141,11 @@ fn is_number(text: &str) -> bool {
 pub(super) fn by_name(left: &str, right: &str) -> Ordering {
     let parts = |name: &str| {
         let text = name.trim_end_matches(|char: char| char.is_ascii_digit());
-        (text.to_owned(), name.get(text.len()..).and_then(|number| number.parse::<u64>().ok()), name.to_owned())
+        (
+            text.to_owned(),
+            name.get(text.len()..).and_then(|number| number.parse::<u64>().ok()),
+            name.to_owned(),
+        )
     };
     parts(left).cmp(&parts(right))
 }

@@ -76,7 +76,10 @@ impl Conditions {
         let brokers = collect_worst(signal, series, label);
         let times: BTreeSet<Micros> = brokers.values().flat_map(BTreeMap::keys).copied().collect();
         let assess = |(broker, samples): (&&str, &BTreeMap<Micros, f64>)| {
-            ((*broker).to_owned(), Timeline { signal, context: &context, broker, samples }.assess(&times))
+            (
+                (*broker).to_owned(),
+                Timeline { signal, context: &context, broker, samples }.assess(&times),
+            )
         };
         Self(brokers.iter().map(assess).collect())
     }
@@ -88,12 +91,30 @@ impl Conditions {
 }
 
 /// Reduces the series of each broker, such as one per network processor, to their worst value.
-fn collect_worst<'a>(signal: &Signal, series: &'a [Series], label: &str) -> BTreeMap<&'a str, BTreeMap<Micros, f64>> {
+fn collect_worst<'a>(
+    signal: &Signal,
+    series: &'a [Series],
+    label: &str,
+) -> BTreeMap<&'a str, BTreeMap<Micros, f64>> {
     let worse = if signal.less_is_worse() { f64::min } else { f64::max };
     let mut brokers: BTreeMap<&str, BTreeMap<Micros, f64>> = BTreeMap::new();
-    for (broker, one) in series.iter().filter(|one| !is_context(one)).filter_map(|one| Some((one.label(label)?, one))) {
-        for (at, value) in one.points.iter().map(|point| (point.at, point.value.value())).filter(|(_, value)| value.is_finite()) {
-            brokers.entry(broker).or_default().entry(at).and_modify(|worst| *worst = worse(*worst, value)).or_insert(value);
+    for (broker, one) in series
+        .iter()
+        .filter(|one| !is_context(one))
+        .filter_map(|one| Some((one.label(label)?, one)))
+    {
+        for (at, value) in one
+            .points
+            .iter()
+            .map(|point| (point.at, point.value.value()))
+            .filter(|(_, value)| value.is_finite())
+        {
+            brokers
+                .entry(broker)
+                .or_default()
+                .entry(at)
+                .and_modify(|worst| *worst = worse(*worst, value))
+                .or_insert(value);
         }
     }
     brokers
@@ -110,17 +131,30 @@ struct Timeline<'a> {
 impl Timeline<'_> {
     /// `times` are those at which any broker has a sample.
     fn assess(&self, times: &BTreeSet<Micros>) -> BTreeMap<Micros, Condition> {
-        let restarts: Vec<Micros> = self.samples.keys().copied().filter(|at| self.looks_restarted(*at, times)).collect();
+        let restarts: Vec<Micros> =
+            self.samples.keys().copied().filter(|at| self.looks_restarted(*at, times)).collect();
         let is_starting = |at: Micros| {
             self.context_value(Role::Uptime, at).is_some_and(|secs| secs <= f64::from(WARM_UP_SECS))
-                || restarts.iter().any(|start| (*start..=start.plus_secs(WARM_UP_SECS.into())).contains(&at))
+                || restarts
+                    .iter()
+                    .any(|start| (*start..=start.plus_secs(WARM_UP_SECS.into())).contains(&at))
         };
         // The earliest baseline holds throughout, or a long stall would become its own baseline.
-        let baseline = self.samples.keys().find_map(|at| self.context_value(Role::Baseline, *at)).filter(|value| *value > 0.0);
-        let baseline =
-            baseline.or_else(|| estimate_baseline(self.samples.iter().filter(|(at, _)| !is_starting(**at)).map(|(_, value)| *value)));
+        let baseline = self
+            .samples
+            .keys()
+            .find_map(|at| self.context_value(Role::Baseline, *at))
+            .filter(|value| *value > 0.0);
+        let baseline = baseline.or_else(|| {
+            estimate_baseline(
+                self.samples.iter().filter(|(at, _)| !is_starting(**at)).map(|(_, value)| *value),
+            )
+        });
         let judge = |(&at, &value): (&Micros, &f64)| {
-            let condition = match (Judgement::of(self.signal, value)?, baseline.or(self.context_value(Role::Baseline, at))) {
+            let condition = match (
+                Judgement::of(self.signal, value)?,
+                baseline.or(self.context_value(Role::Baseline, at)),
+            ) {
                 (Judgement::Clean, _) => Condition::Clean,
                 _ if is_starting(at) => Condition::Starting,
                 (Judgement::Blocked, _) => Condition::Blocked,
@@ -136,17 +170,24 @@ impl Timeline<'_> {
 
     /// Whether the series resumes after a gap as it does after a restart: a latency at zero, or an idle share that climbs from near zero.
     fn looks_restarted(&self, at: Micros, times: &BTreeSet<Micros>) -> bool {
-        let follows_gap = times.range(..at).next_back().is_some_and(|before| !self.samples.contains_key(before));
-        if !follows_gap || self.context_value(Role::Uptime, at).is_some_and(|secs| secs > MAX_START_SECS) {
+        let follows_gap =
+            times.range(..at).next_back().is_some_and(|before| !self.samples.contains_key(before));
+        if !follows_gap
+            || self.context_value(Role::Uptime, at).is_some_and(|secs| secs > MAX_START_SECS)
+        {
             return false;
         }
         if !self.signal.less_is_worse() {
-            return *self.signal == Signal::FollowerLocalTime && self.samples.get(&at) == Some(&0.0);
+            return *self.signal == Signal::FollowerLocalTime
+                && self.samples.get(&at) == Some(&0.0);
         }
         let warm_up = self.samples.range(at..=at.plus_secs(WARM_UP_SECS.into()));
-        let low: Vec<f64> = warm_up.map(|(_, value)| *value).take_while(|value| !self.is_clean(*value)).collect();
-        let recovers = self.samples.range(at..).nth(low.len()).is_some_and(|(_, value)| self.is_clean(*value));
-        let was_clean = self.samples.range(..at).next_back().is_none_or(|(_, value)| self.is_clean(*value));
+        let low: Vec<f64> =
+            warm_up.map(|(_, value)| *value).take_while(|value| !self.is_clean(*value)).collect();
+        let recovers =
+            self.samples.range(at..).nth(low.len()).is_some_and(|(_, value)| self.is_clean(*value));
+        let was_clean =
+            self.samples.range(..at).next_back().is_none_or(|(_, value)| self.is_clean(*value));
         was_clean && !low.is_empty() && low.is_sorted() && recovers
     }
 
@@ -154,9 +195,15 @@ impl Timeline<'_> {
     fn is_falling(&self, at: Micros) -> bool {
         let earlier = || self.samples.range(..=at).rev().map(|(_, value)| *value);
         let steps = earlier().zip(earlier().skip(1)).take_while(|(value, before)| value <= before);
-        let has_fallen = steps.filter(|(value, before)| value < before).take(MIN_DECREASES).count() == MIN_DECREASES;
-        let later = self.samples.range(at..).map(|(_, value)| *value).take_while(|value| !self.is_clean(*value));
-        (has_fallen || self.context_value(Role::Falling, at).is_some()) && later.is_sorted_by(|value, next| value >= next)
+        let has_fallen = steps.filter(|(value, before)| value < before).take(MIN_DECREASES).count()
+            == MIN_DECREASES;
+        let later = self
+            .samples
+            .range(at..)
+            .map(|(_, value)| *value)
+            .take_while(|value| !self.is_clean(*value));
+        (has_fallen || self.context_value(Role::Falling, at).is_some())
+            && later.is_sorted_by(|value, next| value >= next)
     }
 
     fn is_clean(&self, value: f64) -> bool {

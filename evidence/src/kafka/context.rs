@@ -20,7 +20,10 @@ impl Context {
             let broker = broker_label.and_then(|label| one.label(label)).unwrap_or(CLUSTER);
             let values = context.0.entry(broker.to_owned()).or_default();
             for point in one.points.iter().filter(|point| point.value.value().is_finite()) {
-                if values.get(&(role, point.at)).is_none_or(|other| other.value() < point.value.value()) {
+                if values
+                    .get(&(role, point.at))
+                    .is_none_or(|other| other.value() < point.value.value())
+                {
                     values.insert((role, point.at), point.value.clone());
                 }
             }

@@ -89,7 +89,8 @@ impl Distribution {
 
     /// `None` if the total is unknown; [`Coverage::shortfall`] says why.
     pub fn totals(&self) -> Option<Totals<'_>> {
-        (self.coverage.shortfall.is_none() && !self.counts.brokers.is_empty()).then_some(Totals(self))
+        (self.coverage.shortfall.is_none() && !self.counts.brokers.is_empty())
+            .then_some(Totals(self))
     }
 
     /// Assigns brokers to racks, as [`Leadership::grouped`] does. Returns the names that match no broker.
@@ -102,12 +103,20 @@ impl Distribution {
     /// Compares two sources; `None` if they agree. The list is empty if they disagree but their brokers cannot be matched by name.
     pub fn find_differences(&self, other: &Self, known: &KnownBrokers) -> Option<Vec<Difference>> {
         let pair = |broker: &Broker| {
-            let theirs = other.counts.brokers.iter().find(|other| same(&broker.id, &other.id, known))?;
+            let theirs =
+                other.counts.brokers.iter().find(|other| same(&broker.id, &other.id, known))?;
             Some(Difference { broker: broker.short_name(), ours: broker.led?, theirs: theirs.led? })
         };
         let mut pairs: Vec<Difference> = self.counts.brokers.iter().filter_map(pair).collect();
         if pairs.is_empty() {
-            let sorted = |totals: Totals<'_>| totals.by_load().iter().map(|(_, led)| *led).filter(|led| *led > 0).collect::<Vec<_>>();
+            let sorted = |totals: Totals<'_>| {
+                totals
+                    .by_load()
+                    .iter()
+                    .map(|(_, led)| *led)
+                    .filter(|led| *led > 0)
+                    .collect::<Vec<_>>()
+            };
             return (sorted(self.totals()?) != sorted(other.totals()?)).then_some(pairs);
         }
         pairs.retain(|pair| pair.ours != pair.theirs);
@@ -137,19 +146,26 @@ impl<'a> Totals<'a> {
 
     /// The brokers with their counts, largest first.
     pub fn by_load(self) -> Vec<(&'a Broker, u64)> {
-        let mut brokers: Vec<_> = self.0.counts.brokers.iter().filter_map(|broker| Some((broker, broker.led?))).collect();
+        let mut brokers: Vec<_> =
+            self.0.counts.brokers.iter().filter_map(|broker| Some((broker, broker.led?))).collect();
         brokers.sort_by_key(|(_, led)| Reverse(*led));
         brokers
     }
 
     /// Compares the order by partitions led with the order by a signal.
-    pub fn rank(self, signal: &Signal, values: &[(String, Number)], known: &KnownBrokers) -> Ranking {
+    pub fn rank(
+        self,
+        signal: &Signal,
+        values: &[(String, Number)],
+        known: &KnownBrokers,
+    ) -> Ranking {
         rank(&self.0.counts, signal, values, known)
     }
 
     /// `None` if leadership is not skewed, or nothing is known of preferred leaders.
     pub fn remedy(self) -> Option<Remedy> {
-        let most = self.by_load().first().map(|(_, led)| *led).filter(|led| self.is_skewed(*led))?;
+        let most =
+            self.by_load().first().map(|(_, led)| *led).filter(|led| self.is_skewed(*led))?;
         let (after_election, remedy) = match self.0.replicas.most_preferred {
             Some(exact) => (exact, Remedy::Election),
             None => (most.saturating_sub(self.0.replicas.non_preferred?), Remedy::PossiblyElection),
@@ -159,6 +175,7 @@ impl<'a> Totals<'a> {
 
     /// Four partitions on three brokers are as even as they can be, whatever the ratio.
     fn is_skewed(self, led: u64) -> bool {
-        led as f64 > self.even_share().ceil() && self.ratio(led).is_some_and(|ratio| ratio >= SKEWED_RATIO)
+        led as f64 > self.even_share().ceil()
+            && self.ratio(led).is_some_and(|ratio| ratio >= SKEWED_RATIO)
     }
 }

@@ -15,7 +15,9 @@ pub fn subscriptions(text: &str) -> Subscriptions {
         match (words.next(), words.next(), words.next()) {
             (Some("GROUP"), Some("TOPIC"), Some("PARTITION")) => in_table = true,
             // A member without partitions has dashes.
-            (Some(group), Some(topic), Some(partition)) if in_table && partition.parse::<u32>().is_ok() => {
+            (Some(group), Some(topic), Some(partition))
+                if in_table && partition.parse::<u32>().is_ok() =>
+            {
                 groups.entry(group.to_owned()).or_default().insert(topic.to_owned());
             }
             (None, ..) => in_table = false,
@@ -28,7 +30,9 @@ pub fn subscriptions(text: &str) -> Subscriptions {
 /// Reads the labels of series such as `kafka_consumergroup_lag`.
 pub fn subscriptions_in(series: &[Series]) -> Subscriptions {
     let mut groups = Subscriptions::new();
-    for (group, topic) in series.iter().filter_map(|one| one.label("consumergroup").zip(one.label("topic"))) {
+    for (group, topic) in
+        series.iter().filter_map(|one| one.label("consumergroup").zip(one.label("topic")))
+    {
         groups.entry(group.to_owned()).or_default().insert(topic.to_owned());
     }
     groups
@@ -53,13 +57,19 @@ nightly-export  orders          0          109             134             25   
 ";
 
     fn topics(groups: &Subscriptions) -> Vec<(&str, Vec<&str>)> {
-        groups.iter().map(|(group, topics)| (group.as_str(), topics.iter().map(String::as_str).collect())).collect()
+        groups
+            .iter()
+            .map(|(group, topics)| (group.as_str(), topics.iter().map(String::as_str).collect()))
+            .collect()
     }
 
     #[test]
     fn each_group_of_a_description_has_its_topics() {
         let groups = subscriptions(DESCRIBED);
-        assert_eq!(topics(&groups), [("audit-sink", vec!["audit.log"]), ("nightly-export", vec!["dead-letter", "orders"])]);
+        assert_eq!(
+            topics(&groups),
+            [("audit-sink", vec!["audit.log"]), ("nightly-export", vec!["dead-letter", "orders"])]
+        );
     }
 
     #[test]
@@ -70,10 +80,19 @@ nightly-export  orders          0          109             134             25   
     #[test]
     fn the_labels_of_the_lag_name_groups_and_topics() {
         let series = |labels: &[(&str, &str)]| {
-            Series::new(labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect(), Vec::new(), 0)
+            Series::new(
+                labels
+                    .iter()
+                    .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
+                    .collect(),
+                Vec::new(),
+                0,
+            )
         };
-        let lag =
-            [series(&[("consumergroup", "billing"), ("topic", "orders"), ("partition", "1")]), series(&[("consumergroup", "billing")])];
+        let lag = [
+            series(&[("consumergroup", "billing"), ("topic", "orders"), ("partition", "1")]),
+            series(&[("consumergroup", "billing")]),
+        ];
         assert_eq!(topics(&subscriptions_in(&lag)), [("billing", vec!["orders"])]);
     }
 }

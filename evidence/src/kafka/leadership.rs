@@ -77,7 +77,10 @@ impl Broker {
 
     /// Its name, with its state if it is unavailable.
     pub fn name(&self) -> String {
-        self.out.map_or_else(|| self.short_name(), |out| format!("{} ({})", self.short_name(), out.words()))
+        self.out.map_or_else(
+            || self.short_name(),
+            |out| format!("{} ({})", self.short_name(), out.words()),
+        )
     }
 }
 
@@ -85,8 +88,10 @@ impl Leadership {
     /// Adds racks and hosts. A host that several brokers share identifies none of them and is omitted.
     pub fn named(mut self, known: &KnownBrokers) -> Self {
         for broker in &mut self.brokers {
-            broker.host = known.host(&broker.id).filter(|host| known.id(host).is_some()).map(str::to_owned);
-            broker.group = broker.group.take().or_else(|| known.rack(&broker.id).map(str::to_owned));
+            broker.host =
+                known.host(&broker.id).filter(|host| known.id(host).is_some()).map(str::to_owned);
+            broker.group =
+                broker.group.take().or_else(|| known.rack(&broker.id).map(str::to_owned));
         }
         self
     }
@@ -94,16 +99,23 @@ impl Leadership {
     /// Adds hosts and missing known brokers. A broker without a count leads zero partitions if
     /// `is_idle`; otherwise it did not report.
     pub fn among(mut self, known: &KnownBrokers, is_idle: impl Fn(&str) -> bool) -> Self {
-        let has = |brokers: &[Broker], id: &str| brokers.iter().any(|broker| same(&broker.id, id, known));
+        let has =
+            |brokers: &[Broker], id: &str| brokers.iter().any(|broker| same(&broker.id, id, known));
         // If no name joins the two, these are the same brokers under other names.
         if self.brokers.is_empty() || known.ids().any(|id| has(&self.brokers, id)) {
             for id in known.ids() {
                 if !has(&self.brokers, id) {
-                    self.brokers.push(Broker { id: id.to_owned(), led: is_idle(id).then_some(0), ..Broker::default() });
+                    self.brokers.push(Broker {
+                        id: id.to_owned(),
+                        led: is_idle(id).then_some(0),
+                        ..Broker::default()
+                    });
                 }
             }
         }
-        for broker in self.brokers.iter_mut().filter(|broker| broker.led.is_none() && broker.out.is_none()) {
+        for broker in
+            self.brokers.iter_mut().filter(|broker| broker.led.is_none() && broker.out.is_none())
+        {
             broker.out = Some(Out::DidNotReport);
         }
         self.brokers.sort_by(|left, right| by_name(&left.id, &right.id));
@@ -120,7 +132,10 @@ impl Leadership {
                 continue;
             };
             for name in names.split([',', ' ']).map(str::trim).filter(|name| !name.is_empty()) {
-                let is = |broker: &&mut Broker| broker.id == name || broker.host.as_deref().is_some_and(|host| is_host(host, name));
+                let is = |broker: &&mut Broker| {
+                    broker.id == name
+                        || broker.host.as_deref().is_some_and(|host| is_host(host, name))
+                };
                 match self.brokers.iter_mut().find(is) {
                     Some(broker) => broker.group = Some(group.trim().to_owned()),
                     None => unmatched.push(name.to_owned()),
@@ -158,7 +173,11 @@ pub fn leadership(partitions: &[Partition]) -> Leadership {
     }
     let broker = |(id, held): (u64, Held)| {
         let is_out = held.replicas > 0 && held.led == 0 && held.in_sync == 0;
-        let out = is_out.then_some(if held.adding == held.replicas { Out::BeingAdded } else { Out::InSyncNowhere });
+        let out = is_out.then_some(if held.adding == held.replicas {
+            Out::BeingAdded
+        } else {
+            Out::InSyncNowhere
+        });
         Broker {
             id: id.to_string(),
             led: out.is_none().then_some(held.led),
@@ -169,7 +188,11 @@ pub fn leadership(partitions: &[Partition]) -> Leadership {
         }
     };
     let leaderless = partitions.iter().filter(|partition| partition.leader.is_none()).count();
-    Leadership { brokers: brokers.into_iter().map(broker).collect(), no_leader: u64::try_from(leaderless).ok(), only_leaders: false }
+    Leadership {
+        brokers: brokers.into_iter().map(broker).collect(),
+        no_leader: u64::try_from(leaderless).ok(),
+        only_leaders: false,
+    }
 }
 
 /// A broker's leader count at two times.
@@ -182,11 +205,22 @@ pub struct Step {
 
 /// Pairs each broker's leader counts at two times.
 pub fn steps(before: &Leadership, after: &Leadership) -> Vec<Step> {
-    let led = |of: &Leadership, id: &str| of.brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led);
+    let led = |of: &Leadership, id: &str| {
+        of.brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led)
+    };
     let mut brokers: Vec<&Broker> = before.brokers.iter().collect();
-    brokers.extend(after.brokers.iter().filter(|broker| !before.brokers.iter().any(|other| other.id == broker.id)));
+    brokers.extend(
+        after
+            .brokers
+            .iter()
+            .filter(|broker| !before.brokers.iter().any(|other| other.id == broker.id)),
+    );
     brokers.sort_by(|left, right| by_name(&left.id, &right.id));
-    let step = |broker: &&Broker| Step { broker: broker.short_name(), before: led(before, &broker.id), after: led(after, &broker.id) };
+    let step = |broker: &&Broker| Step {
+        broker: broker.short_name(),
+        before: led(before, &broker.id),
+        after: led(after, &broker.id),
+    };
     brokers.iter().map(step).collect()
 }
 
@@ -213,14 +247,20 @@ pub fn moved<'a>(before: &'a [Partition], after: &'a [Partition]) -> Vec<Move<'a
 }
 
 /// Maps each partition to its leader, if any.
-fn leaders<'a>(reading: &'a [Partition], other: &'a [Partition]) -> BTreeMap<(&'a str, u32), Option<&'a str>> {
+fn leaders<'a>(
+    reading: &'a [Partition],
+    other: &'a [Partition],
+) -> BTreeMap<(&'a str, u32), Option<&'a str>> {
     let key = |partition: &'a Partition| (partition.topic.as_str(), partition.partition);
-    let mut leaders: BTreeMap<_, _> = reading.iter().map(|partition| (key(partition), partition.leader.as_deref())).collect();
+    let mut leaders: BTreeMap<_, _> =
+        reading.iter().map(|partition| (key(partition), partition.leader.as_deref())).collect();
     // Metrics carry no replicas, and omit a leaderless partition while reporting the rest of its
     // topic.
     if reading.iter().all(|partition| partition.replicas.is_empty()) {
-        let topics: BTreeSet<&str> = reading.iter().map(|partition| partition.topic.as_str()).collect();
-        for partition in other.iter().filter(|partition| topics.contains(partition.topic.as_str())) {
+        let topics: BTreeSet<&str> =
+            reading.iter().map(|partition| partition.topic.as_str()).collect();
+        for partition in other.iter().filter(|partition| topics.contains(partition.topic.as_str()))
+        {
             leaders.entry(key(partition)).or_insert(None);
         }
     }

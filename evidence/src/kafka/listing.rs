@@ -2,7 +2,8 @@
 
 use super::topics::{find_incomplete_topics, has_partitions};
 use super::{
-    Coverage, Distribution, KnownBrokers, Leadership, Partition, ReplicaHealth, Shortfall, leadership, partitions, rpk_leadership,
+    Coverage, Distribution, KnownBrokers, Leadership, Partition, ReplicaHealth, Shortfall,
+    leadership, partitions, rpk_leadership,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,7 +29,10 @@ impl Listing {
         if partitions.is_empty() {
             return rpk_leadership(text).map(|counts| Self(Content::Rpk(counts)));
         }
-        Some(Self(Content::Describe { incomplete_topics: find_incomplete_topics(text, &partitions), partitions }))
+        Some(Self(Content::Describe {
+            incomplete_topics: find_incomplete_topics(text, &partitions),
+            partitions,
+        }))
     }
 
     /// The command that printed it.
@@ -58,7 +62,9 @@ impl Listing {
     /// Counts the leaders. `known` supplies host names.
     pub fn distribution(&self, known: &KnownBrokers) -> Distribution {
         let (partitions, is_partial) = match &self.0 {
-            Content::Describe { partitions, incomplete_topics } => (partitions, !incomplete_topics.is_empty()),
+            Content::Describe { partitions, incomplete_topics } => {
+                (partitions, !incomplete_topics.is_empty())
+            }
             Content::Rpk(counts) => return Distribution::from_counts(counts.clone().named(known)),
         };
         let mut counts = leadership(partitions).named(known);
@@ -69,7 +75,10 @@ impl Listing {
                 broker.led.get_or_insert(0);
             }
         }
-        let coverage = Coverage { shortfall: is_partial.then_some(Shortfall::PartialListing), ..Coverage::default() };
+        let coverage = Coverage {
+            shortfall: is_partial.then_some(Shortfall::PartialListing),
+            ..Coverage::default()
+        };
         Distribution::new(counts, coverage, check_replicas(partitions))
     }
 }
@@ -78,14 +87,18 @@ fn check_replicas(partitions: &[Partition]) -> ReplicaHealth {
     if partitions.iter().any(|partition| partition.replicas.is_empty()) {
         return ReplicaHealth::default();
     }
-    let count = |matches: fn(&&Partition) -> bool| u64::try_from(partitions.iter().filter(matches).count()).ok();
+    let count = |matches: fn(&&Partition) -> bool| {
+        u64::try_from(partitions.iter().filter(matches).count()).ok()
+    };
     let mut preferred: BTreeMap<&str, u64> = BTreeMap::new();
     for broker in partitions.iter().filter_map(|partition| partition.replicas.first()) {
         *preferred.entry(broker).or_default() += 1;
     }
     ReplicaHealth {
         // Like Kafka, this does not count replicas that a reassignment is still adding.
-        under_replicated: count(|partition| partition.in_sync.len() + partition.adding.len() < partition.replicas.len()),
+        under_replicated: count(|partition| {
+            partition.in_sync.len() + partition.adding.len() < partition.replicas.len()
+        }),
         non_preferred: count(|partition| partition.leader.as_ref() != partition.replicas.first()),
         most_preferred: preferred.into_values().max(),
     }

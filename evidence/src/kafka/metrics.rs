@@ -19,8 +19,15 @@ use crate::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels for a broker's location, broadest first.
-const GROUP_LABELS: [&str; 7] =
-    ["rack", "zone", "availability_zone", "topology_kubernetes_io_zone", "node", "kubernetes_node", "node_name"];
+const GROUP_LABELS: [&str; 7] = [
+    "rack",
+    "zone",
+    "availability_zone",
+    "topology_kubernetes_io_zone",
+    "node",
+    "kubernetes_node",
+    "node_name",
+];
 
 /// What some exporters give as the leader of a partition that has none.
 const NO_LEADER: &str = "-1";
@@ -103,7 +110,9 @@ enum Counts {
 impl Counts {
     fn times(&self) -> BTreeSet<Micros> {
         match self {
-            Self::Partitions(partitions) => partitions.iter().flat_map(|one| &one.samples).map(|(at, _)| *at).collect(),
+            Self::Partitions(partitions) => {
+                partitions.iter().flat_map(|one| &one.samples).map(|(at, _)| *at).collect()
+            }
             Self::Brokers(times) => times.keys().copied().collect(),
         }
     }
@@ -121,8 +130,15 @@ struct Leaders {
 
 impl Leaders {
     fn read(series: &Series) -> Option<Self> {
-        let leader = |value: &Number| if value.text() == NO_LEADER { Some(-1) } else { i32::try_from(parse_count(value)?).ok() };
-        let samples = series.points.iter().filter_map(|point| Some((point.at, leader(&point.value)?)));
+        let leader = |value: &Number| {
+            if value.text() == NO_LEADER {
+                Some(-1)
+            } else {
+                i32::try_from(parse_count(value)?).ok()
+            }
+        };
+        let samples =
+            series.points.iter().filter_map(|point| Some((point.at, leader(&point.value)?)));
         Some(Self {
             topic: series.label("topic")?.to_owned(),
             partition: series.label("partition")?.parse().ok()?,
@@ -149,16 +165,21 @@ impl Led {
     pub fn from_reading(query: &Query, reading: &Reading) -> Option<Self> {
         let Data::Series { series } = &reading.data else { return None };
         // Pieces of the window that were not answered leave the other pieces whole.
-        let is_partial = reading.truncated.is_some() || reading.missing.len() > usize::from(reading.unanswered.is_some());
-        let window_start = matches!(query.ask, Ask::PromqlRange { .. }).then_some(query.window.start);
+        let is_partial = reading.truncated.is_some()
+            || reading.missing.len() > usize::from(reading.unanswered.is_some());
+        let window_start =
+            matches!(query.ask, Ask::PromqlRange { .. }).then_some(query.window.start);
         Some(Self { is_partial, window_start, ..Self::read(query.ask.text(), series)? })
     }
 
     /// Reads partition leaders or counts per broker. `None` if the series are neither.
     pub fn read(query: &str, series: &[Series]) -> Option<Self> {
         let (origin, metric) = origin_of(query)?;
-        let counted: Vec<&Series> = series.iter().filter(|one| !gives_address(one) && !is_context(one)).collect();
-        let all_have = |label: &str| !counted.is_empty() && counted.iter().all(|one| one.label(label).is_some());
+        let counted: Vec<&Series> =
+            series.iter().filter(|one| !gives_address(one) && !is_context(one)).collect();
+        let all_have = |label: &str| {
+            !counted.is_empty() && counted.iter().all(|one| one.label(label).is_some())
+        };
         let label = match origin {
             Origin::Exporter => match promql::counted_label(query) {
                 Some(label) if !all_have(&label) => return None,
@@ -167,11 +188,14 @@ impl Led {
             Origin::ReplicaManager => Some(broker_label(series)?.to_owned()),
         };
         let (counts, mut brokers): (Counts, BTreeSet<String>) = if let Some(label) = &label {
-            let brokers = counted.iter().filter_map(|one| one.label(label)).map(str::to_owned).collect();
+            let brokers =
+                counted.iter().filter_map(|one| one.label(label)).map(str::to_owned).collect();
             (Counts::Brokers(counts_of(&counted, label)?), brokers)
         } else if all_have("topic") && all_have("partition") {
-            let partitions = counted.iter().map(|one| Leaders::read(one)).collect::<Option<Vec<_>>>()?;
-            let ids: BTreeSet<i32> = partitions.iter().flat_map(|one| &one.samples).map(|(_, leader)| *leader).collect();
+            let partitions =
+                counted.iter().map(|one| Leaders::read(one)).collect::<Option<Vec<_>>>()?;
+            let ids: BTreeSet<i32> =
+                partitions.iter().flat_map(|one| &one.samples).map(|(_, leader)| *leader).collect();
             (Counts::Partitions(partitions), ids.iter().map(i32::to_string).collect())
         } else {
             return None;
@@ -179,12 +203,16 @@ impl Led {
         let times = counts.times();
         // An exporter's labels give its own location, not the broker's.
         let group = |one: &Series| {
-            let group = GROUP_LABELS.into_iter().find_map(|label| one.label(label)).filter(|_| origin == Origin::ReplicaManager)?;
+            let group = GROUP_LABELS
+                .into_iter()
+                .find_map(|label| one.label(label))
+                .filter(|_| origin == Origin::ReplicaManager)?;
             Some((one.label(label.as_ref()?)?.to_owned(), group.to_owned()))
         };
         let groups = counted.iter().filter_map(|one| group(one)).collect();
         let own_label = label.as_deref().filter(|_| origin == Origin::ReplicaManager);
-        let duplicates = own_label.map(|label| find_duplicates(&counted, label)).unwrap_or_default();
+        let duplicates =
+            own_label.map(|label| find_duplicates(&counted, label)).unwrap_or_default();
         let context = Context::read(series, own_label);
         brokers.extend(context.brokers().cloned());
         let looks_back = query.contains("[1d]") || times.len() > 1 && brokers.len() > 1;
@@ -195,7 +223,8 @@ impl Led {
             doubled_at: duplicates.into_keys().collect(),
             names_leaderless: brokers.remove(NO_LEADER),
             known: KnownBrokers::read(series),
-            lists_all_brokers: looks_back && !own_label.is_some_and(|label| promql::has_matcher_on(query, label)),
+            lists_all_brokers: looks_back
+                && !own_label.is_some_and(|label| promql::has_matcher_on(query, label)),
             omits_topics: false,
             is_partial: false,
             window_start: None,
@@ -230,10 +259,18 @@ impl Led {
         let broker = |id: &String| {
             let count = counts.get(id).copied().unwrap_or_default();
             let led = count.led.or_else(|| is_idle(id).then_some(0));
-            Broker { id: id.clone(), led, replicas: count.replicas, group: self.groups.get(id).cloned(), ..Broker::default() }
+            Broker {
+                id: id.clone(),
+                led,
+                replicas: count.replicas,
+                group: self.groups.get(id).cloned(),
+                ..Broker::default()
+            }
         };
         let brokers = self.brokers.iter().map(broker).collect();
-        let no_leader = self.names_leaderless.then(|| counts.get(NO_LEADER).and_then(|count| count.led).unwrap_or(0));
+        let no_leader = self
+            .names_leaderless
+            .then(|| counts.get(NO_LEADER).and_then(|count| count.led).unwrap_or(0));
         let only_leaders = self.origin == Origin::Exporter && known.is_empty();
         Leadership { brokers, no_leader, only_leaders }.among(known, is_idle)
     }
@@ -253,7 +290,12 @@ impl Led {
         let Counts::Partitions(partitions) = &self.counts else { return None };
         let partition = |one: &Leaders| {
             let leader = Some(one.at(at)?.to_string()).filter(|leader| leader != NO_LEADER);
-            Some(Partition { topic: one.topic.clone(), partition: one.partition, leader, ..Partition::default() })
+            Some(Partition {
+                topic: one.topic.clone(),
+                partition: one.partition,
+                leader,
+                ..Partition::default()
+            })
         };
         Some(partitions.iter().filter(|one| one.is_chosen).filter_map(partition).collect())
     }
@@ -265,7 +307,10 @@ fn led_at(partitions: &[Leaders], at: Micros) -> BTreeMap<String, Count> {
     for (partition, leader) in partitions.iter().filter_map(|one| Some((one, one.at(at)?))) {
         *brokers.entry(leader).or_default() += u64::from(partition.is_chosen);
     }
-    brokers.into_iter().map(|(id, led)| (id.to_string(), Count { led: Some(led), replicas: None })).collect()
+    brokers
+        .into_iter()
+        .map(|(id, led)| (id.to_string(), Count { led: Some(led), replicas: None }))
+        .collect()
 }
 
 /// The numbers of brokers by time; `None` if a value is not a count. In older evidence, NaN marks a broker that no longer reports.
@@ -275,7 +320,11 @@ fn counts_of(series: &[&Series], label: &str) -> Option<BTreeMap<Micros, BTreeMa
         let broker = one.label(label)?;
         for point in one.points.iter().filter(|point| !point.value.value().is_nan()) {
             let count = times.entry(point.at).or_default().entry(broker.to_owned()).or_default();
-            let sum = if one.label(COUNTS_LABEL) == Some(REPLICAS) { &mut count.replicas } else { &mut count.led };
+            let sum = if one.label(COUNTS_LABEL) == Some(REPLICAS) {
+                &mut count.replicas
+            } else {
+                &mut count.led
+            };
             *sum = Some(sum.unwrap_or(0) + parse_count(&point.value)?);
         }
     }
@@ -297,6 +346,10 @@ fn find_duplicates<'a>(series: &[&'a Series], label: &str) -> BTreeMap<Micros, &
 
 fn parse_count(number: &Number) -> Option<u64> {
     let value = number.value();
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "checked to be whole and in range")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "checked to be whole and in range"
+    )]
     ((0.0..1e15).contains(&value) && value.fract() == 0.0).then_some(value as u64)
 }

@@ -13,10 +13,12 @@ use std::collections::BTreeMap;
 /// A response with nothing but context has the outcome "no data".
 pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
     let Data::Series { series } = &mut reading.data else { return };
-    let is_leadership = series.iter().any(|one| is_auxiliary(one) || names_partition(one)) && origin_of(query).is_some();
+    let is_leadership = series.iter().any(|one| is_auxiliary(one) || names_partition(one))
+        && origin_of(query).is_some();
     if let Some(led) = is_leadership.then(|| Led::read(query, series)).flatten() {
         *series = count_per_broker(&led);
-        reading.headline = Headline { unit: "partitions led".to_owned(), ..Headline::of_series(series) };
+        reading.headline =
+            Headline { unit: "partitions led".to_owned(), ..Headline::of_series(series) };
         reading.missing.extend(describe_shortfall(&led));
     } else if is_leadership && series.iter().all(is_auxiliary) {
         series.clear();
@@ -33,17 +35,25 @@ pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
 fn count_per_broker(led: &Led) -> Vec<Series> {
     let mut brokers: BTreeMap<(usize, String), Vec<Point>> = BTreeMap::new();
     for at in led.times() {
-        for (index, broker) in led.distribution(at, &KnownBrokers::default()).counts().brokers.iter().enumerate() {
+        for (index, broker) in
+            led.distribution(at, &KnownBrokers::default()).counts().brokers.iter().enumerate()
+        {
             let points = brokers.entry((index, broker.short_name())).or_default();
             points.extend(broker.led.map(|led| Point { at, value: Number::count(led) }));
         }
     }
-    brokers.into_iter().map(|((_, name), points)| Series::new(vec![("broker".to_owned(), name)], points, 0)).collect()
+    brokers
+        .into_iter()
+        .map(|((_, name), points)| Series::new(vec![("broker".to_owned(), name)], points, 0))
+        .collect()
 }
 
 /// Why the total is unknown, if it is unknown at every time.
 fn describe_shortfall(led: &Led) -> Option<String> {
-    let shortfalls = led.times().into_iter().map(|at| led.distribution(at, &KnownBrokers::default()).coverage().shortfall);
+    let shortfalls = led
+        .times()
+        .into_iter()
+        .map(|at| led.distribution(at, &KnownBrokers::default()).coverage().shortfall);
     shortfalls.collect::<Option<Vec<_>>>()?.last().map(ToString::to_string)
 }
 
@@ -53,6 +63,10 @@ fn names_partition(series: &Series) -> bool {
 
 fn is_auxiliary(series: &Series) -> bool {
     // Older evidence pads missing brokers with NaN.
-    let is_padding = !series.points.is_empty() && series.points.iter().all(|point| point.value.value().is_nan());
-    is_padding || is_context(series) || gives_address(series) || series.label(COUNTS_LABEL) == Some(REPLICAS)
+    let is_padding =
+        !series.points.is_empty() && series.points.iter().all(|point| point.value.value().is_nan());
+    is_padding
+        || is_context(series)
+        || gives_address(series)
+        || series.label(COUNTS_LABEL) == Some(REPLICAS)
 }

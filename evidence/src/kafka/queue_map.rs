@@ -76,7 +76,8 @@ pub enum Stage {
 
 impl Stage {
     /// All, in the order of the path.
-    pub const ALL: [Self; 5] = [Self::RequestQueue, Self::Local, Self::Remote, Self::ResponseQueue, Self::Send];
+    pub const ALL: [Self; 5] =
+        [Self::RequestQueue, Self::Local, Self::Remote, Self::ResponseQueue, Self::Send];
 
     /// The bottleneck when this is the first slow stage: a queue is slow because of the threads that drain it.
     pub fn mark(self) -> Self {
@@ -300,29 +301,43 @@ pub fn queue_map(
 ) -> Option<QueueMap> {
     let (no_window, no_samples) = (RequestMetrics::default(), BrokerMetrics::default());
     let healthy = healthy.unwrap_or(&no_window);
-    let (interval_secs, requests) = (coverage::estimate_interval(healthy, incident), stages::list_requests(healthy, incident));
-    let cluster = Cluster { healthy, incident, client, window: incident.window.or(healthy.window)?, interval_secs, requests };
+    let (interval_secs, requests) =
+        (coverage::estimate_interval(healthy, incident), stages::list_requests(healthy, incident));
+    let cluster = Cluster {
+        healthy,
+        incident,
+        client,
+        window: incident.window.or(healthy.window)?,
+        interval_secs,
+        requests,
+    };
     let brokers = (&incident.brokers() | &healthy.brokers()).into_iter().map(|broker| {
-        let [healthy, incident] = [healthy, incident].map(|metrics| metrics.by_broker.get(broker).unwrap_or(&no_samples));
+        let [healthy, incident] =
+            [healthy, incident].map(|metrics| metrics.by_broker.get(broker).unwrap_or(&no_samples));
         Assessment::new(Comparison { broker, healthy, incident, cluster: &cluster })
     });
     let brokers: Vec<Assessment<'_>> = brokers.collect();
-    let shown = find_worst(brokers.iter().filter(|candidate| broker.is_none_or(|broker| candidate.comparison.broker == broker)))?;
+    let shown =
+        find_worst(brokers.iter().filter(|candidate| {
+            broker.is_none_or(|broker| candidate.comparison.broker == broker)
+        }))?;
     Some(build_map(shown, &brokers))
 }
 
 fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
     let Comparison { broker, cluster, .. } = shown.comparison;
     let conclusion = shown.conclude_with_suggestion();
-    let other = find_worst(brokers.iter().filter(|other| other.comparison.broker != broker && other.is_affected()));
+    let other = find_worst(
+        brokers.iter().filter(|other| other.comparison.broker != broker && other.is_affected()),
+    );
     let summary = text::summarize(shown, &conclusion, other);
     let open_question = match (shown.first_stage(), cluster.client) {
         (Some(first), _) => Some(Left::Stage(first)),
         _ if summary.is_some() => None,
         (None, None) => Some(Left::Clients),
-        (None, Some(client)) => {
-            (client.moved() == Some(true) && stages::has_slower_total(&shown.rows) == Some(false)).then_some(Left::Outside)
-        }
+        (None, Some(client)) => (client.moved() == Some(true)
+            && stages::has_slower_total(&shown.rows) == Some(false))
+        .then_some(Left::Outside),
     };
     let summary = summary.unwrap_or_else(|| text::summarize_unchanged(shown, cluster.client));
     let (peers_by, peers) = stages::compare_peers(shown, brokers);
@@ -334,7 +349,11 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
         first: shown.first_stage(),
         named: matches!(conclusion, Conclusion::Confirmed(_)),
         conclusion,
-        silent: coverage.iter().filter(|samples| samples.incident == 0).map(|samples| samples.broker.clone()).collect(),
+        silent: coverage
+            .iter()
+            .filter(|samples| samples.incident == 0)
+            .map(|samples| samples.broker.clone())
+            .collect(),
         coverage,
         states: shown.states.to_columns(),
         rows: shown.rows.clone(),

@@ -47,12 +47,16 @@ impl Judgement {
     /// Describes the signal's limit, if it has one.
     pub fn rule(signal: &Signal) -> Option<String> {
         match signal {
-            Signal::FollowerLocalTime => {
-                Some(format!("elevated above {SLOW_FOLLOWER_MS} ms and {BASELINE_FACTOR} times the broker's baseline"))
-            }
+            Signal::FollowerLocalTime => Some(format!(
+                "elevated above {SLOW_FOLLOWER_MS} ms and {BASELINE_FACTOR} times the broker's baseline"
+            )),
             Signal::ProcessorIdle => Some(format!("blocked below {BUSY_IDLE} idle")),
-            Signal::ProcessorIdlePercent => Some(format!("blocked below {} % idle", 100.0 * BUSY_IDLE)),
-            Signal::RequestQueue => Some(format!("blocked from {FULL_QUEUE} requests, nine tenths of the default of 500")),
+            Signal::ProcessorIdlePercent => {
+                Some(format!("blocked below {} % idle", 100.0 * BUSY_IDLE))
+            }
+            Signal::RequestQueue => Some(format!(
+                "blocked from {FULL_QUEUE} requests, nine tenths of the default of 500"
+            )),
             Signal::Other(_) => None,
         }
     }
@@ -86,31 +90,52 @@ pub struct Ranking {
 
 /// Joins leader counts and values by broker name. Returns the rows by descending leader count, and
 /// the unmatched names.
-pub fn join(leadership: &Leadership, values: &[(String, Number)], known: &KnownBrokers) -> (Vec<Row>, Vec<String>) {
+pub fn join(
+    leadership: &Leadership,
+    values: &[(String, Number)],
+    known: &KnownBrokers,
+) -> (Vec<Row>, Vec<String>) {
     let mut rows = Vec::new();
     let mut apart = Vec::new();
     for broker in &leadership.brokers {
-        let value = values.iter().find(|(name, _)| same(&broker.id, name, known)).map(|(_, value)| value);
+        let value =
+            values.iter().find(|(name, _)| same(&broker.id, name, known)).map(|(_, value)| value);
         match (broker.led, value) {
-            (Some(led), Some(value)) => rows.push(Row { broker: broker.short_name(), led, value: value.clone() }),
+            (Some(led), Some(value)) => {
+                rows.push(Row { broker: broker.short_name(), led, value: value.clone() })
+            }
             (None, None) => {}
             _ => apart.push(broker.short_name()),
         }
     }
-    let is_known = |name: &str| leadership.brokers.iter().any(|broker| same(&broker.id, name, known));
+    let is_known =
+        |name: &str| leadership.brokers.iter().any(|broker| same(&broker.id, name, known));
     apart.extend(values.iter().filter(|(name, _)| !is_known(name)).map(|(name, _)| name.clone()));
     rows.sort_by_key(|row| std::cmp::Reverse(row.led));
     (rows, apart)
 }
 
 /// Joins a count of leaders with a signal, and compares their orders.
-pub fn rank(leadership: &Leadership, signal: &Signal, values: &[(String, Number)], known: &KnownBrokers) -> Ranking {
+pub fn rank(
+    leadership: &Leadership,
+    signal: &Signal,
+    values: &[(String, Number)],
+    known: &KnownBrokers,
+) -> Ranking {
     let (rows, apart) = join(leadership, values, known);
     let sign = if signal.less_is_worse() { -1.0 } else { 1.0 };
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
-    let pairs: Vec<(f64, f64)> = rows.iter().map(|row| (row.led as f64, sign * row.value.value())).collect();
-    let same_order = pairs.len() > 1 && pairs.windows(2).all(|two| matches!(two, [a, b] if a.0 > b.0 && a.1 > b.1));
-    Ranking { spearman: spearman(&pairs), same_order, has_addresses: !known.is_empty(), rows, apart }
+    let pairs: Vec<(f64, f64)> =
+        rows.iter().map(|row| (row.led as f64, sign * row.value.value())).collect();
+    let same_order = pairs.len() > 1
+        && pairs.windows(2).all(|two| matches!(two, [a, b] if a.0 > b.0 && a.1 > b.1));
+    Ranking {
+        spearman: spearman(&pairs),
+        same_order,
+        has_addresses: !known.is_empty(),
+        rows,
+        apart,
+    }
 }
 
 impl Ranking {
@@ -131,15 +156,20 @@ impl Ranking {
                 _ => format!("{n} brokers; one side has the same number for all, so there is no order to compare."),
             };
         };
-        let limits = "It compares orders at one time; it does not say which of the two causes the other.";
+        let limits =
+            "It compares orders at one time; it does not say which of the two causes the other.";
         if self.same_order {
-            let by_chance = (1..=n).fold(1_u64, |product, factor| product.saturating_mul(u64::try_from(factor).unwrap_or(u64::MAX)));
+            let by_chance = (1..=n).fold(1_u64, |product, factor| {
+                product.saturating_mul(u64::try_from(factor).unwrap_or(u64::MAX))
+            });
             return format!(
                 "The order by {words} is the order of partitions led, {n} of {n} brokers (Spearman {rho:.2}; of {by_chance} possible orders \
                  this is one). {limits}"
             );
         }
-        format!("Spearman's rank correlation of partitions led with {words} is {rho:.2} over {n} brokers. {limits}")
+        format!(
+            "Spearman's rank correlation of partitions led with {words} is {rho:.2} over {n} brokers. {limits}"
+        )
     }
 }
 
@@ -153,7 +183,9 @@ pub fn spearman(pairs: &[(f64, f64)]) -> Option<f64> {
     let ys = ranks(pairs.iter().map(|(_, y)| *y).collect());
     #[expect(clippy::cast_precision_loss, reason = "clusters have few brokers")]
     let mean = (pairs.len() as f64 + 1.0) / 2.0;
-    let sum = |left: &[f64], right: &[f64]| left.iter().zip(right).map(|(x, y)| (x - mean) * (y - mean)).sum::<f64>();
+    let sum = |left: &[f64], right: &[f64]| {
+        left.iter().zip(right).map(|(x, y)| (x - mean) * (y - mean)).sum::<f64>()
+    };
     let spread = (sum(&xs, &xs) * sum(&ys, &ys)).sqrt();
     (spread > 0.0).then(|| sum(&xs, &ys) / spread)
 }

@@ -33,7 +33,10 @@ impl Missing {
             Some(Self::Offline)
         } else if counts && text.contains("underminisrpartitioncount") {
             Some(Self::UnderMinIsr)
-        } else if counts && (text.contains("underreplicatedpartitions") || text.contains("under_replicated_partition")) {
+        } else if counts
+            && (text.contains("underreplicatedpartitions")
+                || text.contains("under_replicated_partition"))
+        {
             Some(Self::UnderReplicated)
         } else {
             None
@@ -52,9 +55,12 @@ impl Missing {
 
 /// The maximum at the latest sample time up to `at`, or else at the first.
 pub fn largest(series: &[Series], at: Micros) -> Option<(Micros, Number)> {
-    let points = || series.iter().flat_map(|one| &one.points).filter(|point| point.value.value().is_finite());
+    let points = || {
+        series.iter().flat_map(|one| &one.points).filter(|point| point.value.value().is_finite())
+    };
     let times: BTreeSet<Micros> = points().map(|point| point.at).collect();
     let at = times.range(..=at).next_back().or_else(|| times.first()).copied()?;
     let then = points().filter(|point| point.at == at);
-    then.max_by(|one, other| one.value.value().total_cmp(&other.value.value())).map(|point| (at, point.value.clone()))
+    then.max_by(|one, other| one.value.value().total_cmp(&other.value.value()))
+        .map(|point| (at, point.value.clone()))
 }

@@ -18,14 +18,23 @@ impl Distribution {
     pub fn describe_coverage(&self) -> Vec<String> {
         let mut sentences: Vec<String> = self.describe_reporting().into_iter().collect();
         let mut list = |title: &str, includes: &dyn Fn(&Broker) -> bool| {
-            let names: Vec<String> = self.counts.brokers.iter().filter(|broker| includes(broker)).map(Broker::called).collect();
-            sentences.extend((!names.is_empty()).then(|| format!("{title}: {}.", names.join("; "))));
+            let names: Vec<String> = self
+                .counts
+                .brokers
+                .iter()
+                .filter(|broker| includes(broker))
+                .map(Broker::called)
+                .collect();
+            sentences
+                .extend((!names.is_empty()).then(|| format!("{title}: {}.", names.join("; "))));
         };
         list("Not in any ISR", &|broker| broker.out == Some(Out::InSyncNowhere));
         list("Replicas still being added", &|broker| broker.out == Some(Out::BeingAdded));
         list("Did not report", &|broker| broker.out == Some(Out::DidNotReport));
         list("Not in the cluster", &|broker| self.departed.contains(&broker.id));
-        sentences.extend(self.coverage.shortfall.map(|reason| format!("Not enough data for a total: {reason}.")));
+        sentences.extend(
+            self.coverage.shortfall.map(|reason| format!("Not enough data for a total: {reason}.")),
+        );
         sentences
     }
 
@@ -35,7 +44,8 @@ impl Distribution {
             return Some(format!("Brokers reporting: {reporting}."));
         }
         let age = self.coverage.oldest_sample_secs().filter(|secs| *secs > 0);
-        let age = age.map_or_else(String::new, |secs| format!("; the oldest sample used is {secs} s old"));
+        let age = age
+            .map_or_else(String::new, |secs| format!("; the oldest sample used is {secs} s old"));
         Some(format!("{reporting} of {} brokers reported{age}.", self.coverage.expected))
     }
 
@@ -53,7 +63,8 @@ impl Distribution {
             Remedy::PossiblyElection => "A preferred leader election may fix the skew; kafka-topics --describe output would tell.",
             Remedy::Reassignment => "The skew needs a reassignment; an election would not fix it.",
         });
-        let counts = counts.into_iter().filter_map(|(title, count)| Some(format!("{title}: {}.", count?)));
+        let counts =
+            counts.into_iter().filter_map(|(title, count)| Some(format!("{title}: {}.", count?)));
         counts.chain(remedy.map(str::to_owned)).collect()
     }
 
@@ -65,7 +76,9 @@ impl Distribution {
             Column::new("partitions led", ColumnRole::Count),
             Column::new("ratio to balanced", ColumnRole::Value),
         ];
-        let rows = brokers.iter().map(|broker| vec![Cell::Text(broker.name()), Cell::count(broker.led), self.ratio_cell(broker)]);
+        let rows = brokers.iter().map(|broker| {
+            vec![Cell::Text(broker.name()), Cell::count(broker.led), self.ratio_cell(broker)]
+        });
         let mut table = Table { columns, rows: rows.collect(), total: None };
         append_column(&mut table, "replicas", &brokers, |broker| broker.replicas);
         append_column(&mut table, "following", &brokers, Broker::following);
@@ -86,7 +99,9 @@ impl Distribution {
 
     /// Adds sample age and count to a table whose rows are `brokers`.
     pub fn append_sample_columns(&self, table: &mut Table, brokers: &[&Broker]) {
-        let samples = |broker: &Broker| -> Samples { self.coverage.samples.get(&broker.id).copied().unwrap_or_default() };
+        let samples = |broker: &Broker| -> Samples {
+            self.coverage.samples.get(&broker.id).copied().unwrap_or_default()
+        };
         append_column(table, "sample age (s)", brokers, |broker| samples(broker).age_secs);
         append_column(table, "samples in 5 min", brokers, |broker| samples(broker).count);
     }
@@ -99,28 +114,44 @@ impl<'a> Totals<'a> {
         // Brokers that the metric omits would lower the even share.
         let bound = if counts.only_leaders { "at least " } else { "" };
         let ratio = self.ratio(led).filter(|_| counts.brokers.len() > 1);
-        let ratio = ratio.map_or_else(String::new, |ratio| format!(", {bound}{ratio:.2} times an even share"));
+        let ratio = ratio
+            .map_or_else(String::new, |ratio| format!(", {bound}{ratio:.2} times an even share"));
         format!("{} leads {led} of {} partitions{ratio}", broker.called(), self.led())
     }
 
     fn describe(self) -> Vec<String> {
         let (counts, led, brokers) = (&self.0.counts, self.led(), self.by_load());
-        let of_all = counts.no_leader.map_or_else(String::new, |offline| format!(" of {}", led.saturating_add(offline)));
+        let of_all = counts
+            .no_leader
+            .map_or_else(String::new, |offline| format!(" of {}", led.saturating_add(offline)));
         let total = format!("{led}{of_all} partitions have a leader");
         let mut sentences = Vec::new();
         if let [(first, most), .., (last, fewest)] = brokers.as_slice() {
-            sentences.push(format!("{total}; balanced would be {:.0} on each of {} brokers.", self.even_share(), brokers.len()));
-            sentences.extend((most > fewest).then(|| format!("Most: {} ({most}). Fewest: {} ({fewest}).", first.called(), last.called())));
+            sentences.push(format!(
+                "{total}; balanced would be {:.0} on each of {} brokers.",
+                self.even_share(),
+                brokers.len()
+            ));
+            sentences.extend((most > fewest).then(|| {
+                format!("Most: {} ({most}). Fewest: {} ({fewest}).", first.called(), last.called())
+            }));
         } else {
             sentences.push(format!("{total}."));
         }
-        sentences.extend(counts.only_leaders.then(|| "Any brokers that lead nothing are not in this metric.".to_owned()));
+        sentences.extend(
+            counts
+                .only_leaders
+                .then(|| "Any brokers that lead nothing are not in this metric.".to_owned()),
+        );
         sentences
     }
 
     /// The rack or node that leads most for its size: name, partitions led, and percentage of its even share.
     pub fn heaviest_group(self) -> Option<(String, u64, String)> {
-        let named = self.groups().into_iter().filter_map(|(name, group)| Some((name?, group.led, self.group_ratio(&group)?)));
+        let named = self
+            .groups()
+            .into_iter()
+            .filter_map(|(name, group)| Some((name?, group.led, self.group_ratio(&group)?)));
         let (name, led, ratio) = named.max_by(|one, other| one.2.total_cmp(&other.2))?;
         Some((name.to_owned(), led, format!("{:.0} %", 100.0 * ratio)))
     }
@@ -129,11 +160,16 @@ impl<'a> Totals<'a> {
     pub fn group_table(self) -> Option<Table> {
         let groups = Some(self.groups()).filter(|groups| groups.keys().any(Option::is_some))?;
         let mut columns = vec![Column::new("rack or node", ColumnRole::Key)];
-        columns.extend(["brokers", "without a number", "partitions led"].map(|name| Column::new(name, ColumnRole::Count)));
+        columns.extend(
+            ["brokers", "without a number", "partitions led"]
+                .map(|name| Column::new(name, ColumnRole::Count)),
+        );
         columns.push(Column::new("ratio to balanced", ColumnRole::Value));
         let row = |(name, group): (Option<&str>, Group)| {
             let mut row = vec![Cell::Text(name.unwrap_or("not known").to_owned())];
-            row.extend([group.brokers, group.unavailable, group.led].map(|count| Cell::count(Some(count))));
+            row.extend(
+                [group.brokers, group.unavailable, group.led].map(|count| Cell::count(Some(count))),
+            );
             row.push(round_ratio(self.group_ratio(&group)));
             row
         };
@@ -145,7 +181,8 @@ impl<'a> Totals<'a> {
         for (broker, led) in self.by_load() {
             let group = groups.entry(broker.group.as_deref()).or_default();
             group.brokers += 1;
-            group.unavailable += u64::from(broker.out.is_some() || self.0.departed.contains(&broker.id));
+            group.unavailable +=
+                u64::from(broker.out.is_some() || self.0.departed.contains(&broker.id));
             group.led = group.led.saturating_add(led);
         }
         groups
@@ -165,7 +202,12 @@ struct Group {
 }
 
 /// Adds a column, unless it would be empty.
-fn append_column(table: &mut Table, name: &str, brokers: &[&Broker], count: impl Fn(&Broker) -> Option<u64>) {
+fn append_column(
+    table: &mut Table,
+    name: &str,
+    brokers: &[&Broker],
+    count: impl Fn(&Broker) -> Option<u64>,
+) {
     if brokers.iter().any(|broker| count(broker).is_some()) {
         table.columns.push(Column::new(name, ColumnRole::Count));
         for (row, broker) in table.rows.iter_mut().zip(brokers) {

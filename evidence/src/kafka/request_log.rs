@@ -48,8 +48,13 @@ fn request(line: &str) -> Option<LoggedRequest> {
 
 /// Finds a timestamp such as `[2026-11-30 20:50:17,089]` anywhere before the request.
 fn find_timestamp(before: &str) -> Option<String> {
-    let inside = before.rsplit_once('[').map(|(_, inside)| inside).into_iter().chain(before.split('['));
-    inside.filter_map(|part| part.split(']').next()).map(str::trim).find(|part| is_time(part)).map(str::to_owned)
+    let inside =
+        before.rsplit_once('[').map(|(_, inside)| inside).into_iter().chain(before.split('['));
+    inside
+        .filter_map(|part| part.split(']').next())
+        .map(str::trim)
+        .find(|part| is_time(part))
+        .map(str::to_owned)
 }
 
 fn is_time(text: &str) -> bool {
@@ -100,7 +105,9 @@ fn from_json(text: &str) -> Option<LoggedRequest> {
 
 /// The older form: the kind at the front, times as `name:value` after a semicolon.
 fn from_text(text: &str) -> Option<LoggedRequest> {
-    let kind = word_after(text, "apiKey=").or_else(|| word_after(text, "api_key=")).or_else(|| word_after(text, "Name:"))?;
+    let kind = word_after(text, "apiKey=")
+        .or_else(|| word_after(text, "api_key="))
+        .or_else(|| word_after(text, "Name:"))?;
     let (_, times) = text.rsplit_once(";totalTime:")?;
     let times = format!("totalTime:{times}");
     let value = |name: &str| {
@@ -122,7 +129,8 @@ fn from_text(text: &str) -> Option<LoggedRequest> {
 
 fn word_after(text: &str, name: &str) -> Option<String> {
     let rest = text.split_once(name)?.1.trim_start();
-    let word: String = rest.chars().take_while(|char| char.is_ascii_alphanumeric() || *char == '_').collect();
+    let word: String =
+        rest.chars().take_while(|char| char.is_ascii_alphanumeric() || *char == '_').collect();
     (!word.is_empty()).then_some(word)
 }
 
@@ -152,13 +160,19 @@ pub fn stages_table(requests: &[LoggedRequest]) -> Table {
         Column::new("total p50, ms", ColumnRole::Value),
         Column::new("total p99, ms", ColumnRole::Value),
     ];
-    columns.extend(STAGES.iter().map(|(name, _)| Column::new(format!("{name} p99, ms"), ColumnRole::Value)));
+    columns.extend(
+        STAGES.iter().map(|(name, _)| Column::new(format!("{name} p99, ms"), ColumnRole::Value)),
+    );
     let row = |(kind, requests): (&str, Vec<&LoggedRequest>)| {
         let cell = |time: fn(&LoggedRequest) -> Option<f64>, percent: usize| {
-            let value = quantile(requests.iter().filter_map(|request| time(request)).collect(), percent);
-            value.and_then(|value| Number::parse(&value.to_string())).map_or(Cell::None, Cell::Number)
+            let value =
+                quantile(requests.iter().filter_map(|request| time(request)).collect(), percent);
+            value
+                .and_then(|value| Number::parse(&value.to_string()))
+                .map_or(Cell::None, Cell::Number)
         };
-        let mut row = vec![Cell::Text(kind.to_owned()), Cell::count(u64::try_from(requests.len()).ok())];
+        let mut row =
+            vec![Cell::Text(kind.to_owned()), Cell::count(u64::try_from(requests.len()).ok())];
         row.extend([cell(|request| request.total, 50), cell(|request| request.total, 99)]);
         row.extend(STAGES.iter().map(|(_, time)| cell(*time, 99)));
         row
@@ -170,20 +184,34 @@ pub fn stages_table(requests: &[LoggedRequest]) -> Table {
 pub fn describe_requests(requests: &[LoggedRequest]) -> String {
     if requests.is_empty() {
         let why = "at its default level, WARN, Kafka logs no requests";
-        return format!("The request log is empty, which proves nothing: {why}. Set kafka.request.logger to DEBUG and look again.");
+        return format!(
+            "The request log is empty, which proves nothing: {why}. Set kafka.request.logger to DEBUG and look again."
+        );
     }
     let times = || requests.iter().filter_map(|request| request.at.as_deref());
     let span = match (times().min(), times().max()) {
-        (Some(first), Some(last)) => format!(", {first} to {last} in the log's own zone, which it does not name"),
+        (Some(first), Some(last)) => {
+            format!(", {first} to {last} in the log's own zone, which it does not name")
+        }
         _ => String::new(),
     };
-    let slowest = requests.iter().filter_map(|request| Some((request, request.total?))).max_by(|one, other| one.1.total_cmp(&other.1));
+    let slowest = requests
+        .iter()
+        .filter_map(|request| Some((request, request.total?)))
+        .max_by(|one, other| one.1.total_cmp(&other.1));
     let most = slowest.and_then(|(request, total)| {
         let stages = STAGES.iter().filter_map(|(name, time)| Some((*name, time(request)?)));
         let (stage, time) = stages.max_by(|one, other| one.1.total_cmp(&other.1))?;
-        Some(format!("; the slowest is {} with {total} ms, {time} ms of it in {stage}", request.kind))
+        Some(format!(
+            "; the slowest is {} with {total} ms, {time} ms of it in {stage}",
+            request.kind
+        ))
     });
-    format!("{} logged requests{span}{}. Requests that were not logged are not in it.", requests.len(), most.unwrap_or_default())
+    format!(
+        "{} logged requests{span}{}. Requests that were not logged are not in it.",
+        requests.len(),
+        most.unwrap_or_default()
+    )
 }
 
 /// The nearest-rank percentile; `None` for empty input.

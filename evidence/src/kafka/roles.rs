@@ -61,7 +61,11 @@ impl Role {
 
     /// Wraps a PromQL expression so that its series carry this role.
     pub fn tag(self, expression: &str) -> String {
-        labelled(expression, LABEL, NAMES.iter().find(|(role, _)| *role == self).map_or("", |(_, name)| name))
+        labelled(
+            expression,
+            LABEL,
+            NAMES.iter().find(|(role, _)| *role == self).map_or("", |(_, name)| name),
+        )
     }
 }
 

@@ -9,19 +9,29 @@ use std::collections::BTreeMap;
 /// A dash means unknown, not zero. A broker that holds replicas but is not listed as a leader leads
 /// zero partitions. The leaderless count comes from a remark in the output.
 pub fn rpk_leadership(text: &str) -> Option<Leadership> {
-    let Some(leaders) = section(text, "LEADER DISTRIBUTION") else { return count_partition_table(text) };
+    let Some(leaders) = section(text, "LEADER DISTRIBUTION") else {
+        return count_partition_table(text);
+    };
     let replicas = section(text, "REPLICA DISTRIBUTION").unwrap_or_default();
     let mut brokers: BTreeMap<String, Broker> = BTreeMap::new();
     for (id, count) in &leaders {
         brokers.insert(id.clone(), Broker { id: id.clone(), led: *count, ..Broker::default() });
     }
     for (id, count) in replicas {
-        let broker = brokers.entry(id.clone()).or_insert_with(|| Broker { id, led: Some(0), ..Broker::default() });
+        let broker = brokers.entry(id.clone()).or_insert_with(|| Broker {
+            id,
+            led: Some(0),
+            ..Broker::default()
+        });
         broker.replicas = count;
     }
     let mut brokers: Vec<Broker> = brokers.into_values().collect();
     brokers.sort_by(|one, other| by_name(&one.id, &other.id));
-    (!brokers.is_empty()).then(|| Leadership { brokers, no_leader: leaderless(text), only_leaders: false })
+    (!brokers.is_empty()).then(|| Leadership {
+        brokers,
+        no_leader: leaderless(text),
+        only_leaders: false,
+    })
 }
 
 /// Counts the table with the column LEADER-ID, which is all that earlier versions print.
@@ -41,10 +51,18 @@ fn count_partition_table(text: &str) -> Option<Leadership> {
             counts.entry(*replica).or_default().1 += 1;
         }
     }
-    let broker =
-        |(id, (led, held)): (u32, (u64, u64))| Broker { id: id.to_string(), led: Some(led), replicas: Some(held), ..Broker::default() };
+    let broker = |(id, (led, held)): (u32, (u64, u64))| Broker {
+        id: id.to_string(),
+        led: Some(led),
+        replicas: Some(held),
+        ..Broker::default()
+    };
     let no_leader = u64::try_from(rows.values().filter(|row| row.leader.is_none()).count()).ok();
-    (!counts.is_empty()).then(|| Leadership { brokers: counts.into_iter().map(broker).collect(), no_leader, only_leaders: false })
+    (!counts.is_empty()).then(|| Leadership {
+        brokers: counts.into_iter().map(broker).collect(),
+        no_leader,
+        only_leaders: false,
+    })
 }
 
 struct PartitionRow {
@@ -58,8 +76,18 @@ fn parse_row(line: &str, leader_column: usize) -> Option<(Vec<&str>, PartitionRo
     let mut cells = cells.split_whitespace();
     let key: Vec<&str> = cells.by_ref().take(leader_column).collect();
     key.last()?.parse::<u32>().ok()?;
-    let replicas = rest.split_once(']')?.0.split_whitespace().filter_map(|replica| replica.split('-').next()?.parse().ok());
-    Some((key, PartitionRow { leader: cells.next().and_then(|leader| leader.parse().ok()), replicas: replicas.collect() }))
+    let replicas = rest
+        .split_once(']')?
+        .0
+        .split_whitespace()
+        .filter_map(|replica| replica.split('-').next()?.parse().ok());
+    Some((
+        key,
+        PartitionRow {
+            leader: cells.next().and_then(|leader| leader.parse().ok()),
+            replicas: replicas.collect(),
+        },
+    ))
 }
 
 /// The count in a remark such as `(ListOffsets failure: 1 partition has no leader from a metadata lookup)`.

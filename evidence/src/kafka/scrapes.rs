@@ -28,14 +28,25 @@ pub fn is_scrapes_query(query: &str) -> bool {
 pub fn scrapes(series: &[Series], query: &Query) -> Vec<Target> {
     let mut targets: BTreeMap<String, Target> = BTreeMap::new();
     for one in series {
-        let name = [one.label("job"), one.label("instance").or(one.label("pod"))].into_iter().flatten().collect::<Vec<_>>().join(", ");
-        let target = targets.entry(name.clone()).or_insert_with(|| Target { name, ..Target::default() });
+        let name = [one.label("job"), one.label("instance").or(one.label("pod"))]
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join(", ");
+        let target =
+            targets.entry(name.clone()).or_insert_with(|| Target { name, ..Target::default() });
         match one.label("__name__") {
             Some("up") => target.missed = missed(one, query),
             Some("scrape_duration_seconds") => {
-                let mut took: Vec<f64> = one.points.iter().map(|point| point.value.value()).filter(|secs| secs.is_finite()).collect();
+                let mut took: Vec<f64> = one
+                    .points
+                    .iter()
+                    .map(|point| point.value.value())
+                    .filter(|secs| secs.is_finite())
+                    .collect();
                 took.sort_by(f64::total_cmp);
-                (target.longest_secs, target.median_secs) = (took.last().copied(), took.get(took.len() / 2).copied());
+                (target.longest_secs, target.median_secs) =
+                    (took.last().copied(), took.get(took.len() / 2).copied());
             }
             _ => {}
         }
@@ -59,7 +70,9 @@ fn missed(up: &Series, query: &Query) -> Vec<Window> {
     // One point before the first and one after the last: a target can be missing at either end.
     let beyond = first + ((end.0 - first) / step + 1) * step;
     let mut before = first - step;
-    for (at, is_up) in up.points.iter().map(|point| (point.at.0, !point.value.is_zero())).chain([(beyond, true)]) {
+    for (at, is_up) in
+        up.points.iter().map(|point| (point.at.0, !point.value.is_zero())).chain([(beyond, true)])
+    {
         if at - before >= 2 * step {
             add(before + step, at - step);
         }
@@ -75,15 +88,24 @@ fn missed(up: &Series, query: &Query) -> Vec<Window> {
 pub fn describe_scrapes(targets: &[Target]) -> String {
     let describe = |target: &Target| {
         let took = match (target.median_secs, target.longest_secs) {
-            (Some(median), Some(longest)) => format!("; the median scrape took {median:.1} s, the longest {longest:.1} s"),
+            (Some(median), Some(longest)) => {
+                format!("; the median scrape took {median:.1} s, the longest {longest:.1} s")
+            }
             _ => String::new(),
         };
-        let windows: Vec<String> =
-            target.missed.iter().map(|window| format!("{} to {}", window.start.short(), window.end.short())).collect();
+        let windows: Vec<String> = target
+            .missed
+            .iter()
+            .map(|window| format!("{} to {}", window.start.short(), window.end.short()))
+            .collect();
         if windows.is_empty() {
             format!("{} was reached all the time{took}.", target.name)
         } else {
-            format!("{} was not reached {} UTC{took}: what is missing there could not be asked.", target.name, windows.join(", "))
+            format!(
+                "{} was not reached {} UTC{took}: what is missing there could not be asked.",
+                target.name,
+                windows.join(", ")
+            )
         }
     };
     targets.iter().map(describe).collect::<Vec<_>>().join(" ")

@@ -27,9 +27,15 @@ pub enum Signal {
 impl Signal {
     /// Classifies a query and infers the unit from all values of its response.
     pub fn of_answer(query: &str, series: &[Series]) -> Self {
-        let values = series.iter().filter(|one| !is_context(one)).flat_map(|one| &one.points).map(|point| point.value.value());
+        let values = series
+            .iter()
+            .filter(|one| !is_context(one))
+            .flat_map(|one| &one.points)
+            .map(|point| point.value.value());
         match Self::of(query) {
-            Self::ProcessorIdle if share_unit(values, MAX_PROCESSOR_IDLE) < 1.0 => Self::ProcessorIdlePercent,
+            Self::ProcessorIdle if share_unit(values, MAX_PROCESSOR_IDLE) < 1.0 => {
+                Self::ProcessorIdlePercent
+            }
             signal => signal,
         }
     }
@@ -37,8 +43,13 @@ impl Signal {
     /// Classifies a query by its metric names.
     pub fn of(query: &str) -> Self {
         let names = promql::metric_names(query);
-        let has = |parts: &[&str]| names.iter().any(|name| parts.iter().all(|part| name.to_ascii_lowercase().contains(part)));
-        let is_local_time = has(&["localtimems"]) || has(&["requestmetrics", "percentile"]) && query.contains("LocalTimeMs");
+        let has = |parts: &[&str]| {
+            names
+                .iter()
+                .any(|name| parts.iter().all(|part| name.to_ascii_lowercase().contains(part)))
+        };
+        let is_local_time = has(&["localtimems"])
+            || has(&["requestmetrics", "percentile"]) && query.contains("LocalTimeMs");
         // Without rules the JMX exporter has one metric for several values, which this label tells apart.
         let named = [names.clone(), promql::exactly(query, "name")].concat();
         let all = named.join(" ").to_ascii_lowercase();
@@ -75,14 +86,23 @@ impl Signal {
 
 /// Each broker's worst value at the latest sample time up to `at`, or else at the first. `None` if
 /// the series have no broker label.
-pub fn worst_per_broker(signal: &Signal, series: &[Series], at: Micros) -> Option<(Micros, Vec<(String, Number)>)> {
+pub fn worst_per_broker(
+    signal: &Signal,
+    series: &[Series],
+    at: Micros,
+) -> Option<(Micros, Vec<(String, Number)>)> {
     let label = broker_label(series)?;
     let series: Vec<&Series> = series.iter().filter(|one| !is_context(one)).collect();
-    let times: BTreeSet<Micros> = series.iter().flat_map(|one| one.points.iter().map(|point| point.at)).collect();
+    let times: BTreeSet<Micros> =
+        series.iter().flat_map(|one| one.points.iter().map(|point| point.at)).collect();
     let at = times.range(..=at).next_back().or_else(|| times.first()).copied()?;
     let mut worst: BTreeMap<String, Number> = BTreeMap::new();
     for one in series {
-        let Some(point) = one.points.iter().find(|point| point.at == at && !point.value.value().is_nan()) else { continue };
+        let Some(point) =
+            one.points.iter().find(|point| point.at == at && !point.value.value().is_nan())
+        else {
+            continue;
+        };
         let is_worse = |other: &Number| {
             let (one, other) = (point.value.value(), other.value());
             if signal.less_is_worse() { one < other } else { one > other }

@@ -38,12 +38,19 @@ impl Stall {
 pub fn stalls(signal: &Signal, series: &[Series], step_secs: u32) -> Vec<Stall> {
     let max_gap_secs = BRIDGED_GAP_SECS.max(i64::from(step_secs) * 3 / 2);
     let Conditions(brokers) = Conditions::assess(signal, series);
-    let mut found: Vec<Stall> = brokers.iter().flat_map(|(broker, conditions)| find_stalls(broker, conditions, max_gap_secs)).collect();
+    let mut found: Vec<Stall> = brokers
+        .iter()
+        .flat_map(|(broker, conditions)| find_stalls(broker, conditions, max_gap_secs))
+        .collect();
     found.sort_by_key(|stall| stall.window.start);
     found
 }
 
-fn find_stalls(broker: &str, conditions: &BTreeMap<Micros, Condition>, max_gap_secs: i64) -> Vec<Stall> {
+fn find_stalls(
+    broker: &str,
+    conditions: &BTreeMap<Micros, Condition>,
+    max_gap_secs: i64,
+) -> Vec<Stall> {
     let mut found = Vec::new();
     let mut current: Option<Stall> = None;
     let mut clean_at: Option<Micros> = None;
@@ -56,8 +63,15 @@ fn find_stalls(broker: &str, conditions: &BTreeMap<Micros, Condition>, max_gap_s
             }
             (Some(_), Some(stall)) if follows(stall.window.end) => stall.window.end = at,
             (Some(judgement), _) => {
-                let (window, begin_seen) = (Window { start: at, end: at }, clean_at.is_some_and(follows));
-                found.extend(current.replace(Stall { broker: broker.to_owned(), judgement, window, begin_seen, over_at: None }));
+                let (window, begin_seen) =
+                    (Window { start: at, end: at }, clean_at.is_some_and(follows));
+                found.extend(current.replace(Stall {
+                    broker: broker.to_owned(),
+                    judgement,
+                    window,
+                    begin_seen,
+                    over_at: None,
+                }));
             }
         }
     }
@@ -71,7 +85,9 @@ pub fn describe_stalls(stalls: &[Stall]) -> String {
         return "The samples show no stall.".to_owned();
     }
     let mut longest: Vec<&Stall> = stalls.iter().collect();
-    longest.sort_by_key(|stall| (Reverse(stall.judgement), Reverse(stall.window.end.0 - stall.window.start.0)));
+    longest.sort_by_key(|stall| {
+        (Reverse(stall.judgement), Reverse(stall.window.end.0 - stall.window.start.0))
+    });
     longest.truncate(MAX_LISTED);
     longest.sort_by_key(|stall| stall.window.start);
     let mut day = String::new();

@@ -28,7 +28,8 @@ pub struct Partition {
 pub fn partitions(text: &str) -> Vec<Partition> {
     let mut seen = BTreeSet::new();
     let listed = text.lines().rev().filter_map(partition);
-    let mut unique: Vec<Partition> = listed.filter(|one| seen.insert((one.topic.clone(), one.partition))).collect();
+    let mut unique: Vec<Partition> =
+        listed.filter(|one| seen.insert((one.topic.clone(), one.partition))).collect();
     unique.reverse();
     unique
 }
@@ -44,7 +45,11 @@ pub(super) fn find_incomplete_topics(text: &str, partitions: &[Partition]) -> BT
     for partition in partitions {
         *listed.entry(&partition.topic).or_default() += 1;
     }
-    listed.into_iter().filter(|(topic, count)| declared.get(*topic).is_none_or(|all| count < all)).map(|(topic, _)| topic.clone()).collect()
+    listed
+        .into_iter()
+        .filter(|(topic, count)| declared.get(*topic).is_none_or(|all| count < all))
+        .map(|(topic, _)| topic.clone())
+        .collect()
 }
 
 /// A topic and its partition count. Older versions print no space after the colons.
@@ -60,11 +65,14 @@ fn partition(line: &str) -> Option<Partition> {
         return None;
     }
     let fields = fields(line);
-    let value = |name: &str| fields.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_str());
+    let value = |name: &str| {
+        fields.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_str())
+    };
     let list = |name: &str| value(name).map(brokers).unwrap_or_default();
     // A topic header has `PartitionCount: 24` instead.
     let number = value("Partition")?.parse().ok()?;
-    let known = ["Topic", "Partition", "Leader", "Replicas", "Isr", "AddingReplicas", "RemovingReplicas"];
+    let known =
+        ["Topic", "Partition", "Leader", "Replicas", "Isr", "AddingReplicas", "RemovingReplicas"];
     Some(Partition {
         topic: value("Topic")?.to_owned(),
         partition: number,
@@ -73,7 +81,11 @@ fn partition(line: &str) -> Option<Partition> {
         in_sync: list("Isr"),
         adding: list("AddingReplicas"),
         removing: list("RemovingReplicas"),
-        further: fields.iter().filter(|(name, _)| !known.contains(&name.as_str())).cloned().collect(),
+        further: fields
+            .iter()
+            .filter(|(name, _)| !known.contains(&name.as_str()))
+            .cloned()
+            .collect(),
     })
 }
 
@@ -81,10 +93,16 @@ fn partition(line: &str) -> Option<Partition> {
 fn fields(line: &str) -> Vec<(String, String)> {
     let mut fields: Vec<(String, String)> = Vec::new();
     // The only names of two words, `Adding Replicas` and `Removing Replicas`, become one.
-    for word in line.trim_start_matches('\u{feff}').replace("ing Replicas:", "ingReplicas:").split_whitespace() {
+    for word in line
+        .trim_start_matches('\u{feff}')
+        .replace("ing Replicas:", "ingReplicas:")
+        .split_whitespace()
+    {
         if let Some(name) = word.strip_suffix(':') {
             fields.push((name.to_owned(), String::new()));
-        } else if let Some((_, value)) = fields.last_mut().filter(|(_, value)| value.is_empty() || value.ends_with(',')) {
+        } else if let Some((_, value)) =
+            fields.last_mut().filter(|(_, value)| value.is_empty() || value.ends_with(','))
+        {
             value.push_str(word);
         }
     }

@@ -27,7 +27,13 @@ pub(super) fn read(text: &str, context: &Context<'_>) -> Option<Pasted> {
         Some((source, query)) => (source, Some(query)),
         None => (None, None),
     };
-    Some(Pasted::Alert { title: build_title(&json, first, &labels, alerts.len()), onset, labels, query, source })
+    Some(Pasted::Alert {
+        title: build_title(&json, first, &labels, alerts.len()),
+        onset,
+        labels,
+        query,
+        source,
+    })
 }
 
 /// Returns `None` if an item has no labels, and so is not an alert.
@@ -36,43 +42,79 @@ fn find_common_labels(alerts: &[Value]) -> Option<Vec<(String, String)>> {
     for alert in alerts {
         sets.push(alert.get("labels")?.as_object()?);
     }
-    let common = sets.first()?.iter().filter(|(key, value)| sets.iter().all(|set| set.get(*key) == Some(value)));
-    Some(common.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect())
+    let common = sets
+        .first()?
+        .iter()
+        .filter(|(key, value)| sets.iter().all(|set| set.get(*key) == Some(value)));
+    Some(
+        common.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect(),
+    )
 }
 
 /// Returns the earliest start of the firing alerts, or of all alerts if none is firing.
 fn find_onset(alerts: &[Value]) -> Option<Micros> {
     // Alertmanager writes an unset time as the year 1.
-    let start = |alert: &Value| parse_timestamp(alert.get("startsAt")?.as_str()?, Micros(0)).ok().filter(|at| at.0 > 0);
+    let start = |alert: &Value| {
+        parse_timestamp(alert.get("startsAt")?.as_str()?, Micros(0)).ok().filter(|at| at.0 > 0)
+    };
     let fires = |alert: &&Value| {
-        let status = alert.pointer("/status/state").or_else(|| alert.get("status")).and_then(Value::as_str);
+        let status =
+            alert.pointer("/status/state").or_else(|| alert.get("status")).and_then(Value::as_str);
         status != Some("resolved")
     };
-    alerts.iter().filter(fires).filter_map(start).min().or_else(|| alerts.iter().filter_map(start).min())
+    alerts
+        .iter()
+        .filter(fires)
+        .filter_map(start)
+        .min()
+        .or_else(|| alerts.iter().filter_map(start).min())
 }
 
 /// Uses the summary or else the alert name, and adds the size of a group.
 fn build_title(json: &Value, first: &Value, labels: &[(String, String)], count: usize) -> String {
     let text = |value: &Value, pointer: &str| {
-        value.pointer(pointer).and_then(Value::as_str).filter(|text| !text.trim().is_empty()).map(|text| text.trim().to_owned())
+        value
+            .pointer(pointer)
+            .and_then(Value::as_str)
+            .filter(|text| !text.trim().is_empty())
+            .map(|text| text.trim().to_owned())
     };
-    let summary = if count > 1 { text(json, "/commonAnnotations/summary") } else { text(first, "/annotations/summary") };
+    let summary = if count > 1 {
+        text(json, "/commonAnnotations/summary")
+    } else {
+        text(first, "/annotations/summary")
+    };
     let name = || {
-        text(json, "/commonLabels/alertname").or_else(|| labels.iter().find(|(key, _)| key == "alertname").map(|(_, name)| name.clone()))
+        text(json, "/commonLabels/alertname").or_else(|| {
+            labels.iter().find(|(key, _)| key == "alertname").map(|(_, name)| name.clone())
+        })
     };
-    let title = summary.or_else(name).or_else(|| text(first, "/labels/alertname")).unwrap_or_else(|| "Alert without a name".to_owned());
+    let title = summary
+        .or_else(name)
+        .or_else(|| text(first, "/labels/alertname"))
+        .unwrap_or_else(|| "Alert without a name".to_owned());
     let title: String = title.chars().take(200).collect();
     if count > 1 { format!("{title} ({count} alerts)") } else { title }
 }
 
 /// Reads the query in the generator URL, from an hour before the onset until now.
-fn read_query(alert: &Value, onset: Option<Micros>, context: &Context<'_>) -> Option<(Option<String>, Query)> {
+fn read_query(
+    alert: &Value,
+    onset: Option<Micros>,
+    context: &Context<'_>,
+) -> Option<(Option<String>, Query)> {
     let url = Url::parse(alert.get("generatorURL")?.as_str()?).ok()?;
     let Translation { source, mut query } = translate_url(&url, context, &mut Vec::new()).ok()?;
-    if let (Some(onset), Ask::PromqlInstant { text } | Ask::PromqlRange { text, .. }) = (onset, &query.ask) {
-        let window = Window { start: onset.min(context.now).plus_secs(-LEAD_SECS), end: context.now };
+    if let (Some(onset), Ask::PromqlInstant { text } | Ask::PromqlRange { text, .. }) =
+        (onset, &query.ask)
+    {
+        let window =
+            Window { start: onset.min(context.now).plus_secs(-LEAD_SECS), end: context.now };
         let step_secs = default_step(window, DEFAULT_POINTS);
-        query = Query { ask: Ask::PromqlRange { text: text.clone(), step_secs, piece_secs: None }, window };
+        query = Query {
+            ask: Ask::PromqlRange { text: text.clone(), step_secs, piece_secs: None },
+            window,
+        };
     }
     Some((source, query))
 }

@@ -26,15 +26,26 @@ impl DocumentSearch {
         let lucene = Some(lucene).filter(|text| !text.trim().is_empty());
         if clauses.is_empty() && sort.is_empty() {
             notes.push(format!("The oldest {SIZE} matching documents are listed."));
-            return Ok(Ask::QueryString { index, text: lucene.unwrap_or_else(|| "*".to_owned()), time_field, size: SIZE });
+            return Ok(Ask::QueryString {
+                index,
+                text: lucene.unwrap_or_else(|| "*".to_owned()),
+                time_field,
+                size: SIZE,
+            });
         }
-        clauses.extend(lucene.map(|text| json!({ "query_string": { "query": text, "analyze_wildcard": true } })));
+        clauses
+            .extend(lucene.map(
+                |text| json!({ "query_string": { "query": text, "analyze_wildcard": true } }),
+            ));
         if sort.is_empty() {
             sort.push(sort_by(&time_field, "desc"));
         }
         let text = json!({ "query": all_of(clauses), "sort": sort, "size": SIZE }).to_string();
         if text.chars().count() > MAX_QUERY_CHARS {
-            return Err(format!("the translated query is longer than {MAX_QUERY_CHARS} characters").into());
+            return Err(format!(
+                "the translated query is longer than {MAX_QUERY_CHARS} characters"
+            )
+            .into());
         }
         dsl::check(&text).map_err(|_| "the translated query is nested too deeply")?;
         search::note_relative_times(&text, notes);

@@ -12,16 +12,28 @@ use url::Url;
 /// The scrape interval that Grafana assumes, unless the query sets "Min step".
 const DEFAULT_SCRAPE_SECS: u32 = 15;
 
-pub(super) fn translate_explore(url: &Url, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Translation> {
-    let pane = parse_first_pane(url, notes).ok_or("the Explore state in the URL is missing, cut off or malformed")?;
+pub(super) fn translate_explore(
+    url: &Url,
+    context: &Context<'_>,
+    notes: &mut Vec<String>,
+) -> Result<Translation> {
+    let pane = parse_first_pane(url, notes)
+        .ok_or("the Explore state in the URL is missing, cut off or malformed")?;
     let query = find_visible_query(&pane, notes)?;
     let datasource = query.get("datasource").or(pane.get("datasource")).unwrap_or(&Value::Null);
-    let name = datasource.as_str().or(get_text(datasource, "uid")).or(get_text(&pane, "datasource")).unwrap_or_default();
+    let name = datasource
+        .as_str()
+        .or(get_text(datasource, "uid"))
+        .or(get_text(&pane, "datasource"))
+        .unwrap_or_default();
     let kind = find_kind(get_text(datasource, "type"), name, query)?;
-    let (from, to) = (times::to_text(pane.pointer("/range/from")), times::to_text(pane.pointer("/range/to")));
+    let (from, to) =
+        (times::to_text(pane.pointer("/range/from")), times::to_text(pane.pointer("/range/to")));
     let window = times::resolve_window(&from, &to, context, notes)?;
     let names = [name, get_text(&pane, "datasource").unwrap_or_default()];
-    let is_named = |source: &&super::KnownSource| source.kind == kind && names.iter().any(|name| source.name.eq_ignore_ascii_case(name));
+    let is_named = |source: &&super::KnownSource| {
+        source.kind == kind && names.iter().any(|name| source.name.eq_ignore_ascii_case(name))
+    };
     let named = context.sources.iter().find(is_named).map(|source| source.name.clone());
     let source = named.or_else(|| context.find_source(kind, url, "", notes));
     let ask = match kind {
@@ -33,12 +45,18 @@ pub(super) fn translate_explore(url: &Url, context: &Context<'_>, notes: &mut Ve
 
 /// Explains why a panel cannot be run, and preserves its time range.
 pub(super) fn refuse_panel(url: &Url, context: &Context<'_>) -> Untranslatable {
-    let mut reason = "a dashboard URL does not contain its query; open the panel in Explore and copy that URL".to_owned();
+    let mut reason =
+        "a dashboard URL does not contain its query; open the panel in Explore and copy that URL"
+            .to_owned();
     let mut params = Params::from_query(url);
     if let (Some(from), Some(to)) = (params.take("from"), params.take("to"))
         && let Ok(window) = times::resolve_window(&from, &to, context, &mut Vec::new())
     {
-        reason.push_str(&format!("; its window is {} to {}", window.start.rfc3339(), window.end.rfc3339()));
+        reason.push_str(&format!(
+            "; its window is {} to {}",
+            window.start.rfc3339(),
+            window.end.rfc3339()
+        ));
     }
     reason.into()
 }
@@ -47,7 +65,8 @@ fn parse_first_pane(url: &Url, notes: &mut Vec<String>) -> Option<Value> {
     let mut params = Params::from_query(url);
     let (pane, has_more) = match params.take("panes") {
         Some(panes) => {
-            let mut panes = serde_json::from_str::<serde_json::Map<String, Value>>(&panes).ok()?.into_values();
+            let mut panes =
+                serde_json::from_str::<serde_json::Map<String, Value>>(&panes).ok()?.into_values();
             (panes.next()?, panes.next().is_some())
         }
         None => (serde_json::from_str(&params.take("left")?).ok()?, params.contains("right")),
@@ -57,20 +76,27 @@ fn parse_first_pane(url: &Url, notes: &mut Vec<String>) -> Option<Value> {
     }
     // Older versions write a list: `["now-1h","now","Prometheus",{"expr":"up"}]`.
     if let Some([from, to, datasource, queries @ ..]) = pane.as_array().map(Vec::as_slice) {
-        return Some(json!({ "range": { "from": from, "to": to }, "datasource": datasource, "queries": queries }));
+        return Some(
+            json!({ "range": { "from": from, "to": to }, "datasource": datasource, "queries": queries }),
+        );
     }
     Some(pane)
 }
 
 fn find_visible_query<'a>(pane: &'a Value, notes: &mut Vec<String>) -> Result<&'a Value> {
     let queries = pane.get("queries").and_then(Value::as_array).into_iter().flatten();
-    let has_text = |query: &&Value| get_text(query, "expr").is_some() || query.get("query").is_some_and(Value::is_string);
+    let has_text = |query: &&Value| {
+        get_text(query, "expr").is_some() || query.get("query").is_some_and(Value::is_string)
+    };
     let mut visible = queries.filter(|query| !is_set(query, "hide")).filter(has_text);
     let first = visible.next().ok_or("the pane has no visible PromQL or Lucene query")?;
     if visible.next().is_some() {
         notes.push("The URL contains several queries; this is the first visible one.".to_owned());
     }
-    if ["adhocFilters", "scopes"].iter().any(|key| first.get(key).is_some_and(|filters| filters.get(0).is_some())) {
+    if ["adhocFilters", "scopes"]
+        .iter()
+        .any(|key| first.get(key).is_some_and(|filters| filters.get(0).is_some()))
+    {
         return Err("ad hoc filters and scopes are not supported; write them into the query".into());
     }
     Ok(first)
@@ -99,13 +125,19 @@ fn find_kind(plugin: Option<&str>, name: &str, query: &Value) -> Result<SourceKi
 fn translate_promql(query: &Value, window: Window, notes: &mut Vec<String>) -> Result<Ask> {
     let expr = get_text(query, "expr").ok_or("the query has no PromQL expression")?;
     let min_step = get_text(query, "interval").unwrap_or_default().trim_start_matches('>');
-    let is_automatic = min_step.is_empty() || min_step.starts_with("$__") || min_step.starts_with("${__");
-    let scrape_secs = if is_automatic { DEFAULT_SCRAPE_SECS } else { times::parse_step(min_step, notes)? };
+    let is_automatic =
+        min_step.is_empty() || min_step.starts_with("$__") || min_step.starts_with("${__");
+    let scrape_secs =
+        if is_automatic { DEFAULT_SCRAPE_SECS } else { times::parse_step(min_step, notes)? };
     let interval_secs = default_step(window, DEFAULT_POINTS).max(scrape_secs);
     let rate_secs = interval_secs.saturating_add(scrape_secs).max(scrape_secs.saturating_mul(4));
     let step_secs = if min_step.contains("__rate_interval") { rate_secs } else { interval_secs };
     let range_secs = u32::try_from(window.secs()).unwrap_or(u32::MAX).max(1);
-    let text = variables::substitute(expr, &[("__interval", step_secs), ("__rate_interval", rate_secs), ("__range", range_secs)], notes)?;
+    let text = variables::substitute(
+        expr,
+        &[("__interval", step_secs), ("__rate_interval", rate_secs), ("__range", range_secs)],
+        notes,
+    )?;
     if is_set(query, "instant") && !is_set(query, "range") {
         return Ok(Ask::PromqlInstant { text });
     }
@@ -113,7 +145,12 @@ fn translate_promql(query: &Value, window: Window, notes: &mut Vec<String>) -> R
     Ok(Ask::PromqlRange { text, step_secs, piece_secs: None })
 }
 
-fn translate_lucene(query: &Value, source: Option<&str>, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Ask> {
+fn translate_lucene(
+    query: &Value,
+    source: Option<&str>,
+    context: &Context<'_>,
+    notes: &mut Vec<String>,
+) -> Result<Ask> {
     if let Some(language) = get_text(query, "queryType").filter(|language| *language != "lucene") {
         return Err(format!("the query type {language} is not supported").into());
     }
@@ -124,8 +161,16 @@ fn translate_lucene(query: &Value, source: Option<&str>, context: &Context<'_>, 
         notes.push("The pane's metrics and groupings are not applied.".to_owned());
     }
     notes.push("The URL does not contain an index. The source's default is used unless you name the index.".to_owned());
-    let time_field = get_text(query, "timeField").map_or_else(|| context.find_time_field(source, notes), str::to_owned);
-    DocumentSearch { index: String::new(), time_field, lucene, clauses: Vec::new(), sort: Vec::new() }.build(notes)
+    let time_field = get_text(query, "timeField")
+        .map_or_else(|| context.find_time_field(source, notes), str::to_owned);
+    DocumentSearch {
+        index: String::new(),
+        time_field,
+        lucene,
+        clauses: Vec::new(),
+        sort: Vec::new(),
+    }
+    .build(notes)
 }
 
 fn get_text<'a>(object: &'a Value, key: &str) -> Option<&'a str> {

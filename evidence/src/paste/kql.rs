@@ -20,12 +20,16 @@ pub(super) struct Scope<'a> {
 
 pub(super) fn translate(text: &str, scope: Scope<'_>) -> Result<Value> {
     let query = parser::parse(text).and_then(|expr| scope.emit(&expr));
-    query.map_err(|Untranslatable(reason)| format!("the KQL cannot be translated ({reason}): {text:.500}").into())
+    query.map_err(|Untranslatable(reason)| {
+        format!("the KQL cannot be translated ({reason}): {text:.500}").into()
+    })
 }
 
 impl Scope<'_> {
     fn emit(self, expr: &Expr) -> Result<Value> {
-        let emit_all = |operands: &[Expr]| operands.iter().map(|operand| self.emit(operand)).collect::<Result<Vec<_>>>();
+        let emit_all = |operands: &[Expr]| {
+            operands.iter().map(|operand| self.emit(operand)).collect::<Result<Vec<_>>>()
+        };
         match expr {
             Expr::Or(operands) => emit_all(operands).map(any_of),
             Expr::And(operands) => emit_all(operands).map(all_of),
@@ -49,11 +53,18 @@ impl Scope<'_> {
     fn emit_match(self, field: &Literal, value: &Literal) -> Result<Value> {
         let (name, text) = (self.qualify(field), value.text());
         Ok(if value.is_only_wildcard() {
-            if field.is_only_wildcard() { json!({ "match_all": {} }) } else { json!({ "exists": { "field": name } }) }
+            if field.is_only_wildcard() {
+                json!({ "match_all": {} })
+            } else {
+                json!({ "exists": { "field": name } })
+            }
         } else if value.has_wildcard() {
             // Kibana matches one pattern against a keyword field, but separate words against a text field.
             if text.contains(char::is_whitespace) && !name.ends_with(".keyword") {
-                return Err(format!("the meaning of a wildcard with spaces depends on the type of the field {name}").into());
+                return Err(format!(
+                    "the meaning of a wildcard with spaces depends on the type of the field {name}"
+                )
+                .into());
             }
             json!({ "query_string": { "fields": [name], "query": to_query_string(value).replace(' ', "\\ ") } })
         } else if field.has_wildcard() {
@@ -68,7 +79,8 @@ impl Scope<'_> {
     }
 
     fn emit_range(self, field: &str, operators: &[&str], value: &str) -> Value {
-        let mut range: Map<_, _> = operators.iter().map(|operator| ((*operator).to_owned(), json!(value))).collect();
+        let mut range: Map<_, _> =
+            operators.iter().map(|operator| ((*operator).to_owned(), json!(value))).collect();
         if times::depends_on_zone(value) {
             range.insert("time_zone".to_owned(), json!(self.zone.unwrap_or("UTC")));
         }
@@ -94,6 +106,12 @@ fn match_type(value: &Literal) -> &'static str {
 
 /// Writes a wildcard pattern in query string syntax, escaping every other operator.
 fn to_query_string(pattern: &Literal) -> String {
-    let escape_char = |char| r#"+-=&|<>!(){}[]^"~*?:\/"#.contains(char).then_some('\\').into_iter().chain([char]);
-    pattern.segments.iter().map(|segment| segment.chars().flat_map(escape_char).collect::<String>()).collect::<Vec<_>>().join("*")
+    let escape_char =
+        |char| r#"+-=&|<>!(){}[]^"~*?:\/"#.contains(char).then_some('\\').into_iter().chain([char]);
+    pattern
+        .segments
+        .iter()
+        .map(|segment| segment.chars().flat_map(escape_char).collect::<String>())
+        .collect::<Vec<_>>()
+        .join("*")
 }

@@ -18,7 +18,9 @@ impl Params {
 
     /// Parses the parameters of a single-page application: `#/route?a=b`.
     pub fn from_fragment(url: &Url) -> Self {
-        url.fragment().and_then(|fragment| fragment.split_once('?')).map_or_else(Self::default, |(_, encoded)| Self::parse(encoded))
+        url.fragment()
+            .and_then(|fragment| fragment.split_once('?'))
+            .map_or_else(Self::default, |(_, encoded)| Self::parse(encoded))
     }
 
     pub fn contains(&self, name: &str) -> bool {
@@ -33,9 +35,17 @@ impl Params {
 
     /// Names the remaining parameters, except `harmless` ones. Values are omitted because they may be secret.
     pub fn note_unused(self, harmless: &[&str], notes: &mut Vec<String>) {
-        let names: BTreeSet<&str> = self.0.iter().map(|(name, _)| name.as_str()).filter(|name| !harmless.contains(name)).collect();
+        let names: BTreeSet<&str> = self
+            .0
+            .iter()
+            .map(|(name, _)| name.as_str())
+            .filter(|name| !harmless.contains(name))
+            .collect();
         if !names.is_empty() {
-            notes.push(format!("These parameters are not sent, so the result may differ: {}.", Vec::from_iter(names).join(", ")));
+            notes.push(format!(
+                "These parameters are not sent, so the result may differ: {}.",
+                Vec::from_iter(names).join(", ")
+            ));
         }
     }
 }

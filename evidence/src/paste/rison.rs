@@ -30,7 +30,9 @@ impl<'a> Parser<'a> {
         if self.take("'") {
             return self.parse_quoted().map(Value::String);
         }
-        for (word, value) in [("!t", Value::Bool(true)), ("!f", Value::Bool(false)), ("!n", Value::Null)] {
+        for (word, value) in
+            [("!t", Value::Bool(true)), ("!f", Value::Bool(false)), ("!n", Value::Null)]
+        {
             if self.take(word) {
                 return Some(value);
             }
@@ -49,7 +51,8 @@ impl<'a> Parser<'a> {
             if !object.is_empty() && !self.take(",") {
                 return None;
             }
-            let key = if self.take("'") { self.parse_quoted()? } else { self.parse_word()?.to_owned() };
+            let key =
+                if self.take("'") { self.parse_quoted()? } else { self.parse_word()?.to_owned() };
             if !self.take(":") {
                 return None;
             }
@@ -75,7 +78,9 @@ impl<'a> Parser<'a> {
         let mut chars = self.rest.char_indices();
         loop {
             match chars.next()? {
-                (_, '!') => text.push(chars.next().map(|(_, char)| char).filter(|char| matches!(char, '!' | '\''))?),
+                (_, '!') => text.push(
+                    chars.next().map(|(_, char)| char).filter(|char| matches!(char, '!' | '\''))?,
+                ),
                 (at, '\'') => {
                     self.rest = self.rest.get(at + 1..)?;
                     return Some(text);

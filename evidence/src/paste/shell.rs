@@ -83,7 +83,8 @@ fn read_word(input: &mut Input<'_>, word: &mut Word) -> Option<()> {
 }
 
 fn push_expandable(char: char, input: &mut Input<'_>, word: &mut Word) {
-    let starts_name = input.peek().is_some_and(|next| next.is_ascii_alphanumeric() || "_{(".contains(*next));
+    let starts_name =
+        input.peek().is_some_and(|next| next.is_ascii_alphanumeric() || "_{(".contains(*next));
     word.expands |= char == '`' || (char == '$' && starts_name);
     word.text.push(char);
 }
@@ -130,5 +131,6 @@ fn read_ansi_quoted(input: &mut Input<'_>, word: &mut Word) -> Option<()> {
 
 fn read_code_point(input: &mut Input<'_>, radix: u32, max_digits: usize) -> char {
     let digits = std::iter::from_fn(|| input.next_if(|char| char.is_digit(radix))?.to_digit(radix));
-    char::from_u32(digits.take(max_digits).fold(0, |code, digit| code * radix + digit)).unwrap_or(char::REPLACEMENT_CHARACTER)
+    char::from_u32(digits.take(max_digits).fold(0, |code, digit| code * radix + digit))
+        .unwrap_or(char::REPLACEMENT_CHARACTER)
 }

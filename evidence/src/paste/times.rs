@@ -12,12 +12,20 @@ pub(super) enum Rounding {
 }
 
 /// Resolves a dashboard's time range in the user's time zone.
-pub(super) fn resolve_window(from: &str, to: &str, context: &Context<'_>, notes: &mut Vec<String>) -> Result<Window> {
+pub(super) fn resolve_window(
+    from: &str,
+    to: &str,
+    context: &Context<'_>,
+    notes: &mut Vec<String>,
+) -> Result<Window> {
     if from.is_empty() || to.is_empty() {
         return Err("the URL does not contain a time range".into());
     }
     let zone = context.zone.clone().unwrap_or_else(Zone::utc);
-    let (start, end) = (resolve(from, Rounding::Down, &zone, context.now)?, resolve(to, Rounding::Up, &zone, context.now)?);
+    let (start, end) = (
+        resolve(from, Rounding::Down, &zone, context.now)?,
+        resolve(to, Rounding::Up, &zone, context.now)?,
+    );
     let window = Window::new(start, end).ok_or("the window ends before it starts")?;
     if from.contains("now") || to.contains("now") {
         note_absolute(from, to, window, notes);
@@ -29,7 +37,11 @@ pub(super) fn resolve_window(from: &str, to: &str, context: &Context<'_>, notes:
 }
 
 pub(super) fn note_absolute(from: &str, to: &str, window: Window, notes: &mut Vec<String>) {
-    notes.push(format!("{from} to {to} was made absolute: {} to {}.", window.start.rfc3339(), window.end.rfc3339()));
+    notes.push(format!(
+        "{from} to {to} was made absolute: {} to {}.",
+        window.start.rfc3339(),
+        window.end.rfc3339()
+    ));
 }
 
 /// Resolves an absolute or relative time, using `zone` where the text depends on one.
@@ -50,7 +62,9 @@ pub(super) fn depends_on_zone(text: &str) -> bool {
         return text.contains('/');
     }
     let Some((date, time)) = text.split_at_checked("2026-09-10".len()) else { return false };
-    date.parse::<chrono::NaiveDate>().is_ok() && !time.contains(['Z', 'z', '+', '-']) && !time.ends_with("UTC")
+    date.parse::<chrono::NaiveDate>().is_ok()
+        && !time.contains(['Z', 'z', '+', '-'])
+        && !time.ends_with("UTC")
 }
 
 /// Returns a JSON time, which is a string or an epoch number, as text. Anything else is empty.
@@ -64,7 +78,8 @@ pub(super) fn to_text(time: Option<&Value>) -> String {
 
 /// Parses a positive Prometheus duration, such as `14m23s512ms` or `7.5`, into microseconds.
 pub(super) fn parse_micros(text: &str) -> Result<i64> {
-    let parse_whole = |text: &str| parse_duration(text).ok().map(|secs| i64::from(secs) * 1_000_000);
+    let parse_whole =
+        |text: &str| parse_duration(text).ok().map(|secs| i64::from(secs) * 1_000_000);
     let parse_with_millis = |text: &str| {
         let whole = text.trim_end_matches(|char: char| char.is_ascii_digit());
         let millis: u32 = text.strip_prefix(whole)?.parse().ok()?;
@@ -81,7 +96,8 @@ pub(super) fn parse_micros(text: &str) -> Result<i64> {
 /// Parses a step, rounding it up to whole seconds.
 pub(super) fn parse_step(text: &str, notes: &mut Vec<String>) -> Result<u32> {
     let micros = parse_micros(text)?.unsigned_abs();
-    let secs = u32::try_from(micros.div_ceil(1_000_000)).map_err(|_| TimeError::Duration(text.to_owned()))?;
+    let secs = u32::try_from(micros.div_ceil(1_000_000))
+        .map_err(|_| TimeError::Duration(text.to_owned()))?;
     if !micros.is_multiple_of(1_000_000) {
         notes.push(format!("The step {text} was rounded up to {secs} s."));
     }

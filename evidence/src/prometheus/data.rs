@@ -25,7 +25,9 @@ pub(super) fn read(data: &RawValue) -> Option<Reading> {
         "matrix" | "vector" => {
             // Some proxies send `null` for an empty list.
             let rows: Option<Vec<Row>> = serde_json::from_str(result.get()).ok()?;
-            Some(build_reading(rows.unwrap_or_default().into_iter().map(Row::into_series).collect()))
+            Some(build_reading(
+                rows.unwrap_or_default().into_iter().map(Row::into_series).collect(),
+            ))
         }
         "scalar" => {
             let Sample(point) = serde_json::from_str(result.get()).ok()?;
@@ -41,7 +43,11 @@ pub(super) fn read(data: &RawValue) -> Option<Reading> {
 }
 
 pub(super) fn build_reading(series: Vec<Series>) -> Reading {
-    Reading::succeeded(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series })
+    Reading::succeeded(
+        Outcome::of_series(&series),
+        Headline::of_series(&series),
+        Data::Series { series },
+    )
 }
 
 /// One row of a vector or matrix.
@@ -75,8 +81,10 @@ impl<'de> Deserialize<'de> for Sample {
         #[derive(serde::Deserialize)]
         struct Pair<'a>(f64, #[serde(borrow)] Cow<'a, str>);
         let Pair(secs, text) = Pair::deserialize(deserializer)?;
-        let at = Micros::from_secs_f64(secs).ok_or_else(|| D::Error::custom("time out of range"))?;
-        let value = Number::parse(&text).ok_or_else(|| D::Error::custom("value is not a number"))?;
+        let at =
+            Micros::from_secs_f64(secs).ok_or_else(|| D::Error::custom("time out of range"))?;
+        let value =
+            Number::parse(&text).ok_or_else(|| D::Error::custom("value is not a number"))?;
         Ok(Self(Point { at, value }))
     }
 }

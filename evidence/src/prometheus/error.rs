@@ -8,27 +8,88 @@ use crate::time::{Micros, Window, default_step, duration_text};
 /// Prometheus's built-in limit on points per series.
 const DEFAULT_POINTS_LIMIT: u32 = 11_000;
 
-const NARROW_QUERY_HINT: &str = "Use a shorter window, a narrower selector, or an instant query with offset.";
+const NARROW_QUERY_HINT: &str =
+    "Use a shorter window, a narrower selector, or an instant query with offset.";
 
 /// Known errors, most specific first: lowercase message fragment, reason code, summary and hint. An
 /// empty hint is derived from the message.
 const CAUSES: [(&str, &str, &str, &str); 36] = [
     ("exceeded maximum resolution", "too_many_points", "the step is too fine for this window", ""),
     ("too many points", "too_many_points", "the step is too fine for this window", ""),
-    ("too many samples", "too_many_samples", "the query needs more samples than the source allows", NARROW_QUERY_HINT),
-    ("maxsamplesperquery", "too_many_samples", "the query needs more samples than the source allows", NARROW_QUERY_HINT),
-    ("maxuniquetimeseries", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
-    ("number of matching timeseries exceeds", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
-    ("max number of series", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
-    ("max-fetched-series", "too_many_series", "the query selects more series than the source allows", NARROW_QUERY_HINT),
+    (
+        "too many samples",
+        "too_many_samples",
+        "the query needs more samples than the source allows",
+        NARROW_QUERY_HINT,
+    ),
+    (
+        "maxsamplesperquery",
+        "too_many_samples",
+        "the query needs more samples than the source allows",
+        NARROW_QUERY_HINT,
+    ),
+    (
+        "maxuniquetimeseries",
+        "too_many_series",
+        "the query selects more series than the source allows",
+        NARROW_QUERY_HINT,
+    ),
+    (
+        "number of matching timeseries exceeds",
+        "too_many_series",
+        "the query selects more series than the source allows",
+        NARROW_QUERY_HINT,
+    ),
+    (
+        "max number of series",
+        "too_many_series",
+        "the query selects more series than the source allows",
+        NARROW_QUERY_HINT,
+    ),
+    (
+        "max-fetched-series",
+        "too_many_series",
+        "the query selects more series than the source allows",
+        NARROW_QUERY_HINT,
+    ),
     ("duplicate series", "duplicate_series", "multiple series match where only one is allowed", ""),
-    ("duplicate time series", "duplicate_series", "multiple series match where only one is allowed", ""),
+    (
+        "duplicate time series",
+        "duplicate_series",
+        "multiple series match where only one is allowed",
+        "",
+    ),
     ("many-to-many", "duplicate_series", "multiple series match where only one is allowed", ""),
-    ("multiple matches for labels", "duplicate_series", "multiple series match where only one is allowed", ""),
-    ("same labelset", "duplicate_series", "two series end up with the same labels", "Keep a label that distinguishes them."),
-    ("parse error", "syntax", "the query is not valid PromQL", "Correct the query at the position given in the error."),
-    ("unexpected token", "syntax", "the query is not valid PromQL", "Correct the query at the position given in the error."),
-    ("unparsed data", "syntax", "the query is not valid PromQL", "Correct the query at the position given in the error."),
+    (
+        "multiple matches for labels",
+        "duplicate_series",
+        "multiple series match where only one is allowed",
+        "",
+    ),
+    (
+        "same labelset",
+        "duplicate_series",
+        "two series end up with the same labels",
+        "Keep a label that distinguishes them.",
+    ),
+    (
+        "parse error",
+        "syntax",
+        "the query is not valid PromQL",
+        "Correct the query at the position given in the error.",
+    ),
+    (
+        "unexpected token",
+        "syntax",
+        "the query is not valid PromQL",
+        "Correct the query at the position given in the error.",
+    ),
+    (
+        "unparsed data",
+        "syntax",
+        "the query is not valid PromQL",
+        "Correct the query at the position given in the error.",
+    ),
     (
         "unknown function",
         "syntax",
@@ -42,27 +103,77 @@ const CAUSES: [(&str, &str, &str, &str); 36] = [
         "Check the function's name and the source's version.",
     ),
     ("missing arg", "syntax", "the query is missing", "Write a query."),
-    ("zero or negative query resolution", "bad_parameter", "the step is not a positive number", "Choose a step of one second or more."),
-    ("end timestamp must not be before", "bad_parameter", "the window ends before it starts", "Swap start and end."),
-    ("to a valid timestamp", "bad_parameter", "a time could not be read", "Write the time like 2026-09-10T13:30:00Z."),
-    ("to a valid duration", "bad_parameter", "a duration could not be read", "Write the duration like 30s, 5m or 1h."),
-    ("no match[] parameter", "bad_parameter", "no selector was given", "Give a selector such as up{job=\"kafka\"}."),
+    (
+        "zero or negative query resolution",
+        "bad_parameter",
+        "the step is not a positive number",
+        "Choose a step of one second or more.",
+    ),
+    (
+        "end timestamp must not be before",
+        "bad_parameter",
+        "the window ends before it starts",
+        "Swap start and end.",
+    ),
+    (
+        "to a valid timestamp",
+        "bad_parameter",
+        "a time could not be read",
+        "Write the time like 2026-09-10T13:30:00Z.",
+    ),
+    (
+        "to a valid duration",
+        "bad_parameter",
+        "a duration could not be read",
+        "Write the duration like 30s, 5m or 1h.",
+    ),
+    (
+        "no match[] parameter",
+        "bad_parameter",
+        "no selector was given",
+        "Give a selector such as up{job=\"kafka\"}.",
+    ),
     ("timed out", "timed_out", "the query timed out", NARROW_QUERY_HINT),
     ("timeout", "timed_out", "the query timed out", NARROW_QUERY_HINT),
     ("deadline exceeded", "timed_out", "the query timed out", NARROW_QUERY_HINT),
     ("canceled", "cancelled", "the source cancelled the query", "Run it again if needed."),
     ("cancelled", "cancelled", "the source cancelled the query", "Run it again if needed."),
-    ("too many outstanding requests", "rate_limited", "the source is overloaded", "Wait a minute, then retry once with a smaller query."),
-    ("couldn't start executing", "rate_limited", "the source is overloaded", "Wait a minute, then retry once with a smaller query."),
-    ("too many requests", "rate_limited", "the source is overloaded", "Wait a minute, then retry once with a smaller query."),
+    (
+        "too many outstanding requests",
+        "rate_limited",
+        "the source is overloaded",
+        "Wait a minute, then retry once with a smaller query.",
+    ),
+    (
+        "couldn't start executing",
+        "rate_limited",
+        "the source is overloaded",
+        "Wait a minute, then retry once with a smaller query.",
+    ),
+    (
+        "too many requests",
+        "rate_limited",
+        "the source is overloaded",
+        "Wait a minute, then retry once with a smaller query.",
+    ),
     (
         "no org id",
         "unauthorized",
         "the source requires a tenant ID",
         "Set it in the source's configuration: headers = { X-Scope-OrgID = \"...\" }.",
     ),
-    ("not ready", "unavailable", "the source is starting", "Wait until it has loaded its data, then retry."),
-    ("unavailable", "unavailable", "the source is not available", "Check that all its components are running, then retry."),
+    (
+        "not ready",
+        "unavailable",
+        "the source is starting",
+        "Wait until it has loaded its data, then retry.",
+    ),
+    (
+        "unavailable",
+        "unavailable",
+        "the source is not available",
+        "Check that all its components are running, then retry.",
+    ),
     (
         "connection refused",
         "unavailable",
@@ -79,11 +190,16 @@ pub(super) fn read(status: u16, error_type: &str, message: &str) -> Reading {
     };
     // Quoted parts contain the query or label values, which must not affect the classification.
     let unquoted = strip_quoted(message).to_lowercase();
-    if let Some((_, code, summary, hint)) = CAUSES.iter().find(|(fragment, ..)| unquoted.contains(fragment)) {
+    if let Some((_, code, summary, hint)) =
+        CAUSES.iter().find(|(fragment, ..)| unquoted.contains(fragment))
+    {
         let hint = match *code {
             "too_many_points" => match parse_window(message) {
                 Some(window) => suggest_step(window, parse_points_limit(message)),
-                None => format!("Choose a coarser step: the window's seconds divided by {}, or more.", parse_points_limit(message) - 1),
+                None => format!(
+                    "Choose a coarser step: the window's seconds divided by {}, or more.",
+                    parse_points_limit(message) - 1
+                ),
             },
             "duplicate_series" if hint.is_empty() => suggest_deduplication(message),
             _ => (*hint).to_owned(),
@@ -91,11 +207,21 @@ pub(super) fn read(status: u16, error_type: &str, message: &str) -> Reading {
         return Reading::failed(code, *summary, detail, hint);
     }
     match (error_type, status) {
-        ("timeout", _) => Reading::failed("timed_out", "the query timed out", detail, NARROW_QUERY_HINT),
-        ("canceled", _) => Reading::failed("cancelled", "the source cancelled the query", detail, "Run it again if needed."),
-        ("bad_data", 400) => {
-            Reading::failed("bad_parameter", "the source rejected a request parameter", detail, "Correct the parameter named in the error.")
+        ("timeout", _) => {
+            Reading::failed("timed_out", "the query timed out", detail, NARROW_QUERY_HINT)
         }
+        ("canceled", _) => Reading::failed(
+            "cancelled",
+            "the source cancelled the query",
+            detail,
+            "Run it again if needed.",
+        ),
+        ("bad_data", 400) => Reading::failed(
+            "bad_parameter",
+            "the source rejected a request parameter",
+            detail,
+            "Correct the parameter named in the error.",
+        ),
         ("execution", _) | (_, 422) => Reading::failed(
             "execution",
             "the query could not be computed",
@@ -103,7 +229,12 @@ pub(super) fn read(status: u16, error_type: &str, message: &str) -> Reading {
             "Read the source's error message, then change the query.",
         ),
         // A success status gives no information about the error.
-        (_, 200..=299) => Reading::failed("source_error", "the source reports an error", detail, "Read the source's error message."),
+        (_, 200..=299) => Reading::failed(
+            "source_error",
+            "the source reports an error",
+            detail,
+            "Read the source's error message.",
+        ),
         _ => body::classify_status(&super::API, status, detail),
     }
 }
@@ -112,15 +243,23 @@ pub(super) fn read(status: u16, error_type: &str, message: &str) -> Reading {
 pub(super) fn suggest_step(window: Window, limit: u32) -> String {
     let step = default_step(window, limit);
     let points = window.secs() / i64::from(step) + 1;
-    format!("Use a step of {} ({step} s) or more: the whole window then has {points} points per series.", duration_text(step))
+    format!(
+        "Use a step of {} ({step} s) or more: the whole window then has {points} points per series.",
+        duration_text(step)
+    )
 }
 
 /// Extracts the limit on points per series from an error message.
 pub(super) fn parse_points_limit(message: &str) -> u32 {
-    let after =
-        ["maximum resolution of ", "maximum number of points is "].into_iter().find_map(|prefix| Some(message.split_once(prefix)?.1));
-    let digits: String =
-        after.unwrap_or_default().chars().take_while(|char| char.is_ascii_digit() || *char == ',').filter(char::is_ascii_digit).collect();
+    let after = ["maximum resolution of ", "maximum number of points is "]
+        .into_iter()
+        .find_map(|prefix| Some(message.split_once(prefix)?.1));
+    let digits: String = after
+        .unwrap_or_default()
+        .chars()
+        .take_while(|char| char.is_ascii_digit() || *char == ',')
+        .filter(char::is_ascii_digit)
+        .collect();
     digits.parse().ok().filter(|limit| *limit >= 2).unwrap_or(DEFAULT_POINTS_LIMIT)
 }
 
@@ -131,20 +270,30 @@ fn parse_window(message: &str) -> Option<Window> {
         let digits = message.split_once(key)?.1;
         digits.get(..digits.bytes().take_while(u8::is_ascii_digit).count())?.parse().ok()
     };
-    Window::new(Micros(number("start=")?.checked_mul(1_000)?), Micros(number("end=")?.checked_mul(1_000)?))
+    Window::new(
+        Micros(number("start=")?.checked_mul(1_000)?),
+        Micros(number("end=")?.checked_mul(1_000)?),
+    )
 }
 
 /// Builds a hint that lists the labels in which two conflicting series differ.
 fn suggest_deduplication(message: &str) -> String {
-    let sets: Vec<Vec<(String, String)>> = parse_label_sets(message).into_iter().filter(|set| !set.is_empty()).collect();
+    let sets: Vec<Vec<(String, String)>> =
+        parse_label_sets(message).into_iter().filter(|set| !set.is_empty()).collect();
     let [.., a, b] = sets.as_slice() else {
         return "Aggregate one side first, or name the labels to match in on().".to_owned();
     };
     let differing: Vec<&str> = a
         .iter()
-        .filter(|(key, value)| b.iter().find(|(other, _)| other == key).is_none_or(|(_, other)| other != value))
+        .filter(|(key, value)| {
+            b.iter().find(|(other, _)| other == key).is_none_or(|(_, other)| other != value)
+        })
         .map(|(key, _)| key.as_str())
-        .chain(b.iter().filter(|(key, _)| !a.iter().any(|(other, _)| other == key)).map(|(key, _)| key.as_str()))
+        .chain(
+            b.iter()
+                .filter(|(key, _)| !a.iter().any(|(other, _)| other == key))
+                .map(|(key, _)| key.as_str()),
+        )
         .collect();
     if differing.is_empty() {
         return "Aggregate one side first, or name the labels to match in on().".to_owned();

@@ -12,8 +12,14 @@ use std::collections::HashMap;
 /// Querying stops at the first failed piece. If that is the first piece, `body` is its response.
 /// Otherwise `body` contains the preceding responses, and the remaining window is reported as
 /// missing.
-pub fn read_pieces(pieces: &[Query], status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
-    let responses: Vec<&RawValue> = serde_json::Deserializer::from_slice(body).into_iter().map_while(Result::ok).collect();
+pub fn read_pieces(
+    pieces: &[Query],
+    status: u16,
+    content_type: Option<&str>,
+    body: &[u8],
+) -> Reading {
+    let responses: Vec<&RawValue> =
+        serde_json::Deserializer::from_slice(body).into_iter().map_while(Result::ok).collect();
     if responses.is_empty() {
         return read(Endpoint::QueryRange, status, content_type, body);
     }
@@ -37,9 +43,13 @@ pub fn read_pieces(pieces: &[Query], status: u16, content_type: Option<&str>, bo
         truncated = truncated.or(piece.truncated);
     }
     let remaining = pieces.get(responses.len()..).unwrap_or_default();
-    let unanswered =
-        remaining.first().zip(remaining.last()).map(|(first, last)| Window { start: first.window.start, end: last.window.end });
-    missing.extend(unanswered.map(|window| format!("no response for {}, {} of {} pieces", window.text(), remaining.len(), pieces.len())));
+    let unanswered = remaining
+        .first()
+        .zip(remaining.last())
+        .map(|(first, last)| Window { start: first.window.start, end: last.window.end });
+    missing.extend(unanswered.map(|window| {
+        format!("no response for {}, {} of {} pieces", window.text(), remaining.len(), pieces.len())
+    }));
     Reading { missing, unanswered, truncated, remarks, ..data::build_reading(merged) }
 }
 
@@ -47,7 +57,11 @@ pub fn read_pieces(pieces: &[Query], status: u16, content_type: Option<&str>, bo
 fn append(existing: &mut Series, later: Series) {
     let mut points = std::mem::take(&mut existing.points);
     points.extend(later.points);
-    *existing = Series::new(std::mem::take(&mut existing.labels), points, existing.histograms.saturating_add(later.histograms));
+    *existing = Series::new(
+        std::mem::take(&mut existing.labels),
+        points,
+        existing.histograms.saturating_add(later.histograms),
+    );
 }
 
 /// Skips duplicates, because every piece repeats the warnings for the whole query.

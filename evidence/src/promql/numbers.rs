@@ -7,7 +7,10 @@ use promql_parser::parser::{Call, Expr, VectorSelector};
 
 /// Infers a unit such as `s` or `bytes per second` from metric names and functions; empty if it is uncertain.
 pub fn unit_of(text: &str) -> String {
-    let Ok(Unit { base, per_second }) = parse_measurement(text).map(|expr| infer_unit(&expr)) else { return String::new() };
+    let Ok(Unit { base, per_second }) = parse_measurement(text).map(|expr| infer_unit(&expr))
+    else {
+        return String::new();
+    };
     match (base.unwrap_or_default(), per_second) {
         ("", true) => "per second".to_owned(),
         (base, true) => format!("{base} per second"),
@@ -39,10 +42,16 @@ fn infer_unit(expr: &Expr) -> Unit {
         Expr::Paren(paren) => infer_unit(&paren.expr),
         Expr::Unary(unary) => infer_unit(&unary.expr),
         Expr::Subquery(subquery) => infer_unit(&subquery.expr),
-        Expr::VectorSelector(selector) => Unit { base: infer_selector_unit(selector), per_second: false },
-        Expr::MatrixSelector(selector) => Unit { base: infer_selector_unit(&selector.vs), per_second: false },
+        Expr::VectorSelector(selector) => {
+            Unit { base: infer_selector_unit(selector), per_second: false }
+        }
+        Expr::MatrixSelector(selector) => {
+            Unit { base: infer_selector_unit(&selector.vs), per_second: false }
+        }
         Expr::Aggregate(aggregate) => match aggregate.op.to_string().as_str() {
-            "sum" | "min" | "max" | "avg" | "topk" | "bottomk" | "quantile" | "stddev" => infer_unit(&aggregate.expr),
+            "sum" | "min" | "max" | "avg" | "topk" | "bottomk" | "quantile" | "stddev" => {
+                infer_unit(&aggregate.expr)
+            }
             _ => Unit::default(),
         },
         Expr::Call(call) => infer_call_unit(call),
@@ -53,7 +62,9 @@ fn infer_unit(expr: &Expr) -> Unit {
                 _ if binary.op.is_comparison_operator() && !binary.return_bool() => left,
                 "or" | "+" | "-" if left == right || is_number(&binary.rhs) => left,
                 // A sum divided by a count is a mean.
-                "/" if right.base == Some("") && left.per_second == right.per_second => Unit { base: left.base, per_second: false },
+                "/" if right.base == Some("") && left.per_second == right.per_second => {
+                    Unit { base: left.base, per_second: false }
+                }
                 _ => Unit::default(),
             }
         }
@@ -62,7 +73,9 @@ fn infer_unit(expr: &Expr) -> Unit {
 }
 
 fn infer_call_unit(call: &Call) -> Unit {
-    let argument = |index: usize| call.args.args.get(index).map(|argument| infer_unit(argument)).unwrap_or_default();
+    let argument = |index: usize| {
+        call.args.args.get(index).map(|argument| infer_unit(argument)).unwrap_or_default()
+    };
     match call.func.name {
         "rate" | "irate" | "deriv" => match argument(0) {
             Unit { base, per_second: false } => Unit { base, per_second: true },
@@ -71,13 +84,16 @@ fn infer_call_unit(call: &Call) -> Unit {
         // Bucket values are counts, but their bounds have the unit of the metric.
         "histogram_quantile" => {
             let found = call.args.args.get(1).map_or_else(Vec::new, |buckets| selectors(buckets));
-            let mut units = found.iter().map(|selector| unit_of_name(name_of(selector).unwrap_or_default().trim_end_matches("_bucket")));
+            let mut units = found.iter().map(|selector| {
+                unit_of_name(name_of(selector).unwrap_or_default().trim_end_matches("_bucket"))
+            });
             let first = units.next().filter(|first| !first.is_empty());
             Unit { base: first.filter(|first| units.all(|unit| unit == *first)), per_second: false }
         }
         "quantile_over_time" => argument(1),
-        "abs" | "avg_over_time" | "ceil" | "clamp" | "clamp_max" | "clamp_min" | "delta" | "floor" | "idelta" | "increase"
-        | "label_join" | "label_replace" | "last_over_time" | "max_over_time" | "min_over_time" | "round" | "sort" | "sort_desc"
+        "abs" | "avg_over_time" | "ceil" | "clamp" | "clamp_max" | "clamp_min" | "delta"
+        | "floor" | "idelta" | "increase" | "label_join" | "label_replace" | "last_over_time"
+        | "max_over_time" | "min_over_time" | "round" | "sort" | "sort_desc"
         | "stddev_over_time" | "sum_over_time" => argument(0),
         "time" | "timestamp" => Unit { base: Some("s"), per_second: false },
         _ => Unit::default(),
@@ -98,7 +114,10 @@ fn is_number(expr: &Expr) -> bool {
     match expr {
         Expr::NumberLiteral(_) => true,
         Expr::Paren(paren) => is_number(&paren.expr),
-        Expr::Call(call) => call.func.name == "vector" && call.args.args.first().is_some_and(|argument| is_number(argument)),
+        Expr::Call(call) => {
+            call.func.name == "vector"
+                && call.args.args.first().is_some_and(|argument| is_number(argument))
+        }
         _ => false,
     }
 }
@@ -108,11 +127,13 @@ pub fn filters_result(text: &str) -> bool {
     fn has_filter(expr: &Expr) -> bool {
         match expr {
             Expr::Binary(binary) => {
-                let filters = binary.op.is_comparison_operator() && !binary.return_bool() || binary.op.to_string() == "unless";
+                let filters = binary.op.is_comparison_operator() && !binary.return_bool()
+                    || binary.op.to_string() == "unless";
                 filters || has_filter(&binary.lhs) || has_filter(&binary.rhs)
             }
             Expr::Call(call) => {
-                matches!(call.func.name, "absent" | "absent_over_time") || call.args.args.iter().any(|argument| has_filter(argument))
+                matches!(call.func.name, "absent" | "absent_over_time")
+                    || call.args.args.iter().any(|argument| has_filter(argument))
             }
             Expr::Aggregate(aggregate) => has_filter(&aggregate.expr),
             Expr::Unary(unary) => has_filter(&unary.expr),
@@ -146,9 +167,18 @@ mod tests {
             ("process_resident_memory_bytes", "bytes"),
             ("sum by (pod) (rate(http_requests_total[5m]))", "per second"),
             ("sum(irate(node_network_receive_bytes_total[1m]))", "bytes per second"),
-            ("histogram_quantile(0.99, sum by (le) (rate(http_request_duration_seconds_bucket[5m])))", "s"),
-            ("histogram_quantile(0.75, rate(kafka_network_requestmetrics_localtimems_bucket[3m])) > 10", "ms"),
-            ("rate(http_request_duration_seconds_sum[5m]) / rate(http_request_duration_seconds_count[5m])", "s"),
+            (
+                "histogram_quantile(0.99, sum by (le) (rate(http_request_duration_seconds_bucket[5m])))",
+                "s",
+            ),
+            (
+                "histogram_quantile(0.75, rate(kafka_network_requestmetrics_localtimems_bucket[3m])) > 10",
+                "ms",
+            ),
+            (
+                "rate(http_request_duration_seconds_sum[5m]) / rate(http_request_duration_seconds_count[5m])",
+                "s",
+            ),
             ("max_over_time(go_gc_duration_seconds{quantile=\"1\"}[1h])", "s"),
             ("sum(rate(http_requests_total{code=\"500\"}[5m])) or vector(0)", "per second"),
             ("time() - process_start_time_seconds", "s"),

@@ -28,8 +28,10 @@ pub(super) fn parse(text: &str) -> Result<Expr, SyntaxError> {
     if count_operators(&scan.code) > MAX_OPERATORS {
         return Err(error(format!("the query has more than {MAX_OPERATORS} operators"), None));
     }
-    let mut expr = parser::parse(&scan.parser_input)
-        .map_err(|message| SyntaxError { position: find_position(&message).filter(|_| scan.parser_input == text), message })?;
+    let mut expr = parser::parse(&scan.parser_input).map_err(|message| SyntaxError {
+        position: find_position(&message).filter(|_| scan.parser_input == text),
+        message,
+    })?;
     restore_patterns(&mut expr, &scan.patterns);
     Ok(expr)
 }
@@ -59,10 +61,12 @@ impl Scan {
                     chars.find(|(_, char)| matches!(char, '\n' | '\r'));
                     scan.add_char(at, '\n')
                 }
-                '"' | '\'' | '`' => match find_closing_quote(&mut chars, char).and_then(|end| text.get(at..=end)) {
-                    Some(literal) => scan.add_string(literal),
-                    None => Err(format!("the string that begins with {char} is never closed")),
-                },
+                '"' | '\'' | '`' => {
+                    match find_closing_quote(&mut chars, char).and_then(|end| text.get(at..=end)) {
+                        Some(literal) => scan.add_string(literal),
+                        None => Err(format!("the string that begins with {char} is never closed")),
+                    }
+                }
                 _ => scan.add_char(at, char),
             };
             added.map_err(|message| error(message, Some(at)))?;
@@ -81,16 +85,25 @@ impl Scan {
         }
         match (innermost, char) {
             (_, '(' | '[' | '{') => self.open_brackets.push((at, char)),
-            (Some('('), ')') | (Some('['), ']') | (Some('{'), '}') => drop(self.open_brackets.pop()),
+            (Some('('), ')') | (Some('['), ']') | (Some('{'), '}') => {
+                drop(self.open_brackets.pop())
+            }
             (_, ')' | ']' | '}') => return Err(format!("{char} has no matching opening bracket")),
             _ => {}
         }
-        if self.open_brackets.len() > MAX_NESTING { Err(format!("nested deeper than {MAX_NESTING} levels")) } else { Ok(()) }
+        if self.open_brackets.len() > MAX_NESTING {
+            Err(format!("nested deeper than {MAX_NESTING} levels"))
+        } else {
+            Ok(())
+        }
     }
 
     fn add_string(&mut self, literal: &str) -> Result<(), String> {
         let replacement = if self.parser_input.trim_end().ends_with('~') {
-            self.add_pattern(unquote_string(literal).map_err(|_| "the string has an invalid escape sequence or a line break")?)?
+            self.add_pattern(
+                unquote_string(literal)
+                    .map_err(|_| "the string has an invalid escape sequence or a line break")?,
+            )?
         } else if literal.starts_with('`') {
             // The parser treats a backslash in a raw string as an escape, and would disagree about where the string ends.
             format!("\"{}\"", escape_string(literal.trim_matches('`')))
@@ -108,7 +121,12 @@ impl Scan {
         if number == MAX_REGEXES {
             return Err(format!("the query has more than {MAX_REGEXES} regular expressions"));
         }
-        let matches_empty = match regex_syntax::ParserBuilder::new().unicode(false).utf8(false).build().parse(&pattern) {
+        let matches_empty = match regex_syntax::ParserBuilder::new()
+            .unicode(false)
+            .utf8(false)
+            .build()
+            .parse(&pattern)
+        {
             Ok(regex) => regex.properties().minimum_len() == Some(0),
             Err(regex_syntax::Error::Parse(error)) if is_invalid_in_go(&error) => {
                 return Err(format!("invalid regular expression {pattern:.100}: {}", error.kind()));
@@ -123,7 +141,9 @@ impl Scan {
 /// Prometheus uses Go's regex syntax, which accepts more than Rust's. Doubtful patterns are left for the source to judge.
 fn is_invalid_in_go(error: &regex_syntax::ast::Error) -> bool {
     match error.kind() {
-        ErrorKind::GroupUnclosed | ErrorKind::GroupUnopened | ErrorKind::UnsupportedLookAround => true,
+        ErrorKind::GroupUnclosed | ErrorKind::GroupUnopened | ErrorKind::UnsupportedLookAround => {
+            true
+        }
         ErrorKind::ClassUnclosed => !error.pattern().contains(']'),
         ErrorKind::RepetitionMissing => !error.pattern().contains('{'),
         _ => false,
@@ -141,24 +161,45 @@ fn find_closing_quote(chars: &mut CharIndices<'_>, quote: char) -> Option<usize>
 }
 
 fn count_operators(code: &str) -> usize {
-    let symbols = ["+", "-", "*", "/", "%", "^", "<", ">", "==", "!="].iter().flat_map(|symbol| code.matches(symbol));
+    let symbols = ["+", "-", "*", "/", "%", "^", "<", ">", "==", "!="]
+        .iter()
+        .flat_map(|symbol| code.matches(symbol));
     // Digits separate words here, so `atan2` appears as `atan`.
     let words = code.split(|char: char| !char.is_ascii_alphabetic() && char != '_');
-    symbols.chain(words.filter(|word| ["and", "or", "unless", "atan"].iter().any(|name| word.eq_ignore_ascii_case(name)))).count()
+    symbols
+        .chain(words.filter(|word| {
+            ["and", "or", "unless", "atan"].iter().any(|name| word.eq_ignore_ascii_case(name))
+        }))
+        .count()
 }
 
 fn restore_patterns(expr: &mut Expr, patterns: &[String]) {
     let children = match expr {
-        Expr::VectorSelector(selector) | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => {
-            let matchers = selector.matchers.matchers.iter_mut().chain(selector.matchers.or_matchers.iter_mut().flatten());
-            for matcher in matchers.filter(|matcher| matches!(matcher.op, MatchOp::Re(_) | MatchOp::NotRe(_))) {
-                if let Some(pattern) = matcher.value.trim_end_matches('|').parse::<usize>().ok().and_then(|number| patterns.get(number)) {
+        Expr::VectorSelector(selector)
+        | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => {
+            let matchers = selector
+                .matchers
+                .matchers
+                .iter_mut()
+                .chain(selector.matchers.or_matchers.iter_mut().flatten());
+            for matcher in
+                matchers.filter(|matcher| matches!(matcher.op, MatchOp::Re(_) | MatchOp::NotRe(_)))
+            {
+                if let Some(pattern) = matcher
+                    .value
+                    .trim_end_matches('|')
+                    .parse::<usize>()
+                    .ok()
+                    .and_then(|number| patterns.get(number))
+                {
                     matcher.value.clone_from(pattern);
                 }
             }
             return;
         }
-        Expr::Aggregate(aggregate) => aggregate.param.iter_mut().chain([&mut aggregate.expr]).collect(),
+        Expr::Aggregate(aggregate) => {
+            aggregate.param.iter_mut().chain([&mut aggregate.expr]).collect()
+        }
         Expr::Binary(binary) => vec![&mut binary.lhs, &mut binary.rhs],
         Expr::Unary(unary) => vec![&mut unary.expr],
         Expr::Paren(paren) => vec![&mut paren.expr],
@@ -173,6 +214,7 @@ fn restore_patterns(expr: &mut Expr, patterns: &[String]) {
 
 /// Extracts the position from a parser message, if it has one.
 fn find_position(message: &str) -> Option<usize> {
-    let after = ["position ", "column "].into_iter().find_map(|word| Some(message.split_once(word)?.1))?;
+    let after =
+        ["position ", "column "].into_iter().find_map(|word| Some(message.split_once(word)?.1))?;
     after.get(..after.bytes().take_while(u8::is_ascii_digit).count())?.parse().ok()
 }

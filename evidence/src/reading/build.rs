@@ -1,6 +1,8 @@
 //! Constructors for [`Reading`] and its parts.
 
-use super::{Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Reason, Remark, RemarkLevel, Table};
+use super::{
+    Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Reason, Remark, RemarkLevel, Table,
+};
 use crate::number::Number;
 
 /// Maximum length of [`Reason::detail`], in characters.
@@ -8,7 +10,12 @@ const MAX_DETAIL: usize = 2_000;
 
 impl Reading {
     /// Creates the reading of a failed query. See [`Reason`] for the meaning of the arguments.
-    pub fn failed(code: &str, summary: impl Into<String>, detail: impl Into<String>, hint: impl Into<String>) -> Self {
+    pub fn failed(
+        code: &str,
+        summary: impl Into<String>,
+        detail: impl Into<String>,
+        hint: impl Into<String>,
+    ) -> Self {
         let summary = summary.into();
         let mut detail = detail.into();
         if let Some((end, _)) = detail.char_indices().nth(MAX_DETAIL) {
@@ -18,7 +25,12 @@ impl Reading {
         Self {
             outcome: Outcome::CouldNotAsk,
             headline: Headline { text: summary.clone(), unit: String::new() },
-            reason: Some(Reason { code: code.to_owned(), what: summary, detail, todo: hint.into() }),
+            reason: Some(Reason {
+                code: code.to_owned(),
+                what: summary,
+                detail,
+                todo: hint.into(),
+            }),
             missing: Vec::new(),
             unanswered: None,
             truncated: None,
@@ -30,7 +42,16 @@ impl Reading {
     /// Creates the reading of a successful query. Failures need a reason: use [`Reading::failed`].
     pub fn succeeded(outcome: Outcome, headline: Headline, data: Data) -> Self {
         debug_assert!(outcome != Outcome::CouldNotAsk, "a failed reading needs a reason");
-        Self { outcome, reason: None, headline, missing: Vec::new(), unanswered: None, truncated: None, remarks: Vec::new(), data }
+        Self {
+            outcome,
+            reason: None,
+            headline,
+            missing: Vec::new(),
+            unanswered: None,
+            truncated: None,
+            remarks: Vec::new(),
+            data,
+        }
     }
 
     /// Creates a descriptive table, such as targets or a mapping. Any row makes the outcome a

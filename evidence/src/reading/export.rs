@@ -10,7 +10,11 @@ impl Reading {
     /// `proven` is always false, because only a passing control query can prove a zero.
     pub fn to_json(&self) -> Value {
         let remarks = |level: RemarkLevel| -> Vec<&str> {
-            self.remarks.iter().filter(|remark| remark.level == level).map(|remark| remark.text.as_str()).collect()
+            self.remarks
+                .iter()
+                .filter(|remark| remark.level == level)
+                .map(|remark| remark.text.as_str())
+                .collect()
         };
         let mut object = Map::new();
         object.insert("outcome".into(), json!(self.outcome));

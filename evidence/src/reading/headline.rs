@@ -13,23 +13,34 @@ impl Headline {
         let range = Range::of(series);
         let histograms: u64 = series.iter().map(|series| series.histograms).sum();
         let numbers = match (range.lowest, range.highest) {
-            (Some((_, low)), Some((_, high))) if low.value.value() == high.value.value() => low.value.text().to_owned(),
-            (Some((_, low)), Some((_, high))) => format!("{} to {}", low.value.text(), high.value.text()),
+            (Some((_, low)), Some((_, high))) if low.value.value() == high.value.value() => {
+                low.value.text().to_owned()
+            }
+            (Some((_, low)), Some((_, high))) => {
+                format!("{} to {}", low.value.text(), high.value.text())
+            }
             _ if range.not_finite > 0 => {
-                let texts: BTreeSet<&str> = series.iter().flat_map(|series| &series.points).map(|point| point.value.text()).collect();
+                let texts: BTreeSet<&str> = series
+                    .iter()
+                    .flat_map(|series| &series.points)
+                    .map(|point| point.value.text())
+                    .collect();
                 texts.into_iter().collect::<Vec<_>>().join(", ")
             }
             _ if histograms > 0 => "native histograms, not read".to_owned(),
             _ => return Self::new("no series matched", ""),
         };
-        let text = if series.len() > 1 { format!("{} series, {numbers}", series.len()) } else { numbers };
+        let text =
+            if series.len() > 1 { format!("{} series, {numbers}", series.len()) } else { numbers };
         Self::new(text, infer_common_unit(series))
     }
 
     /// Summarizes a document count. A lower bound gets the unit `hits or more`.
     pub fn of_total(total: Total) -> Self {
         match total {
-            Total::Exact(count) => Self::new(count.to_string(), if count == 1 { "hit" } else { "hits" }),
+            Total::Exact(count) => {
+                Self::new(count.to_string(), if count == 1 { "hit" } else { "hits" })
+            }
             Total::AtLeast(count) => Self::new(count.to_string(), "hits or more"),
             Total::Unknown => Self::new("total not given", ""),
         }
@@ -37,7 +48,11 @@ impl Headline {
 
     /// The headline as one phrase: `10000 hits or more`.
     pub fn phrase(&self) -> String {
-        if self.unit.is_empty() { self.text.clone() } else { format!("{} {}", self.text, self.unit) }
+        if self.unit.is_empty() {
+            self.text.clone()
+        } else {
+            format!("{} {}", self.text, self.unit)
+        }
     }
 }
 
@@ -52,7 +67,13 @@ fn infer_common_unit(series: &[Series]) -> &'static str {
 /// Infers the unit from a metric name's suffix; empty if unknown.
 pub(crate) fn unit_of_name(name: &str) -> &'static str {
     let name = name.strip_suffix("_total").or_else(|| name.strip_suffix("_sum")).unwrap_or(name);
-    for (suffix, unit) in [("_seconds", "s"), ("_milliseconds", "ms"), ("_ms", "ms"), ("timems", "ms"), ("_bytes", "bytes")] {
+    for (suffix, unit) in [
+        ("_seconds", "s"),
+        ("_milliseconds", "ms"),
+        ("_ms", "ms"),
+        ("timems", "ms"),
+        ("_bytes", "bytes"),
+    ] {
         if name.ends_with(suffix) {
             return unit;
         }

@@ -31,7 +31,10 @@ impl Outcome {
 
     /// The outcome of a table's count and value cells. Key cells are ignored.
     pub fn of_cells(columns: &[Column], rows: &[Vec<Cell>]) -> Self {
-        let measured = rows.iter().flat_map(|row| row.iter().zip(columns)).filter(|(_, column)| column.role != ColumnRole::Key);
+        let measured = rows
+            .iter()
+            .flat_map(|row| row.iter().zip(columns))
+            .filter(|(_, column)| column.role != ColumnRole::Key);
         let mut outcome = Self::NoData;
         for (cell, _) in measured {
             match cell {
@@ -48,18 +51,28 @@ impl Table {
     /// Whether the first key column contains only timestamps.
     pub fn is_over_time(&self) -> bool {
         let key = self.columns.iter().position(|column| column.role == ColumnRole::Key);
-        key.is_some_and(|key| self.rows.iter().all(|row| matches!(row.get(key), Some(Cell::Time(_)))))
+        key.is_some_and(|key| {
+            self.rows.iter().all(|row| matches!(row.get(key), Some(Cell::Time(_))))
+        })
     }
 }
 
 impl Series {
     /// Sorts the points by time and derives the outcome. Native histograms are not parsed, so they
     /// never count as zero.
-    pub fn new(labels: Vec<(String, String)>, mut points: Vec<super::Point>, histograms: u64) -> Self {
+    pub fn new(
+        labels: Vec<(String, String)>,
+        mut points: Vec<super::Point>,
+        histograms: u64,
+    ) -> Self {
         if !points.is_sorted_by_key(|point| point.at) {
             points.sort_by_key(|point| point.at);
         }
-        let outcome = if histograms > 0 { Outcome::Value } else { Outcome::of_numbers(points.iter().map(|point| &point.value)) };
+        let outcome = if histograms > 0 {
+            Outcome::Value
+        } else {
+            Outcome::of_numbers(points.iter().map(|point| &point.value))
+        };
         Self { labels, outcome, points, histograms }
     }
 
@@ -70,7 +83,10 @@ impl Series {
             if key == "__name__" {
                 name.clone_from(value);
             } else {
-                rest.push(format!("{key}=\"{}\"", value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")));
+                rest.push(format!(
+                    "{key}=\"{}\"",
+                    value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
+                ));
             }
         }
         if rest.is_empty() && !name.is_empty() {

@@ -16,7 +16,9 @@ impl Reading {
             (None, Data::Series { series }) if !series.is_empty() => describe_series(series),
             (None, Data::Table(table)) if !table.rows.is_empty() => describe_table(table),
             (None, Data::Lines { total, lines }) => describe_lines(*total, lines),
-            (None, Data::Names { names }) if !names.is_empty() => format!("{}: {}", self.headline.phrase(), join_names(names.iter())),
+            (None, Data::Names { names }) if !names.is_empty() => {
+                format!("{}: {}", self.headline.phrase(), join_names(names.iter()))
+            }
             (None, Data::Text { text }) => format!("The text \"{text}\""),
             (None, _) => capitalise(&self.headline.phrase()),
         };
@@ -59,12 +61,20 @@ fn describe_series(series: &[Series]) -> String {
         }
         (Some(low), Some(high)) => {
             let label_keys = pick_distinguishing_labels(series);
-            text.push_str(&format!("; lowest {}, highest {}", describe_extreme(low, &label_keys), describe_extreme(high, &label_keys)));
+            text.push_str(&format!(
+                "; lowest {}, highest {}",
+                describe_extreme(low, &label_keys),
+                describe_extreme(high, &label_keys)
+            ));
         }
         _ => {}
     }
     if range.not_finite > 0 {
-        let subject = if range.not_finite == 1 { "1 point is" } else { &format!("{} points are", range.not_finite) };
+        let subject = if range.not_finite == 1 {
+            "1 point is"
+        } else {
+            &format!("{} points are", range.not_finite)
+        };
         text.push_str(&format!("; {subject} NaN or infinite and left out of lowest and highest"));
     }
     let histograms: u64 = series.iter().map(|series| series.histograms).sum();
@@ -75,14 +85,20 @@ fn describe_series(series: &[Series]) -> String {
 }
 
 fn describe_extreme((series, point): (&Series, &Point), label_keys: &[&str]) -> String {
-    let labels: Vec<String> = label_keys.iter().filter_map(|key| Some(format!("{key}={}", series.label(key)?))).collect();
-    if labels.is_empty() { point.value.text().to_owned() } else { format!("{} ({})", point.value.text(), labels.join(", ")) }
+    let labels: Vec<String> =
+        label_keys.iter().filter_map(|key| Some(format!("{key}={}", series.label(key)?))).collect();
+    if labels.is_empty() {
+        point.value.text().to_owned()
+    } else {
+        format!("{} ({})", point.value.text(), labels.join(", "))
+    }
 }
 
 /// Picks up to two labels that distinguish the series, preferring well-known ones.
 fn pick_distinguishing_labels(series: &[Series]) -> Vec<&str> {
     let preferred = ["pod", "broker", "instance", "node", "topic"].into_iter();
-    let present = series.first().into_iter().flat_map(|first| &first.labels).map(|(key, _)| key.as_str());
+    let present =
+        series.first().into_iter().flat_map(|first| &first.labels).map(|(key, _)| key.as_str());
     let mut label_keys = Vec::new();
     for key in preferred.chain(present) {
         let values = series.iter().map(|series| series.label(key)).collect::<BTreeSet<_>>().len();

@@ -24,8 +24,11 @@ impl Reading {
     /// Returns everything except the data. Overlong text is truncated and ends with `…`.
     pub fn summary(&self) -> Summary {
         let (series, items) = self.data.counts();
-        let mut missing: Vec<String> = self.missing.iter().take(MAX_ITEMS).map(|text| truncate(text, MISSING_BYTES)).collect();
-        if let (Some(last), Some(more)) = (missing.last_mut(), self.missing.len().checked_sub(MAX_ITEMS).filter(|more| *more > 0)) {
+        let mut missing: Vec<String> =
+            self.missing.iter().take(MAX_ITEMS).map(|text| truncate(text, MISSING_BYTES)).collect();
+        if let (Some(last), Some(more)) =
+            (missing.last_mut(), self.missing.len().checked_sub(MAX_ITEMS).filter(|more| *more > 0))
+        {
             *last = format!("and {} more", more + 1);
         }
         Summary {
@@ -36,14 +39,20 @@ impl Reading {
                 detail: truncate(&reason.detail, DETAIL_BYTES),
                 todo: truncate(&reason.todo, HINT_BYTES),
             }),
-            headline: Headline { text: truncate(&self.headline.text, HEADLINE_BYTES), unit: truncate(&self.headline.unit, UNIT_BYTES) },
+            headline: Headline {
+                text: truncate(&self.headline.text, HEADLINE_BYTES),
+                unit: truncate(&self.headline.unit, UNIT_BYTES),
+            },
             missing,
             truncated: self.truncated.as_ref().map(|text| truncate(text, TRUNCATED_BYTES)),
             remarks: self
                 .remarks
                 .iter()
                 .take(MAX_ITEMS)
-                .map(|remark| Remark { level: remark.level, text: truncate(&remark.text, REMARK_BYTES) })
+                .map(|remark| Remark {
+                    level: remark.level,
+                    text: truncate(&remark.text, REMARK_BYTES),
+                })
                 .collect(),
             sentence: truncate(&self.sentence(), SENTENCE_BYTES),
             series,
@@ -59,7 +68,9 @@ impl Data {
         let count = |len: usize| u64::try_from(len).unwrap_or(u64::MAX);
         match self {
             Self::Nothing | Self::Total(_) => (0, 0),
-            Self::Series { series } => (count(series.len()), series.iter().map(|series| count(series.points.len())).sum()),
+            Self::Series { series } => {
+                (count(series.len()), series.iter().map(|series| count(series.points.len())).sum())
+            }
             Self::Table(table) => (0, count(table.rows.len())),
             Self::Lines { lines, .. } => (0, count(lines.len())),
             Self::Names { names } => (0, count(names.len())),

@@ -18,7 +18,8 @@ pub(super) struct Flattened {
 
 /// Reads the value of `aggregations`.
 pub(super) fn read(aggregations: &Json) -> Flattened {
-    let mut reader = Reader { table: TableBuilder::default(), remarks: Vec::new(), truncations: Vec::new() };
+    let mut reader =
+        Reader { table: TableBuilder::default(), remarks: Vec::new(), truncations: Vec::new() };
     reader.read_row(aggregations, "", &[], Row::new());
     if reader.table.dropped_columns {
         reader.truncations.push("further columns are only in the raw response".to_owned());
@@ -34,7 +35,9 @@ pub(super) fn read(aggregations: &Json) -> Flattened {
 pub(super) fn single_value_headline(table: &Table) -> Option<Headline> {
     let ([column], [row]) = (table.columns.as_slice(), table.rows.as_slice()) else { return None };
     match row.as_slice() {
-        [Cell::Number(number)] if column.role != ColumnRole::Key => Some(Headline::new(number.text(), column.name.clone())),
+        [Cell::Number(number)] if column.role != ColumnRole::Key => {
+            Some(Headline::new(number.text(), column.name.clone()))
+        }
         [Cell::Time(at)] => Some(Headline::new(at.rfc3339(), column.name.clone())),
         _ => None,
     }
@@ -55,13 +58,28 @@ impl Reader {
         let index = self.table.reserve();
         let mut nested = Vec::new();
         for (name, value) in bucket.entries() {
-            if matches!(name.as_str(), "key" | "key_as_string" | "doc_count" | "from" | "from_as_string" | "to" | "to_as_string" | "meta")
-                && !path.is_empty()
+            if matches!(
+                name.as_str(),
+                "key"
+                    | "key_as_string"
+                    | "doc_count"
+                    | "from"
+                    | "from_as_string"
+                    | "to"
+                    | "to_as_string"
+                    | "meta"
+            ) && !path.is_empty()
             {
                 continue;
             }
             if let Json::Object(_) = value {
-                self.read_metric(value, &join(path, strip_type_prefix(name)), type_prefix(name), &mut row, &mut nested);
+                self.read_metric(
+                    value,
+                    &join(path, strip_type_prefix(name)),
+                    type_prefix(name),
+                    &mut row,
+                    &mut nested,
+                );
             }
         }
         self.table.fill(index, row);
@@ -87,28 +105,54 @@ impl Reader {
             let formatted = aggregation.get(&format!("{name}_as_string")).and_then(Json::text);
             match (name.as_str(), value) {
                 ("meta", _) => {}
-                ("doc_count", Json::Number(count)) => {
-                    self.table.put(row, &join(path, "count"), ColumnRole::Count, Cell::Number(count.clone()))
+                ("doc_count", Json::Number(count)) => self.table.put(
+                    row,
+                    &join(path, "count"),
+                    ColumnRole::Count,
+                    Cell::Number(count.clone()),
+                ),
+                ("value", value) => {
+                    self.table.put(row, path, ColumnRole::Value, to_value_cell(value, formatted))
                 }
-                ("value", value) => self.table.put(row, path, ColumnRole::Value, to_value_cell(value, formatted)),
                 ("values", values) => self.read_percentiles(values, path, row),
                 ("hits", hits) if hits.get("hits").is_some() => {
                     let count = hits.get("hits").map_or(0, |hits| hits.items().len());
-                    let text = format!("{count} {}, only in the raw response", if count == 1 { "document" } else { "documents" });
+                    let text = format!(
+                        "{count} {}, only in the raw response",
+                        if count == 1 { "document" } else { "documents" }
+                    );
                     self.table.put(row, &join(path, "top hits"), ColumnRole::Key, Cell::Text(text));
                 }
-                (name, Json::Object(_)) => self.read_metric(value, &join(path, strip_type_prefix(name)), type_prefix(name), row, nested),
+                (name, Json::Object(_)) => self.read_metric(
+                    value,
+                    &join(path, strip_type_prefix(name)),
+                    type_prefix(name),
+                    row,
+                    nested,
+                ),
                 (name, Json::Text(_)) if name.ends_with("_as_string") => {}
-                (name, value) => self.table.put(row, &join(path, name), ColumnRole::Value, to_value_cell(value, formatted)),
+                (name, value) => self.table.put(
+                    row,
+                    &join(path, name),
+                    ColumnRole::Value,
+                    to_value_cell(value, formatted),
+                ),
             }
         }
     }
 
     /// Accepts an object keyed by percentile, or an array of key-value pairs.
     fn read_percentiles(&mut self, values: &Json, path: &str, row: &mut Row) {
-        for (percent, value) in values.entries().iter().filter(|(percent, _)| !percent.ends_with("_as_string")) {
+        for (percent, value) in
+            values.entries().iter().filter(|(percent, _)| !percent.ends_with("_as_string"))
+        {
             let formatted = values.get(&format!("{percent}_as_string")).and_then(Json::text);
-            self.table.put(row, &join(path, percent), ColumnRole::Value, to_value_cell(value, formatted));
+            self.table.put(
+                row,
+                &join(path, percent),
+                ColumnRole::Value,
+                to_value_cell(value, formatted),
+            );
         }
         for item in values.items() {
             if let (Some(percent), Some(value)) = (item.get("key"), item.get("value")) {
@@ -123,28 +167,41 @@ impl Reader {
     }
 
     fn read_buckets(&mut self, aggregation: &Json, path: &str, kind: &str, keys: &[Key]) {
-        let count = |key: &str| aggregation.get(key).and_then(Json::count).filter(|count| *count > 0);
+        let count =
+            |key: &str| aggregation.get(key).and_then(Json::count).filter(|count| *count > 0);
         if let Some(others) = count("sum_other_doc_count") {
-            self.truncations.push(format!("{others} documents of {path} are in buckets that are not shown"));
+            self.truncations
+                .push(format!("{others} documents of {path} are in buckets that are not shown"));
         }
         if let Some(bound) = count("doc_count_error_upper_bound") {
-            self.remarks.push(Remark::warning(format!("counts of {path} may be too low by up to {bound}")));
+            self.remarks
+                .push(Remark::warning(format!("counts of {path} may be too low by up to {bound}")));
         }
         if let Some(after) = aggregation.get("after_key") {
             self.truncations.push(format!("more buckets of {path} may follow after {after}"));
         }
         let buckets = aggregation.get("buckets");
-        let named = buckets.map_or(&[] as &[_], Json::entries).iter().map(|(name, bucket)| (Some(name), bucket));
+        let named = buckets
+            .map_or(&[] as &[_], Json::entries)
+            .iter()
+            .map(|(name, bucket)| (Some(name), bucket));
         let listed = buckets.map_or(&[] as &[_], Json::items).iter().map(|bucket| (None, bucket));
         for (name, bucket) in named.chain(listed) {
             let mut keys = keys.to_vec();
             match (name, bucket.get("key")) {
                 (Some(name), _) => keys.push((path.to_owned(), Cell::Text(name.clone()))),
                 (None, Some(Json::Object(parts))) => {
-                    keys.extend(parts.iter().map(|(part, value)| (join(path, part), to_key_cell(value, None, ""))));
+                    keys.extend(
+                        parts
+                            .iter()
+                            .map(|(part, value)| (join(path, part), to_key_cell(value, None, ""))),
+                    );
                 }
                 (None, Some(key)) => {
-                    keys.push((path.to_owned(), to_key_cell(key, bucket.get("key_as_string").and_then(Json::text), kind)));
+                    keys.push((
+                        path.to_owned(),
+                        to_key_cell(key, bucket.get("key_as_string").and_then(Json::text), kind),
+                    ));
                 }
                 (None, None) => {}
             }
@@ -153,7 +210,12 @@ impl Reader {
                 self.table.put(&mut row, column, ColumnRole::Key, cell.clone());
             }
             if let Some(Json::Number(count)) = bucket.get("doc_count") {
-                self.table.put(&mut row, &join(path, "count"), ColumnRole::Count, Cell::Number(count.clone()));
+                self.table.put(
+                    &mut row,
+                    &join(path, "count"),
+                    ColumnRole::Count,
+                    Cell::Number(count.clone()),
+                );
             }
             self.read_row(bucket, path, &keys, row);
         }
@@ -168,12 +230,11 @@ fn to_value_cell(value: &Json, formatted: Option<&str>) -> Cell {
         Json::Number(number) => match formatted {
             // "+52855856-…" results from formatting nanoseconds as milliseconds. The raw number is
             // still correct.
-            Some(formatted) if formatted.starts_with('+') => {
-                timestamp::from_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
-            }
-            Some(formatted) => {
-                timestamp::from_text(formatted).filter(|_| formatted.contains('-')).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
-            }
+            Some(formatted) if formatted.starts_with('+') => timestamp::from_number(number)
+                .map_or_else(|| Cell::Number(number.clone()), Cell::Time),
+            Some(formatted) => timestamp::from_text(formatted)
+                .filter(|_| formatted.contains('-'))
+                .map_or_else(|| Cell::Number(number.clone()), Cell::Time),
             None => Cell::Number(number.clone()),
         },
         other => Cell::Text(other.plain()),
@@ -183,10 +244,14 @@ fn to_value_cell(value: &Json, formatted: Option<&str>) -> Cell {
 /// Converts date keys to timestamps and boolean keys to text. Other keys are unchanged.
 fn to_key_cell(key: &Json, formatted: Option<&str>, kind: &str) -> Cell {
     let is_date = matches!(kind, "date_histogram" | "auto_date_histogram")
-        || formatted.is_some_and(|formatted| timestamp::from_text(formatted).is_some() && formatted.contains('-'));
+        || formatted.is_some_and(|formatted| {
+            timestamp::from_text(formatted).is_some() && formatted.contains('-')
+        });
     match (key, formatted) {
         (Json::Null, _) => Cell::None,
-        (Json::Number(number), _) if is_date => timestamp::from_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time),
+        (Json::Number(number), _) if is_date => {
+            timestamp::from_number(number).map_or_else(|| Cell::Number(number.clone()), Cell::Time)
+        }
         (Json::Number(_), Some(formatted @ ("true" | "false"))) => Cell::Text(formatted.to_owned()),
         // A date with a custom format still has epoch milliseconds as its key.
         (Json::Number(number), Some(_)) if number.value().abs() >= 1e11 => {

@@ -43,10 +43,16 @@ impl<'a> Completeness<'a> {
             return Some(error::no_such_index("the pattern matches no index: _shards.total is 0"));
         }
         if self.successful == 0 {
-            let mut reading = match self.failures().first().and_then(|failure| failure.get("reason")) {
-                Some(reason) => error::read(200, reason),
-                None => Reading::failed("shards_failed", "no shard responded", format!("0 of {total} shards"), error::CHECK_SHARDS_HINT),
-            };
+            let mut reading =
+                match self.failures().first().and_then(|failure| failure.get("reason")) {
+                    Some(reason) => error::read(200, reason),
+                    None => Reading::failed(
+                        "shards_failed",
+                        "no shard responded",
+                        format!("0 of {total} shards"),
+                        error::CHECK_SHARDS_HINT,
+                    ),
+                };
             reading.missing = self.missing();
             return Some(reading);
         }
@@ -67,7 +73,12 @@ impl<'a> Completeness<'a> {
         reading.missing.extend(self.missing());
         if self.terminated_early {
             let note = "the search stopped early at terminate_after; counts are lower bounds";
-            reading.truncated = Some(reading.truncated.as_ref().map_or_else(|| note.to_owned(), |other| format!("{other}; {note}")));
+            reading.truncated = Some(
+                reading
+                    .truncated
+                    .as_ref()
+                    .map_or_else(|| note.to_owned(), |other| format!("{other}; {note}")),
+            );
         }
     }
 
@@ -102,14 +113,24 @@ impl<'a> Completeness<'a> {
         let Some(clusters) = self.response.get("_clusters") else { return Vec::new() };
         let total = clusters.get("total").and_then(Json::count).unwrap_or(0);
         let mut missing = Vec::new();
-        for (key, label) in [("skipped", "skipped"), ("failed", "failed"), ("partial", "returned partial results")] {
-            let Some(count) = clusters.get(key).and_then(Json::count).filter(|count| *count > 0) else { continue };
+        for (key, label) in
+            [("skipped", "skipped"), ("failed", "failed"), ("partial", "returned partial results")]
+        {
+            let Some(count) = clusters.get(key).and_then(Json::count).filter(|count| *count > 0)
+            else {
+                continue;
+            };
             let named = clusters.get("details").map_or(&[] as &[_], Json::entries).iter();
             let names: Vec<&str> = named
                 .filter(|(_, detail)| detail.get("status").and_then(Json::text) == Some(key))
-                .map(|(name, _)| if name.is_empty() || name == "(local)" { "local" } else { name.as_str() })
+                .map(
+                    |(name, _)| {
+                        if name.is_empty() || name == "(local)" { "local" } else { name.as_str() }
+                    },
+                )
                 .collect();
-            let names = if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) };
+            let names =
+                if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) };
             missing.push(format!("{count} of {total} clusters {label}{names}"));
         }
         missing

@@ -5,9 +5,11 @@ use crate::json::Json;
 use crate::reading::Reading;
 
 /// The hint for shard failures without a more specific cause.
-pub(super) const CHECK_SHARDS_HINT: &str = "Check the index's health and shards (_cat/shards), then retry.";
+pub(super) const CHECK_SHARDS_HINT: &str =
+    "Check the index's health and shards (_cat/shards), then retry.";
 
-const NARROW_QUERY_HINT: &str = "Use a shorter window or fewer buckets. Retrying the same query adds load.";
+const NARROW_QUERY_HINT: &str =
+    "Use a shorter window or fewer buckets. Retrying the same query adds load.";
 const SYNTAX_HINT: &str = "Correct the query at the position given in the error.";
 
 /// Known errors, most specific first: lowercase fragment of the type or reason, reason code,
@@ -15,10 +17,30 @@ const SYNTAX_HINT: &str = "Correct the query at the position given in the error.
 const CAUSES: [(&str, &str, &str, &str); 44] = [
     ("index_not_found_exception", "no_such_index", "no such index", ""),
     ("unknown index [", "no_such_index", "no such index", ""),
-    ("index_closed_exception", "index_closed", "the index is closed", "Open the index, or query another one."),
-    ("fielddata is disabled", "fielddata", "the field is text and cannot be grouped or sorted by", ""),
-    ("text fields are not optimised", "fielddata", "the field is text and cannot be grouped or sorted by", ""),
-    ("circuit_breaking_exception", "circuit_breaker", "the source's memory circuit breaker rejected the query", ""),
+    (
+        "index_closed_exception",
+        "index_closed",
+        "the index is closed",
+        "Open the index, or query another one.",
+    ),
+    (
+        "fielddata is disabled",
+        "fielddata",
+        "the field is text and cannot be grouped or sorted by",
+        "",
+    ),
+    (
+        "text fields are not optimised",
+        "fielddata",
+        "the field is text and cannot be grouped or sorted by",
+        "",
+    ),
+    (
+        "circuit_breaking_exception",
+        "circuit_breaker",
+        "the source's memory circuit breaker rejected the query",
+        "",
+    ),
     (
         "too_many_buckets_exception",
         "too_many_buckets",
@@ -58,31 +80,66 @@ const CAUSES: [(&str, &str, &str, &str); 44] = [
     ("time_exceeded_exception", "timed_out", "the search timed out", NARROW_QUERY_HINT),
     ("timeout_exception", "timed_out", "the search timed out", NARROW_QUERY_HINT),
     ("receive_timeout_transport_exception", "timed_out", "the search timed out", NARROW_QUERY_HINT),
-    ("task_cancelled_exception", "cancelled", "the source cancelled the search", "Run it again if needed."),
+    (
+        "task_cancelled_exception",
+        "cancelled",
+        "the source cancelled the search",
+        "Run it again if needed.",
+    ),
     (
         "security_exception",
         "forbidden",
         "the source denied access",
         "Check the credentials in the configuration, or request read access to the index.",
     ),
-    ("unknown column [", "unknown_field", "the query names a field that the index does not have", "Check the field's name in the mapping."),
+    (
+        "unknown column [",
+        "unknown_field",
+        "the query names a field that the index does not have",
+        "Check the field's name in the mapping.",
+    ),
     (
         "no mapping found for",
         "unknown_field",
         "the query sorts by a field that the index does not have",
         "Check the field's name in the mapping.",
     ),
-    ("script_lang not supported", "not_offered", "the source does not support this script language", "Write the query without a script."),
-    ("no handler found", "not_offered", "the source does not support this request", "Check the kind and version of this source."),
+    (
+        "script_lang not supported",
+        "not_offered",
+        "the source does not support this script language",
+        "Write the query without a script.",
+    ),
+    (
+        "no handler found",
+        "not_offered",
+        "the source does not support this request",
+        "Check the kind and version of this source.",
+    ),
     (
         "incorrect http method",
         "not_offered",
         "the source does not support this request",
         "Check the kind and version of this source; ES|QL needs Elasticsearch 8.11 or later.",
     ),
-    ("expecting [_doc]", "not_offered", "the source does not support this request", "Check the kind and version of this source."),
-    ("invalid_index_name_exception", "bad_parameter", "the name of the index is not allowed", "Correct the name of the index."),
-    ("content-type header", "bad_parameter", "the source refused the content type", "Send JSON as application/json."),
+    (
+        "expecting [_doc]",
+        "not_offered",
+        "the source does not support this request",
+        "Check the kind and version of this source.",
+    ),
+    (
+        "invalid_index_name_exception",
+        "bad_parameter",
+        "the name of the index is not allowed",
+        "Correct the name of the index.",
+    ),
+    (
+        "content-type header",
+        "bad_parameter",
+        "the source refused the content type",
+        "Send JSON as application/json.",
+    ),
     (
         "not supported for aggregation",
         "wrong_field_type",
@@ -95,7 +152,12 @@ const CAUSES: [(&str, &str, &str, &str); 44] = [
         "the field type does not support this request",
         "Check the field's type in the mapping.",
     ),
-    ("failed to parse date field", "bad_parameter", "a date could not be read", "Write the date like 2026-09-10T13:30:00Z."),
+    (
+        "failed to parse date field",
+        "bad_parameter",
+        "a date could not be read",
+        "Write the date like 2026-09-10T13:30:00Z.",
+    ),
     ("failed to parse query", "syntax", "the query is not valid", SYNTAX_HINT),
     ("token_mgr_error", "syntax", "the query is not valid", SYNTAX_HINT),
     ("x_content_e_o_f_exception", "syntax", "the query body is incomplete", SYNTAX_HINT),
@@ -105,11 +167,26 @@ const CAUSES: [(&str, &str, &str, &str); 44] = [
     ("parsing_exception", "syntax", "the query is not valid", SYNTAX_HINT),
     ("parse_exception", "syntax", "the query is not valid", SYNTAX_HINT),
     ("verification_exception", "syntax", "the query is not valid", SYNTAX_HINT),
-    ("number_format_exception", "wrong_field_type", "the value does not match the field type", "Check the field's type in the mapping."),
+    (
+        "number_format_exception",
+        "wrong_field_type",
+        "the value does not match the field type",
+        "Check the field's type in the mapping.",
+    ),
     ("content_too_long", "too_large", "the response is too large", "Request fewer hits or fields."),
     ("too_long_frame", "too_large", "the request is too large", "Shorten the query."),
-    ("cluster_block_exception", "unavailable", "the cluster is blocked", "Check the cluster's health (_cluster/health)."),
-    ("master_not_discovered", "unavailable", "the cluster has no master", "Check the cluster's health (_cluster/health)."),
+    (
+        "cluster_block_exception",
+        "unavailable",
+        "the cluster is blocked",
+        "Check the cluster's health (_cluster/health).",
+    ),
+    (
+        "master_not_discovered",
+        "unavailable",
+        "the cluster has no master",
+        "Check the cluster's health (_cluster/health).",
+    ),
     ("no_shard_available", "shards_failed", "no shard responded", CHECK_SHARDS_HINT),
     ("node_not_connected", "unavailable", "a cluster node is disconnected", CHECK_SHARDS_HINT),
 ];
@@ -120,7 +197,9 @@ pub(super) fn read(status: u16, error: &Json) -> Reading {
     collect(error, &mut causes);
     let detail = describe(&causes);
     for (fragment, code, summary, hint) in CAUSES {
-        let found = causes.iter().find(|cause| cause.kind.contains(fragment) || cause.reason.to_lowercase().contains(fragment));
+        let found = causes.iter().find(|cause| {
+            cause.kind.contains(fragment) || cause.reason.to_lowercase().contains(fragment)
+        });
         if let Some(cause) = found {
             let hint = match code {
                 "no_such_index" => return no_such_index(&detail),
@@ -131,7 +210,9 @@ pub(super) fn read(status: u16, error: &Json) -> Reading {
             return Reading::failed(code, summary, detail, hint);
         }
     }
-    if causes.iter().any(|cause| cause.kind == "search_phase_execution_exception") || (200..300).contains(&status) {
+    if causes.iter().any(|cause| cause.kind == "search_phase_execution_exception")
+        || (200..300).contains(&status)
+    {
         return Reading::failed("shards_failed", "the shards failed", detail, CHECK_SHARDS_HINT);
     }
     if status == 400 {
@@ -173,7 +254,11 @@ fn collect<'a>(error: &'a Json, causes: &mut Vec<Cause<'a>>) {
     }
     let text = |key: &str| error.get(key).and_then(Json::text);
     if let Some(kind) = text("type") {
-        causes.push(Cause { kind, reason: text("reason").unwrap_or_default(), durability: text("durability") });
+        causes.push(Cause {
+            kind,
+            reason: text("reason").unwrap_or_default(),
+            durability: text("durability"),
+        });
     }
     for shard in error.get("failed_shards").map_or(&[] as &[_], Json::items) {
         if let Some(reason) = shard.get("reason") {
@@ -188,8 +273,14 @@ fn collect<'a>(error: &'a Json, causes: &mut Vec<Cause<'a>>) {
 /// Formats the first informative cause as `type: reason`, plus the inner parse error if it adds
 /// detail.
 fn describe(causes: &[Cause<'_>]) -> String {
-    let is_informative = |cause: &&Cause<'_>| !cause.reason.is_empty() && cause.kind != "search_phase_execution_exception";
-    let Some(first) = causes.iter().find(is_informative).or_else(|| causes.iter().find(|cause| !cause.kind.is_empty())) else {
+    let is_informative = |cause: &&Cause<'_>| {
+        !cause.reason.is_empty() && cause.kind != "search_phase_execution_exception"
+    };
+    let Some(first) = causes
+        .iter()
+        .find(is_informative)
+        .or_else(|| causes.iter().find(|cause| !cause.kind.is_empty()))
+    else {
         return "the source gave no reason".to_owned();
     };
     let mut text = match (first.kind, first.reason) {
@@ -197,7 +288,10 @@ fn describe(causes: &[Cause<'_>]) -> String {
         (kind, "") => kind.to_owned(),
         (kind, reason) => format!("{kind}: {reason}"),
     };
-    if let Some(inner) = causes.iter().filter(is_informative).find(|cause| cause.kind == "parse_exception" && !text.contains(cause.reason))
+    if let Some(inner) = causes
+        .iter()
+        .filter(is_informative)
+        .find(|cause| cause.kind == "parse_exception" && !text.contains(cause.reason))
     {
         let line = inner.reason.lines().next().unwrap_or_default();
         text.push_str(&format!(" ({line})"));
@@ -209,9 +303,15 @@ fn describe(causes: &[Cause<'_>]) -> String {
 fn suggest_keyword_field(reason: &str) -> String {
     // Two wordings: "Fielddata is disabled on [api] in …", and "… set fielddata=true on [api] in
     // …".
-    let field = reason.split_once(" on [").and_then(|(_, rest)| rest.split_once(']')).map(|(field, _)| field);
-    let keyword = field.map_or_else(|| "its .keyword field".to_owned(), |field| format!("{field}.keyword"));
-    format!("Use {keyword} if the mapping has it. It leaves out values longer than its ignore_above, often 256 characters.")
+    let field = reason
+        .split_once(" on [")
+        .and_then(|(_, rest)| rest.split_once(']'))
+        .map(|(field, _)| field);
+    let keyword =
+        field.map_or_else(|| "its .keyword field".to_owned(), |field| format!("{field}.keyword"));
+    format!(
+        "Use {keyword} if the mapping has it. It leaves out values longer than its ignore_above, often 256 characters."
+    )
 }
 
 fn explain_circuit_breaker(causes: &[Cause<'_>]) -> String {

@@ -39,7 +39,9 @@ pub(super) fn ignored_fields(hits: &Json) -> Vec<Remark> {
     }
     let remark = |(field, count)| {
         let lines = if count == 1 { "1 line".to_owned() } else { format!("{count} lines") };
-        Remark::warning(format!("{field} was too long for the index in {lines}: a filter on it misses them, and NOT lets them through"))
+        Remark::warning(format!(
+            "{field} was too long for the index in {lines}: a filter on it misses them, and NOT lets them through"
+        ))
     };
     fields.into_iter().map(remark).collect()
 }
@@ -51,20 +53,33 @@ fn read_hit(index: u32, hit: &Json) -> Line {
     if let Some(source) = source {
         flatten(source, "", &mut fields);
     }
-    Line { index, at: read_timestamp(hit, source), message: message_of(&mut fields), fields, origin: (text("_index"), text("_id")) }
+    Line {
+        index,
+        at: read_timestamp(hit, source),
+        message: message_of(&mut fields),
+        fields,
+        origin: (text("_index"), text("_id")),
+    }
 }
 
 /// Removes and returns the message field. If there is none, lists the fields instead:
 /// `api Produce, total_ms 22.931`.
 pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
     let message_fields = ["message", "log", "event.original"];
-    let index = message_fields.into_iter().find_map(|key| fields.iter().position(|(name, _)| name == key));
+    let index =
+        message_fields.into_iter().find_map(|key| fields.iter().position(|(name, _)| name == key));
     match index {
         Some(index) => fields.remove(index).1,
         None => {
-            let is_informative =
-                |(name, value): &&(String, String)| !TIME_FIELDS.contains(&name.as_str()) && !matches!(value.as_str(), "" | "null");
-            fields.iter().filter(is_informative).map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
+            let is_informative = |(name, value): &&(String, String)| {
+                !TIME_FIELDS.contains(&name.as_str()) && !matches!(value.as_str(), "" | "null")
+            };
+            fields
+                .iter()
+                .filter(is_informative)
+                .map(|(name, value)| format!("{name} {value}"))
+                .collect::<Vec<_>>()
+                .join(", ")
         }
     }
 }
@@ -72,7 +87,8 @@ pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
 /// Uses the timestamp field, or else a sort value that looks like epoch milliseconds or
 /// nanoseconds.
 fn read_timestamp(hit: &Json, source: Option<&Json>) -> Option<Micros> {
-    let read_field = |json: &Json| TIME_FIELDS.into_iter().find_map(|key| timestamp::read(json.get(key)?));
+    let read_field =
+        |json: &Json| TIME_FIELDS.into_iter().find_map(|key| timestamp::read(json.get(key)?));
     source.and_then(read_field).or_else(|| hit.get("fields").and_then(read_field)).or_else(|| {
         let first = hit.get("sort")?.items().first()?;
         let digits = first.plain().bytes().filter(u8::is_ascii_digit).count();
@@ -90,7 +106,9 @@ fn flatten(json: &Json, path: &str, fields: &mut Vec<(String, String)>) {
             }
         }
         // `fields` wraps every value in an array.
-        Json::List(items) if items.len() == 1 && !matches!(items.first(), Some(Json::Object(_))) => {
+        Json::List(items)
+            if items.len() == 1 && !matches!(items.first(), Some(Json::Object(_))) =>
+        {
             fields.push((path.to_owned(), items.first().map_or_else(String::new, Json::plain)));
         }
         other => fields.push((path.to_owned(), other.plain())),

@@ -11,12 +11,19 @@ pub(super) fn read_field_caps(response: &Json) -> Option<Reading> {
     let Json::Object(fields) = response.get("fields")? else { return None };
     let indices = response.get("indices");
     if indices.is_some_and(|indices| indices.items().is_empty()) {
-        return Some(error::no_such_index("the pattern matches no index: the list of indices is empty"));
+        return Some(error::no_such_index(
+            "the pattern matches no index: the list of indices is empty",
+        ));
     }
     let mut rows = Vec::new();
     let mut remarks = Vec::new();
     for (field, types) in fields {
-        let names: Vec<&str> = types.entries().iter().map(|(name, _)| name.as_str()).filter(|name| *name != "unmapped").collect();
+        let names: Vec<&str> = types
+            .entries()
+            .iter()
+            .map(|(name, _)| name.as_str())
+            .filter(|name| *name != "unmapped")
+            .collect();
         if names.len() > 1 {
             remarks.push(Remark::warning(format!(
                 "{field} has several types: {}; a query over all these indices can fail in some",
@@ -36,8 +43,16 @@ pub(super) fn read_field_caps(response: &Json) -> Option<Reading> {
             ]);
         }
     }
-    let headline = if rows.is_empty() { Headline::new("no such field", "") } else { format_count(fields.len(), "field", "fields") };
-    let mut reading = Reading::of_facts(&["field", "type", "searchable", "aggregatable", "indices"], rows, headline);
+    let headline = if rows.is_empty() {
+        Headline::new("no such field", "")
+    } else {
+        format_count(fields.len(), "field", "fields")
+    };
+    let mut reading = Reading::of_facts(
+        &["field", "type", "searchable", "aggregatable", "indices"],
+        rows,
+        headline,
+    );
     reading.remarks = remarks;
     Some(reading)
 }
@@ -55,7 +70,11 @@ pub(super) fn read_mapping(response: &Json) -> Option<Reading> {
             read_properties(index, properties, "", &mut rows);
         }
     }
-    let headline = if rows.is_empty() { Headline::new("no fields are mapped", "") } else { format_count(rows.len(), "field", "fields") };
+    let headline = if rows.is_empty() {
+        Headline::new("no fields are mapped", "")
+    } else {
+        format_count(rows.len(), "field", "fields")
+    };
     Some(Reading::of_facts(&["index", "field", "type", "ignore above"], rows, headline))
 }
 
@@ -63,8 +82,16 @@ fn read_properties(index: &str, properties: &Json, path: &str, rows: &mut Vec<Ve
     for (name, field) in properties.entries() {
         let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
         if let Some(kind) = field.get("type") {
-            let limit = field.get("ignore_above").and_then(Json::number).map_or(Cell::None, |limit| Cell::Number(limit.clone()));
-            rows.push(vec![Cell::Text(index.to_owned()), Cell::Text(path.clone()), Cell::Text(kind.plain()), limit]);
+            let limit = field
+                .get("ignore_above")
+                .and_then(Json::number)
+                .map_or(Cell::None, |limit| Cell::Number(limit.clone()));
+            rows.push(vec![
+                Cell::Text(index.to_owned()),
+                Cell::Text(path.clone()),
+                Cell::Text(kind.plain()),
+                limit,
+            ]);
         }
         for child_key in ["properties", "fields"] {
             if let Some(properties) = field.get(child_key) {
@@ -80,19 +107,32 @@ pub(super) fn read_cat_indices(response: &Json) -> Option<Reading> {
     let mut names: Vec<&str> = Vec::new();
     for item in items {
         let Json::Object(entries) = item else { return None };
-        names.extend(entries.iter().map(|(key, _)| key.as_str()).filter(|key| !names.contains(key)).collect::<Vec<_>>());
+        names.extend(
+            entries
+                .iter()
+                .map(|(key, _)| key.as_str())
+                .filter(|key| !names.contains(key))
+                .collect::<Vec<_>>(),
+        );
     }
     let cell = |value: Option<&Json>| match value {
         None | Some(Json::Null) => Cell::None,
         // _cat writes numbers as text.
         Some(Json::Text(text)) => match Number::parse(text) {
-            Some(number) if text.starts_with(|char: char| char.is_ascii_digit()) => Cell::Number(number),
+            Some(number) if text.starts_with(|char: char| char.is_ascii_digit()) => {
+                Cell::Number(number)
+            }
             _ => Cell::Text(text.clone()),
         },
         Some(other) => Cell::Text(other.plain()),
     };
-    let rows: Vec<Vec<Cell>> = items.iter().map(|item| names.iter().map(|name| cell(item.get(name))).collect()).collect();
-    let headline = if rows.is_empty() { Headline::new("no indices", "") } else { format_count(rows.len(), "index", "indices") };
+    let rows: Vec<Vec<Cell>> =
+        items.iter().map(|item| names.iter().map(|name| cell(item.get(name))).collect()).collect();
+    let headline = if rows.is_empty() {
+        Headline::new("no indices", "")
+    } else {
+        format_count(rows.len(), "index", "indices")
+    };
     Some(Reading::of_facts(&names, rows, headline))
 }
 
@@ -110,14 +150,19 @@ pub(super) fn read_esql(response: &Json) -> Option<Reading> {
     }
     let mut columns = Vec::new();
     for column in column_specs {
-        let (name, kind) = (column.get("name")?.text()?, column.get("type").and_then(Json::text).unwrap_or_default());
+        let (name, kind) = (
+            column.get("name")?.text()?,
+            column.get("type").and_then(Json::text).unwrap_or_default(),
+        );
         let role = if is_numeric(kind) { ColumnRole::Value } else { ColumnRole::Key };
         columns.push((Column { name: name.to_owned(), role }, kind));
     }
     let cell = |(value, (_, kind)): (&Json, &(Column, &str))| match value {
         Json::Null => Cell::None,
         Json::Number(number) => Cell::Number(number.clone()),
-        value if kind.starts_with("date") => timestamp::read(value).map_or_else(|| Cell::Text(value.plain()), Cell::Time),
+        value if kind.starts_with("date") => {
+            timestamp::read(value).map_or_else(|| Cell::Text(value.plain()), Cell::Time)
+        }
         value => Cell::Text(value.plain()),
     };
     let mut rows = Vec::new();
@@ -130,8 +175,10 @@ pub(super) fn read_esql(response: &Json) -> Option<Reading> {
     }
     let columns: Vec<Column> = columns.into_iter().map(|(column, _)| column).collect();
     // A row with a non-null key is a value, even if all its numbers are zero.
-    let has_key =
-        rows.iter().flat_map(|row| row.iter().zip(&columns)).any(|(cell, column)| column.role == ColumnRole::Key && *cell != Cell::None);
+    let has_key = rows
+        .iter()
+        .flat_map(|row| row.iter().zip(&columns))
+        .any(|(cell, column)| column.role == ColumnRole::Key && *cell != Cell::None);
     let outcome = if has_key { Outcome::Value } else { Outcome::of_cells(&columns, &rows) };
     let headline = match (columns.as_slice(), rows.as_slice()) {
         ([column], [row]) if outcome != Outcome::NoData => {
@@ -146,7 +193,8 @@ pub(super) fn read_esql(response: &Json) -> Option<Reading> {
         (_, rows) if !rows.is_empty() => format_count(rows.len(), "row", "rows"),
         _ => Headline::new("no rows", ""),
     };
-    let mut reading = Reading::succeeded(outcome, headline, Data::Table(Table { columns, rows, total: None }));
+    let mut reading =
+        Reading::succeeded(outcome, headline, Data::Table(Table { columns, rows, total: None }));
     if response.get("is_partial").is_some_and(Json::is_true) {
         reading.missing.push("the source reported a partial response".to_owned());
     }
@@ -169,7 +217,8 @@ pub(super) fn read_root(response: &Json) -> Option<Reading> {
 /// `Elasticsearch 8.19.0` or `OpenSearch 2.19.6`.
 pub(super) fn read_version(response: &Json) -> Option<String> {
     let version = response.at(&["version", "number"])?.text()?;
-    let opensearch = response.at(&["version", "distribution"]).and_then(Json::text) == Some("opensearch");
+    let opensearch =
+        response.at(&["version", "distribution"]).and_then(Json::text) == Some("opensearch");
     Some(format!("{} {version}", if opensearch { "OpenSearch" } else { "Elasticsearch" }))
 }
 

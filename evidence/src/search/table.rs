@@ -69,6 +69,13 @@ impl TableBuilder {
             }
             cells
         };
-        (Table { rows: self.rows.into_iter().map(widen).collect(), columns: self.columns, total: None }, dropped)
+        (
+            Table {
+                rows: self.rows.into_iter().map(widen).collect(),
+                columns: self.columns,
+                total: None,
+            },
+            dropped,
+        )
     }
 }

@@ -21,7 +21,8 @@ pub(super) fn from_text(text: &str) -> Option<Micros> {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return from_number(&Number::parse(text)?);
     }
-    let is_date = text.as_bytes().get(4) == Some(&b'-') && text.as_bytes().get(..4)?.iter().all(u8::is_ascii_digit);
+    let is_date = text.as_bytes().get(4) == Some(&b'-')
+        && text.as_bytes().get(..4)?.iter().all(u8::is_ascii_digit);
     if is_date { parse_timestamp(text, Micros(0)).ok() } else { None }
 }
 

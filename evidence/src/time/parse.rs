@@ -2,16 +2,23 @@
 //! in.
 
 use super::{Micros, Window};
-use chrono::{DateTime, Datelike, Days, FixedOffset, Months, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike, Utc};
+use chrono::{
+    DateTime, Datelike, Days, FixedOffset, Months, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta,
+    Timelike, Utc,
+};
 
 /// An invalid time, duration or window. Each message shows how to correct it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TimeError {
     /// The text is not a valid timestamp.
-    #[error("cannot read \"{0}\" as a time; write it like 2026-09-10 13:30, 2026-09-10T13:30:00Z, 1789047000 or now-3h")]
+    #[error(
+        "cannot read \"{0}\" as a time; write it like 2026-09-10 13:30, 2026-09-10T13:30:00Z, 1789047000 or now-3h"
+    )]
     Moment(String),
     /// The text is not a valid duration.
-    #[error("cannot read \"{0}\" as a duration; write whole seconds like 60, or 30s, 5m, 1h30m, 1d")]
+    #[error(
+        "cannot read \"{0}\" as a duration; write whole seconds like 60, or 30s, 5m, 1h30m, 1d"
+    )]
     Duration(String),
     /// The window ends before it starts.
     #[error("the window ends at {end}, before it starts at {start}; swap the two")]
@@ -51,7 +58,8 @@ pub fn parse_timestamp(text: &str, now: Micros) -> Result<Micros, TimeError> {
 pub fn parse_window(from: &str, to: &str, now: Micros) -> Result<Window, TimeError> {
     let start = parse_timestamp(from, now)?;
     let end = parse_edge(to, now, Edge::End).ok_or_else(|| TimeError::Moment(shorten(to)))?;
-    Window::new(start, end).ok_or_else(|| TimeError::Backwards { start: start.rfc3339(), end: end.rfc3339() })
+    Window::new(start, end)
+        .ok_or_else(|| TimeError::Backwards { start: start.rfc3339(), end: end.rfc3339() })
 }
 
 /// Parses a duration into seconds: `60`, `60s`, `1m`, `1h30m`, `1d`, `1w`, `1y` (365 days).
@@ -78,7 +86,10 @@ pub fn parse_duration(text: &str) -> Result<u32, TimeError> {
             'y' => 31_536_000,
             _ => return Err(invalid()),
         };
-        let part = u32::try_from(count).ok().and_then(|count| count.checked_mul(unit_secs)).ok_or_else(invalid)?;
+        let part = u32::try_from(count)
+            .ok()
+            .and_then(|count| count.checked_mul(unit_secs))
+            .ok_or_else(invalid)?;
         secs = secs.checked_add(part).ok_or_else(invalid)?;
         rest = after;
     }
@@ -105,7 +116,10 @@ pub fn duration_text(secs: u32) -> String {
 /// Round means what people expect on an axis: 1, 2, 5, 10, 15, 20 or 30 seconds or minutes, 1, 2,
 /// 3, 6 or 12 hours, whole days. A `max_points` below 2 counts as 2.
 pub fn default_step(window: Window, max_points: u32) -> u32 {
-    const ROUND: [u32; 20] = [1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600, 900, 1_200, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400];
+    const ROUND: [u32; 20] = [
+        1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600, 900, 1_200, 1_800, 3_600, 7_200, 10_800,
+        21_600, 43_200, 86_400,
+    ];
     let intervals = i64::from(max_points.max(2)) - 1;
     let exact = window.secs().saturating_add(intervals - 1) / intervals;
     if let Some(step) = ROUND.into_iter().find(|step| i64::from(*step) >= exact) {
@@ -177,7 +191,9 @@ fn round(time: DateTime<Utc>, unit: char, edge: Edge) -> Option<DateTime<Utc>> {
         'm' => time.with_nanosecond(0)?.with_second(0)?,
         'h' | 'H' => time.with_nanosecond(0)?.with_second(0)?.with_minute(0)?,
         'd' => midnight(day),
-        'w' => midnight(day.checked_sub_days(Days::new(u64::from(day.weekday().num_days_from_monday())))?),
+        'w' => midnight(
+            day.checked_sub_days(Days::new(u64::from(day.weekday().num_days_from_monday())))?,
+        ),
         'M' => midnight(day.with_day(1)?),
         'y' => midnight(day.with_day(1)?.with_month(1)?),
         _ => return None,
@@ -216,8 +232,9 @@ fn parse_epoch(text: &str) -> Option<Micros> {
 /// A calendar time with or without a zone.
 fn parse_calendar(text: &str) -> Option<Micros> {
     let (clock, offset) = split_zone(text)?;
-    let naive =
-        parse_date_time(clock).or_else(|| Some(NaiveDate::parse_from_str(clock.trim_end(), "%Y-%m-%d").ok()?.and_time(NaiveTime::MIN)))?;
+    let naive = parse_date_time(clock).or_else(|| {
+        Some(NaiveDate::parse_from_str(clock.trim_end(), "%Y-%m-%d").ok()?.and_time(NaiveTime::MIN))
+    })?;
     Some(Micros(naive.checked_sub_offset(offset)?.and_utc().timestamp_micros()))
 }
 
@@ -226,8 +243,12 @@ fn parse_date_time(text: &str) -> Option<NaiveDateTime> {
     let text = text.trim();
     let spaced = text.replacen(['T', 't'], " ", 1);
     let read = |text: &str, format: &str| NaiveDateTime::parse_from_str(text, format).ok();
-    let numeric = ["%Y-%m-%d %H:%M:%S%.f", "%Y-%m-%d %H:%M"].into_iter().find_map(|format| read(&spaced, format));
-    numeric.or_else(|| ["%d %b %Y %H:%M:%S", "%d %b %Y %H:%M"].into_iter().find_map(|format| read(text, format)))
+    let numeric = ["%Y-%m-%d %H:%M:%S%.f", "%Y-%m-%d %H:%M"]
+        .into_iter()
+        .find_map(|format| read(&spaced, format));
+    numeric.or_else(|| {
+        ["%d %b %Y %H:%M:%S", "%d %b %Y %H:%M"].into_iter().find_map(|format| read(text, format))
+    })
 }
 
 /// Splits off a trailing `Z`, `UTC`, `+02:00` or `+0200`. Defaults to UTC.
@@ -252,7 +273,8 @@ fn split_zone(text: &str) -> Option<(&str, FixedOffset)> {
     if digits.len() != 4 || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    let (hours, minutes): (i32, i32) = (digits.get(..2)?.parse().ok()?, digits.get(2..)?.parse().ok()?);
+    let (hours, minutes): (i32, i32) =
+        (digits.get(..2)?.parse().ok()?, digits.get(2..)?.parse().ok()?);
     let east = hours * 3_600 + minutes * 60;
     Some((clock, FixedOffset::east_opt(if zone.starts_with('-') { -east } else { east })?))
 }

@@ -9,12 +9,22 @@ use std::str::FromStr;
 /// Unambiguous zone abbreviations with their UTC offsets in minutes: daylight saving times (the
 /// American ones per RFC 5322, section 4.3) and zones without daylight saving. MSK is omitted
 /// because, in a Kafka context, it usually means Amazon's service rather than Moscow.
-const ZONE_OFFSETS: [(&str, i32); 9] =
-    [("CEST", 120), ("MESZ", 120), ("EDT", -240), ("CDT", -300), ("MDT", -360), ("PDT", -420), ("HKT", 480), ("SGT", 480), ("JST", 540)];
+const ZONE_OFFSETS: [(&str, i32); 9] = [
+    ("CEST", 120),
+    ("MESZ", 120),
+    ("EDT", -240),
+    ("CDT", -300),
+    ("MDT", -360),
+    ("PDT", -420),
+    ("HKT", 480),
+    ("SGT", 480),
+    ("JST", 540),
+];
 
 /// Abbreviations shared by several zones, or commonly used all year despite daylight saving.
-pub(crate) const AMBIGUOUS_ZONES: [&str; 14] =
-    ["AEST", "BST", "CET", "CST", "CT", "EET", "EST", "ET", "IST", "MEZ", "MST", "PST", "PT", "WET"];
+pub(crate) const AMBIGUOUS_ZONES: [&str; 14] = [
+    "AEST", "BST", "CET", "CST", "CT", "EET", "EST", "ET", "IST", "MEZ", "MST", "PST", "PT", "WET",
+];
 
 /// The field order of a date such as `09/10/2026`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +36,10 @@ pub(crate) enum DateOrder {
 impl DateOrder {
     /// Infers the order from fields above 12. Returns `None` if there are none or they conflict.
     pub fn of(text: &str) -> Option<Self> {
-        match (slashed(text).any(|(_, first, _)| first > 12), slashed(text).any(|(_, _, second)| second > 12)) {
+        match (
+            slashed(text).any(|(_, first, _)| first > 12),
+            slashed(text).any(|(_, _, second)| second > 12),
+        ) {
             (true, false) => Some(Self::DayFirst),
             (false, true) => Some(Self::MonthFirst),
             _ => None,
@@ -48,7 +61,11 @@ pub(crate) fn slashed(text: &str) -> impl Iterator<Item = (&str, u32, u32)> {
 /// Parses a date: `2026-09-10`, `2026/09/10`, `10.09.2026`, `10 Sep 2026`, `Sep 10, 2026`, or
 /// `09/10/2026` if `order` is known. `10 Sep` and `Sep 10` resolve to their last occurrence up to
 /// `latest`.
-pub(crate) fn day(text: &str, latest: NaiveDate, order: Option<DateOrder>) -> Option<(NaiveDate, &str)> {
+pub(crate) fn day(
+    text: &str,
+    latest: NaiveDate,
+    order: Option<DateOrder>,
+) -> Option<(NaiveDate, &str)> {
     if let Some((month, rest)) = name::<Month>(text) {
         let (day, rest) = number(rest.trim_start(), 1..=2)?;
         return resolve_year(month, day, rest, latest);
@@ -103,8 +120,16 @@ pub(crate) fn clock(text: &str) -> Option<(Clock, &str)> {
     // In `15:18 am Broker`, "am" is a German word.
     let meridiem = parse_meridiem(rest).filter(|_| (1..=12).contains(&hours));
     let has_meridiem = meridiem.is_some();
-    let (hours, rest) = meridiem.map_or((hours, rest), |(meridiem, rest)| (hours % 12 + meridiem, rest));
-    Some((Clock { time: NaiveTime::from_hms_micro_opt(hours, mins, secs, micros)?, within_secs, has_meridiem }, rest))
+    let (hours, rest) =
+        meridiem.map_or((hours, rest), |(meridiem, rest)| (hours % 12 + meridiem, rest));
+    Some((
+        Clock {
+            time: NaiveTime::from_hms_micro_opt(hours, mins, secs, micros)?,
+            within_secs,
+            has_meridiem,
+        },
+        rest,
+    ))
 }
 
 /// Parses a zone into its UTC offset in minutes: `Z`, ` UTC`, ` UTC+2`, `+02:00`, ` +0200`,
@@ -112,17 +137,27 @@ pub(crate) fn clock(text: &str) -> Option<(Clock, &str)> {
 pub(crate) fn zone(text: &str) -> Option<(i32, &str)> {
     let at_word_boundary = |rest: &str| !rest.starts_with(char::is_alphanumeric);
     let text = text.trim_start();
-    let (name, after) = text.split_at_checked(text.bytes().take_while(u8::is_ascii_alphabetic).count())?;
+    let (name, after) =
+        text.split_at_checked(text.bytes().take_while(u8::is_ascii_alphabetic).count())?;
     let is_utc = matches!(name, "UTC" | "GMT");
     if !is_utc && !name.is_empty() {
-        let named = if name == "Z" { Some(0) } else { ZONE_OFFSETS.into_iter().find(|(known, _)| *known == name).map(|(_, mins)| mins) };
+        let named = if name == "Z" {
+            Some(0)
+        } else {
+            ZONE_OFFSETS.into_iter().find(|(known, _)| *known == name).map(|(_, mins)| mins)
+        };
         return named.filter(|_| at_word_boundary(after)).map(|mins| (mins, after));
     }
-    let length = after.bytes().take_while(|byte| byte.is_ascii_digit() || matches!(byte, b'+' | b'-' | b':')).count();
+    let length = after
+        .bytes()
+        .take_while(|byte| byte.is_ascii_digit() || matches!(byte, b'+' | b'-' | b':'))
+        .count();
     let offset = after.split_at_checked(length).and_then(|(offset, rest)| {
         // Without a `UTC` prefix, require the form `+02:00` or `+0200`, so that other numbers are
         // not mistaken for offsets.
-        let is_offset = offset.starts_with(['+', '-']) && (is_utc || matches!(offset.len(), 5 | 6)) && at_word_boundary(rest);
+        let is_offset = offset.starts_with(['+', '-'])
+            && (is_utc || matches!(offset.len(), 5 | 6))
+            && at_word_boundary(rest);
         Some((read_offset(offset).filter(|_| is_offset)?, rest))
     });
     offset.or((is_utc && at_word_boundary(after)).then_some((0, after)))
@@ -135,7 +170,10 @@ pub fn read_offset(text: &str) -> Option<i32> {
         return Some(0);
     }
     let text = text.strip_prefix("UTC").unwrap_or(text);
-    let (sign, digits) = text.strip_prefix('+').map(|rest| (1, rest)).or_else(|| text.strip_prefix('-').map(|rest| (-1, rest)))?;
+    let (sign, digits) = text
+        .strip_prefix('+')
+        .map(|rest| (1, rest))
+        .or_else(|| text.strip_prefix('-').map(|rest| (-1, rest)))?;
     let (hours, mins) = match digits.split_once(':') {
         Some((hours, mins)) => (hours, mins),
         None if digits.len() == 4 => digits.split_at_checked(2)?,
@@ -161,14 +199,20 @@ pub(crate) fn number<N: FromStr>(text: &str, digits: RangeInclusive<usize>) -> O
 
 /// Parses a full or abbreviated English month or weekday name.
 pub(crate) fn name<N: FromStr>(text: &str) -> Option<(N, &str)> {
-    let (name, rest) = text.split_at_checked(text.bytes().take_while(u8::is_ascii_alphabetic).count())?;
+    let (name, rest) =
+        text.split_at_checked(text.bytes().take_while(u8::is_ascii_alphabetic).count())?;
     // British English writes `Sept`.
     let name = if name == "Sept" { "Sep" } else { name };
     Some((name.parse().ok()?, rest))
 }
 
 /// Uses the year at the start of `rest`, or else the date's last occurrence up to `latest`.
-fn resolve_year(month: Month, day: u32, rest: &str, latest: NaiveDate) -> Option<(NaiveDate, &str)> {
+fn resolve_year(
+    month: Month,
+    day: u32,
+    rest: &str,
+    latest: NaiveDate,
+) -> Option<(NaiveDate, &str)> {
     let month = month.number_from_month();
     // `Sep 10 2026 13:18`, not `Sep 10 13:18`.
     if let Some((year, rest)) = number(rest.trim_start_matches([',', ' ']), 4..=4) {
@@ -176,14 +220,17 @@ fn resolve_year(month: Month, day: u32, rest: &str, latest: NaiveDate) -> Option
     }
     // The last 29 February was at most eight years ago.
     let years = (latest.year() - 8..=latest.year()).rev();
-    let day = years.filter_map(|year| NaiveDate::from_ymd_opt(year, month, day)).find(|day| *day <= latest)?;
+    let day = years
+        .filter_map(|year| NaiveDate::from_ymd_opt(year, month, day))
+        .find(|day| *day <= latest)?;
     Some((day, rest))
 }
 
 /// Parses fractional seconds into microseconds. Accepts a period or, as in Java logs, a comma.
 fn parse_fraction(text: &str) -> Option<(u32, &str)> {
     let text = text.strip_prefix(['.', ','])?;
-    let (digits, rest) = text.split_at_checked(text.bytes().take_while(u8::is_ascii_digit).count())?;
+    let (digits, rest) =
+        text.split_at_checked(text.bytes().take_while(u8::is_ascii_digit).count())?;
     let micros = format!("{digits:0<6}").get(..6)?.parse().ok()?;
     (!digits.is_empty()).then_some((micros, rest))
 }
@@ -191,7 +238,9 @@ fn parse_fraction(text: &str) -> Option<(u32, &str)> {
 /// Parses a marker such as `AM` or `p.m.` into an hour offset of 0 or 12.
 fn parse_meridiem(text: &str) -> Option<(u32, &str)> {
     let text = text.trim_start();
-    let (word, rest) = text.split_at_checked(text.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'.').count())?;
+    let (word, rest) = text.split_at_checked(
+        text.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'.').count(),
+    )?;
     // `pm2 restarted` and `pm-host-1` are ordinary text, whereas `PM-3:49 PM` continues a range.
     let is_name = rest.strip_prefix('-').is_some_and(|rest| rest.starts_with(char::is_alphabetic));
     if is_name || rest.starts_with(|ch: char| ch.is_alphanumeric() || ch == '_') {

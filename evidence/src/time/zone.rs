@@ -18,7 +18,9 @@ pub struct Zone {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LocalError {
     /// The text is not a valid time of day.
-    #[error("cannot read \"{0}\" as a local time; write it like 15:18 local or 2026-09-10 15:18 local")]
+    #[error(
+        "cannot read \"{0}\" as a local time; write it like 15:18 local or 2026-09-10 15:18 local"
+    )]
     Text(String),
     /// The time does not exist, because the clocks moved forward.
     #[error("that time does not exist in {0} because the clocks moved forward; write it in UTC")]
@@ -41,7 +43,8 @@ impl Zone {
 
     /// The UTC offset in effect at `at`.
     pub fn offset_mins(&self, at: Micros) -> i32 {
-        let transition = self.offsets.iter().rev().find(|(since, _)| *since <= at).or(self.offsets.first());
+        let transition =
+            self.offsets.iter().rev().find(|(since, _)| *since <= at).or(self.offsets.first());
         transition.map_or(0, |(_, mins)| *mins)
     }
 
@@ -76,7 +79,8 @@ impl Zone {
         let text = text.trim();
         let invalid = || LocalError::Text(text.chars().take(40).collect());
         let today = self.to_local(latest).utc().ok_or_else(invalid)?.date_naive();
-        let date = written::day(text, today, None).and_then(|(day, rest)| Some((day, written::after_day(rest)?)));
+        let date = written::day(text, today, None)
+            .and_then(|(day, rest)| Some((day, written::after_day(rest)?)));
         let clock = written::clock(date.map_or(text, |(_, rest)| rest));
         // Reject `3:18 PM`: callers prepend a date to bare times and do not recognize that form.
         let (clock, rest) = clock.filter(|(clock, _)| !clock.has_meridiem).ok_or_else(invalid)?;
@@ -89,7 +93,11 @@ impl Zone {
             return Err(invalid());
         }
         let at = self.to_utc(as_utc(date.map_or(today, |(day, _)| day).and_time(clock.time)))?;
-        if at <= latest || date.is_some() { Ok(at) } else { self.to_utc(as_utc(today.pred_opt().unwrap_or(today).and_time(clock.time))) }
+        if at <= latest || date.is_some() {
+            Ok(at)
+        } else {
+            self.to_utc(as_utc(today.pred_opt().unwrap_or(today).and_time(clock.time)))
+        }
     }
 
     /// Converts local wall-clock time to UTC; the inverse of [`Zone::to_local`].
@@ -97,7 +105,8 @@ impl Zone {
     /// # Errors
     /// Fails if an offset transition skips or repeats the time.
     pub fn to_utc(&self, local: Micros) -> Result<Micros, LocalError> {
-        let mut candidates: Vec<Micros> = self.offsets.iter().map(|(_, mins)| local.plus_secs(-60 * i64::from(*mins))).collect();
+        let mut candidates: Vec<Micros> =
+            self.offsets.iter().map(|(_, mins)| local.plus_secs(-60 * i64::from(*mins))).collect();
         candidates.retain(|at| self.to_local(*at) == local);
         candidates.sort_unstable();
         candidates.dedup();

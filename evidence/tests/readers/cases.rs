@@ -27,13 +27,25 @@ fn hint(reading: &Reading) -> &str {
 fn too_many_points_suggests_a_larger_step() {
     // 252 days and some hours at a step of one second; 21,820,200 s / 10,999 = 1,983.8 s, and the
     // next round step is one hour.
-    let mut reading = prometheus::read(Endpoint::QueryRange, 400, None, &load("prometheus3/too-many-points.json"));
-    let window = Window { start: Micros::from_secs(1_767_225_600), end: Micros::from_secs(1_789_045_800) };
+    let mut reading = prometheus::read(
+        Endpoint::QueryRange,
+        400,
+        None,
+        &load("prometheus3/too-many-points.json"),
+    );
+    let window =
+        Window { start: Micros::from_secs(1_767_225_600), end: Micros::from_secs(1_789_045_800) };
     prometheus::apply_query_context(
         &mut reading,
-        &Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 1, piece_secs: None }, window },
+        &Query {
+            ask: Ask::PromqlRange { text: "up".into(), step_secs: 1, piece_secs: None },
+            window,
+        },
     );
-    assert_eq!(hint(&reading), "Use a step of 1h (3600 s) or more: the whole window then has 6062 points per series.");
+    assert_eq!(
+        hint(&reading),
+        "Use a step of 1h (3600 s) or more: the whole window then has 6062 points per series."
+    );
 }
 
 #[test]
@@ -47,7 +59,10 @@ fn too_many_samples_is_a_failure() {
 
 #[test]
 fn timeout_with_status_400_is_recognized() {
-    let reading = query(400, r#"{"status":"error","errorType":"invalid_input","error":"timeout: the query took too long"}"#);
+    let reading = query(
+        400,
+        r#"{"status":"error","errorType":"invalid_input","error":"timeout: the query took too long"}"#,
+    );
     assert_eq!(code(&reading), "timed_out");
 }
 
@@ -83,7 +98,8 @@ fn nan_and_infinities_are_excluded_from_extremes() {
 
 #[test]
 fn infos_are_hints() {
-    let reading = prometheus::read(Endpoint::Query, 200, None, &load("prometheus3/infos-rate-of-gauge.json"));
+    let reading =
+        prometheus::read(Endpoint::Query, 200, None, &load("prometheus3/infos-rate-of-gauge.json"));
     assert!(!reading.partial());
     assert_eq!(reading.remarks[0].level, RemarkLevel::Info);
 }
@@ -99,7 +115,12 @@ fn store_warning_marks_the_response_partial() {
 
 #[test]
 fn promql_warning_leaves_the_response_complete() {
-    let reading = prometheus::read(Endpoint::Query, 200, None, &load("prometheus3/warning-quantile-out-of-range.json"));
+    let reading = prometheus::read(
+        Endpoint::Query,
+        200,
+        None,
+        &load("prometheus3/warning-quantile-out-of-range.json"),
+    );
     assert!(!reading.partial());
 }
 
@@ -118,27 +139,47 @@ fn exporter_page_is_recognized() {
 
 #[test]
 fn login_page_is_recognized() {
-    let page = b"<html><head><title>Sign in</title></head><form><input type=\"password\"></form></html>";
-    assert_eq!(code(&prometheus::read(Endpoint::Query, 200, Some("text/html"), page)), "login_page");
+    let page =
+        b"<html><head><title>Sign in</title></head><form><input type=\"password\"></form></html>";
+    assert_eq!(
+        code(&prometheus::read(Endpoint::Query, 200, Some("text/html"), page)),
+        "login_page"
+    );
 }
 
 #[test]
 fn proxy_error_is_recognized() {
     let page = b"<html><head><title>502 Bad Gateway</title></head><body></body></html>";
-    assert_eq!(code(&search::read(search::Endpoint::Search, 502, Some("text/html"), page)), "proxy_error");
+    assert_eq!(
+        code(&search::read(search::Endpoint::Search, 502, Some("text/html"), page)),
+        "proxy_error"
+    );
 }
 
 #[test]
 fn duplicate_series_hint_lists_differing_labels() {
-    let reading = prometheus::read(Endpoint::Query, 422, None, &load("prometheus3/many-to-many.json"));
-    assert!(hint(&reading).starts_with("The two series differ in broker, pod."), "{}", hint(&reading));
+    let reading =
+        prometheus::read(Endpoint::Query, 422, None, &load("prometheus3/many-to-many.json"));
+    assert!(
+        hint(&reading).starts_with("The two series differ in broker, pod."),
+        "{}",
+        hint(&reading)
+    );
 }
 
 #[test]
 fn step_is_suggested_from_a_victoriametrics_error() {
     // 21,820,200 s / 29,999 = 727.4 s, and the next round step is 15 minutes.
-    let reading = prometheus::read(Endpoint::QueryRange, 422, None, &load("victoriametrics/too-many-points.json"));
-    assert_eq!(hint(&reading), "Use a step of 15m (900 s) or more: the whole window then has 24245 points per series.");
+    let reading = prometheus::read(
+        Endpoint::QueryRange,
+        422,
+        None,
+        &load("victoriametrics/too-many-points.json"),
+    );
+    assert_eq!(
+        hint(&reading),
+        "Use a step of 15m (900 s) or more: the whole window then has 24245 points per series."
+    );
 }
 
 #[test]
@@ -156,7 +197,10 @@ fn gte_total_is_a_lower_bound() {
         200,
         r#"{"took":9,"timed_out":false,"_shards":{"total":355,"successful":355,"skipped":331,"failed":0},"hits":{"total":{"value":10000,"relation":"gte"},"hits":[]}}"#,
     );
-    assert_eq!((reading.headline.text.as_str(), reading.headline.unit.as_str()), ("10000", "hits or more"));
+    assert_eq!(
+        (reading.headline.text.as_str(), reading.headline.unit.as_str()),
+        ("10000", "hits or more")
+    );
 }
 
 #[test]
@@ -170,44 +214,69 @@ fn skipped_shards_are_not_missing() {
 
 #[test]
 fn integer_total_is_exact() {
-    let reading = search(200, r#"{"_shards":{"total":5,"successful":5,"failed":0},"hits":{"total":837,"max_score":0.0,"hits":[]}}"#);
+    let reading = search(
+        200,
+        r#"{"_shards":{"total":5,"successful":5,"failed":0},"hits":{"total":837,"max_score":0.0,"hits":[]}}"#,
+    );
     assert_eq!(reading.data, Data::Total(Total::Exact(837)));
 }
 
 #[test]
 fn absent_total_is_unknown() {
-    let reading =
-        search(200, r#"{"_shards":{"total":1,"successful":1},"hits":{"hits":[{"_index":"a","_id":"1","_source":{"message":"x"}}]}}"#);
+    let reading = search(
+        200,
+        r#"{"_shards":{"total":1,"successful":1},"hits":{"hits":[{"_index":"a","_id":"1","_source":{"message":"x"}}]}}"#,
+    );
     assert!(matches!(reading.data, Data::Lines { total: Total::Unknown, .. }));
 }
 
 #[test]
 fn unallocated_shards_are_reported_missing() {
-    let reading =
-        search(200, r#"{"_shards":{"total":10,"successful":7,"failed":0},"hits":{"total":{"value":4,"relation":"eq"},"hits":[]}}"#);
+    let reading = search(
+        200,
+        r#"{"_shards":{"total":10,"successful":7,"failed":0},"hits":{"total":{"value":4,"relation":"eq"},"hits":[]}}"#,
+    );
     assert_eq!(reading.missing, ["3 of 10 shards did not respond"]);
 }
 
 #[test]
 fn failed_shards_are_reported_with_their_index() {
-    let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_partial_shards.json"));
+    let reading = search::read(
+        search::Endpoint::Search,
+        200,
+        None,
+        &load("search/es8/search_partial_shards.json"),
+    );
     assert_eq!(
         reading.missing,
-        ["1 of 2 shards did not respond: texty (illegal_argument_exception: Fielddata is disabled on [api] in [texty])"]
+        [
+            "1 of 2 shards did not respond: texty (illegal_argument_exception: Fielddata is disabled on [api] in [texty])"
+        ]
     );
 }
 
 #[test]
 fn total_with_failed_shards_is_a_lower_bound() {
-    let reading =
-        search(200, r#"{"_shards":{"total":10,"successful":7,"failed":3},"hits":{"total":{"value":4,"relation":"eq"},"hits":[]}}"#);
+    let reading = search(
+        200,
+        r#"{"_shards":{"total":10,"successful":7,"failed":3},"hits":{"total":{"value":4,"relation":"eq"},"hits":[]}}"#,
+    );
     assert_eq!(reading.data, Data::Total(Total::AtLeast(4)));
 }
 
 #[test]
 fn fielddata_error_suggests_the_keyword_field() {
-    let reading = search::read(search::Endpoint::Search, 400, None, &load("search/es8/text_terms_agg_400.json"));
-    assert!(hint(&reading).starts_with("Use api.keyword if the mapping has it."), "{}", hint(&reading));
+    let reading = search::read(
+        search::Endpoint::Search,
+        400,
+        None,
+        &load("search/es8/text_terms_agg_400.json"),
+    );
+    assert!(
+        hint(&reading).starts_with("Use api.keyword if the mapping has it."),
+        "{}",
+        hint(&reading)
+    );
 }
 
 #[test]
@@ -222,8 +291,18 @@ fn permanent_circuit_breaker_advises_against_waiting() {
 
 #[test]
 fn missing_index_and_unmatched_pattern_fail_alike() {
-    let name = search::read(search::Endpoint::Search, 404, None, &load("search/es9/search_missing_index_404.json"));
-    let pattern = search::read(search::Endpoint::Search, 200, None, &load("search/es9/search_wildcard_no_index.json"));
+    let name = search::read(
+        search::Endpoint::Search,
+        404,
+        None,
+        &load("search/es9/search_missing_index_404.json"),
+    );
+    let pattern = search::read(
+        search::Endpoint::Search,
+        200,
+        None,
+        &load("search/es9/search_wildcard_no_index.json"),
+    );
     assert_eq!((code(&name), &name.headline), (code(&pattern), &pattern.headline));
 }
 
@@ -231,7 +310,10 @@ fn missing_index_and_unmatched_pattern_fail_alike() {
 fn partial_esql_response_is_reported() {
     let body = br#"{"is_running":false,"is_partial":true,"took":6,"columns":[{"name":"c","type":"long"}],"values":[],"_clusters":{"total":2,"successful":1,"skipped":1,"details":{"far":{"status":"skipped"}}}}"#;
     let reading = search::read(search::Endpoint::Esql, 200, None, body);
-    assert_eq!(reading.missing, ["the source reported a partial response", "1 of 2 clusters skipped (far)"]);
+    assert_eq!(
+        reading.missing,
+        ["the source reported a partial response", "1 of 2 clusters skipped (far)"]
+    );
 }
 
 #[test]
@@ -260,11 +342,20 @@ fn ignored_fields_produce_a_warning() {
         200,
         r#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":1,"relation":"eq"},"hits":[{"_index":"a","_id":"1","_ignored":["error.keyword"],"_source":{"error":"x"}}]}}"#,
     );
-    assert!(reading.remarks[0].text.starts_with("error.keyword was too long for the index in 1 line"), "{:?}", reading.remarks);
+    assert!(
+        reading.remarks[0].text.starts_with("error.keyword was too long for the index in 1 line"),
+        "{:?}",
+        reading.remarks
+    );
 }
 
 #[test]
 fn zero_from_an_unknown_field_is_unproven() {
-    let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_query_string_unknown_field.json"));
+    let reading = search::read(
+        search::Endpoint::Search,
+        200,
+        None,
+        &load("search/es8/search_query_string_unknown_field.json"),
+    );
     assert_eq!(reading.to_json()["proven"], false);
 }

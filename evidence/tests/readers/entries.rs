@@ -2,7 +2,9 @@
 //! invented.
 
 use crate::support::load;
-use evidence::entries::{Entries, Entry, Unread, entries, of_lines, of_sentence, of_series, of_table, slack_channel};
+use evidence::entries::{
+    Entries, Entry, Unread, entries, of_lines, of_sentence, of_series, of_table, slack_channel,
+};
 use evidence::number::Number;
 use evidence::reading::{Data, Point, Series};
 use evidence::search;
@@ -35,9 +37,19 @@ fn a_slack_export_keeps_author_time_and_edits() {
     );
     assert_eq!((read.zoned(), read.left_out, read.entries.len()), (true, 1, 2));
     let first = &read.entries[0];
-    assert_eq!((first.index, first.at, first.edited), (2, Micros(AT.0 + 200), Some(AT.plus_secs(60))));
-    assert_eq!((first.text.as_str(), first.who.as_str()), ("Broker A blocks, see the dashboard @Mara", "Mara"));
-    assert_eq!((read.entries[1].text.as_str(), read.entries[1].who.as_str()), ("x < 5", "Mara"), "the name of an id is said once");
+    assert_eq!(
+        (first.index, first.at, first.edited),
+        (2, Micros(AT.0 + 200), Some(AT.plus_secs(60)))
+    );
+    assert_eq!(
+        (first.text.as_str(), first.who.as_str()),
+        ("Broker A blocks, see the dashboard @Mara", "Mara")
+    );
+    assert_eq!(
+        (read.entries[1].text.as_str(), read.entries[1].who.as_str()),
+        ("x < 5", "Mara"),
+        "the name of an id is said once"
+    );
 }
 
 #[test]
@@ -53,9 +65,19 @@ fn exports_of_other_chats_read_the_same() {
         "content": {"msgtype": "m.text", "body": "Broker A blocks"}}]}"#;
     let telegram = r#"{"messages": [{"type": "message", "date": "2026-09-10T15:18:00", "date_unixtime": "1789046280", "from": "Mara",
         "text": ["Broker A ", {"type": "bold", "text": "blocks"}]}]}"#;
-    for (chat, who) in [(teams, "Mara"), (mattermost, "mara"), (discord, "Mara"), (matrix, "@mara:x"), (telegram, "Mara")] {
+    for (chat, who) in [
+        (teams, "Mara"),
+        (mattermost, "mara"),
+        (discord, "Mara"),
+        (matrix, "@mara:x"),
+        (telegram, "Mara"),
+    ] {
         let entry = only(chat);
-        assert_eq!((entry.at, entry.text.as_str(), entry.who.as_str()), (AT, "Broker A blocks", who), "{chat}");
+        assert_eq!(
+            (entry.at, entry.text.as_str(), entry.who.as_str()),
+            (AT, "Broker A blocks", who),
+            "{chat}"
+        );
     }
     assert_eq!(only(teams).link, "https://teams.example/m/1");
 }
@@ -68,19 +90,37 @@ fn message_links_are_derived_from_the_export() {
     };
     assert_eq!(discord("33"), "https://discord.com/channels/33/55/77");
     assert_eq!(discord("0"), "https://discord.com/channels/@me/55/77", "a direct message");
-    let slack = |thread: &str| only(&format!(r#"[{{"type": "message", "text": "x", "ts": "1789046280.000200"{thread}}}]"#));
-    let channel = slack_channel("https://example.slack.com/archives/C012/p1789046200000100?thread_ts=1").expect("a channel");
+    let slack = |thread: &str| {
+        only(&format!(r#"[{{"type": "message", "text": "x", "ts": "1789046280.000200"{thread}}}]"#))
+    };
+    let channel =
+        slack_channel("https://example.slack.com/archives/C012/p1789046200000100?thread_ts=1")
+            .expect("a channel");
     assert_eq!(channel, "https://example.slack.com/archives/C012");
-    assert_eq!(slack("").link_in(&channel), "https://example.slack.com/archives/C012/p1789046280000200");
+    assert_eq!(
+        slack("").link_in(&channel),
+        "https://example.slack.com/archives/C012/p1789046280000200"
+    );
     let answer = slack(r#", "thread_ts": "1789046200.000100""#).link_in(&channel);
-    assert_eq!(answer, "https://example.slack.com/archives/C012/p1789046280000200?thread_ts=1789046200.000100&cid=C012");
-    assert_eq!((slack("").link_in(""), slack_channel("https://example.slack.com")), (String::new(), None));
+    assert_eq!(
+        answer,
+        "https://example.slack.com/archives/C012/p1789046280000200?thread_ts=1789046200.000100&cid=C012"
+    );
+    assert_eq!(
+        (slack("").link_in(""), slack_channel("https://example.slack.com")),
+        (String::new(), None)
+    );
 }
 
 #[test]
 fn annotations_and_alerts_are_lists_too() {
-    let annotation = only(r#"[{"id": 1, "time": 1789046280000, "timeEnd": 1789046340000, "text": "deploy 3.9.1", "login": "ci"}]"#);
-    assert_eq!((annotation.at, annotation.until, annotation.text.as_str()), (AT, Some(AT.plus_secs(60)), "deploy 3.9.1"));
+    let annotation = only(
+        r#"[{"id": 1, "time": 1789046280000, "timeEnd": 1789046340000, "text": "deploy 3.9.1", "login": "ci"}]"#,
+    );
+    assert_eq!(
+        (annotation.at, annotation.until, annotation.text.as_str()),
+        (AT, Some(AT.plus_secs(60)), "deploy 3.9.1")
+    );
     let alert = only(
         r#"[{"startsAt": "2026-09-10T13:18:00Z", "endsAt": "0001-01-01T00:00:00Z", "labels": {"alertname": "X"}, "annotations": {"summary": "It stalls"}}]"#,
     );
@@ -105,9 +145,15 @@ fn an_alert_that_fires_is_open_until_the_post_that_resolves_it() {
     };
     let fires = only(&post("firing", "0001-01-01T00:00:00Z", "A", "2d6c9d8e5f1a0b3c"));
     assert_eq!((fires.at, fires.until, fires.open), (AT, None, true));
-    assert_eq!((fires.text.as_str(), fires.id.as_str()), ("Alert QueueFull: 487 requests wait (broker A)", "2d6c9d8e5f1a0b3c"));
+    assert_eq!(
+        (fires.text.as_str(), fires.id.as_str()),
+        ("Alert QueueFull: 487 requests wait (broker A)", "2d6c9d8e5f1a0b3c")
+    );
     let resolved = only(&post("resolved", "2026-09-10T15:49:00Z", "A", "2d6c9d8e5f1a0b3c"));
-    assert_eq!((resolved.at, resolved.until, resolved.open), (AT, Some(AT.plus_secs(9_060)), false));
+    assert_eq!(
+        (resolved.at, resolved.until, resolved.open),
+        (AT, Some(AT.plus_secs(9_060)), false)
+    );
     // In Alertmanager's API, the end of a firing alert is its resolve timeout.
     let listed = only(
         r#"[{"labels": {"alertname": "QueueFull"}, "annotations": {}, "startsAt": "2026-09-10T13:18:00Z", "endsAt": "2026-09-10T13:22:00Z",
@@ -118,36 +164,53 @@ fn an_alert_that_fires_is_open_until_the_post_that_resolves_it() {
 
 #[test]
 fn table_columns_and_zone_are_detected() {
-    let plain = read("time,end,what,who\n2026-09-10 13:18,2026-09-10 15:49,\"Broker A blocks, all of it\",Mara\n,,nothing,\n");
+    let plain = read(
+        "time,end,what,who\n2026-09-10 13:18,2026-09-10 15:49,\"Broker A blocks, all of it\",Mara\n,,nothing,\n",
+    );
     assert_eq!((plain.zoned(), plain.left_out), (false, 1));
     let entry = &plain.entries[0];
-    assert_eq!((entry.at, entry.until, entry.text.as_str()), (AT, Some(AT.plus_secs(9_060)), "Broker A blocks, all of it"));
+    assert_eq!(
+        (entry.at, entry.until, entry.text.as_str()),
+        (AT, Some(AT.plus_secs(9_060)), "Broker A blocks, all of it")
+    );
     assert!(read("Time (UTC);Message\n2026-09-10 13:18:00;it blocks").zoned());
     let ahead = read("Time (UTC+2);Message\n2026-09-10 15:18:00;it blocks");
     assert_eq!((ahead.zoned(), ahead.entries[0].at), (true, AT));
     assert_eq!(only("day,what\n2026-09-10,it blocks").within_secs, 86_400);
     let apart = only("Date\tTime\tbroker\tstate\n2026-09-10\t13:18\tA\tblocked");
     assert_eq!((apart.at, apart.text.as_str()), (AT, "broker A, state blocked"));
-    let kibana = read("\"@timestamp\",message\n\"Sep 10, 2026 @ 13:18:00.000\",\"Broker A blocks\"");
+    let kibana =
+        read("\"@timestamp\",message\n\"Sep 10, 2026 @ 13:18:00.000\",\"Broker A blocks\"");
     assert_eq!((kibana.entries[0].at, kibana.zoned()), (AT, false));
 }
 
 #[test]
 fn logs_are_parsed_by_line_and_thread_dumps_are_rejected() {
-    let log = read("[2026-09-10 13:18:00,000] WARN blocked\njava.lang.X\n\tat y\n[2026-09-10 13:18:01,500] INFO on");
+    let log = read(
+        "[2026-09-10 13:18:00,000] WARN blocked\njava.lang.X\n\tat y\n[2026-09-10 13:18:01,500] INFO on",
+    );
     assert_eq!((log.form, log.zoned()), ("log", false));
-    let said: Vec<_> = log.entries.iter().map(|entry| (entry.index, entry.at, entry.text.as_str())).collect();
+    let said: Vec<_> =
+        log.entries.iter().map(|entry| (entry.index, entry.at, entry.text.as_str())).collect();
     assert_eq!(said, [(1, AT, "WARN blocked"), (4, Micros(AT.0 + 1_500_000), "INFO on")]);
     let zoned = read("[2026-09-10T15:18:00.000+0200][info][gc] Pause\n2026-09-10T13:18:00Z Pause");
     assert_eq!((zoned.zoned(), zoned.entries[0].at, zoned.entries[1].at), (true, AT, AT));
     let levels = read("INFO 2026-09-10 13:18:00 UTC+2 on\nWARN 2026-09-10 13:18:01 UTC+2 off");
     assert_eq!((levels.zoned(), levels.entries[1].text.as_str()), (true, "WARN off"));
     // Garbage collector lines have a zone; the application's lines may be in local time.
-    let mixed = read("2026-09-10 15:18:00,000 WARN blocked\n[2026-09-10T15:18:00.000+0200][gc] Pause");
+    let mixed =
+        read("2026-09-10 15:18:00,000 WARN blocked\n[2026-09-10T15:18:00.000+0200][gc] Pause");
     assert_eq!(mixed.entries.iter().map(|entry| entry.local).collect::<Vec<_>>(), [true, false]);
     // Z stands for UTC only where it ends the time.
     assert!(!read("2026-09-10 13:18:00 Zookeeper starts\n2026-09-10 13:18:01 -1 left").zoned());
-    for none in ["2026-09-10 13:18:00\nFull thread dump\n2026-09-10 13:18:10\nFull thread dump", "a text", "", "{}", "[]", "a,b\n1,2"] {
+    for none in [
+        "2026-09-10 13:18:00\nFull thread dump\n2026-09-10 13:18:10\nFull thread dump",
+        "a text",
+        "",
+        "{}",
+        "[]",
+        "a,b\n1,2",
+    ] {
         assert_eq!(entries(none, RECORDED), Err(Unread::Untimed), "{none}");
     }
 }
@@ -155,43 +218,92 @@ fn logs_are_parsed_by_line_and_thread_dumps_are_rejected() {
 #[test]
 fn case_38_a_container_prefix_becomes_the_author() {
     let line = |container: &str, secs: &str| {
-        format!("{container}      | [2018-02-01 13:26:{secs},042] TRACE [Controller id=1] Leader imbalance ratio for broker 3 is 0.0")
+        format!(
+            "{container}      | [2018-02-01 13:26:{secs},042] TRACE [Controller id=1] Leader imbalance ratio for broker 3 is 0.0"
+        )
     };
     let log = read(&[line("kafka-1_1", "13"), line("kafka-2_1", "14")].join("\n"));
     assert!(!log.zoned(), "the zone is not known");
-    let said: Vec<_> = log.entries.iter().map(|entry| (entry.who.as_str(), entry.at.rfc3339())).collect();
-    assert_eq!(said, [("kafka-1_1", "2018-02-01T13:26:13.042Z".to_owned()), ("kafka-2_1", "2018-02-01T13:26:14.042Z".to_owned())]);
+    let said: Vec<_> =
+        log.entries.iter().map(|entry| (entry.who.as_str(), entry.at.rfc3339())).collect();
+    assert_eq!(
+        said,
+        [
+            ("kafka-1_1", "2018-02-01T13:26:13.042Z".to_owned()),
+            ("kafka-2_1", "2018-02-01T13:26:14.042Z".to_owned())
+        ]
+    );
     assert!(log.entries[0].text.starts_with("TRACE [Controller id=1] Leader"));
     // Prose that mentions a time is not a log.
-    assert!(entries("On 2026-09-10 13:18 it blocked.\nAt 2026-09-10 15:49 it was back.", RECORDED).is_err());
+    assert!(
+        entries("On 2026-09-10 13:18 it blocked.\nAt 2026-09-10 15:49 it was back.", RECORDED)
+            .is_err()
+    );
 }
 
 #[test]
 fn an_alert_has_fired_while_its_series_was_there() {
-    let point = |mins: i64, value: &str| Point { at: AT.plus_secs(60 * mins), value: Number::parse(value).expect("a number") };
-    let labels = [("__name__", "ALERTS"), ("alertname", "Stall"), ("alertstate", "firing"), ("broker", "A")];
-    let points = vec![point(0, "1"), point(1, "1"), point(5, "1"), point(6, "0"), point(9, "1"), point(10, "1")];
-    let series = Series::new(labels.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(), points, 0);
+    let point = |mins: i64, value: &str| Point {
+        at: AT.plus_secs(60 * mins),
+        value: Number::parse(value).expect("a number"),
+    };
+    let labels =
+        [("__name__", "ALERTS"), ("alertname", "Stall"), ("alertstate", "firing"), ("broker", "A")];
+    let points = vec![
+        point(0, "1"),
+        point(1, "1"),
+        point(5, "1"),
+        point(6, "0"),
+        point(9, "1"),
+        point(10, "1"),
+    ];
+    let series = Series::new(
+        labels.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(),
+        points,
+        0,
+    );
     let read = of_series(std::slice::from_ref(&series), 60, Some(AT.plus_secs(600)));
-    let spans: Vec<_> = read.entries.iter().map(|entry| (entry.index, entry.at, entry.until, entry.open)).collect();
+    let spans: Vec<_> =
+        read.entries.iter().map(|entry| (entry.index, entry.at, entry.until, entry.open)).collect();
     let at = |mins: i64| AT.plus_secs(60 * mins);
-    assert_eq!(spans, [(1, at(0), Some(at(1)), false), (2, at(5), None, false), (3, at(9), None, true)]);
+    assert_eq!(
+        spans,
+        [(1, at(0), Some(at(1)), false), (2, at(5), None, false), (3, at(9), None, true)]
+    );
     assert_eq!(read.entries[0].text, "Alert Stall firing: broker A");
     let past = of_series(&[series], 60, None);
-    assert_eq!((past.entries[2].until, past.entries[2].open), (Some(at(10)), false), "what was asked of the past has ended there");
+    assert_eq!(
+        (past.entries[2].until, past.entries[2].open),
+        (Some(at(10)), false),
+        "what was asked of the past has ended there"
+    );
 }
 
 #[test]
 fn days_are_read_as_tables_and_logs_write_them() {
-    for day in ["10.09.2026 13:18", "10 Sep 2026 13:18", "2026/09/10 13:18", "9/10/2026 1:18 PM\",b\n\"9/13/2026 1:18 PM"] {
+    for day in [
+        "10.09.2026 13:18",
+        "10 Sep 2026 13:18",
+        "2026/09/10 13:18",
+        "9/10/2026 1:18 PM\",b\n\"9/13/2026 1:18 PM",
+    ] {
         let read = read(&format!("time,what\n\"{day}\",it blocks"));
         assert_eq!((read.entries[0].at, read.zoned()), (AT, false), "{day}");
     }
-    let syslog = read("Sep 10 13:18:00 broker-a kafka[7]: blocked\nSep 10 13:18:05 broker-a kafka[7]: on");
-    assert_eq!((syslog.entries[0].at, syslog.entries[0].text.as_str()), (AT, "broker-a kafka[7]: blocked"));
-    for line in ["[Thu Sep 10 13:18:00 2026] Out of memory", "Thu Sep 10 13:18:00 UTC 2026 Out of memory"] {
+    let syslog =
+        read("Sep 10 13:18:00 broker-a kafka[7]: blocked\nSep 10 13:18:05 broker-a kafka[7]: on");
+    assert_eq!(
+        (syslog.entries[0].at, syslog.entries[0].text.as_str()),
+        (AT, "broker-a kafka[7]: blocked")
+    );
+    for line in
+        ["[Thu Sep 10 13:18:00 2026] Out of memory", "Thu Sep 10 13:18:00 UTC 2026 Out of memory"]
+    {
         let read = read(&format!("{line}\n{line}"));
-        assert_eq!((read.entries[0].at, read.entries[0].text.as_str(), read.entries[0].who.as_str()), (AT, "Out of memory", ""));
+        assert_eq!(
+            (read.entries[0].at, read.entries[0].text.as_str(), read.entries[0].who.as_str()),
+            (AT, "Out of memory", "")
+        );
     }
     // Recorded in September: December was last year.
     let december = read("Dec  1 13:18:00 broker-a on\nDec  2 13:18:00 broker-a off");
@@ -200,7 +312,9 @@ fn days_are_read_as_tables_and_logs_write_them() {
 
 #[test]
 fn an_ambiguous_date_is_refused_unless_another_resolves_it() {
-    let table = |second: &str| entries(&format!("time,what\n09/10/2026 13:18,it blocks\n{second} 08:00,calm"), RECORDED);
+    let table = |second: &str| {
+        entries(&format!("time,what\n09/10/2026 13:18,it blocks\n{second} 08:00,calm"), RECORDED)
+    };
     assert_eq!(table("09/11/2026"), Err(Unread::Unsure("09/10/2026".to_owned())));
     let first = |second: &str| table(second).map(|read| read.entries[0].at.day());
     assert_eq!(first("09/13/2026"), Ok("10 Sep 2026".to_owned()));
@@ -210,10 +324,22 @@ fn an_ambiguous_date_is_refused_unless_another_resolves_it() {
 
 #[test]
 fn a_sentence_uses_its_leading_timestamp_or_the_recording_time() {
-    let told = |text: &str| of_sentence(text, RECORDED).map(|read| (read.entries[0].at, read.entries[0].text.clone(), read.zoned()));
-    assert_eq!(told("2026-09-10T13:18:00Z orders 1.4 deployed"), Some((AT, "orders 1.4 deployed".to_owned(), true)));
-    assert_eq!(told("2026-09-10 13:18 orders 1.4 deployed"), Some((AT, "orders 1.4 deployed".to_owned(), false)));
-    assert_eq!(told("orders 1.4 deployed"), Some((RECORDED, "orders 1.4 deployed".to_owned(), true)));
+    let told = |text: &str| {
+        of_sentence(text, RECORDED)
+            .map(|read| (read.entries[0].at, read.entries[0].text.clone(), read.zoned()))
+    };
+    assert_eq!(
+        told("2026-09-10T13:18:00Z orders 1.4 deployed"),
+        Some((AT, "orders 1.4 deployed".to_owned(), true))
+    );
+    assert_eq!(
+        told("2026-09-10 13:18 orders 1.4 deployed"),
+        Some((AT, "orders 1.4 deployed".to_owned(), false))
+    );
+    assert_eq!(
+        told("orders 1.4 deployed"),
+        Some((RECORDED, "orders 1.4 deployed".to_owned(), true))
+    );
 }
 
 #[test]
@@ -221,17 +347,23 @@ fn documents_show_their_origin_and_fall_back_to_their_fields() {
     let body = br#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":2,"relation":"eq"},"hits":[
         {"_source":{"@timestamp":"2026-09-10T13:18:00Z","message":"blocked","host":{"name":"node-1"},"kubernetes":{"pod":{"name":"orders-7f"}}}},
         {"_source":{"@timestamp":"2026-09-10T13:18:00Z","api":"Produce","total_ms":22.931,"host":null}}]}}"#;
-    let Data::Lines { lines, .. } = search::read(search::Endpoint::Search, 200, None, body).data else { panic!("lines expected") };
+    let Data::Lines { lines, .. } = search::read(search::Endpoint::Search, 200, None, body).data
+    else {
+        panic!("lines expected")
+    };
     let read = of_lines(&lines);
-    let said: Vec<_> = read.entries.iter().map(|entry| (entry.who.as_str(), entry.text.as_str())).collect();
+    let said: Vec<_> =
+        read.entries.iter().map(|entry| (entry.who.as_str(), entry.text.as_str())).collect();
     assert_eq!(said, [("orders-7f", "blocked"), ("", "api Produce, total_ms 22.931")]);
 }
 
 #[test]
 fn rows_of_esql_with_a_time_are_entries() {
-    let answer = search::read(search::Endpoint::Esql, 200, None, &load("search/es8/esql_rows.json"));
+    let answer =
+        search::read(search::Endpoint::Esql, 200, None, &load("search/es8/esql_rows.json"));
     let Data::Table(table) = answer.data else { panic!("a table expected") };
     let read = of_table(&table);
-    let said: Vec<_> = read.entries.iter().map(|entry| (entry.at.rfc3339(), entry.text.as_str())).collect();
+    let said: Vec<_> =
+        read.entries.iter().map(|entry| (entry.at.rfc3339(), entry.text.as_str())).collect();
     assert_eq!(said, [("2026-11-30T00:00:00Z".to_owned(), "api Produce, total_ms 3.5")]);
 }

@@ -3,12 +3,15 @@
 
 use crate::support::load;
 use evidence::kafka::{
-    Leadership, LoggedRequest, Partition, describe_requests, leadership, logged_requests, partitions, rpk_leadership, stages_table,
+    Leadership, LoggedRequest, Partition, describe_requests, leadership, logged_requests,
+    partitions, rpk_leadership, stages_table,
 };
 use evidence::reading::Cell;
 
 fn read(name: &str) -> Leadership {
-    leadership(&partitions(&String::from_utf8(load(&format!("kafka/cli/{name}.txt"))).expect("text")))
+    leadership(&partitions(
+        &String::from_utf8(load(&format!("kafka/cli/{name}.txt"))).expect("text"),
+    ))
 }
 
 fn led(of: &Leadership) -> Vec<(&str, Option<u64>)> {
@@ -23,14 +26,24 @@ fn all(counts: &[(&'static str, u64)]) -> Vec<(&'static str, Option<u64>)> {
 #[test]
 fn partitions_led_are_those_that_awk_counts() {
     assert_eq!(led(&read("topics-describe-0-baseline")), all(&[("1", 63), ("2", 145), ("3", 87)]));
-    assert_eq!(led(&read("topics-describe-1-broker2-down")), [("1", Some(154)), ("2", None), ("3", Some(141))]);
-    assert_eq!(led(&read("topics-describe-6-after-second-election")), [("1", Some(63)), ("2", Some(232)), ("3", None)]);
+    assert_eq!(
+        led(&read("topics-describe-1-broker2-down")),
+        [("1", Some(154)), ("2", None), ("3", Some(141))]
+    );
+    assert_eq!(
+        led(&read("topics-describe-6-after-second-election")),
+        [("1", Some(63)), ("2", Some(232)), ("3", None)]
+    );
 }
 
 #[test]
 fn a_broker_that_is_down_is_named_and_leads_zero() {
     let table = read("topics-describe-1-broker2-down").table();
-    let row = table.rows.iter().find(|row| matches!(&row[0], Cell::Text(name) if name.starts_with('2'))).expect("broker 2");
+    let row = table
+        .rows
+        .iter()
+        .find(|row| matches!(&row[0], Cell::Text(name) if name.starts_with('2')))
+        .expect("broker 2");
     assert_eq!(row[..2], [Cell::Text("2 (not in any ISR)".into()), Cell::count(Some(0))]);
 }
 
@@ -54,7 +67,10 @@ fn case_32_every_spelling_of_no_leader_is_recognised() {
         \tTopic: t\tPartition: 2\tLeader: \tReplicas: 4,5,0\tIsr:\n\
         \tTopic: t\tPartition: 3\tLeader: 4\tReplicas: 4,5,0\tIsr: 4,5";
     let found = leadership(&partitions(text));
-    assert_eq!((found.no_leader, found.led(), led(&found)), (Some(3), 1, vec![("0", None), ("4", Some(1)), ("5", Some(0))]));
+    assert_eq!(
+        (found.no_leader, found.led(), led(&found)),
+        (Some(3), 1, vec![("0", None), ("4", Some(1)), ("5", Some(0))])
+    );
     assert_eq!(
         found.table().rows.last().expect("rows")[..2],
         [Cell::Text("no leader".into()), Cell::Number(evidence::number::Number::count(3))]
@@ -80,8 +96,7 @@ fn a_broker_being_added_is_not_reported_as_down() {
 
 #[test]
 fn case_33_columns_that_come_and_go_are_read_by_name() {
-    let line =
-        "\tTopic: t\tPartition: 0\tLeader: 2\tReplicas: 1,2,3\tIsr: 2\tAdding Replicas: 3\tRemoving Replicas: 1\tElr: 3\tLastKnownElr: N/A";
+    let line = "\tTopic: t\tPartition: 0\tLeader: 2\tReplicas: 1,2,3\tIsr: 2\tAdding Replicas: 3\tRemoving Replicas: 1\tElr: 3\tLastKnownElr: N/A";
     let [found] = &partitions(line)[..] else { panic!("one partition") };
     let list = |list: &str| -> Vec<String> { list.split(',').map(str::to_owned).collect() };
     let expected = Partition {
@@ -92,7 +107,11 @@ fn case_33_columns_that_come_and_go_are_read_by_name() {
         in_sync: list("2"),
         adding: list("3"),
         removing: list("1"),
-        further: [("Elr".to_owned(), "3".to_owned()), ("LastKnownElr".to_owned(), "N/A".to_owned())].into(),
+        further: [
+            ("Elr".to_owned(), "3".to_owned()),
+            ("LastKnownElr".to_owned(), "N/A".to_owned()),
+        ]
+        .into(),
     };
     assert_eq!(*found, expected);
 }
@@ -100,19 +119,24 @@ fn case_33_columns_that_come_and_go_are_read_by_name() {
 /// Confluent's tool has an extra column, which is usually empty.
 #[test]
 fn case_33_an_unknown_column_takes_nothing_from_the_one_before_it() {
-    let line = "Topic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tOffline: \tAdding Replicas: 3";
+    let line =
+        "Topic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tOffline: \tAdding Replicas: 3";
     for line in [line.to_owned(), line.replace('\t', "  ")] {
         let [found] = &partitions(&line)[..] else { panic!("one partition") };
         assert_eq!(
             (&found.in_sync, &found.further),
-            (&vec!["1".to_owned(), "2".to_owned()], &[("Offline".to_owned(), String::new())].into())
+            (
+                &vec!["1".to_owned(), "2".to_owned()],
+                &[("Offline".to_owned(), String::new())].into()
+            )
         );
     }
 }
 
 #[test]
 fn a_copy_with_blanks_instead_of_tabs_reads_the_same() {
-    let tabs = String::from_utf8(load("kafka/cli/topics-describe-1-broker2-down.txt")).expect("text");
+    let tabs =
+        String::from_utf8(load("kafka/cli/topics-describe-1-broker2-down.txt")).expect("text");
     assert_eq!(partitions(&tabs.replace('\t', "  ")), partitions(&tabs));
 }
 
@@ -158,17 +182,27 @@ fn case_31_a_json_line_ends_before_the_name_of_the_logger() {
         \"connection\":\"..\",\"totalTimeMs\":12.3,\"requestQueueTimeMs\":9.8,\"localTimeMs\":2.1,\"remoteTimeMs\":0.3,\"throttleTimeMs\":0,\
         \"responseQueueTimeMs\":0.0,\"temporaryMemoryBytes\":512} (kafka.request.logger)";
     let [found] = &logged_requests(line)[..] else { panic!("one request") };
-    assert_eq!((found.kind.as_str(), found.total, found.throttle, found.send), ("PRODUCE", Some(12.3), Some(0.0), None));
+    assert_eq!(
+        (found.kind.as_str(), found.total, found.throttle, found.send),
+        ("PRODUCE", Some(12.3), Some(0.0), None)
+    );
 }
 
 /// Expected values were computed from the recorded log by an independent script.
 #[test]
 fn case_31_percentiles_match_the_recorded_log() {
-    let requests = logged_requests(&String::from_utf8(load("kafka/logs/request-log.txt")).expect("text"));
+    let requests =
+        logged_requests(&String::from_utf8(load("kafka/logs/request-log.txt")).expect("text"));
     let table = stages_table(&requests);
     let row = |kind: &str| {
         let row = table.rows.iter().find(|row| row[0] == Cell::Text(kind.into())).expect("a row");
-        let text = |cell: &Cell| if let Cell::Number(number) = cell { number.text().to_owned() } else { format!("{cell:?}") };
+        let text = |cell: &Cell| {
+            if let Cell::Number(number) = cell {
+                number.text().to_owned()
+            } else {
+                format!("{cell:?}")
+            }
+        };
         row[1..7].iter().map(text).collect::<Vec<_>>()
     };
     // Lines, total p50 and p99, then p99 of request queue, local, remote.
@@ -177,7 +211,10 @@ fn case_31_percentiles_match_the_recorded_log() {
     assert_eq!(requests.len(), 38);
     let sentence = describe_requests(&requests);
     assert!(sentence.starts_with("38 logged requests, 2026-11-30 20:50:17,089 to "), "{sentence}");
-    assert!(sentence.contains("the slowest is FETCH with 1780.426 ms, 1733.41 ms of it in remote"), "{sentence}");
+    assert!(
+        sentence.contains("the slowest is FETCH with 1780.426 ms, 1733.41 ms of it in remote"),
+        "{sentence}"
+    );
 }
 
 #[test]
@@ -199,7 +236,10 @@ fn case_35_a_dash_in_rpk_output_is_not_zero() {
         LIST OF PARTITIONS\n==================\nNAMESPACE  TOPIC  PARTITION  LEADER-ID\nkafka      t      0          0";
     let found = rpk_leadership(text).expect("a distribution");
     assert_eq!(led(&found), [("0", Some(15)), ("1", None), ("2", Some(0))]);
-    assert_eq!(found.brokers.iter().map(|broker| broker.replicas).collect::<Vec<_>>(), [Some(40); 3]);
+    assert_eq!(
+        found.brokers.iter().map(|broker| broker.replicas).collect::<Vec<_>>(),
+        [Some(40); 3]
+    );
     assert_eq!(found.no_leader, Some(1));
     assert_eq!(rpk_leadership("LEADER DISTRIBUTION was uneven\n1 15"), None);
 }

@@ -2,8 +2,9 @@
 //! report.
 
 use evidence::kafka::{
-    Judgement, KnownBrokers, Leadership, Led, Move, Only, Origin, Out, Signal, Wanted, describe_scrapes, moved, origin_of, partitions,
-    query_for, rank, reduce_to_measurement, scrapes, spearman, steps, worst_per_broker,
+    Judgement, KnownBrokers, Leadership, Led, Move, Only, Origin, Out, Signal, Wanted,
+    describe_scrapes, moved, origin_of, partitions, query_for, rank, reduce_to_measurement,
+    scrapes, spearman, steps, worst_per_broker,
 };
 use evidence::number::Number;
 use evidence::promql;
@@ -18,8 +19,12 @@ const LED: [u64; 8] = [864, 771, 756, 739, 674, 603, 258, 77];
 const STALL: [&str; 8] = ["84", "47", "41", "36", "26", "17", "2", "1.4"];
 
 fn series(labels: &[(&str, &str)], points: &[(Micros, &str)]) -> Series {
-    let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-    let point = |(at, value): &(Micros, &str)| Point { at: *at, value: Number::parse(value).expect("a number") };
+    let labels =
+        labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+    let point = |(at, value): &(Micros, &str)| Point {
+        at: *at,
+        value: Number::parse(value).expect("a number"),
+    };
     Series::new(labels, points.iter().map(point).collect(), 0)
 }
 
@@ -28,19 +33,28 @@ fn pod(index: usize) -> String {
 }
 
 fn counted() -> Vec<Series> {
-    let one = |(index, led): (usize, &u64)| series(&[("broker", &(index + 1).to_string())], &[(AT, &led.to_string())]);
+    let one = |(index, led): (usize, &u64)| {
+        series(&[("broker", &(index + 1).to_string())], &[(AT, &led.to_string())])
+    };
     LED.iter().enumerate().map(one).collect()
 }
 
 fn stalls() -> Vec<Series> {
-    STALL.iter().enumerate().map(|(index, value)| series(&[("pod", &pod(index))], &[(AT, value)])).collect()
+    STALL
+        .iter()
+        .enumerate()
+        .map(|(index, value)| series(&[("pod", &pod(index))], &[(AT, value)]))
+        .collect()
 }
 
 /// Ten brokers; I and J were last seen an hour before.
 fn known() -> KnownBrokers {
     let one = |index: usize| {
         let at = if index < 8 { AT } else { AT.plus_secs(-3_600) };
-        series(&[("id", &(index + 1).to_string()), ("address", &format!("{}:9093", pod(index)))], &[(at, "1")])
+        series(
+            &[("id", &(index + 1).to_string()), ("address", &format!("{}:9093", pod(index)))],
+            &[(at, "1")],
+        )
     };
     KnownBrokers::read(&(0..10).map(one).collect::<Vec<_>>())
 }
@@ -54,15 +68,21 @@ fn the_even_share_includes_all_ten_brokers() {
     assert_eq!((found.led(), found.brokers.len()), (4_742, 10));
     assert_eq!(found.balanced().map(|balanced| balanced.round()), Some(474.0));
     assert_eq!(found.ratio(864).as_deref(), Some("1.82"));
-    let out: Vec<_> = found.brokers.iter().filter(|broker| broker.out == Some(Out::DidNotReport)).map(|broker| broker.name()).collect();
+    let out: Vec<_> = found
+        .brokers
+        .iter()
+        .filter(|broker| broker.out == Some(Out::DidNotReport))
+        .map(|broker| broker.name())
+        .collect();
     assert_eq!(out, ["broker-i, id 9 (did not report)", "broker-j, id 10 (did not report)"]);
 }
 
 #[test]
 fn the_order_of_leadership_is_the_order_of_the_stall_eight_of_eight() {
     let found = Led::read(COUNTED, &counted()).expect("counts").at(AT, &known());
-    let signal =
-        Signal::of(r#"histogram_quantile(0.75, rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m]))"#);
+    let signal = Signal::of(
+        r#"histogram_quantile(0.75, rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m]))"#,
+    );
     let (_, values) = worst_per_broker(&signal, &stalls(), AT).expect("brokers");
     let ranking = rank(&found, &signal, &values, &known());
     assert_eq!((ranking.rows.len(), ranking.same_order, ranking.apart.len()), (8, true, 0));
@@ -90,7 +110,8 @@ fn broker_states_follow_from_the_limits() {
 /// 0.5 % idle is blocked, a share of 0.5 is not.
 #[test]
 fn one_unit_applies_to_the_whole_response() {
-    let idle = |values: [&str; 2]| values.map(|value| series(&[("pod", "broker-a")], &[(AT, value)]));
+    let idle =
+        |values: [&str; 2]| values.map(|value| series(&[("pod", "broker-a")], &[(AT, value)]));
     let signal = |values| Signal::of_answer("kafka_network_processor_idle_percent", &idle(values));
     assert_eq!(Judgement::of(&signal(["0.5", "93"]), 0.5), Some(Judgement::Blocked));
     assert_eq!(Judgement::of(&signal(["0.5", "0.93"]), 0.5), Some(Judgement::Clean));
@@ -106,9 +127,11 @@ fn network_processors_that_are_idle_2_percent_at_most_are_blocked() {
 
 /// Counts the brokers that can be joined, given their addresses and the signal's broker label.
 fn joined(address: fn(u64) -> String, label: &str, name: fn(u64) -> String) -> usize {
-    let info = |id: u64| series(&[("id", &id.to_string()), ("address", &address(id))], &[(AT, "1")]);
+    let info =
+        |id: u64| series(&[("id", &id.to_string()), ("address", &address(id))], &[(AT, "1")]);
     let known = KnownBrokers::read(&(1..=10).map(info).collect::<Vec<_>>());
-    let signal: Vec<Series> = (1..=8).map(|id| series(&[(label, &name(id))], &[(AT, "1")])).collect();
+    let signal: Vec<Series> =
+        (1..=8).map(|id| series(&[(label, &name(id))], &[(AT, "1")])).collect();
     let (_, values) = worst_per_broker(&Signal::RequestQueue, &signal, AT).expect("brokers");
     let led = Led::read(COUNTED, &counted()).expect("counts").at(AT, &known);
     rank(&led, &Signal::RequestQueue, &values, &known).rows.len()
@@ -116,7 +139,14 @@ fn joined(address: fn(u64) -> String, label: &str, name: fn(u64) -> String) -> u
 
 #[test]
 fn outside_kubernetes_brokers_are_joined_by_host_whatever_the_port() {
-    assert_eq!(joined(|id| format!("broker-{id}.example:9092"), "instance", |id| format!("broker-{id}.example:7071")), 8);
+    assert_eq!(
+        joined(
+            |id| format!("broker-{id}.example:9092"),
+            "instance",
+            |id| format!("broker-{id}.example:7071")
+        ),
+        8
+    );
 }
 
 #[test]
@@ -126,11 +156,17 @@ fn pods_are_joined_by_their_number_where_addresses_are_ips() {
 
 #[test]
 fn brokers_that_share_a_host_are_neither_joined_by_it_nor_counted_twice() {
-    let info = |id: u64| series(&[("id", &id.to_string()), ("address", &format!("one.example:909{id}"))], &[(AT, "1")]);
+    let info = |id: u64| {
+        series(
+            &[("id", &id.to_string()), ("address", &format!("one.example:909{id}"))],
+            &[(AT, "1")],
+        )
+    };
     let known = KnownBrokers::read(&[info(1), info(2)]);
     assert_eq!(known.id("one.example:7071"), None);
     let count = |port: &str| series(&[("instance", &format!("one.example:{port}"))], &[(AT, "5")]);
-    let led = Led::read("kafka_server_replicamanager_leadercount", &[count("7071"), count("7072")]).expect("counts");
+    let led = Led::read("kafka_server_replicamanager_leadercount", &[count("7071"), count("7072")])
+        .expect("counts");
     assert_eq!(led.at(AT, &known).brokers.len(), 2);
 }
 
@@ -146,14 +182,20 @@ fn names_that_nothing_joins_are_not_guessed() {
 #[test]
 fn pods_that_end_with_the_id_are_joined_without_help() {
     let found = Led::read(COUNTED, &counted()).expect("counts").at(AT, &KnownBrokers::default());
-    let values: Vec<_> = (1..=8).map(|id| (format!("prod-kafka-{id}"), Number::count(100 - id))).collect();
-    assert_eq!(rank(&found, &Signal::Other("m".into()), &values, &KnownBrokers::default()).rows.len(), 8);
+    let values: Vec<_> =
+        (1..=8).map(|id| (format!("prod-kafka-{id}"), Number::count(100 - id))).collect();
+    assert_eq!(
+        rank(&found, &Signal::Other("m".into()), &values, &KnownBrokers::default()).rows.len(),
+        8
+    );
 }
 
 /// Expected values were computed independently, with Pearson's formula over the ranks.
 #[test]
 fn the_rank_correlation_is_that_of_an_independent_computation() {
-    let close = |pairs: &[(f64, f64)], expected: f64| assert!((spearman(pairs).expect("pairs") - expected).abs() < 1e-12);
+    let close = |pairs: &[(f64, f64)], expected: f64| {
+        assert!((spearman(pairs).expect("pairs") - expected).abs() < 1e-12)
+    };
     close(&[(1.0, 5.0), (2.0, 6.0), (3.0, 7.0), (4.0, 8.0), (5.0, 7.0)], 0.820_782_681_668_123_3);
     close(&[(1.0, 3.0), (2.0, 2.0), (3.0, 1.0)], -1.0);
     assert_eq!(spearman(&[(1.0, 1.0), (2.0, 2.0)]), None);
@@ -196,12 +238,18 @@ fn every_usual_name_is_known_and_nothing_else_is_read_as_counts() {
 #[test]
 fn a_missing_sample_is_a_gap_not_zero() {
     let later = AT.plus_secs(300);
-    let pods = [series(&[("pod", "broker-a")], &[(AT, "981"), (later, "1649")]), series(&[("pod", "broker-i")], &[(AT, "980")])];
+    let pods = [
+        series(&[("pod", "broker-a")], &[(AT, "981"), (later, "1649")]),
+        series(&[("pod", "broker-i")], &[(AT, "980")]),
+    ];
     let led = Led::read("kafka_server_replicamanager_leadercount", &pods).expect("counts");
     let found = led.at(later, &KnownBrokers::default());
     let pairs: Vec<_> = found.brokers.iter().map(|broker| (broker.led, broker.out)).collect();
     assert_eq!(pairs, [(Some(1_649), None), (None, Some(Out::DidNotReport))]);
-    assert_eq!((led.nearest(AT.plus_secs(100)), led.nearest(AT.plus_secs(-1))), (Some(AT), Some(AT)));
+    assert_eq!(
+        (led.nearest(AT.plus_secs(100)), led.nearest(AT.plus_secs(-1))),
+        (Some(AT), Some(AT))
+    );
 }
 
 #[test]
@@ -216,19 +264,40 @@ fn a_live_broker_omitted_by_the_exporter_leads_zero() {
 fn one_reading_names_the_brokers_that_are_down_and_those_that_lead_nothing() {
     let info = |id: usize| {
         let value = if id > 8 { "NaN" } else { "1" };
-        series(&[("id", &id.to_string()), ("address", &format!("{}:9093", pod(id - 1)))], &[(AT, value)])
+        series(
+            &[("id", &id.to_string()), ("address", &format!("{}:9093", pod(id - 1)))],
+            &[(AT, value)],
+        )
     };
     let answer: Vec<Series> = counted().into_iter().take(7).chain((1..=10).map(info)).collect();
     let names = ["kafka_topic_partition_leader", "kafka_broker_info"].map(str::to_owned);
     let query = query_for(Wanted::Leaders, &names, Only::default()).expect("a query");
     let found = Led::read(&query, &answer).expect("counts").at(AT, &KnownBrokers::default());
     let led: Vec<Option<u64>> = found.brokers.iter().map(|broker| broker.led).collect();
-    assert_eq!(led, [Some(864), Some(771), Some(756), Some(739), Some(674), Some(603), Some(258), Some(0), None, None]);
+    assert_eq!(
+        led,
+        [
+            Some(864),
+            Some(771),
+            Some(756),
+            Some(739),
+            Some(674),
+            Some(603),
+            Some(258),
+            Some(0),
+            None,
+            None
+        ]
+    );
     assert_eq!(found.brokers[9].short_name(), "broker-j, id 10");
 }
 
 fn reading(query: &str, series: Vec<Series>) -> Reading {
-    let mut reading = Reading::succeeded(Outcome::of_series(&series), Headline::of_series(&series), Data::Series { series });
+    let mut reading = Reading::succeeded(
+        Outcome::of_series(&series),
+        Headline::of_series(&series),
+        Data::Series { series },
+    );
     reduce_to_measurement(&mut reading, query);
     reading
 }
@@ -237,7 +306,10 @@ fn reading(query: &str, series: Vec<Series>) -> Reading {
 fn headline_and_chart_of_a_reading_have_partitions_led_and_neither_addresses_nor_ids() {
     let info = |id: usize| {
         let value = if id > 8 { "NaN" } else { "1" };
-        series(&[("id", &id.to_string()), ("address", &format!("{}:9093", pod(id - 1)))], &[(AT, value)])
+        series(
+            &[("id", &id.to_string()), ("address", &format!("{}:9093", pod(id - 1)))],
+            &[(AT, value)],
+        )
     };
     let names = ["kafka_topic_partition_leader", "kafka_broker_info"].map(str::to_owned);
     let query = query_for(Wanted::Leaders, &names, Only::default()).expect("a query");
@@ -246,8 +318,13 @@ fn headline_and_chart_of_a_reading_have_partitions_led_and_neither_addresses_nor
     let Data::Series { series: brokers } = led.data else { panic!("no series") };
     let drawn: Vec<usize> = brokers.iter().map(|one| one.points.len()).collect();
     assert_eq!(drawn, [1; 10], "the last two are gone, and so lead zero");
-    let leader = |partition: &str, id: &str| series(&[("topic", "core.events"), ("partition", partition)], &[(AT, id)]);
-    let leaders = reading("kafka_topic_partition_leader", vec![leader("0", "7"), leader("1", "7"), leader("2", "9")]);
+    let leader = |partition: &str, id: &str| {
+        series(&[("topic", "core.events"), ("partition", partition)], &[(AT, id)])
+    };
+    let leaders = reading(
+        "kafka_topic_partition_leader",
+        vec![leader("0", "7"), leader("1", "7"), leader("2", "9")],
+    );
     assert_eq!(leaders.headline.phrase(), "2 series, 1 to 2 partitions led");
 }
 
@@ -259,43 +336,71 @@ fn counts_alone_stay_as_the_source_has_them() {
 #[test]
 fn a_response_with_only_leaders_is_flagged() {
     let led = Led::read(COUNTED, &counted()).expect("counts");
-    let says = |known: &KnownBrokers| led.at(AT, known).sentence().contains("brokers that lead nothing are not in this metric");
+    let says = |known: &KnownBrokers| {
+        led.at(AT, known).sentence().contains("brokers that lead nothing are not in this metric")
+    };
     assert!(says(&KnownBrokers::default()) && !says(&known()));
 }
 
 #[test]
 fn broker_metrics_give_follower_counts() {
-    let one = |labels: &[(&str, &str)], value| series(&[&[("pod", "kafka-1")], labels].concat(), &[(AT, value)]);
+    let one = |labels: &[(&str, &str)], value| {
+        series(&[&[("pod", "kafka-1")], labels].concat(), &[(AT, value)])
+    };
     let lost = series(&[("pod", "kafka-2")], &[(AT, "NaN")]);
-    let names = ["kafka_server_replicamanager_leadercount", "kafka_server_replicamanager_partitioncount"].map(str::to_owned);
+    let names =
+        ["kafka_server_replicamanager_leadercount", "kafka_server_replicamanager_partitioncount"]
+            .map(str::to_owned);
     let query = query_for(Wanted::Leaders, &names, Only::default()).expect("a query");
-    let led = Led::read(&query, &[one(&[], "980"), lost, one(&[("counts", "replicas")], "2940")]).expect("counts");
+    let led = Led::read(&query, &[one(&[], "980"), lost, one(&[("counts", "replicas")], "2940")])
+        .expect("counts");
     let found = led.at(AT, &KnownBrokers::default());
-    let numbers: Vec<_> = found.brokers.iter().map(|broker| (broker.led, broker.following(), broker.out)).collect();
+    let numbers: Vec<_> =
+        found.brokers.iter().map(|broker| (broker.led, broker.following(), broker.out)).collect();
     assert_eq!(numbers, [(Some(980), Some(1_960), None), (None, None, Some(Out::DidNotReport))]);
 }
 
 #[test]
 fn a_broker_that_leads_only_other_topics_leads_none_of_the_chosen() {
-    let leader = |topic: &str, id: &str| series(&[("topic", topic), ("partition", "0")], &[(AT, id)]);
-    let mut led = Led::read("kafka_topic_partition_leader", &[leader("core.events", "1"), leader("audit", "2")]).expect("leaders");
+    let leader =
+        |topic: &str, id: &str| series(&[("topic", topic), ("partition", "0")], &[(AT, id)]);
+    let mut led = Led::read(
+        "kafka_topic_partition_leader",
+        &[leader("core.events", "1"), leader("audit", "2")],
+    )
+    .expect("leaders");
     led.keep_topics(|topic| topic == "core.events");
-    let counts: Vec<_> = led.at(AT, &KnownBrokers::default()).brokers.iter().map(|broker| broker.led).collect();
+    let counts: Vec<_> =
+        led.at(AT, &KnownBrokers::default()).brokers.iter().map(|broker| broker.led).collect();
     assert_eq!(counts, [Some(1), Some(0)]);
 }
 
 #[test]
 fn leaders_of_partitions_are_counted_and_what_moved_is_found() {
     let leader = |partition: &str, before: &str, after: &str| {
-        series(&[("topic", "core.events"), ("partition", partition)], &[(AT, before), (AT.plus_secs(60), after)])
+        series(
+            &[("topic", "core.events"), ("partition", partition)],
+            &[(AT, before), (AT.plus_secs(60), after)],
+        )
     };
     let raw = [leader("0", "1", "1"), leader("1", "1", "2"), leader("2", "2", "2")];
-    let led = Led::read("kafka_topic_partition_leader{topic=\"core.events\"}", &raw).expect("leaders");
-    let (before, after) = (led.at(AT, &KnownBrokers::default()), led.at(AT.plus_secs(60), &KnownBrokers::default()));
-    let changes: Vec<_> = steps(&before, &after).into_iter().map(|step| (step.broker, step.before, step.after)).collect();
+    let led =
+        Led::read("kafka_topic_partition_leader{topic=\"core.events\"}", &raw).expect("leaders");
+    let (before, after) =
+        (led.at(AT, &KnownBrokers::default()), led.at(AT.plus_secs(60), &KnownBrokers::default()));
+    let changes: Vec<_> = steps(&before, &after)
+        .into_iter()
+        .map(|step| (step.broker, step.before, step.after))
+        .collect();
     assert_eq!(changes, [("1".to_owned(), Some(2), Some(1)), ("2".to_owned(), Some(1), Some(2))]);
-    let (first, second) = (led.partitions_at(AT).expect("first"), led.partitions_at(AT.plus_secs(60)).expect("second"));
-    assert_eq!(moved(&first, &second), [Move { topic: "core.events", partition: 1, from: Some("1"), to: Some("2") }]);
+    let (first, second) = (
+        led.partitions_at(AT).expect("first"),
+        led.partitions_at(AT.plus_secs(60)).expect("second"),
+    );
+    assert_eq!(
+        moved(&first, &second),
+        [Move { topic: "core.events", partition: 1, from: Some("1"), to: Some("2") }]
+    );
 }
 
 /// The exporter has no sample of a partition without a leader, and goes on with the rest.
@@ -306,9 +411,14 @@ fn case_36_a_partition_that_leaves_the_metric_while_its_topic_stays_has_lost_its
         let points: Vec<(Micros, &str)> = times.iter().map(|at| (*at, "9")).collect();
         series(&[("topic", topic), ("partition", partition)], &points)
     };
-    let answer = [leader("t", "0", &[before, after]), leader("t", "1", &[before]), leader("deleted", "0", &[before])];
+    let answer = [
+        leader("t", "0", &[before, after]),
+        leader("t", "1", &[before]),
+        leader("deleted", "0", &[before]),
+    ];
     let led = Led::read("kafka_topic_partition_leader", &answer).expect("leaders");
-    let (first, second) = (led.partitions_at(before).expect("first"), led.partitions_at(after).expect("second"));
+    let (first, second) =
+        (led.partitions_at(before).expect("first"), led.partitions_at(after).expect("second"));
     let lost = Move { topic: "t", partition: 1, from: Some("9"), to: None };
     assert_eq!(moved(&first, &second), [lost]);
     assert_eq!(moved(&second, &first), [Move { from: None, to: Some("9"), ..lost }]);
@@ -316,17 +426,31 @@ fn case_36_a_partition_that_leaves_the_metric_while_its_topic_stays_has_lost_its
 
 #[test]
 fn a_partition_that_only_one_output_of_kafka_topics_has_did_not_move() {
-    let line = |partition: u32, leader: &str| format!("\tTopic: t\tPartition: {partition}\tLeader: {leader}\tReplicas: 1,3\tIsr: 1\n");
-    let (before, after) = (partitions(&(line(0, "1") + &line(1, "1"))), partitions(&(line(0, "none") + &line(2, "3"))));
-    assert_eq!(moved(&before, &after), [Move { topic: "t", partition: 0, from: Some("1"), to: None }]);
+    let line = |partition: u32, leader: &str| {
+        format!("\tTopic: t\tPartition: {partition}\tLeader: {leader}\tReplicas: 1,3\tIsr: 1\n")
+    };
+    let (before, after) = (
+        partitions(&(line(0, "1") + &line(1, "1"))),
+        partitions(&(line(0, "none") + &line(2, "3"))),
+    );
+    assert_eq!(
+        moved(&before, &after),
+        [Move { topic: "t", partition: 0, from: Some("1"), to: None }]
+    );
 }
 
 #[test]
 fn queries_use_the_metric_names_of_the_source() {
     let names = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
-    let ask = |wanted, has: &[&str], topics, group| query_for(wanted, &names(has), Only { topics, group, series: "" });
+    let ask = |wanted, has: &[&str], topics, group| {
+        query_for(wanted, &names(has), Only { topics, group, series: "" })
+    };
     let measurement = |query: Option<String>| Some(query?.split(" or ").next()?.to_owned());
-    let exporter = ["kafka_topic_partition_leader", "kafka_consumergroup_lag", "kafka_server_replicamanager_leadercount"];
+    let exporter = [
+        "kafka_topic_partition_leader",
+        "kafka_consumergroup_lag",
+        "kafka_server_replicamanager_leadercount",
+    ];
     assert_eq!(
         measurement(ask(Wanted::Leaders, &exporter, "core.*", "replicator-1")).as_deref(),
         Some(
@@ -335,12 +459,18 @@ fn queries_use_the_metric_names_of_the_source() {
         )
     );
     assert_eq!(
-        measurement(ask(Wanted::Leaders, &["kafka_server_ReplicaManager_Value"], "", "")).as_deref(),
+        measurement(ask(Wanted::Leaders, &["kafka_server_ReplicaManager_Value"], "", ""))
+            .as_deref(),
         Some("kafka_server_ReplicaManager_Value{name=\"LeaderCount\"}")
     );
-    assert_eq!(ask(Wanted::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""), None);
+    assert_eq!(
+        ask(Wanted::Leaders, &["kafka_server_replicamanager_leadercount"], "core.*", ""),
+        None
+    );
     // Scrape health does not depend on the topic filter.
-    assert!(ask(Wanted::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "").is_some());
+    assert!(
+        ask(Wanted::Scrapes, &["kafka_server_replicamanager_leadercount"], "core.*", "").is_some()
+    );
     assert_eq!(ask(Wanted::Leaders, &["up"], "", ""), None);
     assert_eq!(
         measurement(ask(Wanted::Partitions, &exporter, "core.*", "")).as_deref(),
@@ -349,8 +479,11 @@ fn queries_use_the_metric_names_of_the_source() {
     let queue = "kafka_network_requestchannel_requestqueuesize";
     assert_eq!(ask(Wanted::RequestQueue, &["up", queue], "", "").as_deref(), Some(queue));
     assert_eq!(
-        ask(Wanted::FollowerLocalTime, &["kafka_network_requestmetrics_75thpercentile"], "", "").as_deref(),
-        Some("kafka_network_requestmetrics_75thpercentile{name=\"LocalTimeMs\",request=\"FetchFollower\"}")
+        ask(Wanted::FollowerLocalTime, &["kafka_network_requestmetrics_75thpercentile"], "", "")
+            .as_deref(),
+        Some(
+            "kafka_network_requestmetrics_75thpercentile{name=\"LocalTimeMs\",request=\"FetchFollower\"}"
+        )
     );
     let hostile = ask(Wanted::Leaders, &exporter, "a\"} or up{x=\"", "").expect("a query");
     assert_eq!(promql::metric_names(&hostile), ["kafka_topic_partition_leader"]);
@@ -405,12 +538,24 @@ fn a_reading_of_one_cluster_narrows_every_selector() {
         Wanted::Moves,
     ];
     let (own, shared) = (OWN.map(str::to_owned), SHARED.map(str::to_owned));
-    let cases = wanted.iter().map(|wanted| (*wanted, &own[..])).chain(wanted.iter().map(|wanted| (*wanted, &shared[..])));
-    for (wanted, names) in cases.filter(|(wanted, names)| *wanted != Wanted::Partitions || names.len() == own.len()) {
-        let query = query_for(wanted, names, Only { series: "cluster=\"prod\"", ..Only::default() }).expect("a query");
+    let cases = wanted
+        .iter()
+        .map(|wanted| (*wanted, &own[..]))
+        .chain(wanted.iter().map(|wanted| (*wanted, &shared[..])));
+    for (wanted, names) in
+        cases.filter(|(wanted, names)| *wanted != Wanted::Partitions || names.len() == own.len())
+    {
+        let query =
+            query_for(wanted, names, Only { series: "cluster=\"prod\"", ..Only::default() })
+                .expect("a query");
         // Every metric has this prefix, except two in the scrapes query.
-        let selectors = query.matches("kafka_").count() + 2 * query.matches("scrape_duration_seconds").count();
-        assert_eq!((promql::check(&query), query.matches("cluster=\"prod\"").count()), (Ok(()), selectors), "{query}");
+        let selectors =
+            query.matches("kafka_").count() + 2 * query.matches("scrape_duration_seconds").count();
+        assert_eq!(
+            (promql::check(&query), query.matches("cluster=\"prod\"").count()),
+            (Ok(()), selectors),
+            "{query}"
+        );
     }
 }
 
@@ -419,7 +564,14 @@ fn only_a_list_of_matchers_narrows_a_reading() {
     for text in ["cluster=\"prod\"", "cluster=\"prod\", job=~\"kafka.*\"", "pod!=\"a}\""] {
         assert!(promql::are_matchers(text), "{text}");
     }
-    for text in ["prod", "cluster=prod", "a=\"b\"} or up{a=\"b\"", "a=\"b\"} #", "a=\"b\" #", "a=\"b\"} offset 5m"] {
+    for text in [
+        "prod",
+        "cluster=prod",
+        "a=\"b\"} or up{a=\"b\"",
+        "a=\"b\"} #",
+        "a=\"b\" #",
+        "a=\"b\"} offset 5m",
+    ] {
         assert!(!promql::are_matchers(text), "{text}");
     }
 }
@@ -428,11 +580,22 @@ fn only_a_list_of_matchers_narrows_a_reading() {
 fn signals_that_share_a_metric_are_selected_and_recognised_by_label() {
     let names = SHARED.map(str::to_owned);
     let cases = [
-        (Wanted::ProcessorIdle, "kafka_network_SocketServer_Value{name=\"NetworkProcessorAvgIdlePercent\"}", Signal::ProcessorIdle),
-        (Wanted::RequestQueue, "kafka_network_RequestChannel_Value{name=\"RequestQueueSize\"}", Signal::RequestQueue),
+        (
+            Wanted::ProcessorIdle,
+            "kafka_network_SocketServer_Value{name=\"NetworkProcessorAvgIdlePercent\"}",
+            Signal::ProcessorIdle,
+        ),
+        (
+            Wanted::RequestQueue,
+            "kafka_network_RequestChannel_Value{name=\"RequestQueueSize\"}",
+            Signal::RequestQueue,
+        ),
     ];
     for (wanted, query, signal) in cases {
-        assert_eq!((query_for(wanted, &names, Only::default()).as_deref(), Signal::of(query)), (Some(query), signal));
+        assert_eq!(
+            (query_for(wanted, &names, Only::default()).as_deref(), Signal::of(query)),
+            (Some(query), signal)
+        );
     }
     let offline = "max(kafka_controller_KafkaController_Value{name=\"OfflinePartitionsCount\"})";
     assert_eq!(query_for(Wanted::NoLeader, &names, Only::default()).as_deref(), Some(offline));
@@ -441,19 +604,27 @@ fn signals_that_share_a_metric_are_selected_and_recognised_by_label() {
 #[test]
 fn less_idle_time_is_worse_whatever_is_idle() {
     let less_is_worse = |query: &str| Signal::of(query).less_is_worse();
-    assert!(less_is_worse("kafka_server_KafkaRequestHandlerPool_OneMinuteRate{name=\"RequestHandlerAvgIdlePercent\"}"));
+    assert!(less_is_worse(
+        "kafka_server_KafkaRequestHandlerPool_OneMinuteRate{name=\"RequestHandlerAvgIdlePercent\"}"
+    ));
     assert!(!less_is_worse("kafka_server_delayedoperationpurgatory_purgatorysize"));
 }
 
 /// Covers both queries against an exporter that reports -1 for leaderless partitions.
 #[test]
 fn minus_one_means_leaderless() {
-    let partition = |number: &str, leader: &str| series(&[("topic", "t"), ("partition", number)], &[(AT, leader)]);
+    let partition = |number: &str, leader: &str| {
+        series(&[("topic", "t"), ("partition", number)], &[(AT, leader)])
+    };
     let partitions = [partition("0", "1"), partition("1", "-1"), partition("2", "-1")];
-    let counts = [("1", "1"), ("-1", "2")].map(|(broker, led)| series(&[("broker", broker)], &[(AT, led)]));
-    for (query, answer) in [("kafka_topic_partition_leader", &partitions[..]), (COUNTED, &counts[..])] {
+    let counts =
+        [("1", "1"), ("-1", "2")].map(|(broker, led)| series(&[("broker", broker)], &[(AT, led)]));
+    for (query, answer) in
+        [("kafka_topic_partition_leader", &partitions[..]), (COUNTED, &counts[..])]
+    {
         let found = Led::read(query, answer).expect("leaders").at(AT, &KnownBrokers::default());
-        let led: Vec<_> = found.brokers.iter().map(|broker| (broker.id.as_str(), broker.led)).collect();
+        let led: Vec<_> =
+            found.brokers.iter().map(|broker| (broker.id.as_str(), broker.led)).collect();
         assert_eq!((led, found.no_leader), (vec![("1", Some(1))], Some(2)), "{query}");
     }
     let led = Led::read("kafka_topic_partition_leader", &partitions).expect("leaders");
@@ -462,22 +633,36 @@ fn minus_one_means_leaderless() {
 
 #[test]
 fn pods_of_one_name_in_two_clusters_are_noticed() {
-    let count = |cluster: &str, at: Micros| series(&[("pod", "kafka-0"), ("strimzi_io_cluster", cluster)], &[(at, "980")]);
-    let doubled = |answer: &[Series]| Led::read("kafka_server_replicamanager_leadercount", answer).expect("counts").doubled;
+    let count = |cluster: &str, at: Micros| {
+        series(&[("pod", "kafka-0"), ("strimzi_io_cluster", cluster)], &[(at, "980")])
+    };
+    let doubled = |answer: &[Series]| {
+        Led::read("kafka_server_replicamanager_leadercount", answer).expect("counts").doubled
+    };
     assert_eq!(doubled(&[count("prod", AT), count("test", AT)]).as_deref(), Some("kafka-0"));
-    assert_eq!(doubled(&[count("prod", AT), count("test", AT.plus_secs(60))]), None, "one came after the other");
+    assert_eq!(
+        doubled(&[count("prod", AT), count("test", AT.plus_secs(60))]),
+        None,
+        "one came after the other"
+    );
 }
 
 fn by_minute(start: Micros, end: Micros) -> Query {
-    Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None }, window: Window { start, end } }
+    Query {
+        ask: Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None },
+        window: Window { start, end },
+    }
 }
 
 #[test]
 fn a_target_that_is_missing_at_either_end_of_the_window_was_not_reached_there() {
     let minute = |mins: i64| AT.plus_secs(60 * mins);
     let up = series(&[("__name__", "up"), ("job", "kafka")], &[(minute(3), "1"), (minute(4), "1")]);
-    let [target] = &scrapes(&[up], &by_minute(minute(0), minute(9)))[..] else { panic!("one target") };
-    let [first, last] = [(0, 2), (5, 9)].map(|(start, end)| Window { start: minute(start), end: minute(end) });
+    let [target] = &scrapes(&[up], &by_minute(minute(0), minute(9)))[..] else {
+        panic!("one target")
+    };
+    let [first, last] =
+        [(0, 2), (5, 9)].map(|(start, end)| Window { start: minute(start), end: minute(end) });
     assert_eq!(target.missed, [first, last]);
 }
 
@@ -485,29 +670,61 @@ fn a_target_that_is_missing_at_either_end_of_the_window_was_not_reached_there() 
 fn case_36_an_exporter_timeout_leaves_leadership_unknown() {
     let minute = |mins: i64| AT.plus_secs(60 * mins);
     let target = [("job", "kafka-exporter"), ("instance", "x:9308")];
-    let of = |name: &'static str, points: &[(Micros, &str)]| series(&[&[("__name__", name)], &target[..]].concat(), points);
+    let of = |name: &'static str, points: &[(Micros, &str)]| {
+        series(&[&[("__name__", name)], &target[..]].concat(), points)
+    };
     // A broker goes down at minute 2: the exporter takes longer than the 10 s that a scrape may, then is back.
-    let up = of("up", &[(minute(0), "1"), (minute(1), "1"), (minute(2), "0"), (minute(3), "0"), (minute(4), "1"), (minute(8), "1")]);
+    let up = of(
+        "up",
+        &[
+            (minute(0), "1"),
+            (minute(1), "1"),
+            (minute(2), "0"),
+            (minute(3), "0"),
+            (minute(4), "1"),
+            (minute(8), "1"),
+        ],
+    );
     let took = of(
         "scrape_duration_seconds",
-        &[(minute(0), "0.4"), (minute(1), "0.5"), (minute(2), "10.0"), (minute(3), "10.0"), (minute(4), "0.4")],
+        &[
+            (minute(0), "0.4"),
+            (minute(1), "0.5"),
+            (minute(2), "10.0"),
+            (minute(3), "10.0"),
+            (minute(4), "0.4"),
+        ],
     );
     let found = scrapes(&[up, took], &by_minute(minute(0), minute(8)));
     assert_eq!(found.len(), 1);
-    let missed: Vec<(Micros, Micros)> = found[0].missed.iter().map(|window| (window.start, window.end)).collect();
-    assert_eq!(missed, [(minute(2), minute(3)), (minute(5), minute(7))], "zero, and not recorded at all");
+    let missed: Vec<(Micros, Micros)> =
+        found[0].missed.iter().map(|window| (window.start, window.end)).collect();
+    assert_eq!(
+        missed,
+        [(minute(2), minute(3)), (minute(5), minute(7))],
+        "zero, and not recorded at all"
+    );
     assert_eq!((found[0].median_secs, found[0].longest_secs), (Some(0.5), Some(10.0)));
     assert!(describe_scrapes(&found).contains("could not be asked"));
     // The scrapes query mentions the leader metric but does not count leaders.
-    let query = query_for(Wanted::Scrapes, &["kafka_topic_partition_leader".to_owned()], Only::default()).expect("a query");
+    let query =
+        query_for(Wanted::Scrapes, &["kafka_topic_partition_leader".to_owned()], Only::default())
+            .expect("a query");
     assert!(origin_of(&query).is_none() && promql::check(&query).is_ok(), "{query}");
 }
 
 #[test]
 fn racks_come_from_labels_or_user_input() {
-    let in_rack = |pod: &str, rack: &str, led: &str| series(&[("pod", pod), ("rack", rack)], &[(AT, led)]);
-    let all = [in_rack("kafka-0", "r1", "300"), in_rack("kafka-1", "r1", "100"), in_rack("kafka-2", "r2", "200")];
-    let led = Led::read("kafka_server_replicamanager_leadercount", &all).expect("counts").at(AT, &KnownBrokers::default());
+    let in_rack =
+        |pod: &str, rack: &str, led: &str| series(&[("pod", pod), ("rack", rack)], &[(AT, led)]);
+    let all = [
+        in_rack("kafka-0", "r1", "300"),
+        in_rack("kafka-1", "r1", "100"),
+        in_rack("kafka-2", "r2", "200"),
+    ];
+    let led = Led::read("kafka_server_replicamanager_leadercount", &all)
+        .expect("counts")
+        .at(AT, &KnownBrokers::default());
     let rows = |leadership: &Leadership| -> Vec<Vec<String>> {
         let table = leadership.groups().expect("racks");
         let text = |cell: &Cell| match cell {
@@ -528,8 +745,14 @@ fn racks_come_from_labels_or_user_input() {
 /// Brokers A and I share a node, and I is offline. The even share of two brokers is 948 of 4,742.
 #[test]
 fn the_summary_and_the_table_agree_on_node_load() {
-    let (found, _) = Led::read(COUNTED, &counted()).expect("counts").at(AT, &known()).grouped("n1: broker-a, broker-i");
+    let (found, _) = Led::read(COUNTED, &counted())
+        .expect("counts")
+        .at(AT, &known())
+        .grouped("n1: broker-a, broker-i");
     let table = found.groups().expect("nodes");
-    assert_eq!(table.rows.last().expect("n1").last(), Some(&Cell::Number(Number::parse("0.91").expect("a number"))));
+    assert_eq!(
+        table.rows.last().expect("n1").last(),
+        Some(&Cell::Number(Number::parse("0.91").expect("a number")))
+    );
     assert_eq!(found.heaviest_group(), Some(("n1".to_owned(), 864, "91 %".to_owned())));
 }

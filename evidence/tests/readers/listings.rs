@@ -4,7 +4,8 @@ use crate::support::load;
 use evidence::kafka::{Distribution, KnownBrokers, Listing, Remedy, Shortfall, Totals};
 
 fn read_recorded(name: &str) -> String {
-    String::from_utf8(load(&format!("kafka-recording/cli/topics-describe-{name}.txt"))).expect("text")
+    String::from_utf8(load(&format!("kafka-recording/cli/topics-describe-{name}.txt")))
+        .expect("text")
 }
 
 fn analyze(text: &str) -> Distribution {
@@ -40,9 +41,16 @@ fn recorded_describe_output_matches_the_index() {
 fn an_election_is_suggested_only_for_a_skew_on_an_even_assignment() {
     let remedy = |leaders: [u8; 4]| {
         let line = |index: usize| {
-            format!("Topic: t Partition: {index} Leader: {} Replicas: {} Isr: 1,2\n", leaders[index], ["1,2", "2,1"][index % 2])
+            format!(
+                "Topic: t Partition: {index} Leader: {} Replicas: {} Isr: 1,2\n",
+                leaders[index],
+                ["1,2", "2,1"][index % 2]
+            )
         };
-        analyze(&format!("Topic:t\tPartitionCount:4\n{}", (0..4).map(line).collect::<String>())).totals().expect("a total").remedy()
+        analyze(&format!("Topic:t\tPartitionCount:4\n{}", (0..4).map(line).collect::<String>()))
+            .totals()
+            .expect("a total")
+            .remedy()
     };
     assert_eq!([[1, 1, 1, 1], [1, 2, 1, 2]].map(remedy), [Some(Remedy::Election), None]);
 }
@@ -53,7 +61,11 @@ fn filtered_or_truncated_output_has_no_total() {
     for text in ["Topic: orders Partition: 7 Leader: 1 Replicas: 1,2,3 Isr: 1,2", &truncated] {
         let found = analyze(text);
         assert_eq!(found.coverage().shortfall, Some(Shortfall::PartialListing));
-        assert!(found.totals().is_none() && !found.describe().contains("ISR"), "{}", found.describe());
+        assert!(
+            found.totals().is_none() && !found.describe().contains("ISR"),
+            "{}",
+            found.describe()
+        );
     }
 }
 

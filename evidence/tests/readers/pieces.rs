@@ -8,7 +8,10 @@ use proptest::prelude::*;
 
 fn range(secs: i64, step_secs: u32, piece_secs: Option<u32>) -> Query {
     let start = Micros::from_secs(1_789_045_200);
-    Query { ask: Ask::PromqlRange { text: "up".into(), step_secs, piece_secs }, window: Window { start, end: start.plus_secs(secs) } }
+    Query {
+        ask: Ask::PromqlRange { text: "up".into(), step_secs, piece_secs },
+        window: Window { start, end: start.plus_secs(secs) },
+    }
 }
 
 /// The timestamps at which Prometheus evaluates a range query.
@@ -50,7 +53,8 @@ fn read_unsplit(series: &str) -> Reading {
 
 /// Reads `body` as the responses to `count` one-hour pieces starting at 13:00.
 fn pieces(count: usize, body: &str) -> Reading {
-    let query = range(3_600 * i64::try_from(count).expect("count fits in i64") - 60, 60, Some(3_540));
+    let query =
+        range(3_600 * i64::try_from(count).expect("count fits in i64") - 60, 60, Some(3_540));
     assert_eq!(query.pieces().len(), count);
     read_pieces(&query.pieces(), 200, Some("application/json"), body.as_bytes())
 }
@@ -58,7 +62,9 @@ fn pieces(count: usize, body: &str) -> Reading {
 #[test]
 fn merged_pieces_equal_the_unsplit_response() {
     let first = matrix(r#"{"metric":{"pod":"a"},"values":[[10,"1"],[20,"0"]]}"#);
-    let second = matrix(r#"{"metric":{"pod":"b"},"values":[[30,"7"]]},{"metric":{"pod":"a"},"values":[[30,"2"],[40,"3"]]}"#);
+    let second = matrix(
+        r#"{"metric":{"pod":"b"},"values":[[30,"7"]]},{"metric":{"pod":"a"},"values":[[30,"2"],[40,"3"]]}"#,
+    );
     let series = r#"{"metric":{"pod":"a"},"values":[[10,"1"],[20,"0"],[30,"2"],[40,"3"]]},{"metric":{"pod":"b"},"values":[[30,"7"]]}"#;
     assert_eq!(pieces(2, &format!("{first}\n{second}")), read_unsplit(series));
 }
@@ -73,7 +79,10 @@ fn empty_pieces_yield_no_data() {
 fn absent_pieces_are_reported_missing() {
     let reading = pieces(3, &matrix(r#"{"metric":{},"values":[[10,"0"]]}"#));
     assert_eq!(reading.outcome, Outcome::Zero);
-    assert_eq!(reading.missing, ["no response for 10 Sep 2026 14:00:00 to 15:59:00 UTC, 2 of 3 pieces"]);
+    assert_eq!(
+        reading.missing,
+        ["no response for 10 Sep 2026 14:00:00 to 15:59:00 UTC, 2 of 3 pieces"]
+    );
     let (start, end) = (Micros::from_secs(1_789_048_800), Micros::from_secs(1_789_055_940));
     assert_eq!(reading.unanswered, Some(Window { start, end }));
 }
@@ -87,12 +96,22 @@ fn repeated_warnings_are_deduplicated() {
 #[test]
 fn failed_first_piece_reports_its_error() {
     let body = r#"{"status":"error","errorType":"bad_data","error":"parse error"}"#;
-    let reading = read_pieces(&range(3_600, 60, Some(1_800)).pieces(), 400, Some("application/json"), body.as_bytes());
+    let reading = read_pieces(
+        &range(3_600, 60, Some(1_800)).pieces(),
+        400,
+        Some("application/json"),
+        body.as_bytes(),
+    );
     assert_eq!(reading, read(Endpoint::QueryRange, 400, Some("application/json"), body.as_bytes()));
 }
 
 #[test]
 fn login_page_as_first_piece_is_a_failure() {
-    let reading = read_pieces(&range(3_600, 60, Some(1_800)).pieces(), 200, Some("text/html"), b"<html><title>Sign in</title></html>");
+    let reading = read_pieces(
+        &range(3_600, 60, Some(1_800)).pieces(),
+        200,
+        Some("text/html"),
+        b"<html><title>Sign in</title></html>",
+    );
     assert_eq!((reading.outcome, reading.data), (Outcome::CouldNotAsk, Data::Nothing));
 }

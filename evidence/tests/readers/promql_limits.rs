@@ -18,14 +18,21 @@ fn oversized_queries_are_refused_and_not_inspected() {
     ] {
         let error = promql::check(&text).expect_err("over a limit");
         assert!(error.message.contains(reason), "{error}");
-        assert!(promql::metric_names(&text).is_empty() && !promql::keeps_counts(&text) && !promql::has_matcher_on(&text, "a"));
+        assert!(
+            promql::metric_names(&text).is_empty()
+                && !promql::keeps_counts(&text)
+                && !promql::has_matcher_on(&text, "a")
+        );
     }
 }
 
 #[test]
 fn queries_at_the_limits_are_inspected() {
-    let chain = |operator: &str| format!("{}{}{}", "abs(".repeat(64), ["up"; 501].join(operator), ")".repeat(64));
-    for text in [chain("+"), chain("^"), chain(" or "), "-".repeat(500) + "up", build_selector(256)] {
+    let chain = |operator: &str| {
+        format!("{}{}{}", "abs(".repeat(64), ["up"; 501].join(operator), ")".repeat(64))
+    };
+    for text in [chain("+"), chain("^"), chain(" or "), "-".repeat(500) + "up", build_selector(256)]
+    {
         assert_eq!(promql::metric_names(&text), ["up"]);
         assert!(promql::unit_of(&text).is_empty() && !promql::filters_result(&text));
     }
@@ -38,7 +45,14 @@ fn operators_in_strings_and_comments_do_not_count() {
 
 #[test]
 fn patterns_are_accepted_and_rejected_as_by_prometheus() {
-    for text in [r"x{a=~`\d+`}", r"x{a=`\`}", r#"x{a=~"[\\w-.]+"}"#, r#"x{a=~"\\Q(a\\E"}"#, r#"x{a=~"{id}/é"}"#, r#"{a=~".+"}"#] {
+    for text in [
+        r"x{a=~`\d+`}",
+        r"x{a=`\`}",
+        r#"x{a=~"[\\w-.]+"}"#,
+        r#"x{a=~"\\Q(a\\E"}"#,
+        r#"x{a=~"{id}/é"}"#,
+        r#"{a=~".+"}"#,
+    ] {
         assert_eq!(promql::check(text), Ok(()), "{text}");
     }
     for text in [r#"x{a=~"(a"}"#, r#"x{a=~"[a"}"#, r#"x{a!~"*a"}"#, r#"{a=~".*"}"#] {

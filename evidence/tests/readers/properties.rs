@@ -53,17 +53,27 @@ const SEEDS: [&str; 14] = [
 ];
 
 fn read_with_all_endpoints(status: u16, body: &[u8]) -> Vec<Reading> {
-    let prometheus = PROMETHEUS.into_iter().map(|endpoint| prometheus::read(endpoint, status, None, body));
+    let prometheus =
+        PROMETHEUS.into_iter().map(|endpoint| prometheus::read(endpoint, status, None, body));
     let search = SEARCH.into_iter().map(|endpoint| search::read(endpoint, status, None, body));
-    let guessed = [Kind::Prometheus, Kind::Search].into_iter().map(|kind| read_any(kind, status, None, body));
+    let guessed =
+        [Kind::Prometheus, Kind::Search].into_iter().map(|kind| read_any(kind, status, None, body));
     prometheus.chain(search).chain(guessed).collect()
 }
 
 fn assert_invariants(reading: &Reading) {
     assert_eq!(reading.reason.is_some(), reading.outcome == Outcome::CouldNotAsk);
     assert!(!reading.headline.text.is_empty());
-    assert!(serde_json::to_vec(&reading.summary()).expect("a summary is JSON").len() <= MAX_SUMMARY_BYTES);
-    assert!(reading.reason.as_ref().is_none_or(|reason| !reason.todo.is_empty() && !reason.code.is_empty()));
+    assert!(
+        serde_json::to_vec(&reading.summary()).expect("a summary is JSON").len()
+            <= MAX_SUMMARY_BYTES
+    );
+    assert!(
+        reading
+            .reason
+            .as_ref()
+            .is_none_or(|reason| !reason.todo.is_empty() && !reason.code.is_empty())
+    );
 }
 
 fn any_json() -> impl Strategy<Value = serde_json::Value> {
@@ -99,14 +109,18 @@ fn any_json() -> impl Strategy<Value = serde_json::Value> {
         any::<bool>().prop_map(Into::into),
         any::<i64>().prop_map(Into::into),
         any::<f64>().prop_map(Into::into),
-        prop::sample::select(vec!["success", "error", "matrix", "vector", "0", "NaN", "gte", "x"]).prop_map(Into::into),
+        prop::sample::select(vec!["success", "error", "matrix", "vector", "0", "NaN", "gte", "x"])
+            .prop_map(Into::into),
         ".{0,12}".prop_map(Into::into),
     ];
     leaf.prop_recursive(5, 48, 6, move |inner| {
         prop_oneof![
             prop::collection::vec(inner.clone(), 0..5).prop_map(serde_json::Value::Array),
-            prop::collection::vec((key.clone(), inner), 0..6)
-                .prop_map(|entries| serde_json::Value::Object(entries.into_iter().map(|(key, value)| (key.to_owned(), value)).collect())),
+            prop::collection::vec((key.clone(), inner), 0..6).prop_map(|entries| {
+                serde_json::Value::Object(
+                    entries.into_iter().map(|(key, value)| (key.to_owned(), value)).collect(),
+                )
+            }),
         ]
     })
 }
@@ -187,6 +201,8 @@ proptest! {
 #[test]
 fn deep_nesting_does_not_overflow_the_stack() {
     for open in ["[", "{\"aggregations\":", "{\"a\":["] {
-        read_with_all_endpoints(200, open.repeat(200_000).as_bytes()).iter().for_each(assert_invariants);
+        read_with_all_endpoints(200, open.repeat(200_000).as_bytes())
+            .iter()
+            .for_each(assert_invariants);
     }
 }

@@ -24,8 +24,12 @@ fn sentence_describes_a_matrix() {
 
 #[test]
 fn sentence_adds_a_second_label_when_needed() {
-    let sentence = read(Endpoint::QueryRange, 200, None, &load("prometheus2/33-purgatory.json")).sentence();
-    assert!(sentence.contains("highest 25166 (instance=broker-3.example:7071, delayedOperation="), "{sentence}");
+    let sentence =
+        read(Endpoint::QueryRange, 200, None, &load("prometheus2/33-purgatory.json")).sentence();
+    assert!(
+        sentence.contains("highest 25166 (instance=broker-3.example:7071, delayedOperation="),
+        "{sentence}"
+    );
 }
 
 #[test]
@@ -36,25 +40,45 @@ fn sentence_describes_zeros() {
 
 #[test]
 fn sentence_describes_lines() {
-    let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_two_hits.json"));
-    assert_eq!(reading.sentence(), "2 of 10000 or more lines on 30 Nov 2026 from 00:00:00 to 00:00:00 UTC.");
+    let reading =
+        search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_two_hits.json"));
+    assert_eq!(
+        reading.sentence(),
+        "2 of 10000 or more lines on 30 Nov 2026 from 00:00:00 to 00:00:00 UTC."
+    );
 }
 
 #[test]
 fn sentence_reports_missing_parts() {
-    let reading = search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_partial_shards.json"));
-    assert!(reading.sentence().contains("partial: 1 of 2 shards did not respond"), "{}", reading.sentence());
+    let reading = search::read(
+        search::Endpoint::Search,
+        200,
+        None,
+        &load("search/es8/search_partial_shards.json"),
+    );
+    assert!(
+        reading.sentence().contains("partial: 1 of 2 shards did not respond"),
+        "{}",
+        reading.sentence()
+    );
 }
 
 #[test]
 fn sentence_describes_no_data_and_failures() {
-    assert_eq!(read(Endpoint::Query, 200, None, &load("prometheus3/empty-filtered.json")).sentence(), "No series matched.");
-    assert_eq!(read(Endpoint::Query, 404, None, &load("prometheus3/not-found.json")).sentence(), "Could not ask: the URL was not found.");
+    assert_eq!(
+        read(Endpoint::Query, 200, None, &load("prometheus3/empty-filtered.json")).sentence(),
+        "No series matched."
+    );
+    assert_eq!(
+        read(Endpoint::Query, 404, None, &load("prometheus3/not-found.json")).sentence(),
+        "Could not ask: the URL was not found."
+    );
 }
 
 #[test]
 fn summary_stays_within_its_size_limit() {
-    let mut reading = Reading::failed("x", "\u{1}".repeat(9_000), "\"".repeat(9_000), "ä".repeat(9_000));
+    let mut reading =
+        Reading::failed("x", "\u{1}".repeat(9_000), "\"".repeat(9_000), "ä".repeat(9_000));
     reading.missing = vec!["\n".repeat(5_000); 40];
     reading.remarks = vec![Remark::warning("\u{1}".repeat(5_000)); 40];
     reading.truncated = Some("€".repeat(5_000));
@@ -67,7 +91,10 @@ fn summary_stays_within_its_size_limit() {
 fn summary_counts_omitted_missing_parts() {
     let mut reading = read(Endpoint::Query, 200, None, &load("prometheus3/ratio.json"));
     reading.missing = (1..=9).map(|n| format!("part {n}")).collect();
-    assert_eq!(reading.summary().missing, ["part 1", "part 2", "part 3", "part 4", "part 5", "and 4 more"]);
+    assert_eq!(
+        reading.summary().missing,
+        ["part 1", "part 2", "part 3", "part 4", "part 5", "and 4 more"]
+    );
 }
 
 #[test]
@@ -80,15 +107,24 @@ fn a_summary_counts_series_and_points() {
 fn native_histograms_are_counted_and_never_a_zero() {
     let body = br#"{"status":"success","data":{"resultType":"vector","result":[{"metric":{"__name__":"h"},"histogram":[1,{"count":"0","sum":"0"}]}]}}"#;
     let reading = read(Endpoint::Query, 200, None, body);
-    assert_eq!((reading.outcome, reading.headline.text.as_str()), (Outcome::Value, "native histograms, not read"));
-    assert!(reading.sentence().contains("native histograms are counted (1), not read"), "{}", reading.sentence());
+    assert_eq!(
+        (reading.outcome, reading.headline.text.as_str()),
+        (Outcome::Value, "native histograms, not read")
+    );
+    assert!(
+        reading.sentence().contains("native histograms are counted (1), not read"),
+        "{}",
+        reading.sentence()
+    );
 }
 
 #[test]
 fn metric_name_precedes_labels() {
     let body =
         br#"{"status":"success","data":{"resultType":"vector","result":[{"metric":{"a":"1","__name__":"m","b":"2"},"value":[1,"1"]}]}}"#;
-    let Data::Series { series } = read(Endpoint::Query, 200, None, body).data else { panic!("series expected") };
+    let Data::Series { series } = read(Endpoint::Query, 200, None, body).data else {
+        panic!("series expected")
+    };
     assert_eq!(series[0].name(), "m{a=\"1\",b=\"2\"}");
 }
 
@@ -103,7 +139,11 @@ fn invalid_bodies_are_classified() {
     for (status, body, expected) in [
         (200, "", "empty_body"),
         (502, "", "unavailable"),
-        (200, r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{},"val"#, "cut_off"),
+        (
+            200,
+            r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{},"val"#,
+            "cut_off",
+        ),
         (200, r#"{"status":"success",}"#, "malformed"),
         (200, "# HELP up x\nup 1\n", "exporter_page"),
         (200, "pong", "not_prometheus"),
@@ -115,7 +155,11 @@ fn invalid_bodies_are_classified() {
         (302, "", "redirected"),
     ] {
         let reading = read(Endpoint::Query, status, None, body.as_bytes());
-        assert_eq!((reading.outcome, code(&reading)), (Outcome::CouldNotAsk, expected), "{status} {body}");
+        assert_eq!(
+            (reading.outcome, code(&reading)),
+            (Outcome::CouldNotAsk, expected),
+            "{status} {body}"
+        );
     }
 }
 
@@ -155,16 +199,26 @@ fn size_limit_is_shown_in_mib() {
 
 #[test]
 fn reads_product_and_version() {
-    assert_eq!(prometheus::read_version(&load("victoriametrics/buildinfo.json")).as_deref(), Some("Prometheus-compatible 2.24.0"));
+    assert_eq!(
+        prometheus::read_version(&load("victoriametrics/buildinfo.json")).as_deref(),
+        Some("Prometheus-compatible 2.24.0")
+    );
     assert_eq!(prometheus::read_version(&load("prometheus3/buildinfo.json")), None);
-    assert_eq!(search::read_version(&load("search/os2/root.json")).as_deref(), Some("OpenSearch 2.19.6"));
+    assert_eq!(
+        search::read_version(&load("search/os2/root.json")).as_deref(),
+        Some("OpenSearch 2.19.6")
+    );
 }
 
 #[test]
 fn endpoint_is_inferred_for_saved_responses() {
     for name in ["range", "series", "label-values", "buildinfo", "targets", "metadata", "scalar"] {
         let body = load(&format!("prometheus3/{name}.json"));
-        assert_ne!(read_any(Kind::Prometheus, 200, None, &body).outcome, Outcome::CouldNotAsk, "{name}");
+        assert_ne!(
+            read_any(Kind::Prometheus, 200, None, &body).outcome,
+            Outcome::CouldNotAsk,
+            "{name}"
+        );
     }
 }
 
@@ -177,7 +231,19 @@ fn unknown_kind_error_lists_valid_kinds() {
 #[test]
 fn json_output_has_the_documented_fields() {
     let json = read(Endpoint::Query, 200, None, &load("prometheus3/limit.json")).to_json();
-    for field in ["outcome", "proven", "reason", "headline", "partial", "missing", "truncated", "warnings", "infos", "shape", "series"] {
+    for field in [
+        "outcome",
+        "proven",
+        "reason",
+        "headline",
+        "partial",
+        "missing",
+        "truncated",
+        "warnings",
+        "infos",
+        "shape",
+        "series",
+    ] {
         assert!(json.get(field).is_some(), "{field}");
     }
     assert_eq!(json["truncated"], "limited to 3 series");

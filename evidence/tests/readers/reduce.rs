@@ -7,8 +7,10 @@ use evidence::time::Micros;
 use proptest::prelude::*;
 
 fn series(points: impl IntoIterator<Item = (i64, f64)>) -> Series {
-    let point =
-        |(secs, value): (i64, f64)| Point { at: Micros::from_secs(secs), value: Number::parse(&value.to_string()).expect("a number") };
+    let point = |(secs, value): (i64, f64)| Point {
+        at: Micros::from_secs(secs),
+        value: Number::parse(&value.to_string()).expect("a number"),
+    };
     Series::new(Vec::new(), points.into_iter().map(point).collect(), 0)
 }
 
@@ -74,7 +76,12 @@ fn parse_series(series: &[&[&str]]) -> Vec<Series> {
         };
         values.iter().enumerate().map(point).collect()
     };
-    let to_series = |values: &&[&str]| Series { labels: Vec::new(), outcome: Outcome::Value, points: points(values), histograms: 0 };
+    let to_series = |values: &&[&str]| Series {
+        labels: Vec::new(),
+        outcome: Outcome::Value,
+        points: points(values),
+        histograms: 0,
+    };
     series.iter().map(to_series).collect()
 }
 
@@ -83,24 +90,36 @@ fn parse_series(series: &[&[&str]]) -> Vec<Series> {
 #[test]
 fn spread_summarizes_a_level_shift() {
     let minutes = ["354", "366", "368", "344", "299", "120", "71", "60", "81", "55"];
-    let Spread { points, low, median, high, median_range } = spread(&parse_series(&[&minutes])).unwrap();
+    let Spread { points, low, median, high, median_range } =
+        spread(&parse_series(&[&minutes])).unwrap();
     assert_eq!((points, low, median, high), (10, 55.0, 209.5, 368.0));
     // The level drops halfway through, so the confidence interval is wide.
-    assert!(median_range.is_some_and(|(low, high)| low < 120.0 && high > 344.0), "{median_range:?}");
+    assert!(
+        median_range.is_some_and(|(low, high)| low < 120.0 && high > 344.0),
+        "{median_range:?}"
+    );
 }
 
 #[test]
 fn median_interval_follows_dispersion_and_scale() {
-    let texts = |scale: i32| (0..40).map(|at| ((100 + at % 5) * scale).to_string()).collect::<Vec<_>>();
+    let texts =
+        |scale: i32| (0..40).map(|at| ((100 + at % 5) * scale).to_string()).collect::<Vec<_>>();
     let range = |scale| {
         let texts = texts(scale);
-        spread(&parse_series(&[&texts.iter().map(String::as_str).collect::<Vec<_>>()])).unwrap().median_range.unwrap()
+        spread(&parse_series(&[&texts.iter().map(String::as_str).collect::<Vec<_>>()]))
+            .unwrap()
+            .median_range
+            .unwrap()
     };
     let (low, high) = range(1);
     assert!((100.0..=102.0).contains(&low) && (102.0..=104.0).contains(&high), "{low} {high}");
     assert_eq!(range(7), (low * 7.0, high * 7.0));
     assert_eq!(spread(&parse_series(&[&["5"; 20]])).unwrap().median_range, Some((5.0, 5.0)));
-    assert_eq!(spread(&parse_series(&[&["5"; 20], &["5"; 20]])).unwrap().median_range, None, "concurrent series are not independent");
+    assert_eq!(
+        spread(&parse_series(&[&["5"; 20], &["5"; 20]])).unwrap().median_range,
+        None,
+        "concurrent series are not independent"
+    );
 }
 
 #[test]

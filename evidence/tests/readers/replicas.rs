@@ -10,41 +10,74 @@ use evidence::time::Micros;
 const AT: Micros = Micros(1_789_047_000_000_000);
 
 fn series(labels: &[(&str, &str)], points: &[(i64, &str)]) -> Series {
-    let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-    let point = |(secs, value): &(i64, &str)| Point { at: AT.plus_secs(*secs), value: Number::parse(value).expect("a number") };
+    let labels =
+        labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+    let point = |(secs, value): &(i64, &str)| Point {
+        at: AT.plus_secs(*secs),
+        value: Number::parse(value).expect("a number"),
+    };
     Series::new(labels, points.iter().map(point).collect(), 0)
 }
 
 fn ask(wanted: Wanted, names: &[&str]) -> Option<String> {
-    query_for(wanted, &names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>(), Only::default())
+    query_for(
+        wanted,
+        &names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>(),
+        Only::default(),
+    )
 }
 
 #[test]
 fn replica_queries_are_valid_and_recognised() {
-    let exporter = ["kafka_topic_partitions", "kafka_topic_partition_leader", "kafka_topic_partition_under_replicated_partition"];
-    let brokers = ["kafka_controller_kafkacontroller_offlinepartitionscount", "kafka_server_replicamanager_underreplicatedpartitions"];
+    let exporter = [
+        "kafka_topic_partitions",
+        "kafka_topic_partition_leader",
+        "kafka_topic_partition_under_replicated_partition",
+    ];
+    let brokers = [
+        "kafka_controller_kafkacontroller_offlinepartitionscount",
+        "kafka_server_replicamanager_underreplicatedpartitions",
+    ];
     let cases = [
         (Wanted::NoLeader, &exporter[..], Missing::Offline),
         (Wanted::NoLeader, &brokers[..], Missing::Offline),
         (Wanted::Followers, &exporter[..], Missing::UnderReplicated),
         (Wanted::Followers, &brokers[..], Missing::UnderReplicated),
         (Wanted::Followers, &["kafka_server_ReplicaManager_Value"][..], Missing::UnderReplicated),
-        (Wanted::Followers, &["kafka_server_replicamanager_underminisrpartitioncount"][..], Missing::UnderMinIsr),
+        (
+            Wanted::Followers,
+            &["kafka_server_replicamanager_underminisrpartitioncount"][..],
+            Missing::UnderMinIsr,
+        ),
     ];
     for (wanted, names, missing) in cases {
         let query = ask(wanted, names).expect("a query");
-        assert_eq!((promql::check(&query).is_ok(), Missing::of(&query)), (true, Some(missing)), "{query}");
+        assert_eq!(
+            (promql::check(&query).is_ok(), Missing::of(&query)),
+            (true, Some(missing)),
+            "{query}"
+        );
         assert_eq!(origin_of(&query), None, "it names leaders and does not count them: {query}");
     }
     assert_eq!(ask(Wanted::NoLeader, &["up"]), None);
     assert_eq!(Missing::of("kafka_server_replicamanager_leadercount"), None);
-    assert_eq!(Missing::of("rate(kafka_server_replicamanager_underreplicatedpartitions[5m])"), None, "a rate is no count");
+    assert_eq!(
+        Missing::of("rate(kafka_server_replicamanager_underreplicatedpartitions[5m])"),
+        None,
+        "a rate is no count"
+    );
 }
 
 #[test]
 fn every_controller_counts_all_partitions_without_a_leader_and_a_standby_none() {
-    let counts = [series(&[("pod", "a")], &[(0, "14"), (60, "14")]), series(&[("pod", "b")], &[(0, "0"), (60, "0")])];
-    assert_eq!(largest(&counts, AT.plus_secs(90)).map(|(at, count)| (at, count.value())), Some((AT.plus_secs(60), 14.0)));
+    let counts = [
+        series(&[("pod", "a")], &[(0, "14"), (60, "14")]),
+        series(&[("pod", "b")], &[(0, "0"), (60, "0")]),
+    ];
+    assert_eq!(
+        largest(&counts, AT.plus_secs(90)).map(|(at, count)| (at, count.value())),
+        Some((AT.plus_secs(60), 14.0))
+    );
     assert_eq!(largest(&[], AT), None);
 }
 
@@ -57,13 +90,32 @@ fn moves_become_timeline_entries() {
         "kafka_topic_partition_leader",
     ];
     let query = ask(Wanted::Moves, &names).expect("a query");
-    assert!(promql::check(&query).is_ok() && origin_of(&query).is_none() && is_moves_query(&query), "{query}");
-    assert!(query.contains("sum(changes(kafka_topic_partition_leader[6m])) > 0"), "a step of 5 minutes and a scrape: {query}");
-    for words in ["Leadership moved", "Partitions were reassigned", "Leaders were elected", "Unclean leader election"] {
+    assert!(
+        promql::check(&query).is_ok() && origin_of(&query).is_none() && is_moves_query(&query),
+        "{query}"
+    );
+    assert!(
+        query.contains("sum(changes(kafka_topic_partition_leader[6m])) > 0"),
+        "a step of 5 minutes and a scrape: {query}"
+    );
+    for words in [
+        "Leadership moved",
+        "Partitions were reassigned",
+        "Leaders were elected",
+        "Unclean leader election",
+    ] {
         assert!(query.contains(&format!("\"change\", \"{words} in the 6 min before\"")), "{query}");
     }
-    let answer = [series(&[("change", "Leadership moved")], &[(0, "44"), (300, "3"), (1_500, "8")])];
+    let answer =
+        [series(&[("change", "Leadership moved")], &[(0, "44"), (300, "3"), (1_500, "8")])];
     let found = of_series(&answer, 300, None).entries;
-    let descriptions: Vec<_> = found.iter().map(|entry| (entry.at, entry.until, entry.text.as_str())).collect();
-    assert_eq!(descriptions, [(AT, Some(AT.plus_secs(300)), "Leadership moved"), (AT.plus_secs(1_500), None, "Leadership moved")]);
+    let descriptions: Vec<_> =
+        found.iter().map(|entry| (entry.at, entry.until, entry.text.as_str())).collect();
+    assert_eq!(
+        descriptions,
+        [
+            (AT, Some(AT.plus_secs(300)), "Leadership moved"),
+            (AT.plus_secs(1_500), None, "Leadership moved")
+        ]
+    );
 }

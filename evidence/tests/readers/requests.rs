@@ -8,7 +8,8 @@ use evidence::request::{Payload, build_source_link, curl};
 use evidence::time::{Micros, Window};
 use serde_json::json;
 
-const WINDOW: Window = Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_047_000_500_000) };
+const WINDOW: Window =
+    Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_047_000_500_000) };
 
 fn range() -> serde_json::Value {
     json!({"range": {"@timestamp": {"gte": "2026-09-10T13:00:00Z", "lte": "2026-09-10T13:30:00.500Z", "format": "strict_date_optional_time"}}})
@@ -23,16 +24,26 @@ fn range_request_includes_start_end_and_step() {
     let ask = Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None };
     let (path, params) = promql::request(&ask, WINDOW).expect("PromQL");
     assert_eq!(path, "/api/v1/query_range");
-    let params: Vec<(&str, &str)> = params.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect();
-    assert_eq!(params, [("query", "up"), ("start", "1789045200"), ("end", "1789047000.5"), ("step", "60")]);
+    let params: Vec<(&str, &str)> =
+        params.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect();
+    assert_eq!(
+        params,
+        [("query", "up"), ("start", "1789045200"), ("end", "1789047000.5"), ("step", "60")]
+    );
 }
 
 #[test]
 fn window_is_added_as_a_filter() {
-    let (path, body) =
-        dsl::build_search(&query_dsl(r#"{"size":0,"query":{"term":{"api":"Produce"}}}"#, "@timestamp"), WINDOW).expect("valid");
+    let (path, body) = dsl::build_search(
+        &query_dsl(r#"{"size":0,"query":{"term":{"api":"Produce"}}}"#, "@timestamp"),
+        WINDOW,
+    )
+    .expect("valid");
     assert_eq!(path, "/kafka-*/_search");
-    assert_eq!(body, json!({"size": 0, "query": {"bool": {"must": [{"term": {"api": "Produce"}}], "filter": [range()]}}}));
+    assert_eq!(
+        body,
+        json!({"size": 0, "query": {"bool": {"must": [{"term": {"api": "Produce"}}], "filter": [range()]}}})
+    );
 }
 
 #[test]
@@ -43,7 +54,11 @@ fn body_without_a_time_field_is_sent_unchanged() {
 
 #[test]
 fn bucket_size_is_read_only_from_fixed_intervals() {
-    let step = |histogram: &str| dsl::bucket_secs(&format!(r#"{{"size":0,"aggs":{{"t":{{"aggs":{{}},"date_histogram":{histogram}}}}}}}"#));
+    let step = |histogram: &str| {
+        dsl::bucket_secs(&format!(
+            r#"{{"size":0,"aggs":{{"t":{{"aggs":{{}},"date_histogram":{histogram}}}}}}}"#
+        ))
+    };
     assert_eq!(step(r#"{"field":"@timestamp","fixed_interval":"10m"}"#), Some(600));
     assert_eq!(step(r#"{"field":"@timestamp","calendar_interval":"1M"}"#), None);
     assert_eq!(dsl::bucket_secs(r#"{"size":0}"#), None);
@@ -51,17 +66,28 @@ fn bucket_size_is_read_only_from_fixed_intervals() {
 
 #[test]
 fn a_query_string_is_sorted_by_time() {
-    let ask = Ask::QueryString { index: "logs-2026.09.10".into(), text: "level:ERROR".into(), time_field: "@timestamp".into(), size: 20 };
+    let ask = Ask::QueryString {
+        index: "logs-2026.09.10".into(),
+        text: "level:ERROR".into(),
+        time_field: "@timestamp".into(),
+        size: 20,
+    };
     let (path, body) = dsl::build_search(&ask, WINDOW).expect("valid");
     assert_eq!(path, "/logs-2026.09.10/_search");
     let query = json!({"bool": {"must": [{"query_string": {"query": "level:ERROR"}}], "filter": [range()]}});
-    assert_eq!(body, json!({"size": 20, "query": query, "sort": [{"@timestamp": {"order": "asc"}}]}));
+    assert_eq!(
+        body,
+        json!({"size": 20, "query": query, "sort": [{"@timestamp": {"order": "asc"}}]})
+    );
 }
 
 #[test]
 fn esql_takes_the_window_as_a_filter() {
     let ask = Ask::Esql { text: "FROM t".into(), time_field: "@timestamp".into() };
-    assert_eq!(dsl::build_search(&ask, WINDOW).expect("valid"), ("/_query".to_owned(), json!({"query": "FROM t", "filter": range()})));
+    assert_eq!(
+        dsl::build_search(&ask, WINDOW).expect("valid"),
+        ("/_query".to_owned(), json!({"query": "FROM t", "filter": range()}))
+    );
 }
 
 #[test]
@@ -73,22 +99,38 @@ fn invalid_json_error_includes_its_position() {
 #[test]
 fn invalid_index_names_are_rejected() {
     for index in ["", " ", "_cluster", "..", "_search"] {
-        let ask = Ask::QueryDsl { index: index.into(), text: "{}".into(), time_field: String::new() };
+        let ask =
+            Ask::QueryDsl { index: index.into(), text: "{}".into(), time_field: String::new() };
         assert!(matches!(dsl::build_search(&ask, WINDOW), Err(DslError::Index(_))), "{index}");
     }
 }
 
 #[test]
 fn index_name_is_percent_encoded() {
-    let ask = Ask::QueryDsl { index: "a/../_cluster?x#y".into(), text: "{}".into(), time_field: String::new() };
-    assert_eq!(dsl::build_search(&ask, WINDOW).expect("encoded").0, "/a%2F..%2F_cluster%3Fx%23y/_search");
+    let ask = Ask::QueryDsl {
+        index: "a/../_cluster?x#y".into(),
+        text: "{}".into(),
+        time_field: String::new(),
+    };
+    assert_eq!(
+        dsl::build_search(&ask, WINDOW).expect("encoded").0,
+        "/a%2F..%2F_cluster%3Fx%23y/_search"
+    );
 }
 
 #[test]
 fn curl_command_omits_credentials_and_escapes_quotes() {
     let params = [("query".to_owned(), "up{job='a'}".to_owned())];
-    let line = curl("https://user:secret@prom.example/p/", "GET", "/api/v1/query", Payload::Params(&params));
-    assert_eq!(line, r"curl -sS -G 'https://prom.example/p/api/v1/query' --data-urlencode 'query=up{job='\''a'\''}'");
+    let line = curl(
+        "https://user:secret@prom.example/p/",
+        "GET",
+        "/api/v1/query",
+        Payload::Params(&params),
+    );
+    assert_eq!(
+        line,
+        r"curl -sS -G 'https://prom.example/p/api/v1/query' --data-urlencode 'query=up{job='\''a'\''}'"
+    );
 }
 
 #[test]
@@ -103,8 +145,12 @@ fn curl_command_includes_the_json_body() {
 
 #[test]
 fn prometheus_link_preserves_the_window() {
-    let window = Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
-    let query = Query { ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None }, window };
+    let window =
+        Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
+    let query = Query {
+        ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
+        window,
+    };
     assert_eq!(
         build_source_link(SourceKind::Prometheus, "http://prom.example:9090/", &query).as_deref(),
         Some(
@@ -116,17 +162,32 @@ fn prometheus_link_preserves_the_window() {
 /// Round-trips through the paste parser, which is based on real Kibana URLs.
 #[test]
 fn discover_link_preserves_query_and_window() {
-    let window = Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
+    let window =
+        Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
     let text = "level:ERROR AND message:\"it's (late)!\" & more";
-    let ask = Ask::QueryString { index: "kafka-*".into(), text: text.into(), time_field: "@timestamp".into(), size: 20 };
-    let url = build_source_link(SourceKind::Search, "https://kibana.example/s/ops/", &Query { ask, window }).expect("a URL");
-    let Pasted::Query { query, .. } = paste::read(&url, &[], Micros(0)) else { panic!("not read as a query: {url}") };
+    let ask = Ask::QueryString {
+        index: "kafka-*".into(),
+        text: text.into(),
+        time_field: "@timestamp".into(),
+        size: 20,
+    };
+    let url = build_source_link(
+        SourceKind::Search,
+        "https://kibana.example/s/ops/",
+        &Query { ask, window },
+    )
+    .expect("a URL");
+    let Pasted::Query { query, .. } = paste::read(&url, &[], Micros(0)) else {
+        panic!("not read as a query: {url}")
+    };
     assert_eq!((query.ask.text(), query.window), (text, window));
 }
 
 #[test]
 fn valid_promql_is_accepted() {
-    assert!(promql::check("sum by (pod) (rate(http_requests_total{job=~\"a|b\"}[5m])) > 0.5").is_ok());
+    assert!(
+        promql::check("sum by (pod) (rate(http_requests_total{job=~\"a|b\"}[5m])) > 0.5").is_ok()
+    );
 }
 
 #[test]
@@ -176,7 +237,11 @@ fn metric_names_are_listed_for_alternations_but_not_wildcards() {
 
 #[test]
 fn component_requires_all_matchers_to_agree() {
-    assert_eq!(promql::component("rate(a{pod=\"kafka-2\",topic=\"x\"}[5m]) / b{pod=\"kafka-2\"}").as_deref(), Some("kafka-2"));
+    assert_eq!(
+        promql::component("rate(a{pod=\"kafka-2\",topic=\"x\"}[5m]) / b{pod=\"kafka-2\"}")
+            .as_deref(),
+        Some("kafka-2")
+    );
     assert_eq!(promql::component("a{pod=\"kafka-1\"} / b{pod=\"kafka-2\"}"), None);
     assert_eq!(promql::component("a{pod=~\"kafka-.*\"}"), None);
     assert_eq!(promql::component("a{broker=\"3\"}").as_deref(), Some("3"));

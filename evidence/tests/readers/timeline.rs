@@ -28,13 +28,20 @@ fn parse_error(line: &str) -> String {
 
 /// Central Europe around 25 October 2026, when clocks move back from 03:00 to 02:00.
 fn berlin() -> Zone {
-    Zone { name: "Europe/Berlin".to_owned(), offsets: vec![(Micros(i64::MIN), 120), (at("2026-10-25 01:00Z"), 60)] }
+    Zone {
+        name: "Europe/Berlin".to_owned(),
+        offsets: vec![(Micros(i64::MIN), 120), (at("2026-10-25 01:00Z"), 60)],
+    }
 }
 
 #[test]
 fn date_advances_at_midnight() {
     // One line every 20 minutes from 18:00 on: 18 before midnight, 22 after it.
-    let lines: Vec<String> = (0..40).map(|number| format!("{:02}:{:02} entry {number}", (18 + number / 3) % 24, number % 3 * 20)).collect();
+    let lines: Vec<String> = (0..40)
+        .map(|number| {
+            format!("{:02}:{:02} entry {number}", (18 + number / 3) % 24, number % 3 * 20)
+        })
+        .collect();
     let entries = read(&lines.join("\n"), "2026-09-10", &Zone::utc()).expect("forty lines");
     let first = at("2026-09-10 18:00Z");
     let expected: Vec<Micros> = (0..40).map(|number| first.plus_secs(1_200 * number)).collect();
@@ -49,15 +56,25 @@ fn out_of_order_line_does_not_shift_later_lines() {
         let entries = read(text, "2026-09-10", &Zone::utc()).expect("lines");
         entries.iter().map(|entry| entry.at.short()).collect()
     };
-    assert_eq!(times("13:20 a\n13:18 b\n13:25 c"), ["10 Sep 13:20", "10 Sep 13:18", "10 Sep 13:25"]);
-    assert_eq!(times("23:58 a\n00:10 b\n23:59 c\n00:20 d"), ["10 Sep 23:58", "11 Sep 00:10", "10 Sep 23:59", "11 Sep 00:20"]);
+    assert_eq!(
+        times("13:20 a\n13:18 b\n13:25 c"),
+        ["10 Sep 13:20", "10 Sep 13:18", "10 Sep 13:25"]
+    );
+    assert_eq!(
+        times("23:58 a\n00:10 b\n23:59 c\n00:20 d"),
+        ["10 Sep 23:58", "11 Sep 00:10", "10 Sep 23:59", "11 Sep 00:20"]
+    );
     assert_eq!(times("13:18 a\n13:18 b"), ["10 Sep 13:18", "10 Sep 13:18"], "two in one minute");
     assert_eq!(times("17:41 a\n08:06 b"), ["10 Sep 17:41", "11 Sep 08:06"], "the next morning");
 }
 
 #[test]
 fn entries_never_precede_the_explicit_date() {
-    let entries = read("00:40 deploy\n22:15 stall\n2026-09-12\n00:10 restart\n23:30 calm", "2026-09-10", &Zone::utc());
+    let entries = read(
+        "00:40 deploy\n22:15 stall\n2026-09-12\n00:10 restart\n23:30 calm",
+        "2026-09-10",
+        &Zone::utc(),
+    );
     let times: Vec<String> = entries.expect("lines").iter().map(|entry| entry.at.short()).collect();
     assert_eq!(times, ["10 Sep 00:40", "10 Sep 22:15", "12 Sep 00:10", "12 Sep 23:30"]);
 }
@@ -66,11 +83,20 @@ fn entries_never_precede_the_explicit_date() {
 fn parses_ranges_approximations_seconds_and_bullets() {
     let text = "13:18-15:49 Broker A blocks\nabout 16:40 more publishers\n- 17:41:14 consumers stopped\n[17:50] calm\n17:56: mitigated";
     let entries = read(text, "2026-09-10", &Zone::utc()).expect("lines");
-    let read: Vec<_> = entries.iter().map(|entry| (entry.at, entry.until, entry.about, entry.seconds, entry.text.as_str())).collect();
+    let read: Vec<_> = entries
+        .iter()
+        .map(|entry| (entry.at, entry.until, entry.about, entry.seconds, entry.text.as_str()))
+        .collect();
     assert_eq!(
         read,
         [
-            (at("2026-09-10 13:18Z"), Some(at("2026-09-10 15:49Z")), false, false, "Broker A blocks"),
+            (
+                at("2026-09-10 13:18Z"),
+                Some(at("2026-09-10 15:49Z")),
+                false,
+                false,
+                "Broker A blocks"
+            ),
             (at("2026-09-10 16:40Z"), None, true, false, "more publishers"),
             (at("2026-09-10 17:41:14Z"), None, false, true, "consumers stopped"),
             (at("2026-09-10 17:50Z"), None, false, false, "calm"),
@@ -95,11 +121,20 @@ fn local_time_is_converted_to_utc() {
 
 #[test]
 fn offset_can_change_between_lines() {
-    let zone = read_zone(" Europe/Berlin ", |name| (name == "Europe/Berlin").then(berlin)).expect("a zone that is known");
+    let zone = read_zone(" Europe/Berlin ", |name| (name == "Europe/Berlin").then(berlin))
+        .expect("a zone that is known");
     let entries = read("01:59 paged\n03:00 seen", "2026-10-25", &zone).expect("lines");
-    assert_eq!(entries.iter().map(|entry| entry.at).collect::<Vec<_>>(), [at("2026-10-24 23:59Z"), at("2026-10-25 02:00Z")]);
-    let errors = read("02:30 which of the two?", "2026-10-25", &zone).expect_err("the time is ambiguous");
-    assert!(errors[0].why.contains("occurs twice") && errors[0].why.contains("+02:00"), "{}", errors[0].why);
+    assert_eq!(
+        entries.iter().map(|entry| entry.at).collect::<Vec<_>>(),
+        [at("2026-10-24 23:59Z"), at("2026-10-25 02:00Z")]
+    );
+    let errors =
+        read("02:30 which of the two?", "2026-10-25", &zone).expect_err("the time is ambiguous");
+    assert!(
+        errors[0].why.contains("occurs twice") && errors[0].why.contains("+02:00"),
+        "{}",
+        errors[0].why
+    );
     assert_eq!(read_zone("+02:00", |_| None).map(|zone| zone.name), Some("+02:00".to_owned()));
     assert_eq!(read_zone("Mars/Base", |_| None), None);
 }
@@ -117,7 +152,10 @@ fn line_can_start_with_a_date() {
     ];
     assert_eq!(parse_utc(lines, ""), expected);
     let new_year = parse_utc("31 Dec 23:50 stalls\n1 Jan 00:10 restart", "2025-12-31");
-    assert_eq!(new_year, [pair("31 Dec 2025 23:50:00", "stalls"), pair("1 Jan 2026 00:10:00", "restart")]);
+    assert_eq!(
+        new_year,
+        [pair("31 Dec 2025 23:50:00", "stalls"), pair("1 Jan 2026 00:10:00", "restart")]
+    );
     let errors = read("13:18 when?", "", &Zone::utc()).expect_err("no day is known");
     assert!(errors[0].why.contains("has no date"), "{}", errors[0].why);
 }
@@ -126,7 +164,8 @@ fn line_can_start_with_a_date() {
 fn line_can_specify_its_zone() {
     let lines = "02:30 +02:00 summer time\n02:30 +01:00 again\n02:45 UTC later\n04:00 seen\n04:10-04:20 +01:00 restart";
     let entries = read(lines, "2026-10-25", &berlin()).expect("lines");
-    let read: Vec<_> = entries.iter().map(|entry| (entry.at, entry.zoned, entry.text.as_str())).collect();
+    let read: Vec<_> =
+        entries.iter().map(|entry| (entry.at, entry.zoned, entry.text.as_str())).collect();
     let expected = [
         (at("2026-10-25 00:30Z"), true, "summer time"),
         (at("2026-10-25 01:30Z"), true, "again"),
@@ -158,7 +197,10 @@ fn time_suffix_is_parsed_only_when_unambiguous() {
         ("13:18 -20% traffic", "13:18", "-20% traffic"),
     ] {
         let entries = parse_utc(line, "2026-09-10");
-        assert!(entries[0].0.contains(&format!(" {time}:")) && entries[0].1 == text, "{line}: {entries:?}");
+        assert!(
+            entries[0].0.contains(&format!(" {time}:")) && entries[0].1 == text,
+            "{line}: {entries:?}"
+        );
     }
     for (line, hint) in [
         ("15:18 CET blocked", "write the offset instead, such as +02:00"),
@@ -172,35 +214,53 @@ fn time_suffix_is_parsed_only_when_unambiguous() {
 
 #[test]
 fn ambiguous_time_after_an_am_pm_line_is_rejected() {
-    let errors = read("3:18 PM blocked\n3:25 restarted\n15:49 calm", "2026-09-10", &Zone::utc()).expect_err("night or afternoon");
+    let errors = read("3:18 PM blocked\n3:25 restarted\n15:49 calm", "2026-09-10", &Zone::utc())
+        .expect_err("night or afternoon");
     assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [2]);
-    let errors = read("12:05 AM paged\n1:10 restarted\n12:10 calm", "2026-09-10", &Zone::utc()).expect_err("midnight or noon");
+    let errors = read("12:05 AM paged\n1:10 restarted\n12:10 calm", "2026-09-10", &Zone::utc())
+        .expect_err("midnight or noon");
     assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [3]);
 }
 
 #[test]
 fn distant_dates_without_a_year_share_a_year() {
     let entries = parse_utc("10 Jan 09:00 retention raised\n10 Sep 13:18 broker A blocks", "");
-    assert_eq!(entries.iter().map(|(at, _)| at.as_str()).collect::<Vec<_>>(), ["10 Jan 2026 09:00:00", "10 Sep 2026 13:18:00"]);
+    assert_eq!(
+        entries.iter().map(|(at, _)| at.as_str()).collect::<Vec<_>>(),
+        ["10 Jan 2026 09:00:00", "10 Sep 2026 13:18:00"]
+    );
 }
 
 #[test]
 fn am_pm_marker_can_touch_the_range_dash() {
     let entries = read("3:18 PM-3:49 PM blocked", "2026-09-10", &Zone::utc()).expect("a span");
-    assert_eq!((entries[0].at, entries[0].until), (at("2026-09-10 15:18Z"), Some(at("2026-09-10 15:49Z"))));
+    assert_eq!(
+        (entries[0].at, entries[0].until),
+        (at("2026-09-10 15:18Z"), Some(at("2026-09-10 15:49Z")))
+    );
 }
 
 #[test]
 fn zone_ahead_of_the_default_can_be_on_the_next_day() {
     let now = at("2026-09-10 22:30Z");
-    let entries = parse_entries("10 Sep 23:50 CEST blocks\n11 Sep 00:20 CEST restarted", None, &Zone::utc(), now).expect("both");
+    let entries = parse_entries(
+        "10 Sep 23:50 CEST blocks\n11 Sep 00:20 CEST restarted",
+        None,
+        &Zone::utc(),
+        now,
+    )
+    .expect("both");
     assert_eq!(entries[1].at, at("2026-09-10 22:20Z"));
 }
 
 #[test]
 fn all_invalid_lines_are_reported() {
-    let errors =
-        read("13:18 fine\nlater it broke\n25:00 no hour\n14:00\n14:05 CET zone", "2026-09-10", &Zone::utc()).expect_err("bad lines");
+    let errors = read(
+        "13:18 fine\nlater it broke\n25:00 no hour\n14:00\n14:05 CET zone",
+        "2026-09-10",
+        &Zone::utc(),
+    )
+    .expect_err("bad lines");
     assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [2, 3, 4, 5]);
     assert!(errors[0].why.contains("does not begin with a time"), "{}", errors[0].why);
     assert!(errors[2].why.contains("no description"), "{}", errors[2].why);
@@ -209,5 +269,8 @@ fn all_invalid_lines_are_reported() {
 #[test]
 fn parses_common_offset_formats() {
     let read = ["", "UTC", "Z", "+2", "+02:00", "-0530", "UTC+1", "+15", "CEST"].map(read_offset);
-    assert_eq!(read, [Some(0), Some(0), Some(0), Some(120), Some(120), Some(-330), Some(60), None, None]);
+    assert_eq!(
+        read,
+        [Some(0), Some(0), Some(0), Some(120), Some(120), Some(-330), Some(60), None, None]
+    );
 }

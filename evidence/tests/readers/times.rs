@@ -1,7 +1,8 @@
 //! Typed and pasted times. 2026-09-10T13:30:00Z is 1,789,047,000 s after 1970, a Thursday.
 
 use evidence::time::{
-    LocalError, Micros, TimeError, Window, Zone, default_step, duration_text, parse_duration, parse_timestamp, parse_window,
+    LocalError, Micros, TimeError, Window, Zone, default_step, duration_text, parse_duration,
+    parse_timestamp, parse_window,
 };
 
 const NOW: Micros = Micros(1_789_047_000_000_000);
@@ -35,7 +36,11 @@ fn t_in_a_month_name_is_not_a_separator() {
 fn date_without_a_year_is_its_latest_occurrence() {
     let read = |text: &str| Zone::utc().read(text, NOW).map(Micros::rfc3339);
     assert_eq!(read("9 Sep 18:20"), Ok("2026-09-09T18:20:00Z".into()));
-    assert_eq!(read("10 Sep 18:20:05"), Ok("2026-09-10T18:20:05Z".into()), "later today is not a year ago");
+    assert_eq!(
+        read("10 Sep 18:20:05"),
+        Ok("2026-09-10T18:20:05Z".into()),
+        "later today is not a year ago"
+    );
     assert_eq!(read("11 Sep 18:20"), Ok("2025-09-11T18:20:00Z".into()));
     assert_eq!(read("29 Feb 18:20"), Ok("2024-02-29T18:20:00Z".into()));
     assert_eq!(read("30 Feb 18:20"), Err(LocalError::Text("30 Feb 18:20".into())));
@@ -50,7 +55,8 @@ fn local_time_rejects_ranges_and_am_pm() {
 
 #[test]
 fn zones_are_applied() {
-    for text in ["2026-09-10T15:30:00+02:00", "2026-09-10 15:30 +0200", "2026-09-10T08:30:00-05:00"] {
+    for text in ["2026-09-10T15:30:00+02:00", "2026-09-10 15:30 +0200", "2026-09-10T08:30:00-05:00"]
+    {
         assert_eq!(parse(text), "2026-09-10T13:30:00Z", "{text}");
     }
 }
@@ -91,7 +97,10 @@ fn relative_times_shift_and_round() {
 #[test]
 fn a_rounded_end_is_the_last_millisecond() {
     let window = parse_window("now/d", "now/d", NOW).expect("a window");
-    assert_eq!((window.start.rfc3339(), window.end.rfc3339()), ("2026-09-10T00:00:00Z".into(), "2026-09-10T23:59:59.999Z".into()));
+    assert_eq!(
+        (window.start.rfc3339(), window.end.rfc3339()),
+        ("2026-09-10T00:00:00Z".into(), "2026-09-10T23:59:59.999Z".into())
+    );
 }
 
 #[test]
@@ -102,9 +111,23 @@ fn distant_years_are_accepted() {
 
 #[test]
 fn invalid_times_are_rejected_with_an_example() {
-    for text in ["", "yesterday", "20260910", "now-", "now-3x", "2026-13-01", "2026-09-10 25:00", "13:30", "now/", "2026-09-10T13:30:00+2"]
-    {
-        assert!(matches!(parse_timestamp(text, NOW), Err(TimeError::Moment(_))), "{text}: {}", parse(text));
+    for text in [
+        "",
+        "yesterday",
+        "20260910",
+        "now-",
+        "now-3x",
+        "2026-13-01",
+        "2026-09-10 25:00",
+        "13:30",
+        "now/",
+        "2026-09-10T13:30:00+2",
+    ] {
+        assert!(
+            matches!(parse_timestamp(text, NOW), Err(TimeError::Moment(_))),
+            "{text}: {}",
+            parse(text)
+        );
     }
     assert!(parse("yesterday").contains("write it like 2026-09-10 13:30"));
 }
@@ -116,7 +139,9 @@ fn reversed_window_is_rejected() {
 
 #[test]
 fn parses_durations() {
-    for (text, secs) in [("60", 60), ("60s", 60), ("1m", 60), ("1h30m", 5_400), ("1d", 86_400), ("2w", 1_209_600)] {
+    for (text, secs) in
+        [("60", 60), ("60s", 60), ("1m", 60), ("1h30m", 5_400), ("1d", 86_400), ("2w", 1_209_600)]
+    {
         assert_eq!(parse_duration(text), Ok(secs), "{text}");
     }
 }
@@ -130,7 +155,10 @@ fn invalid_durations_are_rejected() {
 
 #[test]
 fn durations_are_formatted_in_prometheus_syntax() {
-    assert_eq!([duration_text(5_400), duration_text(90), duration_text(86_400)], ["1h30m", "1m30s", "1d"]);
+    assert_eq!(
+        [duration_text(5_400), duration_text(90), duration_text(86_400)],
+        ["1h30m", "1m30s", "1d"]
+    );
 }
 
 #[test]

@@ -94,7 +94,14 @@ const fn led(balanced: u32, concentrated: u32, degraded: u32, rebalanced: u32) -
     Led { balanced, concentrated, degraded, rebalanced }
 }
 
-const fn broker(id: u32, pod: &'static str, node: &'static str, leads: Led, leads_replicated: Led, stalled_p75_ms: f64) -> Broker {
+const fn broker(
+    id: u32,
+    pod: &'static str,
+    node: &'static str,
+    leads: Led,
+    leads_replicated: Led,
+    stalled_p75_ms: f64,
+) -> Broker {
     // The quorum of controllers has three members.
     Broker { id, pod, node, combined: id <= 3, leads, leads_replicated, stalled_p75_ms }
 }
@@ -167,14 +174,18 @@ pub fn leaders(partitions: &[Partition], layout: Layout) -> Vec<u32> {
     // Only the count per broker matters, so shuffle the partitions and assign them in order.
     let mut order: Vec<usize> = (0..partitions.len()).collect();
     order.sort_by_key(|index| mix(*index as u64));
-    let dealt = BROKERS.iter().flat_map(|broker| std::iter::repeat_n(broker.id, broker.leads_replicated.under(layout) as usize));
+    let dealt = BROKERS.iter().flat_map(|broker| {
+        std::iter::repeat_n(broker.id, broker.leads_replicated.under(layout) as usize)
+    });
     let mut leaders: Vec<(usize, u32)> = order.into_iter().zip(dealt).collect();
     leaders.sort_unstable();
     leaders.into_iter().map(|(_, leader)| leader).collect()
 }
 
 fn topic_partitions(topic: &str, width: u32) -> Vec<Partition> {
-    (0..width).map(|number| Partition { topic: topic.to_owned(), number, since: i64::MIN }).collect()
+    (0..width)
+        .map(|number| Partition { topic: topic.to_owned(), number, since: i64::MIN })
+        .collect()
 }
 
 #[cfg(test)]
@@ -183,7 +194,8 @@ mod tests {
 
     use super::*;
 
-    const LAYOUTS: [Layout; 4] = [Layout::Balanced, Layout::Concentrated, Layout::Degraded, Layout::Rebalanced];
+    const LAYOUTS: [Layout; 4] =
+        [Layout::Balanced, Layout::Concentrated, Layout::Degraded, Layout::Rebalanced];
 
     #[test]
     fn there_are_285_topics_and_4742_partitions() {
@@ -204,13 +216,15 @@ mod tests {
     fn leadership_at_13_30_matches_the_report() {
         let layout = Layout::at(sep(10, 13, 30));
         let leaders = leaders(&replicated_partitions(), layout);
-        let counts = BROKERS.map(|broker| leaders.iter().filter(|leader| **leader == broker.id).count());
+        let counts =
+            BROKERS.map(|broker| leaders.iter().filter(|leader| **leader == broker.id).count());
         assert_eq!(counts, [864, 771, 756, 739, 674, 603, 258, 77, 0, 0]);
     }
 
     #[test]
     fn the_sum_of_all_leaders_changes_by_the_offline_partitions_only() {
-        let sums = LAYOUTS.map(|layout| BROKERS.iter().map(|broker| broker.leads.under(layout)).sum::<u32>());
+        let sums = LAYOUTS
+            .map(|layout| BROKERS.iter().map(|broker| broker.leads.under(layout)).sum::<u32>());
         assert_eq!(sums, [9_784, 9_784, 9_784 - 14, 9_784]);
     }
 
@@ -223,6 +237,8 @@ mod tests {
 
     #[test]
     fn after_rebalancing_each_broker_leads_about_980() {
-        assert!(BROKERS.iter().all(|broker| broker.leads.under(Layout::Rebalanced).abs_diff(980) <= 8));
+        assert!(
+            BROKERS.iter().all(|broker| broker.leads.under(Layout::Rebalanced).abs_diff(980) <= 8)
+        );
     }
 }

@@ -69,9 +69,13 @@ pub enum Grip {
 pub fn grip(broker: &Broker, at: i64) -> Grip {
     let blocked_broker = match at {
         // One broker at a time; which one changes every six hours.
-        _ if (ONSET..HOT_TOPIC_MOVED_AT).contains(&at) => Some(if noise(1, at / 21_600) < 0.6 { 1 } else { SIGNATURE_BROKER }),
+        _ if (ONSET..HOT_TOPIC_MOVED_AT).contains(&at) => {
+            Some(if noise(1, at / 21_600) < 0.6 { 1 } else { SIGNATURE_BROKER })
+        }
         // The convoy moves on to the next broker for two hours.
-        _ if (HOT_TOPIC_MOVED_AT..HOT_TOPIC_MOVED_AT + 7_200).contains(&at) => Some(SIGNATURE_BROKER),
+        _ if (HOT_TOPIC_MOVED_AT..HOT_TOPIC_MOVED_AT + 7_200).contains(&at) => {
+            Some(SIGNATURE_BROKER)
+        }
         _ if (BLOCKED_AT..REBALANCED_AT).contains(&at) => Some(1),
         _ if EPISODES.iter().any(|(from, to)| (*from..*to).contains(&at)) => Some(1),
         _ => None,
@@ -97,9 +101,13 @@ pub fn follower_local_p75_ms(broker: &Broker, at: i64) -> f64 {
         // Constant around 13:30, when the brokers were ranked; otherwise within the reported
         // bounds.
         _ if (sep(10, 13, 20)..sep(10, 13, 40)).contains(&at) => broker.stalled_p75_ms,
-        Grip::Blocked if at >= BLOCKED_AT => wobble(broker.stalled_p75_ms, 0.06, key, slot).min(89.0),
+        Grip::Blocked if at >= BLOCKED_AT => {
+            wobble(broker.stalled_p75_ms, 0.06, key, slot).min(89.0)
+        }
         Grip::Blocked => 30.0 + 55.0 * noise(key, slot),
-        Grip::Elevated if at >= BLOCKED_AT => wobble(broker.stalled_p75_ms, 0.06, key, slot).clamp(17.0, 47.0),
+        Grip::Elevated if at >= BLOCKED_AT => {
+            wobble(broker.stalled_p75_ms, 0.06, key, slot).clamp(17.0, 47.0)
+        }
         Grip::Elevated => 14.0,
         Grip::Signature => 12.2 + 2.6 * noise(key, slot),
         Grip::Clean if at > RELEASED_AT => 1.0,
@@ -123,7 +131,11 @@ pub fn follower_fetches_per_sec(broker: &Broker, at: i64) -> f64 {
 /// It never exceeds 7.5 s, because no broker timer covers the wait in an unread socket.
 pub fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
     if let Some((_, cluster_max_ms)) = experiment_minute(at) {
-        let share = if broker.id == SIGNATURE_BROKER { 1.0 } else { 0.35 + 0.5 * noise(broker.key(4), at / 60) };
+        let share = if broker.id == SIGNATURE_BROKER {
+            1.0
+        } else {
+            0.35 + 0.5 * noise(broker.key(4), at / 60)
+        };
         return cluster_max_ms * share;
     }
     let key = broker.key(4);
@@ -131,7 +143,9 @@ pub fn produce_p99_ms(broker: &Broker, at: i64) -> f64 {
         Grip::Blocked => wobble(7_440.0, 0.008, key, at / 300),
         Grip::Elevated => wobble(follower_local_p75_ms(broker, at) * 60.0, 0.05, key, at / 300),
         // Slightly higher once there are more publishers, which do not help.
-        Grip::Signature => wobble(if at < MORE_PUBLISHERS_AT { 336.0 } else { 350.0 }, 0.01, key, at / 60),
+        Grip::Signature => {
+            wobble(if at < MORE_PUBLISHERS_AT { 336.0 } else { 350.0 }, 0.01, key, at / 60)
+        }
         Grip::Clean if at > RELEASED_AT => wobble(50.0, 0.1, key, at / 60),
         Grip::Clean => wobble(62.0, 0.3, key, at / 300),
     }
@@ -209,7 +223,10 @@ mod tests {
     #[test]
     fn elevated_brokers_lie_between_17_and_47_ms_and_clean_ones_below_2() {
         for broker in &BROKERS[1..6] {
-            assert!((17.0..=47.0).contains(&follower_local_p75_ms(broker, sep(10, 13, 30))), "{broker:?}");
+            assert!(
+                (17.0..=47.0).contains(&follower_local_p75_ms(broker, sep(10, 13, 30))),
+                "{broker:?}"
+            );
         }
         for broker in &BROKERS[6..8] {
             assert!(follower_local_p75_ms(broker, sep(10, 13, 30)) <= 2.0, "{broker:?}");
@@ -220,7 +237,10 @@ mod tests {
     fn a_blocked_broker_lies_between_10_and_90_ms_whenever_it_is_blocked() {
         for at in (sep(2, 0, 0)..sep(11, 12, 0)).step_by(60) {
             for broker in BROKERS.iter().filter(|broker| grip(broker, at) == Grip::Blocked) {
-                assert!((10.0..=90.0).contains(&follower_local_p75_ms(broker, at)), "{broker:?} at {at}");
+                assert!(
+                    (10.0..=90.0).contains(&follower_local_p75_ms(broker, at)),
+                    "{broker:?} at {at}"
+                );
             }
         }
     }
@@ -228,14 +248,23 @@ mod tests {
     #[test]
     fn the_convoy_moves_on_when_the_hot_topic_does() {
         let moved_at = sep(7, 15, 50);
-        assert_eq!([moved_at - 1, moved_at].map(|at| grip(&BROKERS[0], at)), [Grip::Blocked, Grip::Clean]);
-        assert_eq!([moved_at - 1, moved_at].map(|at| grip(&BROKERS[3], at)), [Grip::Clean, Grip::Blocked]);
+        assert_eq!(
+            [moved_at - 1, moved_at].map(|at| grip(&BROKERS[0], at)),
+            [Grip::Blocked, Grip::Clean]
+        );
+        assert_eq!(
+            [moved_at - 1, moved_at].map(|at| grip(&BROKERS[3], at)),
+            [Grip::Clean, Grip::Blocked]
+        );
     }
 
     #[test]
     fn one_broker_at_a_time_is_blocked() {
         for at in (sep(2, 0, 0)..sep(11, 12, 0)).step_by(60) {
-            assert!(BROKERS.iter().filter(|broker| grip(broker, at) == Grip::Blocked).count() <= 1, "at {at}");
+            assert!(
+                BROKERS.iter().filter(|broker| grip(broker, at) == Grip::Blocked).count() <= 1,
+                "at {at}"
+            );
         }
     }
 
@@ -248,9 +277,16 @@ mod tests {
 
     #[test]
     fn the_highest_p99_per_minute_matches_the_report() {
-        let highest =
-            (0..10).map(|minute| BROKERS.iter().map(|broker| produce_p99_ms(broker, sep(10, 17, 40 + minute))).fold(0.0, f64::max));
-        assert_eq!(highest.collect::<Vec<_>>(), [354.0, 366.0, 368.0, 344.0, 299.0, 120.0, 71.0, 60.0, 81.0, 55.0]);
+        let highest = (0..10).map(|minute| {
+            BROKERS
+                .iter()
+                .map(|broker| produce_p99_ms(broker, sep(10, 17, 40 + minute)))
+                .fold(0.0, f64::max)
+        });
+        assert_eq!(
+            highest.collect::<Vec<_>>(),
+            [354.0, 366.0, 368.0, 344.0, 299.0, 120.0, 71.0, 60.0, 81.0, 55.0]
+        );
     }
 
     #[test]

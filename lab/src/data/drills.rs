@@ -23,12 +23,18 @@ pub const START: i64 = sep(1, 9, 0);
 pub const END: i64 = sep(1, 11, 30);
 
 /// Broker ID, fault and start time. Each lasts half an hour.
-const DRILLS: [(u32, Fault, i64); 3] =
-    [(2, Fault::SlowDisk, sep(1, 10, 0)), (3, Fault::SlowFollower, sep(1, 10, 30)), (4, Fault::StarvedProcessors, sep(1, 11, 0))];
+const DRILLS: [(u32, Fault, i64); 3] = [
+    (2, Fault::SlowDisk, sep(1, 10, 0)),
+    (3, Fault::SlowFollower, sep(1, 10, 30)),
+    (4, Fault::StarvedProcessors, sep(1, 11, 0)),
+];
 
 /// Returns the fault that affects `broker` at `at`, if any.
 pub fn fault(broker: &Broker, at: i64) -> Option<Fault> {
-    DRILLS.into_iter().find(|(id, _, from)| *id == broker.id && (*from..from + 1_800).contains(&at)).map(|(_, fault, _)| fault)
+    DRILLS
+        .into_iter()
+        .find(|(id, _, from)| *id == broker.id && (*from..from + 1_800).contains(&at))
+        .map(|(_, fault, _)| fault)
 }
 
 /// Returns a request stage's p99 in milliseconds under `fault`; `None` if unaffected.

@@ -20,8 +20,10 @@ pub struct LogLine {
 /// Mappings are strict, so a misspelled field is rejected. As in the default dynamic mapping,
 /// `message.keyword` ignores values longer than 256 characters.
 pub fn mappings() -> [(&'static str, Value); 2] {
-    let text = json!({"type": "text", "fields": {"keyword": {"type": "keyword", "ignore_above": 256}}});
-    let (keyword, long, double) = (json!({"type": "keyword"}), json!({"type": "long"}), json!({"type": "double"}));
+    let text =
+        json!({"type": "text", "fields": {"keyword": {"type": "keyword", "ignore_above": 256}}});
+    let (keyword, long, double) =
+        (json!({"type": "keyword"}), json!({"type": "long"}), json!({"type": "double"}));
     let app = json!({
         "@timestamp": {"type": "date"}, "message": text, "level": keyword, "service": keyword, "event": keyword, "pod": keyword,
         "datacenter": keyword, "duration_ms": long, "budget_ms": long, "batch_size": long, "count": long, "unique": long, "delivered": long,
@@ -31,7 +33,8 @@ pub fn mappings() -> [(&'static str, Value); 2] {
         "host": {"properties": {"name": text}}, "count": long,
         "request": {"properties": {"api": keyword, "client_id": keyword, "total_ms": double, "queue_ms": double, "local_ms": double, "remote_ms": double}},
     });
-    [("app-logs", app), ("broker-logs", broker)].map(|(family, fields)| (family, json!({"dynamic": "strict", "properties": fields})))
+    [("app-logs", app), ("broker-logs", broker)]
+        .map(|(family, fields)| (family, json!({"dynamic": "strict", "properties": fields})))
 }
 
 /// Returns all lines from 2 to 11 September 2026, sorted by time within each family.
@@ -79,21 +82,33 @@ mod tests {
     #[test]
     fn failures_from_3_to_7_september_are_1_6_to_1_85_million_a_day() {
         for day in 3..=7 {
-            assert!((1_600_000..=1_850_000).contains(&sum_of_failures(day)), "{day} September: {}", sum_of_failures(day));
+            assert!(
+                (1_600_000..=1_850_000).contains(&sum_of_failures(day)),
+                "{day} September: {}",
+                sum_of_failures(day)
+            );
         }
     }
 
     #[test]
     fn every_failure_takes_exactly_one_of_the_two_budgets() {
         for line in lines().iter().filter(|line| line.document["event"] == "batch_failed") {
-            assert!(line.document["duration_ms"] == 120_000 || line.document["duration_ms"] == 240_000, "{}", line.document);
+            assert!(
+                line.document["duration_ms"] == 120_000 || line.document["duration_ms"] == 240_000,
+                "{}",
+                line.document
+            );
         }
     }
 
     #[test]
     fn the_last_failure_is_at_16_48_on_10_september() {
         let lines = lines();
-        let last = lines.iter().filter(|line| line.document["event"] == "batch_failed").map(timestamp).max();
+        let last = lines
+            .iter()
+            .filter(|line| line.document["event"] == "batch_failed")
+            .map(timestamp)
+            .max();
         assert_eq!(last, Some("2026-09-10T16:48:00.000Z"));
     }
 
@@ -101,7 +116,10 @@ mod tests {
     fn the_tail_is_at_exactly_240_seconds() {
         let tail: Vec<_> = lines()
             .into_iter()
-            .filter(|line| line.document["event"] == "batch_failed" && timestamp(line) > "2026-09-10T15:33:00.000Z")
+            .filter(|line| {
+                line.document["event"] == "batch_failed"
+                    && timestamp(line) > "2026-09-10T15:33:00.000Z"
+            })
             .collect();
         assert!(!tail.is_empty());
         assert!(tail.iter().all(|line| line.document["duration_ms"] == 240_000));
@@ -110,7 +128,8 @@ mod tests {
     #[test]
     fn brokers_log_no_warnings_or_errors_from_3_to_7_september() {
         let warning = lines().into_iter().find(|line| {
-            let quiet_day = ("broker-logs-2026.09.03".."broker-logs-2026.09.08").contains(&line.index.as_str());
+            let quiet_day =
+                ("broker-logs-2026.09.03".."broker-logs-2026.09.08").contains(&line.index.as_str());
             quiet_day && line.document["level"] != "INFO"
         });
         assert!(warning.is_none(), "{warning:?}");
@@ -119,8 +138,11 @@ mod tests {
     #[test]
     fn exactly_one_line_names_the_configuration_and_it_is_longer_than_256_characters() {
         let lines = lines();
-        let named: Vec<_> =
-            lines.iter().filter_map(|line| line.document["message"].as_str()).filter(|text| text.contains("queued.max.requests")).collect();
+        let named: Vec<_> = lines
+            .iter()
+            .filter_map(|line| line.document["message"].as_str())
+            .filter(|text| text.contains("queued.max.requests"))
+            .collect();
         assert_eq!(named.len(), 1);
         assert!(named[0].chars().count() > 256, "{} characters", named[0].chars().count());
     }
@@ -130,7 +152,10 @@ mod tests {
         let worst = lines()
             .iter()
             .filter(|line| line.document["event"] == "reconciliation")
-            .map(|line| line.document["delivered"].as_f64().expect("a count") / line.document["unique"].as_f64().expect("a count"))
+            .map(|line| {
+                line.document["delivered"].as_f64().expect("a count")
+                    / line.document["unique"].as_f64().expect("a count")
+            })
             .fold(0.0, f64::max);
         assert!((worst - 1.74).abs() < 1.0e-9, "{worst}");
     }

@@ -71,7 +71,10 @@ mod tests {
         let mut text = OpenMetrics::default();
         text.sample("up", &[("job", "kafka"), ("pod", "broker-a")], 1.0, 1_789_058_880);
         text.sample("plain", &[], 0.12345, 1_789_058_880);
-        assert_eq!(text.finish(), "up{job=\"kafka\",pod=\"broker-a\"} 1 1789058880\nplain 0.123 1789058880\n# EOF\n");
+        assert_eq!(
+            text.finish(),
+            "up{job=\"kafka\",pod=\"broker-a\"} 1 1789058880\nplain 0.123 1789058880\n# EOF\n"
+        );
     }
 
     #[test]

@@ -22,7 +22,14 @@ pub const fn day_of(at: i64) -> i64 {
 pub fn iso(at_ms: i64) -> String {
     let at = at_ms.div_euclid(1_000);
     let second = at.rem_euclid(DAY);
-    format!("2026-09-{:02}T{:02}:{:02}:{:02}.{:03}Z", day_of(at), second / 3_600, second / 60 % 60, second % 60, at_ms.rem_euclid(1_000))
+    format!(
+        "2026-09-{:02}T{:02}:{:02}:{:02}.{:03}Z",
+        day_of(at),
+        second / 3_600,
+        second / 60 % 60,
+        second % 60,
+        at_ms.rem_euclid(1_000)
+    )
 }
 
 /// A sorted set of scrape times.

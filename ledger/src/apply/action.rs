@@ -28,12 +28,16 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         Event::ActionExpects { action, effect } => {
             let action = get_mut(&mut state.actions, action)?;
             if action.done.is_some() {
-                return Err(format!("{} was done before it was said what it would change", action.id));
+                return Err(format!(
+                    "{} was done before it was said what it would change",
+                    action.id
+                ));
             }
             action.expects = Some((stamp.clone(), (**effect).clone()));
         }
         Event::ActionDecided { action, approved, why } => {
-            get_mut(&mut state.actions, action)?.decided = Some((stamp.clone(), *approved, why.clone()));
+            get_mut(&mut state.actions, action)?.decided =
+                Some((stamp.clone(), *approved, why.clone()));
         }
         Event::ActionDone { action, at, by, command } => {
             let action = get_mut(&mut state.actions, action)?;
@@ -43,20 +47,33 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             if !command.is_empty() {
                 action.command.clone_from(command);
             }
-            action.done = Some(Done { recorded: stamp.clone(), at: *at, by: by.clone(), earlier: Vec::new(), corrected: None });
+            action.done = Some(Done {
+                recorded: stamp.clone(),
+                at: *at,
+                by: by.clone(),
+                earlier: Vec::new(),
+                corrected: None,
+            });
             // An action recorded by the person who performed it needs no confirmation.
             action.confirmed = by.is_empty().then(|| stamp.clone());
         }
         Event::ActionCorrected { action, at } => {
             let corrected = get_mut(&mut state.actions, action)?;
-            let Some(done) = &mut corrected.done else { return Err(format!("{action} is not on record as done")) };
-            let previous_stamp = done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
+            let Some(done) = &mut corrected.done else {
+                return Err(format!("{action} is not on record as done"));
+            };
+            let previous_stamp =
+                done.corrected.replace(stamp.clone()).unwrap_or_else(|| done.recorded.clone());
             done.earlier.push((previous_stamp, std::mem::replace(&mut done.at, *at)));
             // An existing confirmation applied to the previous time.
-            corrected.confirmed = (done.by.is_empty() && done.recorded.by == stamp.by).then(|| stamp.clone());
+            corrected.confirmed =
+                (done.by.is_empty() && done.recorded.by == stamp.by).then(|| stamp.clone());
             // Both windows moved, which invalidates the measurement.
             let (measured, cites) = (corrected.measured.take(), corrected.cites.clone());
-            for id in measured.into_iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]) {
+            for id in measured
+                .into_iter()
+                .flat_map(|(_, before, after)| [before.evidence, after.evidence])
+            {
                 unlink(state, id.into(), (*action).into());
             }
             link_all(state, (*action).into(), &cites);
@@ -65,7 +82,8 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             get_mut(&mut state.actions, action)?.confirmed.get_or_insert_with(|| stamp.clone());
         }
         Event::EffectMeasured { action, before, after } => {
-            get_mut(&mut state.actions, action)?.measured = Some((stamp.clone(), before.clone(), after.clone()));
+            get_mut(&mut state.actions, action)?.measured =
+                Some((stamp.clone(), before.clone(), after.clone()));
             link(state, before.evidence.into(), (*action).into());
             link(state, after.evidence.into(), (*action).into());
         }

@@ -10,8 +10,13 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
     match event {
         Event::ContradictionNoted { contradiction, text, sides } => {
             ensure_new(&state.contradictions, contradiction)?;
-            let noted =
-                Contradiction { id: *contradiction, text: text.clone(), sides: sides.clone(), noted: stamp.clone(), explained: None };
+            let noted = Contradiction {
+                id: *contradiction,
+                text: text.clone(),
+                sides: sides.clone(),
+                noted: stamp.clone(),
+                explained: None,
+            };
             state.contradictions.insert(*contradiction, Arc::new(noted));
             for side in sides {
                 link(state, *side, (*contradiction).into());
@@ -19,9 +24,14 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::CONTRADICTIONS | Touched::HYPOTHESES)
         }
         Event::ContradictionExplained { contradiction, text, cites } => {
-            let explained = Explanation { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() };
+            let explained =
+                Explanation { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() };
             let existing = get_mut(&mut state.contradictions, contradiction)?;
-            let before = existing.explained.replace(explained).map(|earlier| earlier.cites).unwrap_or_default();
+            let before = existing
+                .explained
+                .replace(explained)
+                .map(|earlier| earlier.cites)
+                .unwrap_or_default();
             let sides = existing.sides.clone();
             unlink_all(state, (*contradiction).into(), &before);
             link_all(state, (*contradiction).into(), cites);

@@ -3,20 +3,36 @@
 use super::links::{link, link_all};
 use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
-use crate::state::{AuthoredText, Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch, WatchReading};
+use crate::state::{
+    AuthoredText, Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch,
+    WatchReading,
+};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
         Event::WatchPinned { evidence, every_secs } => {
-            let watch = Watch { evidence: *evidence, every_secs: *every_secs, pinned: stamp.clone(), readings: Vec::new() };
+            let watch = Watch {
+                evidence: *evidence,
+                every_secs: *every_secs,
+                pinned: stamp.clone(),
+                readings: Vec::new(),
+            };
             state.watch = Some(Arc::new(watch));
             Ok(Touched::HEADER)
         }
         Event::WatchRead { evidence, executed_at, outcome, headline, reason } => {
-            let watch =
-                state.watch.as_mut().filter(|watch| watch.evidence == *evidence).ok_or_else(|| format!("{evidence} is not watched"))?;
-            let reading = WatchReading { executed_at: *executed_at, outcome: *outcome, headline: headline.clone(), reason: reason.clone() };
+            let watch = state
+                .watch
+                .as_mut()
+                .filter(|watch| watch.evidence == *evidence)
+                .ok_or_else(|| format!("{evidence} is not watched"))?;
+            let reading = WatchReading {
+                executed_at: *executed_at,
+                outcome: *outcome,
+                headline: headline.clone(),
+                reason: reason.clone(),
+            };
             let readings = &mut Arc::make_mut(watch).readings;
             readings.push(reading);
             let old = readings.len().saturating_sub(MAX_WATCH_READINGS);
@@ -39,12 +55,23 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             if text.is_empty() {
                 state.parts.remove(part);
             } else {
-                state.parts.insert(*part, Arc::new(AuthoredText { stamp: stamp.clone(), text: text.clone(), cites: cites.clone() }));
+                state.parts.insert(
+                    *part,
+                    Arc::new(AuthoredText {
+                        stamp: stamp.clone(),
+                        text: text.clone(),
+                        cites: cites.clone(),
+                    }),
+                );
             }
             Ok(Touched::DOCUMENT)
         }
         Event::CommentMade { on, text } => {
-            state.comments.entry(*on).or_default().push(Arc::new(Comment { stamp: stamp.clone(), text: text.clone() }));
+            state
+                .comments
+                .entry(*on)
+                .or_default()
+                .push(Arc::new(Comment { stamp: stamp.clone(), text: text.clone() }));
             Ok(Touched::DOCUMENT | Touched::NOTE)
         }
         Event::FollowUpRecorded { follow_up, text, cites, answers } => {
@@ -75,7 +102,8 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::DOCUMENT)
         }
         Event::FollowUpClosed { follow_up, done, why } => {
-            get_mut(&mut state.follow_ups, follow_up)?.closed = Some((stamp.clone(), *done, why.clone()));
+            get_mut(&mut state.follow_ups, follow_up)?.closed =
+                Some((stamp.clone(), *done, why.clone()));
             Ok(Touched::DOCUMENT)
         }
         Event::AliasSet { name, alias } => {
@@ -87,20 +115,32 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::DOCUMENT)
         }
         Event::PostMortemPublished { version, profile, upto, why } => {
-            let published =
-                Published { version: *version, profile: *profile, upto: *upto, why: why.clone(), stamp: stamp.clone(), signed: Vec::new() };
+            let published = Published {
+                version: *version,
+                profile: *profile,
+                upto: *upto,
+                why: why.clone(),
+                stamp: stamp.clone(),
+                signed: Vec::new(),
+            };
             state.published.push(Arc::new(published));
             Ok(Touched::DOCUMENT)
         }
         Event::PostMortemSigned { version } => {
             let found = state.published.iter_mut().find(|existing| existing.version == *version);
-            let signed = found.ok_or_else(|| format!("names version {version}, which is not there"))?;
+            let signed =
+                found.ok_or_else(|| format!("names version {version}, which is not there"))?;
             Arc::make_mut(signed).signed.push(stamp.clone());
             Ok(Touched::DOCUMENT)
         }
         Event::TextRedacted { rewritten, bodies, why } => {
             let events = rewritten.iter().map(|event| event.seq).collect();
-            state.redactions.push(Arc::new(Redaction { stamp: stamp.clone(), events, bodies: bodies.clone(), why: why.clone() }));
+            state.redactions.push(Arc::new(Redaction {
+                stamp: stamp.clone(),
+                events,
+                bodies: bodies.clone(),
+                why: why.clone(),
+            }));
             Ok(Touched::ALL)
         }
         _ => Ok(Touched::NOTHING),

@@ -16,7 +16,10 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             set_cites(state, *hypothesis, cites)
         }
         Event::HypothesisProposed { hypothesis, text, cites } => {
-            let entry = state.hypotheses.entry(*hypothesis).or_insert_with(|| Arc::new(new_hunch(*hypothesis, stamp, text)));
+            let entry = state
+                .hypotheses
+                .entry(*hypothesis)
+                .or_insert_with(|| Arc::new(new_hunch(*hypothesis, stamp, text)));
             if entry.proposed.is_some() {
                 return Err(format!("{hypothesis} was proposed before; the first stands"));
             }
@@ -26,7 +29,9 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             set_cites(state, *hypothesis, cites)
         }
         Event::RefuterAdded { hypothesis, question } => {
-            if let Some(earlier) = state.questions.get(question).ok_or_else(|| not_found(question))?.refutes {
+            if let Some(earlier) =
+                state.questions.get(question).ok_or_else(|| not_found(question))?.refutes
+            {
                 return Err(format!("{question} would refute {earlier} already"));
             }
             let refuter = Refuter { question: *question, added: stamp.clone(), looks: Vec::new() };
@@ -39,8 +44,15 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let refutes = state.questions.get(question).ok_or_else(|| not_found(question))?.refutes;
             let hypothesis = refutes.ok_or_else(|| format!("{question} would refute nothing"))?;
             let refuters = &mut get_mut(&mut state.hypotheses, &hypothesis)?.refuters;
-            let refuter = refuters.iter_mut().find(|refuter| refuter.question == *question).ok_or_else(|| not_found(question))?;
-            refuter.looks.push(RefuterTest { stamp: stamp.clone(), observed: *observed, evidence: evidence.clone() });
+            let refuter = refuters
+                .iter_mut()
+                .find(|refuter| refuter.question == *question)
+                .ok_or_else(|| not_found(question))?;
+            refuter.looks.push(RefuterTest {
+                stamp: stamp.clone(),
+                observed: *observed,
+                evidence: evidence.clone(),
+            });
             for cited in evidence {
                 link(state, (*cited).into(), hypothesis.into());
             }
@@ -57,7 +69,8 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let demoted = get_mut(&mut state.hypotheses, hypothesis)?;
             demoted.demoted = Some((stamp.clone(), why.clone()));
             // Retracting the evidence for a demotion must flag the hypothesis.
-            let added: Vec<_> = cites.iter().filter(|cite| !demoted.cites.contains(cite)).copied().collect();
+            let added: Vec<_> =
+                cites.iter().filter(|cite| !demoted.cites.contains(cite)).copied().collect();
             demoted.cites.extend(added);
             link_all(state, (*hypothesis).into(), cites);
             Ok(Touched::HYPOTHESES)
@@ -70,7 +83,11 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             if !state.evidence.contains_key(evidence) {
                 return Err(not_found(evidence));
             }
-            get_mut(&mut state.hypotheses, hypothesis)?.rated.entry(*evidence).or_default().insert(stamp.by.clone());
+            get_mut(&mut state.hypotheses, hypothesis)?
+                .rated
+                .entry(*evidence)
+                .or_default()
+                .insert(stamp.by.clone());
             Ok(Touched::HYPOTHESES)
         }
         Event::AnswerExpected { question, hypothesis, answer } => {
@@ -104,7 +121,11 @@ fn new_hunch(id: HypothesisId, stamp: &Stamp, text: &str) -> Hypothesis {
     }
 }
 
-fn set_cites(state: &mut State, id: HypothesisId, cites: &[crate::event::Cite]) -> Result<Touched, String> {
+fn set_cites(
+    state: &mut State,
+    id: HypothesisId,
+    cites: &[crate::event::Cite],
+) -> Result<Touched, String> {
     let before = std::mem::replace(&mut get_mut(&mut state.hypotheses, &id)?.cites, cites.to_vec());
     unlink_all(state, id.into(), &before);
     link_all(state, id.into(), cites);

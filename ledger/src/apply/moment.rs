@@ -31,9 +31,16 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             if stream.is_some() {
                 corrected.stream.clone_from(stream);
             }
-            let previous_stamp = corrected.corrected.replace(stamp.clone()).unwrap_or_else(|| corrected.recorded.clone());
+            let previous_stamp = corrected
+                .corrected
+                .replace(stamp.clone())
+                .unwrap_or_else(|| corrected.recorded.clone());
             let text = std::mem::replace(&mut corrected.text, text.clone());
-            corrected.earlier.push((previous_stamp, std::mem::replace(&mut corrected.occurred, *occurred), text));
+            corrected.earlier.push((
+                previous_stamp,
+                std::mem::replace(&mut corrected.occurred, *occurred),
+                text,
+            ));
             let before = std::mem::replace(&mut corrected.cites, cites.clone());
             unlink_all(state, (*moment).into(), &before);
             link_all(state, (*moment).into(), cites);

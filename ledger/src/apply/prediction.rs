@@ -8,7 +8,16 @@ use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
-        Event::PredictionSealed { prediction, stream, text, hypothesis, concerns, about, run, seal } => {
+        Event::PredictionSealed {
+            prediction,
+            stream,
+            text,
+            hypothesis,
+            concerns,
+            about,
+            run,
+            seal,
+        } => {
             ensure_new(&state.predictions, prediction)?;
             if let Some(hypothesis) = hypothesis.filter(|id| !state.hypotheses.contains_key(id)) {
                 return Err(not_found(&hypothesis));
@@ -32,7 +41,12 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Ok(Touched::PREDICTIONS | Touched::HYPOTHESES)
         }
         Event::PredictionScored { prediction, score, evidence, why } => {
-            let scored = PredictionScore { stamp: stamp.clone(), score: *score, evidence: evidence.clone(), why: why.clone() };
+            let scored = PredictionScore {
+                stamp: stamp.clone(),
+                score: *score,
+                evidence: evidence.clone(),
+                why: why.clone(),
+            };
             get_mut(&mut state.predictions, prediction)?.scores.push(scored);
             for cited in evidence {
                 link(state, (*cited).into(), (*prediction).into());

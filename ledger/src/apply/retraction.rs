@@ -34,7 +34,11 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         Event::ClaimsAffirmed { claims, why } => {
             for AffirmedClaim { claim, despite } in claims {
                 state.claimed_at(*claim).ok_or_else(|| not_found(claim))?;
-                let affirmation = Affirmation { stamp: stamp.clone(), despite: despite.clone(), why: why.clone() };
+                let affirmation = Affirmation {
+                    stamp: stamp.clone(),
+                    despite: despite.clone(),
+                    why: why.clone(),
+                };
                 state.affirmed.entry(*claim).or_default().push(Arc::new(affirmation));
             }
             Ok(Touched::FINDINGS | Touched::NOTE | Touched::MOMENTS)

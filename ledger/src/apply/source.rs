@@ -8,7 +8,16 @@ use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
-        Event::QueryAsked { evidence, stream, source, query, policy, question, rerun_of, control_of } => {
+        Event::QueryAsked {
+            evidence,
+            stream,
+            source,
+            query,
+            policy,
+            question,
+            rerun_of,
+            control_of,
+        } => {
             ensure_new(&state.evidence, evidence)?;
             let run = Run {
                 source: source.clone(),
@@ -22,7 +31,16 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             insert(state, stamp, (*evidence, stream, *question), EvidenceKind::Run(Box::new(run)));
             Ok(Touched::EVIDENCE)
         }
-        Event::QueryAnswered { evidence, summary, raw, executed_at, took_us, status, source_build, replayed } => {
+        Event::QueryAnswered {
+            evidence,
+            summary,
+            raw,
+            executed_at,
+            took_us,
+            status,
+            source_build,
+            replayed,
+        } => {
             let closed = state.incident.as_ref().is_some_and(|incident| incident.closed.is_some());
             let EvidenceKind::Run(run) = &mut get_mut(&mut state.evidence, evidence)?.what else {
                 return Err(format!("{evidence} is no query run"));
@@ -30,7 +48,9 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let late = match run.progress {
                 Progress::Pending => closed,
                 Progress::Ended { .. } => true,
-                Progress::Answered(_) => return Err(format!("{evidence} was answered before; the first answer stands")),
+                Progress::Answered(_) => {
+                    return Err(format!("{evidence} was answered before; the first answer stands"));
+                }
             };
             run.progress = Progress::Answered(Box::new(Answered {
                 summary: (**summary).clone(),
@@ -67,19 +87,36 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         }
         Event::EvidenceAdded { evidence, stream, title, material, raw, question } => {
             ensure_new(&state.evidence, evidence)?;
-            let what = EvidenceKind::Material { title: title.clone(), material: material.clone(), raw: raw.clone() };
+            let what = EvidenceKind::Material {
+                title: title.clone(),
+                material: material.clone(),
+                raw: raw.clone(),
+            };
             insert(state, stamp, (*evidence, stream, *question), what);
             Ok(Touched::EVIDENCE)
         }
         Event::AbsenceExcused { evidence, why } => {
-            get_mut(&mut state.evidence, evidence)?.no_known_event = Some((stamp.clone(), why.clone()));
+            get_mut(&mut state.evidence, evidence)?.no_known_event =
+                Some((stamp.clone(), why.clone()));
             Ok(Touched::EVIDENCE)
         }
         _ => Ok(Touched::NOTHING),
     }
 }
 
-fn insert(state: &mut State, stamp: &Stamp, (id, stream, question): (EvidenceId, &StreamKey, Option<QuestionId>), what: EvidenceKind) {
-    let added = Evidence { id, stream: stream.clone(), question, recorded: stamp.clone(), no_known_event: None, what };
+fn insert(
+    state: &mut State,
+    stamp: &Stamp,
+    (id, stream, question): (EvidenceId, &StreamKey, Option<QuestionId>),
+    what: EvidenceKind,
+) {
+    let added = Evidence {
+        id,
+        stream: stream.clone(),
+        question,
+        recorded: stamp.clone(),
+        no_known_event: None,
+        what,
+    };
     state.evidence.insert(id, Arc::new(added));
 }

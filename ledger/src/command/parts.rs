@@ -1,7 +1,11 @@
 //! Command arguments and results.
 
-use crate::event::{Cite, Milestone, MomentKind, Occurred, PredictedQuery, Provenance, format_time_range};
-use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId, MomentId, QuestionId, StreamKey};
+use crate::event::{
+    Cite, Milestone, MomentKind, Occurred, PredictedQuery, Provenance, format_time_range,
+};
+use crate::id::{
+    ActorId, AnyId, EvidenceId, FindingId, HypothesisId, MomentId, QuestionId, StreamKey,
+};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -179,7 +183,8 @@ impl NewMoment {
         let times = || moments.iter().map(|moment| moment.occurred.at);
         let span = times().min().zip(times().max()).map(|(first, last)| {
             let year = |at: Micros| at.day().rsplit(' ').next().map(str::to_owned);
-            let format_time = if year(first) == year(last) { Micros::short } else { Micros::day_time };
+            let format_time =
+                if year(first) == year(last) { Micros::short } else { Micros::day_time };
             format!(", {} UTC", format_time_range(&format_time(first), &format_time(last)))
         });
         let plural = if moments.len() == 1 { "" } else { "s" };
@@ -196,8 +201,16 @@ mod tests {
     fn confirmation_includes_the_date_range() {
         // 9 Sep 2026 22:10:00 UTC.
         let first = Micros(1_788_991_800_000_000);
-        let moment = |mins: i64| NewMoment::at(Occurred::point(first.plus_secs(60 * mins), Precision::Minute), "Broker A blocks.");
-        assert_eq!(NewMoment::format_confirmation(&[moment(295), moment(0)]), "Added 2 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC");
+        let moment = |mins: i64| {
+            NewMoment::at(
+                Occurred::point(first.plus_secs(60 * mins), Precision::Minute),
+                "Broker A blocks.",
+            )
+        };
+        assert_eq!(
+            NewMoment::format_confirmation(&[moment(295), moment(0)]),
+            "Added 2 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC"
+        );
         assert_eq!(NewMoment::format_confirmation(&[moment(0)]), "Added 1 moment, 9 Sep 22:10 UTC");
         let years = NewMoment::format_confirmation(&[moment(0), moment(-365 * 24 * 60)]);
         assert_eq!(years, "Added 2 moments, 9 Sep 2025 22:10:00 to 9 Sep 2026 22:10:00 UTC");

@@ -23,17 +23,30 @@ struct Completion<'a> {
 
 pub(super) fn decide(context: &Context<'_>, command: &ActionCommand) -> Result<Decision, Refusal> {
     match command {
-        ActionCommand::Propose { text, how, effect } => propose(context, text, how, effect.as_ref()),
+        ActionCommand::Propose { text, how, effect } => {
+            propose(context, text, how, effect.as_ref())
+        }
         ActionCommand::Expect { action, effect } => expect(context, *action, effect),
-        ActionCommand::Decide { action, approve, why } => approve_or_decline(context, *action, *approve, why),
-        ActionCommand::Done { action, text, by, at, how } => record_done(context, &Completion { action: *action, text, by, at: *at, how }),
+        ActionCommand::Decide { action, approve, why } => {
+            approve_or_decline(context, *action, *approve, why)
+        }
+        ActionCommand::Done { action, text, by, at, how } => {
+            record_done(context, &Completion { action: *action, text, by, at: *at, how })
+        }
         ActionCommand::Correct { action, at } => correct(context, *action, *at),
         ActionCommand::Confirm { action } => confirm(context, *action),
-        ActionCommand::Measure { action, before, after } => measure(context, *action, before, after),
+        ActionCommand::Measure { action, before, after } => {
+            measure(context, *action, before, after)
+        }
     }
 }
 
-fn propose(context: &Context<'_>, text: &str, command: &str, effect: Option<&Effect>) -> Result<Decision, Refusal> {
+fn propose(
+    context: &Context<'_>,
+    text: &str,
+    command: &str,
+    effect: Option<&Effect>,
+) -> Result<Decision, Refusal> {
     let action = next_id(context);
     let mut decision = Decision::from(proposal_event(context, action, text, command)?);
     if let Some(effect) = effect {
@@ -47,22 +60,43 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
     let existing = context.action(action)?;
     if let Some(done) = &existing.done {
         let why = format!("{action} was done on {} UTC", done.at.day_time());
-        return Err(context.refuse(RefusalKind::Conflict, why, "Describe its effect in a finding, with evidence."));
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            why,
+            "Describe its effect in a finding, with evidence.",
+        ));
     }
     Ok(expectation_event(context, action, effect)?.into())
 }
 
-fn approve_or_decline(context: &Context<'_>, action: ActionId, approve: bool, why: &str) -> Result<Decision, Refusal> {
+fn approve_or_decline(
+    context: &Context<'_>,
+    action: ActionId,
+    approve: bool,
+    why: &str,
+) -> Result<Decision, Refusal> {
     let existing = context.action(action)?;
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&why)?;
     if existing.done.is_some() {
-        return Err(context.refuse(RefusalKind::Conflict, format!("{action} was done already"), "Nothing is left to decide."));
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            format!("{action} was done already"),
+            "Nothing is left to decide.",
+        ));
     }
     if !approve && why.is_empty() {
-        return Err(context.refuse(RefusalKind::Invalid, "no reason is given", "Give a reason for declining it."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "no reason is given",
+            "Give a reason for declining it.",
+        ));
     }
-    if existing.decided.as_ref().is_some_and(|(_, approved, before)| *approved == approve && *before == why) {
+    if existing
+        .decided
+        .as_ref()
+        .is_some_and(|(_, approved, before)| *approved == approve && *before == why)
+    {
         return Ok(Decision::default());
     }
     Ok(Event::ActionDecided { action, approved: approve, why }.into())
@@ -82,7 +116,8 @@ fn record_done(context: &Context<'_>, completion: &Completion<'_>) -> Result<Dec
                 return Err(context.refuse(RefusalKind::Conflict, why, next_step));
             }
             if existing.decided.as_ref().is_some_and(|(_, approved, _)| !approved) {
-                decision.hint = Some(format!("{id} was declined earlier, but is now recorded as done."));
+                decision.hint =
+                    Some(format!("{id} was declined earlier, but is now recorded as done."));
             }
             id
         }
@@ -121,35 +156,64 @@ fn confirm(context: &Context<'_>, action: ActionId) -> Result<Decision, Refusal>
     }
     if done.latest_stamp().by == context.permit.actor().id {
         let why = format!("you recorded {action} yourself");
-        return Err(context.refuse(RefusalKind::Conflict, why, "Ask the person who performed it, or a witness, to confirm it."));
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            why,
+            "Ask the person who performed it, or a witness, to confirm it.",
+        ));
     }
     Ok(Event::ActionConfirmed { action }.into())
 }
 
 /// The windows are derived from the expected effect and the action's time, never chosen afterwards.
-fn measure(context: &Context<'_>, action: ActionId, before: &Measurement, after: &Measurement) -> Result<Decision, Refusal> {
+fn measure(
+    context: &Context<'_>,
+    action: ActionId,
+    before: &Measurement,
+    after: &Measurement,
+) -> Result<Decision, Refusal> {
     let existing = context.action(action)?;
     let Some((window_before, window_after)) = windows(existing) else {
         let why = format!("{action} is not done, or has no expected effect");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Describe its effect in a finding, with evidence."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Describe its effect in a finding, with evidence.",
+        ));
     };
-    for (measured, window, name) in [(before, window_before, "before"), (after, window_after, "after")] {
+    for (measured, window, name) in
+        [(before, window_before, "before"), (after, window_after, "after")]
+    {
         check_window(context, existing, measured.evidence, window, name)?;
     }
     Ok(Event::EffectMeasured { action, before: before.clone(), after: after.clone() }.into())
 }
 
-fn check_window(context: &Context<'_>, action: &Action, id: EvidenceId, window: Window, name: &str) -> Result<(), Refusal> {
+fn check_window(
+    context: &Context<'_>,
+    action: &Action,
+    id: EvidenceId,
+    window: Window,
+    name: &str,
+) -> Result<(), Refusal> {
     let found = context.usable_evidence(id)?;
-    let matches_metric =
-        matches!(&found.what, EvidenceKind::Run(run) if run.query.window == window && queries_metric(action, &run.source, &run.query));
-    let next_step = format!("Run the metric of {} over {} to {} UTC.", action.id, window.start.day_time(), window.end.day_time());
+    let matches_metric = matches!(&found.what, EvidenceKind::Run(run) if run.query.window == window && queries_metric(action, &run.source, &run.query));
+    let next_step = format!(
+        "Run the metric of {} over {} to {} UTC.",
+        action.id,
+        window.start.day_time(),
+        window.end.day_time()
+    );
     if !matches_metric {
-        let why = format!("{id} does not query the metric of {} over the window {name} it", action.id);
+        let why =
+            format!("{id} does not query the metric of {} over the window {name} it", action.id);
         return Err(context.refuse(RefusalKind::Invalid, why, next_step));
     }
     if let Some(executed) = found.executed_at().filter(|executed| *executed < window.end) {
-        let why = format!("{id} was executed on {} UTC, before that window had ended", executed.day_time());
+        let why = format!(
+            "{id} was executed on {} UTC, before that window had ended",
+            executed.day_time()
+        );
         return Err(context.refuse(RefusalKind::Invalid, why, next_step));
     }
     // Missing data would look like a drop in the metric.
@@ -158,25 +222,41 @@ fn check_window(context: &Context<'_>, action: &Action, id: EvidenceId, window: 
         && !answered.summary.missing.is_empty()
     {
         let why = format!("{id} is partial: {}", answered.summary.missing.join("; "));
-        return Err(context.refuse(RefusalKind::Invalid, why, format!("{next_step} Wait until the source returns a complete result.")));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            format!("{next_step} Wait until the source returns a complete result."),
+        ));
     }
     Ok(())
 }
 
 /// Refuses to query an action's "after" window before it ends, as the result would be incomplete.
-pub(super) fn check_has_ended(context: &Context<'_>, source: &str, query: &Query) -> Result<(), Refusal> {
+pub(super) fn check_has_ended(
+    context: &Context<'_>,
+    source: &str,
+    query: &Query,
+) -> Result<(), Refusal> {
     let window = query.window;
     if window.end <= context.now {
         return Ok(());
     }
-    let is_after = |action: &Action| windows(action).is_some_and(|(_, after)| after == window) && queries_metric(action, source, query);
-    let Some(action) = context.state.actions.values().find(|action| is_after(action)) else { return Ok(()) };
+    let is_after = |action: &Action| {
+        windows(action).is_some_and(|(_, after)| after == window)
+            && queries_metric(action, source, query)
+    };
+    let Some(action) = context.state.actions.values().find(|action| is_after(action)) else {
+        return Ok(());
+    };
     let why = format!("the window after {} ends on {} UTC", action.id, window.end.day_time());
     Err(context.refuse(RefusalKind::Conflict, why, "Run it once that window has ended."))
 }
 
 fn queries_metric(action: &Action, source: &str, query: &Query) -> bool {
-    action.expects.as_ref().is_some_and(|(_, effect)| effect.source == source && effect.ask == query.ask)
+    action
+        .expects
+        .as_ref()
+        .is_some_and(|(_, effect)| effect.source == source && effect.ask == query.ask)
 }
 
 /// Returns the comparison windows before and after an action.
@@ -184,23 +264,40 @@ pub(crate) fn windows(action: &Action) -> Option<(Window, Window)> {
     let (at, (_, effect)) = (action.done.as_ref()?.at, action.expects.as_ref()?);
     let secs = |secs: u32| i64::from(secs);
     let after = at.plus_secs(secs(effect.settle_secs));
-    Some((Window::new(at.plus_secs(-secs(effect.before_secs)), at)?, Window::new(after, after.plus_secs(secs(effect.after_secs)))?))
+    Some((
+        Window::new(at.plus_secs(-secs(effect.before_secs)), at)?,
+        Window::new(after, after.plus_secs(secs(effect.after_secs)))?,
+    ))
 }
 
-fn proposal_event(context: &Context<'_>, action: ActionId, text: &str, command: &str) -> Result<Event, Refusal> {
+fn proposal_event(
+    context: &Context<'_>,
+    action: ActionId,
+    text: &str,
+    command: &str,
+) -> Result<Event, Refusal> {
     let text = context.text("the action", text, MAX_SENTENCE_CHARS)?;
     let command = context.optional_text("the command", command, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     Ok(Event::ActionProposed { action, text, command, cites })
 }
 
-fn expectation_event(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<Event, Refusal> {
+fn expectation_event(
+    context: &Context<'_>,
+    action: ActionId,
+    effect: &Effect,
+) -> Result<Event, Refusal> {
     context.stream(&effect.stream)?;
     context.text("the metric", effect.ask.text(), MAX_PARAGRAPH_CHARS)?;
     let fits = |secs: u32| (60..=MAX_WINDOW_SECS).contains(&secs);
-    if !fits(effect.before_secs) || !fits(effect.after_secs) || effect.settle_secs > MAX_WINDOW_SECS {
+    if !fits(effect.before_secs) || !fits(effect.after_secs) || effect.settle_secs > MAX_WINDOW_SECS
+    {
         let why = "a window is shorter than a minute or longer than a day";
-        return Err(context.refuse(RefusalKind::Invalid, why, "Ten minutes before and ten minutes after are usual."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Ten minutes before and ten minutes after are usual.",
+        ));
     }
     Ok(Event::ActionExpects { action, effect: Box::new(effect.clone()) })
 }
@@ -215,7 +312,13 @@ impl Context<'_> {
     }
 
     fn done(&self, id: ActionId) -> Result<&Done, Refusal> {
-        let not_done = || self.refuse(RefusalKind::Conflict, format!("{id} is not recorded as done"), "Record it as done first.");
+        let not_done = || {
+            self.refuse(
+                RefusalKind::Conflict,
+                format!("{id} is not recorded as done"),
+                "Record it as done first.",
+            )
+        };
         self.action(id)?.done.as_ref().ok_or_else(not_done)
     }
 }

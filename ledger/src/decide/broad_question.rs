@@ -10,7 +10,10 @@ const BROAD_PHRASES: &[(&str, &str)] = &[
     ("what happened", "ask what one metric or log did between two times"),
     ("what is going on", "ask what one metric or log did between two times"),
     ("why is it slow", "ask which of two stages takes the time, on one component"),
-    ("why is everything", "pick the component that is hit worst and one that is not, and ask what differs"),
+    (
+        "why is everything",
+        "pick the component that is hit worst and one that is not, and ask what differs",
+    ),
     ("check everything", "name the one thing that would change what we do next"),
     ("look at everything", "name the one thing that would change what we do next"),
     ("check the logs", "name the line that would be there if the claim were true, and a window"),

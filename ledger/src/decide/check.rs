@@ -18,26 +18,49 @@ impl Context<'_> {
     pub(super) fn text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
         let text = self.optional_text(name, text, limit)?;
         if text.is_empty() {
-            return Err(self.refuse(RefusalKind::Invalid, format!("{name} is empty"), format!("Write {name}.")));
+            return Err(self.refuse(
+                RefusalKind::Invalid,
+                format!("{name} is empty"),
+                format!("Write {name}."),
+            ));
         }
         Ok(text)
     }
 
     /// Like [`Self::text`], but allows empty text.
-    pub(super) fn optional_text(&self, name: &str, text: &str, limit: usize) -> Result<String, Refusal> {
+    pub(super) fn optional_text(
+        &self,
+        name: &str,
+        text: &str,
+        limit: usize,
+    ) -> Result<String, Refusal> {
         let text = text.trim();
         let length = text.chars().count();
         if length > limit {
             let why = format!("{name} has {length} characters, at most {limit} are allowed");
-            return Err(self.refuse(RefusalKind::Invalid, why, "Shorten it, or attach the long text as evidence."));
+            return Err(self.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Shorten it, or attach the long text as evidence.",
+            ));
         }
         Ok(text.to_owned())
     }
 
     pub(super) fn stream(&self, key: &StreamKey) -> Result<&Stream, Refusal> {
         self.state.stream(key).map(AsRef::as_ref).ok_or_else(|| {
-            let existing = self.state.streams.iter().map(|stream| stream.key.0.as_str()).collect::<Vec<_>>().join(", ");
-            let next_step = if existing.is_empty() { "Open a stream first.".to_owned() } else { format!("Pick one of: {existing}.") };
+            let existing = self
+                .state
+                .streams
+                .iter()
+                .map(|stream| stream.key.0.as_str())
+                .collect::<Vec<_>>()
+                .join(", ");
+            let next_step = if existing.is_empty() {
+                "Open a stream first.".to_owned()
+            } else {
+                format!("Pick one of: {existing}.")
+            };
             self.refuse(RefusalKind::Missing, format!("there is no stream {key}"), next_step)
         })
     }
@@ -75,7 +98,11 @@ impl Context<'_> {
             None => Ok(()),
             Some(retraction) => {
                 let why = format!("{claim} was already retracted, see {retraction}");
-                Err(self.refuse(RefusalKind::Conflict, why, "Record a new finding if there is something new to say."))
+                Err(self.refuse(
+                    RefusalKind::Conflict,
+                    why,
+                    "Record a new finding if there is something new to say.",
+                ))
             }
         }
     }
@@ -93,29 +120,52 @@ impl Context<'_> {
         let found = self.evidence(id)?;
         if let Some(retraction) = self.state.fallen.get(&id.into()) {
             let why = format!("{id} was retracted, see {retraction}");
-            return Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence that is not retracted, or run the query again."));
+            return Err(self.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Cite evidence that is not retracted, or run the query again.",
+            ));
         }
         match found.executed_at() {
             Some(executed_at) if executed_at <= self.now => Ok(found),
             Some(executed_at) => {
-                let why = format!("{id} was executed on {} UTC, which is in the future", executed_at.day_time());
-                Err(self.refuse(RefusalKind::Invalid, why, "Cite evidence that has already been executed."))
+                let why = format!(
+                    "{id} was executed on {} UTC, which is in the future",
+                    executed_at.day_time()
+                );
+                Err(self.refuse(
+                    RefusalKind::Invalid,
+                    why,
+                    "Cite evidence that has already been executed.",
+                ))
             }
             None => match &found.what {
                 EvidenceKind::Run(run) if run.progress == Progress::Pending => {
                     let next_step = "Wait for the result, then try again. Your input is kept.";
-                    Err(self.refuse(RefusalKind::Conflict, format!("{id} has no result yet"), next_step))
+                    Err(self.refuse(
+                        RefusalKind::Conflict,
+                        format!("{id} has no result yet"),
+                        next_step,
+                    ))
                 }
                 EvidenceKind::Run(_) | EvidenceKind::Material { .. } => {
                     let why = format!("{id} ended without a result, so it cannot support a claim");
-                    Err(self.refuse(RefusalKind::Invalid, why, "Run the query again and cite the new record."))
+                    Err(self.refuse(
+                        RefusalKind::Invalid,
+                        why,
+                        "Run the query again and cite the new record.",
+                    ))
                 }
             },
         }
     }
 
     /// Requires at least one ID, checks each with [`Self::usable_evidence`] and removes duplicates.
-    pub(super) fn require_evidence(&self, ids: &[EvidenceId], next_step: &str) -> Result<Vec<EvidenceId>, Refusal> {
+    pub(super) fn require_evidence(
+        &self,
+        ids: &[EvidenceId],
+        next_step: &str,
+    ) -> Result<Vec<EvidenceId>, Refusal> {
         if ids.is_empty() {
             return Err(self.refuse(RefusalKind::Invalid, "no evidence is cited", next_step));
         }
@@ -139,11 +189,19 @@ impl Context<'_> {
     }
 
     /// Like [`Self::require_evidence`], but also refuses a list of only failed queries.
-    pub(super) fn require_successful_evidence(&self, ids: &[EvidenceId], next_step: &str) -> Result<Vec<EvidenceId>, Refusal> {
+    pub(super) fn require_successful_evidence(
+        &self,
+        ids: &[EvidenceId],
+        next_step: &str,
+    ) -> Result<Vec<EvidenceId>, Refusal> {
         let found = self.require_evidence(ids, next_step)?;
         if found.iter().all(|id| self.is_failed_query(*id)) {
             let why = "all of the cited queries failed";
-            return Err(self.refuse(RefusalKind::Invalid, why, "Run the query again, or record the result as inconclusive."));
+            return Err(self.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Run the query again, or record the result as inconclusive.",
+            ));
         }
         Ok(found)
     }
@@ -159,10 +217,13 @@ impl Context<'_> {
         for (id, line) in citations(text) {
             let how = match id {
                 _ if self.state.fallen.contains_key(&id) => CitationKind::Mentions,
-                AnyId::EvidenceId(evidence) => {
-                    self.evidence(evidence)?.executed_at().map_or(CitationKind::Mentions, |_| CitationKind::RestsOn)
+                AnyId::EvidenceId(evidence) => self
+                    .evidence(evidence)?
+                    .executed_at()
+                    .map_or(CitationKind::Mentions, |_| CitationKind::RestsOn),
+                AnyId::FindingId(finding) => {
+                    self.finding(finding).map(|_| CitationKind::RestsOn)?
                 }
-                AnyId::FindingId(finding) => self.finding(finding).map(|_| CitationKind::RestsOn)?,
                 AnyId::HypothesisId(_) if self.state.has(id) => CitationKind::RestsOn,
                 _ => {
                     if !self.state.has(id) {

@@ -19,7 +19,10 @@ pub(super) struct NewFinding<'a> {
     pub observed: Option<Observed>,
 }
 
-pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Result<Decision, Refusal> {
+pub(super) fn record(
+    context: &Context<'_>,
+    new_finding: &NewFinding<'_>,
+) -> Result<Decision, Refusal> {
     let NewFinding { stream, text, evidence, question, severity, observed } = *new_finding;
     context.stream(stream)?;
     let text = context.text("the finding", text, MAX_SENTENCE_CHARS)?;
@@ -53,26 +56,46 @@ pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Res
     if !is_supported {
         let next_step = "Cite a query run, file or statement in the text (E-17), or attach one. \
                     Pasted text also counts as evidence.";
-        return Err(context.refuse(RefusalKind::Invalid, "a finding needs supporting evidence", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "a finding needs supporting evidence",
+            next_step,
+        ));
     }
     let finding = FindingId::next(&context.state.findings);
     let supporting: Vec<EvidenceId> = supporting_evidence(&cites);
     let mut hint = failed_query_hint(context, &supporting);
-    let mut events =
-        vec![Event::FindingRecorded { finding, stream: stream.clone(), text, cites, severity, pass: context.state.current_pass() }];
+    let mut events = vec![Event::FindingRecorded {
+        finding,
+        stream: stream.clone(),
+        text,
+        cites,
+        severity,
+        pass: context.state.current_pass(),
+    }];
     if let Some(question) = question {
         let asked = context.open_question(question)?;
-        events.push(Event::QuestionAnswered { question, finding: Some(finding), evidence: supporting.clone(), text: String::new() });
+        events.push(Event::QuestionAnswered {
+            question,
+            finding: Some(finding),
+            evidence: supporting.clone(),
+            text: String::new(),
+        });
         match (asked.refutes, observed) {
             (Some(_), Some(observed)) => {
                 if observed == Observed::Yes {
-                    context.require_successful_evidence(&supporting, "Cite the supporting evidence.")?;
+                    context.require_successful_evidence(
+                        &supporting,
+                        "Cite the supporting evidence.",
+                    )?;
                 }
                 hint = hint.or_else(|| unproven_hint(context, observed, &supporting));
                 events.push(Event::RefuterLookedFor { question, observed, evidence: supporting });
             }
             (Some(hypothesis), None) => {
-                hint = Some(format!("{question} would refute {hypothesis}: say on its page whether that was observed."));
+                hint = Some(format!(
+                    "{question} would refute {hypothesis}: say on its page whether that was observed."
+                ));
             }
             (None, _) => {}
         }
@@ -81,11 +104,18 @@ pub(super) fn record(context: &Context<'_>, new_finding: &NewFinding<'_>) -> Res
 }
 
 /// `parts` are the reasoning, what was ruled out, and what could not be checked.
-pub(super) fn complete(context: &Context<'_>, finding: FindingId, parts: [Option<&str>; 3]) -> Result<Decision, Refusal> {
+pub(super) fn complete(
+    context: &Context<'_>,
+    finding: FindingId,
+    parts: [Option<&str>; 3],
+) -> Result<Decision, Refusal> {
     context.finding(finding)?;
     let mut cites = Vec::new();
     let mut texts = [None, None, None];
-    for ((part, name), text) in parts.into_iter().zip(["the reasoning", "what was ruled out", "what could not be checked"]).zip(&mut texts)
+    for ((part, name), text) in parts
+        .into_iter()
+        .zip(["the reasoning", "what was ruled out", "what could not be checked"])
+        .zip(&mut texts)
     {
         let Some(part) = part else { continue };
         let written = context.text(name, part, MAX_PARAGRAPH_CHARS)?;
@@ -102,24 +132,42 @@ pub(super) fn complete(context: &Context<'_>, finding: FindingId, parts: [Option
     Ok(Event::FindingCompleted { finding, reasoning, ruled_out, could_not_check, cites }.into())
 }
 
-pub(super) fn amend(context: &Context<'_>, finding: FindingId, text: &str, why: Amendment) -> Result<Decision, Refusal> {
+pub(super) fn amend(
+    context: &Context<'_>,
+    finding: FindingId,
+    text: &str,
+    why: Amendment,
+) -> Result<Decision, Refusal> {
     let existing = context.active_finding(finding)?;
     let new = context.text("the finding", text, MAX_SENTENCE_CHARS)?;
     if new == existing.text {
         return Ok(Decision::default());
     }
     if citations(&new).iter().any(|(id, _)| *id == AnyId::FindingId(finding)) {
-        return Err(context.refuse(RefusalKind::Invalid, "a finding cannot cite itself", "Remove its own ID from the text."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "a finding cannot cite itself",
+            "Remove its own ID from the text.",
+        ));
     }
     // Keep explicitly attached evidence; drop citations that came from the old text.
     let old_text = citations(&existing.text);
-    let mut cites: Vec<Cite> = existing.cites.iter().filter(|cite| !old_text.contains(&(cite.id, cite.line))).copied().collect();
+    let mut cites: Vec<Cite> = existing
+        .cites
+        .iter()
+        .filter(|cite| !old_text.contains(&(cite.id, cite.line)))
+        .copied()
+        .collect();
     for cite in context.resolve_citations(&new)? {
         add_cite(&mut cites, cite);
     }
     if !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
         let next_step = "Keep at least one piece of evidence in the text, or retract the finding.";
-        return Err(context.refuse(RefusalKind::Invalid, "the new text cites no supporting evidence", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "the new text cites no supporting evidence",
+            next_step,
+        ));
     }
     Ok(Event::FindingAmended { finding, old: existing.text.clone(), new, cites, why }.into())
 }

@@ -8,20 +8,32 @@ use crate::refusal::{Refusal, RefusalKind};
 
 const MAX_SIDES: usize = 12;
 
-pub(super) fn note(context: &Context<'_>, text: &str, sides: &[AnyId]) -> Result<Decision, Refusal> {
+pub(super) fn note(
+    context: &Context<'_>,
+    text: &str,
+    sides: &[AnyId],
+) -> Result<Decision, Refusal> {
     let text = context.text("the contradiction", text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
     let mut existing: Vec<AnyId> = Vec::new();
     for side in sides {
         match side {
             AnyId::EvidenceId(id) => drop(context.usable_evidence(*id)?),
-            AnyId::FindingId(_) | AnyId::HypothesisId(_) | AnyId::MomentId(_) if context.state.claimed_at(*side).is_none() => {
+            AnyId::FindingId(_) | AnyId::HypothesisId(_) | AnyId::MomentId(_)
+                if context.state.claimed_at(*side).is_none() =>
+            {
                 return Err(context.not_found(*side));
             }
-            AnyId::FindingId(_) | AnyId::HypothesisId(_) | AnyId::MomentId(_) => context.require_active(*side)?,
+            AnyId::FindingId(_) | AnyId::HypothesisId(_) | AnyId::MomentId(_) => {
+                context.require_active(*side)?
+            }
             _ => {
                 let next_step = "Choose evidence, findings, hypotheses or timeline entries.";
-                return Err(context.refuse(RefusalKind::Invalid, format!("{side} can't be a side of a contradiction"), next_step));
+                return Err(context.refuse(
+                    RefusalKind::Invalid,
+                    format!("{side} can't be a side of a contradiction"),
+                    next_step,
+                ));
             }
         }
         if !existing.contains(side) {
@@ -38,17 +50,34 @@ pub(super) fn note(context: &Context<'_>, text: &str, sides: &[AnyId]) -> Result
 }
 
 /// An explanation must cite support, unless one of the sides has been retracted.
-pub(super) fn explain(context: &Context<'_>, contradiction: ContradictionId, text: &str) -> Result<Decision, Refusal> {
-    let existing = context.state.contradictions.get(&contradiction).ok_or_else(|| context.not_found(contradiction.into()))?;
+pub(super) fn explain(
+    context: &Context<'_>,
+    contradiction: ContradictionId,
+    text: &str,
+) -> Result<Decision, Refusal> {
+    let existing = context
+        .state
+        .contradictions
+        .get(&contradiction)
+        .ok_or_else(|| context.not_found(contradiction.into()))?;
     let text = context.text("the explanation", text, MAX_SENTENCE_CHARS)?;
     let cites = context.resolve_citations(&text)?;
-    if existing.explained.as_ref().is_some_and(|explained| explained.text == text && explained.cites == cites) {
+    if existing
+        .explained
+        .as_ref()
+        .is_some_and(|explained| explained.text == text && explained.cites == cites)
+    {
         return Ok(Decision::default());
     }
-    let has_retracted_side = existing.sides.iter().any(|side| context.state.fallen.contains_key(side));
+    let has_retracted_side =
+        existing.sides.iter().any(|side| context.state.fallen.contains_key(side));
     if !has_retracted_side && !cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
         let next_step = "Cite evidence (E-17) or a finding (F-12) in the text, or retract the incorrect side first.";
-        return Err(context.refuse(RefusalKind::Invalid, "the explanation cites no supporting evidence", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "the explanation cites no supporting evidence",
+            next_step,
+        ));
     }
     Ok(Event::ContradictionExplained { contradiction, text, cites }.into())
 }

@@ -12,7 +12,10 @@ use evidence::time::Micros;
 /// A shorter name would match inside too many words.
 const MIN_ALIASED_NAME_CHARS: usize = 2;
 
-pub(super) fn decide(context: &Context<'_>, command: &DocumentCommand) -> Result<Decision, Refusal> {
+pub(super) fn decide(
+    context: &Context<'_>,
+    command: &DocumentCommand,
+) -> Result<Decision, Refusal> {
     match command {
         DocumentCommand::Write { part, text } => write(context, *part, text),
         DocumentCommand::Pin { id, pinned } => pin(context, *id, *pinned),
@@ -27,13 +30,18 @@ fn write(context: &Context<'_>, part: Part, text: &str) -> Result<Decision, Refu
     let text = context.optional_text("the section text", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     let before = context.state.parts.get(&part);
-    let same = before.map_or(text.is_empty(), |before| before.text == text && before.cites == cites);
+    let same =
+        before.map_or(text.is_empty(), |before| before.text == text && before.cites == cites);
     if same { Ok(Decision::default()) } else { Ok(Event::PartWritten { part, text, cites }.into()) }
 }
 
 fn pin(context: &Context<'_>, id: AnyId, pinned: bool) -> Result<Decision, Refusal> {
     require_exists(context, id)?;
-    if context.state.pinned.contains(&id) == pinned { Ok(Decision::default()) } else { Ok(Event::ThingPinned { id, pinned }.into()) }
+    if context.state.pinned.contains(&id) == pinned {
+        Ok(Decision::default())
+    } else {
+        Ok(Event::ThingPinned { id, pinned }.into())
+    }
 }
 
 fn comment(context: &Context<'_>, on: AnyId, text: &str) -> Result<Decision, Refusal> {
@@ -47,7 +55,11 @@ fn set_alias(context: &Context<'_>, name: &str, alias: &str) -> Result<Decision,
     let name = context.text("the name", name, MAX_TITLE_CHARS)?;
     let alias = context.optional_text("the alias", alias, MAX_TITLE_CHARS)?;
     if name.chars().count() < MIN_ALIASED_NAME_CHARS {
-        return Err(context.refuse(RefusalKind::Invalid, format!("\"{name}\" is too short"), "Enter the whole word to replace."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("\"{name}\" is too short"),
+            "Enter the whole word to replace.",
+        ));
     }
     if context.state.aliases.get(&name).map_or("", String::as_str) == alias {
         return Ok(Decision::default());
@@ -71,8 +83,14 @@ fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decisio
 }
 
 fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {
-    let Some(published) = context.state.published.iter().find(|existing| existing.version == version) else {
-        return Err(context.refuse(RefusalKind::Missing, format!("version {version} has not been published"), "Publish it first."));
+    let Some(published) =
+        context.state.published.iter().find(|existing| existing.version == version)
+    else {
+        return Err(context.refuse(
+            RefusalKind::Missing,
+            format!("version {version} has not been published"),
+            "Publish it first.",
+        ));
     };
     if published.signed.iter().any(|stamp| stamp.by == context.permit.actor().id) {
         return Ok(Decision::default());
@@ -80,7 +98,10 @@ fn sign(context: &Context<'_>, version: u32) -> Result<Decision, Refusal> {
     Ok(Event::PostMortemSigned { version }.into())
 }
 
-pub(super) fn decide_follow_up(context: &Context<'_>, command: &FollowUpCommand) -> Result<Decision, Refusal> {
+pub(super) fn decide_follow_up(
+    context: &Context<'_>,
+    command: &FollowUpCommand,
+) -> Result<Decision, Refusal> {
     match command {
         FollowUpCommand::Record { text, answers, owner, due, ticket } => {
             let text = context.text("the follow-up", text, MAX_SENTENCE_CHARS)?;
@@ -89,9 +110,15 @@ pub(super) fn decide_follow_up(context: &Context<'_>, command: &FollowUpCommand)
                 require_exists(context, *claim)?;
             }
             let follow_up = FollowUpId::next(&context.state.follow_ups);
-            let mut decision = Decision::from(Event::FollowUpRecorded { follow_up, text, cites, answers: *answers });
+            let mut decision = Decision::from(Event::FollowUpRecorded {
+                follow_up,
+                text,
+                cites,
+                answers: *answers,
+            });
             let assigned = assignment_event(context, follow_up, owner, *due, ticket)?;
-            if !matches!(&assigned, Event::FollowUpAssigned { owner, due: None, ticket, .. } if owner.is_empty() && ticket.is_empty()) {
+            if !matches!(&assigned, Event::FollowUpAssigned { owner, due: None, ticket, .. } if owner.is_empty() && ticket.is_empty())
+            {
                 decision.events.push(assigned);
             }
             Ok(decision)
@@ -108,7 +135,11 @@ pub(super) fn decide_follow_up(context: &Context<'_>, command: &FollowUpCommand)
             let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
             context.resolve_citations(&why)?;
             if !done && why.is_empty() {
-                return Err(context.refuse(RefusalKind::Invalid, "no reason is given", "Say in one sentence why it will not be done."));
+                return Err(context.refuse(
+                    RefusalKind::Invalid,
+                    "no reason is given",
+                    "Say in one sentence why it will not be done.",
+                ));
             }
             Ok(Event::FollowUpClosed { follow_up: *follow_up, done: *done, why }.into())
         }
@@ -140,7 +171,11 @@ fn require_open<'a>(context: &Context<'a>, id: FollowUpId) -> Result<&'a FollowU
         None => Ok(found),
         Some((stamp, ..)) => {
             let why = format!("{id} was closed on {} UTC", stamp.at.day_time());
-            Err(context.refuse(RefusalKind::Conflict, why, "Record a new one if there is more to do."))
+            Err(context.refuse(
+                RefusalKind::Conflict,
+                why,
+                "Record a new one if there is more to do.",
+            ))
         }
     }
 }

@@ -29,7 +29,11 @@ pub(super) fn propose(
     let hypothesis = match hunch {
         Some(id) if context.hypothesis(id)?.proposed.is_some() => {
             let why = format!("{id} is a hypothesis already");
-            return Err(context.refuse(RefusalKind::Conflict, why, "Add a refuter to it, or propose a new one."));
+            return Err(context.refuse(
+                RefusalKind::Conflict,
+                why,
+                "Add a refuter to it, or propose a new one.",
+            ));
         }
         Some(id) => {
             context.require_active(id)?;
@@ -42,7 +46,11 @@ pub(super) fn propose(
     Ok(decision)
 }
 
-pub(super) fn add_refuters(context: &Context<'_>, hypothesis: HypothesisId, refuters: &[NewRefuter]) -> Result<Decision, Refusal> {
+pub(super) fn add_refuters(
+    context: &Context<'_>,
+    hypothesis: HypothesisId,
+    refuters: &[NewRefuter],
+) -> Result<Decision, Refusal> {
     context.active_hypothesis(hypothesis)?;
     let mut decision = Decision::default();
     push_refuters(context, hypothesis, refuters, &mut decision)?;
@@ -50,35 +58,70 @@ pub(super) fn add_refuters(context: &Context<'_>, hypothesis: HypothesisId, refu
 }
 
 /// Links each refuter to the hypothesis, creating its question if necessary.
-fn push_refuters(context: &Context<'_>, hypothesis: HypothesisId, refuters: &[NewRefuter], decision: &mut Decision) -> Result<(), Refusal> {
+fn push_refuters(
+    context: &Context<'_>,
+    hypothesis: HypothesisId,
+    refuters: &[NewRefuter],
+    decision: &mut Decision,
+) -> Result<(), Refusal> {
     if refuters.is_empty() {
         let next_step = "Add an observation that would refute it and a stream to check it, or save it as a hunch. Examples: it was there \
                     before onset; a peer without it stalls too; removing it changes nothing; more of it is not worse.";
-        return Err(context.refuse(RefusalKind::Invalid, "a hypothesis needs an observation that would refute it", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "a hypothesis needs an observation that would refute it",
+            next_step,
+        ));
     }
     if refuters.len() > MAX_REFUTERS {
-        let why = format!("{} refuters were given, at most {MAX_REFUTERS} are allowed", refuters.len());
-        return Err(context.refuse(RefusalKind::Invalid, why, "Start with the ones that are quickest to test."));
+        let why =
+            format!("{} refuters were given, at most {MAX_REFUTERS} are allowed", refuters.len());
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Start with the ones that are quickest to test.",
+        ));
     }
     // Every new question is decided against the same state, so the IDs need an offset.
     let mut allocated = 0;
     for refuter in refuters {
         let (observation, stream, component, window) = match refuter {
-            NewRefuter::Ask { observation, stream, component, window } => (observation, stream, component, *window),
+            NewRefuter::Ask { observation, stream, component, window } => {
+                (observation, stream, component, *window)
+            }
             NewRefuter::Asked(question) => {
                 if let Some(other) = context.open_question(*question)?.refutes {
                     let why = format!("{question} is already a refuter of {other}");
-                    return Err(context.refuse(RefusalKind::Conflict, why, "Choose another refuter, or create a new question."));
+                    return Err(context.refuse(
+                        RefusalKind::Conflict,
+                        why,
+                        "Choose another refuter, or create a new question.",
+                    ));
                 }
                 decision.events.push(Event::RefuterAdded { hypothesis, question: *question });
                 continue;
             }
         };
-        for event in question::ask(context, stream, observation, window, (component.as_deref(), None))?.events {
-            let Event::QuestionAsked { question, stream, text, window, component, metric, pass } = event else { continue };
+        for event in
+            question::ask(context, stream, observation, window, (component.as_deref(), None))?
+                .events
+        {
+            let Event::QuestionAsked { question, stream, text, window, component, metric, pass } =
+                event
+            else {
+                continue;
+            };
             let question = QuestionId(question.0.saturating_add(allocated));
             allocated += 1;
-            decision.events.push(Event::QuestionAsked { question, stream, text, window, component, metric, pass });
+            decision.events.push(Event::QuestionAsked {
+                question,
+                stream,
+                text,
+                window,
+                component,
+                metric,
+                pass,
+            });
             decision.events.push(Event::RefuterAdded { hypothesis, question });
         }
     }
@@ -95,15 +138,24 @@ pub(super) fn record_test(
     let asked = context.open_question(question)?;
     let Some(hypothesis) = asked.refutes else {
         let next_step = "Answer it with evidence instead.";
-        return Err(context.refuse(RefusalKind::Invalid, format!("{question} is not a refuter of any hypothesis"), next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("{question} is not a refuter of any hypothesis"),
+            next_step,
+        ));
     };
     context.require_active(hypothesis)?;
     let text = context.optional_text("the answer", text, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&text)?;
     if observed == Observed::CantTell && evidence.is_empty() {
         if text.is_empty() {
-            let next_step = "Explain why the result is inconclusive, or cite the inconclusive evidence.";
-            return Err(context.refuse(RefusalKind::Invalid, "neither evidence nor a reason was given", next_step));
+            let next_step =
+                "Explain why the result is inconclusive, or cite the inconclusive evidence.";
+            return Err(context.refuse(
+                RefusalKind::Invalid,
+                "neither evidence nor a reason was given",
+                next_step,
+            ));
         }
         return Ok(Event::RefuterLookedFor { question, observed, evidence: Vec::new() }.into());
     }
@@ -113,15 +165,25 @@ pub(super) fn record_test(
     } else {
         context.require_evidence(evidence, next_step)
     }?;
-    let mut decision = Decision::from(Event::QuestionAnswered { question, finding: None, evidence: evidence.clone(), text });
+    let mut decision = Decision::from(Event::QuestionAnswered {
+        question,
+        finding: None,
+        evidence: evidence.clone(),
+        text,
+    });
     decision.hint = unproven_hint(context, observed, &evidence);
     decision.events.push(Event::RefuterLookedFor { question, observed, evidence });
     Ok(decision)
 }
 
 /// Warns when "not observed" is based on evidence that might be unable to detect the observation.
-pub(super) fn unproven_hint(context: &Context<'_>, observed: Observed, evidence: &[EvidenceId]) -> Option<String> {
-    let unproven = observed == Observed::No && !evidence.iter().any(|id| could_detect(context.state, *id));
+pub(super) fn unproven_hint(
+    context: &Context<'_>,
+    observed: Observed,
+    evidence: &[EvidenceId],
+) -> Option<String> {
+    let unproven =
+        observed == Observed::No && !evidence.iter().any(|id| could_detect(context.state, *id));
     unproven.then(|| "This does not count as an attempt yet: no control shows that this query would have found it.".to_owned())
 }
 
@@ -134,7 +196,11 @@ pub(super) fn relate(
     let existing = context.hypothesis(hypothesis)?;
     context.hypothesis(other)?;
     if hypothesis == other {
-        return Err(context.refuse(RefusalKind::Invalid, "a hypothesis cannot be related to itself", "Choose a different hypothesis."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "a hypothesis cannot be related to itself",
+            "Choose a different hypothesis.",
+        ));
     }
     if existing.relations.contains(&(relation, other)) {
         return Ok(Decision::default());
@@ -142,7 +208,11 @@ pub(super) fn relate(
     Ok(Event::HypothesisRelated { hypothesis, relation, other }.into())
 }
 
-pub(super) fn demote(context: &Context<'_>, hypothesis: HypothesisId, why: &str) -> Result<Decision, Refusal> {
+pub(super) fn demote(
+    context: &Context<'_>,
+    hypothesis: HypothesisId,
+    why: &str,
+) -> Result<Decision, Refusal> {
     context.active_hypothesis(hypothesis)?;
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     let cites = context.resolve_citations(&why)?;
@@ -150,46 +220,91 @@ pub(super) fn demote(context: &Context<'_>, hypothesis: HypothesisId, why: &str)
 }
 
 /// Requires a refutation attempt on both the hypothesis and its strongest rival.
-pub(super) fn propose_cause(context: &Context<'_>, hypothesis: HypothesisId, rival: HypothesisId, text: &str) -> Result<Decision, Refusal> {
+pub(super) fn propose_cause(
+    context: &Context<'_>,
+    hypothesis: HypothesisId,
+    rival: HypothesisId,
+    text: &str,
+) -> Result<Decision, Refusal> {
     let existing = context.active_hypothesis(hypothesis)?;
     let other = context.hypothesis(rival)?;
     if hypothesis == rival {
-        return Err(context.refuse(RefusalKind::Invalid, "a hypothesis cannot be its own rival", "Name the strongest other explanation."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "a hypothesis cannot be its own rival",
+            "Name the strongest other explanation.",
+        ));
     }
     if other.proposed.is_none() {
         let next_step = "Add a refuter to the rival and test it first.";
-        return Err(context.refuse(RefusalKind::Invalid, format!("{rival} is a hunch and has not been tested"), next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("{rival} is a hunch and has not been tested"),
+            next_step,
+        ));
     }
     if state_of(context.state, existing) == HypothesisState::Contradicted {
-        let why = format!("{hypothesis} is contradicted: it has a missed prediction or an unexplained contradiction");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Resolve that first, citing evidence."));
+        let why = format!(
+            "{hypothesis} is contradicted: it has a missed prediction or an unexplained contradiction"
+        );
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Resolve that first, citing evidence.",
+        ));
     }
     if !matches!(state_of(context.state, existing), HypothesisState::Surviving(_)) {
         let next_step = "Test one of its refuters and record the result.";
-        return Err(context.refuse(RefusalKind::Invalid, format!("no failed attempt to refute {hypothesis} is on record"), next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("no failed attempt to refute {hypothesis} is on record"),
+            next_step,
+        ));
     }
     if !was_tested(context.state, other) {
         let next_step = "Test one of the rival's refuters first.";
-        return Err(context.refuse(RefusalKind::Invalid, format!("no attempt to refute the rival {rival} is on record"), next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("no attempt to refute the rival {rival} is on record"),
+            next_step,
+        ));
     }
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     if !cites.iter().any(|cite| cite.id == hypothesis.into()) {
         let why = format!("the paragraph does not cite {hypothesis}");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Cite it in the text, so that the paragraph is flagged if it is retracted."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Cite it in the text, so that the paragraph is flagged if it is retracted.",
+        ));
     }
     let paragraph = ParagraphId::next(&context.state.paragraphs);
-    let written = Event::ParagraphWritten { paragraph, pass: context.state.current_pass(), text, cites };
-    Ok(Decision { events: vec![written, Event::CauseProposed { hypothesis, rival, paragraph }], hint: None })
+    let written =
+        Event::ParagraphWritten { paragraph, pass: context.state.current_pass(), text, cites };
+    Ok(Decision {
+        events: vec![written, Event::CauseProposed { hypothesis, rival, paragraph }],
+        hint: None,
+    })
 }
 
-pub(super) fn rate(context: &Context<'_>, hypothesis: HypothesisId, evidence: EvidenceId, rating: Rating) -> Result<Decision, Refusal> {
+pub(super) fn rate(
+    context: &Context<'_>,
+    hypothesis: HypothesisId,
+    evidence: EvidenceId,
+    rating: Rating,
+) -> Result<Decision, Refusal> {
     context.active_hypothesis(hypothesis)?;
     context.usable_evidence(evidence)?;
     Ok(Event::EvidenceRated { hypothesis, evidence, rating: Some(rating) }.into())
 }
 
-pub(super) fn expect(context: &Context<'_>, question: QuestionId, hypothesis: HypothesisId, answer: &str) -> Result<Decision, Refusal> {
+pub(super) fn expect(
+    context: &Context<'_>,
+    question: QuestionId,
+    hypothesis: HypothesisId,
+    answer: &str,
+) -> Result<Decision, Refusal> {
     let asked = context.open_question(question)?;
     context.active_hypothesis(hypothesis)?;
     let answer = context.optional_text("the expected answer", answer, MAX_TITLE_CHARS)?;

@@ -14,13 +14,23 @@ const MAX_INITIAL_ITEMS: usize = 64;
 
 pub(super) fn open(context: &Context<'_>, new: &NewIncident) -> Result<Decision, Refusal> {
     if context.state.incident.is_some() {
-        return Err(context.refuse(RefusalKind::Conflict, "the incident is already open", "Open a new incident."));
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            "the incident is already open",
+            "Open a new incident.",
+        ));
     }
     check_severity(context, new.severity)?;
     check_past(context, "the onset", new.onset)?;
     if new.labels.len() > MAX_INITIAL_ITEMS || new.streams.len() > MAX_INITIAL_ITEMS {
-        let why = format!("at most {MAX_INITIAL_ITEMS} labels and {MAX_INITIAL_ITEMS} streams can be given");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Leave some out; streams can be opened later."));
+        let why = format!(
+            "at most {MAX_INITIAL_ITEMS} labels and {MAX_INITIAL_ITEMS} streams can be given"
+        );
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Leave some out; streams can be opened later.",
+        ));
     }
     let actor = context.permit.actor();
     let mut events = vec![
@@ -28,7 +38,11 @@ pub(super) fn open(context: &Context<'_>, new: &NewIncident) -> Result<Decision,
             title: context.text("the title", &new.title, MAX_TITLE_CHARS)?,
             severity: new.severity,
             onset: new.onset,
-            description: context.optional_text("the description", &new.description, MAX_PARAGRAPH_CHARS)?,
+            description: context.optional_text(
+                "the description",
+                &new.description,
+                MAX_PARAGRAPH_CHARS,
+            )?,
             labels: new.labels.clone(),
             solo: new.solo,
         },
@@ -62,12 +76,18 @@ pub(super) fn describe(
     Ok(Event::IncidentDescribed {
         title: title.map(|title| context.text("the title", title, MAX_TITLE_CHARS)).transpose()?,
         onset,
-        description: description.map(|text| context.optional_text("the description", text, MAX_PARAGRAPH_CHARS)).transpose()?,
+        description: description
+            .map(|text| context.optional_text("the description", text, MAX_PARAGRAPH_CHARS))
+            .transpose()?,
     }
     .into())
 }
 
-pub(super) fn change_state(context: &Context<'_>, state: IncidentState, why: &str) -> Result<Decision, Refusal> {
+pub(super) fn change_state(
+    context: &Context<'_>,
+    state: IncidentState,
+    why: &str,
+) -> Result<Decision, Refusal> {
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     if context.state.incident.as_ref().is_some_and(|incident| incident.state == state) {
         return Ok(Decision::default());
@@ -75,7 +95,11 @@ pub(super) fn change_state(context: &Context<'_>, state: IncidentState, why: &st
     Ok(Event::StateChanged { state, why }.into())
 }
 
-pub(super) fn change_severity(context: &Context<'_>, severity: u8, why: &str) -> Result<Decision, Refusal> {
+pub(super) fn change_severity(
+    context: &Context<'_>,
+    severity: u8,
+    why: &str,
+) -> Result<Decision, Refusal> {
     check_severity(context, severity)?;
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     if context.state.incident.as_ref().is_some_and(|incident| incident.severity == severity) {
@@ -86,14 +110,22 @@ pub(super) fn change_severity(context: &Context<'_>, severity: u8, why: &str) ->
 
 pub(super) fn close(context: &Context<'_>, why: &str) -> Result<Decision, Refusal> {
     if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
-        return Err(context.refuse(RefusalKind::Conflict, "the incident is already closed", "Nothing needs to be done."));
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            "the incident is already closed",
+            "Nothing needs to be done.",
+        ));
     }
     Ok(Event::IncidentClosed { why: context.text("the reason", why, MAX_SENTENCE_CHARS)? }.into())
 }
 
 pub(super) fn reopen(context: &Context<'_>, why: &str) -> Result<Decision, Refusal> {
     if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_none()) {
-        return Err(context.refuse(RefusalKind::Conflict, "the incident is not closed", "Nothing needs to be done."));
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            "the incident is not closed",
+            "Nothing needs to be done.",
+        ));
     }
     Ok(Event::IncidentReopened { why: context.text("the reason", why, MAX_SENTENCE_CHARS)? }.into())
 }
@@ -101,7 +133,12 @@ pub(super) fn reopen(context: &Context<'_>, why: &str) -> Result<Decision, Refus
 pub(super) fn join(context: &Context<'_>, role: Role) -> Result<Decision, Refusal> {
     let actor = context.permit.actor();
     let by_link = matches!(actor.via, AuthMethod::Link { .. });
-    if context.state.members.get(&actor.id).is_some_and(|member| member.role == role && member.by_link == by_link) {
+    if context
+        .state
+        .members
+        .get(&actor.id)
+        .is_some_and(|member| member.role == role && member.by_link == by_link)
+    {
         return Ok(Decision::default());
     }
     Ok(Event::MemberJoined { member: actor.id.clone(), role, by_link }.into())
@@ -114,9 +151,11 @@ pub(super) fn hand_over(context: &Context<'_>, to: &ActorId) -> Result<Decision,
         return Ok(Decision::default());
     }
     match context.state.members.get(to).map(|member| member.role) {
-        None => {
-            Err(context.refuse(RefusalKind::Missing, "that person is not a member of this incident", "Let them join the incident first."))
-        }
+        None => Err(context.refuse(
+            RefusalKind::Missing,
+            "that person is not a member of this incident",
+            "Let them join the incident first.",
+        )),
         Some(Role::Reader) => Err(context.refuse(
             RefusalKind::Invalid,
             "that person has read-only access",
@@ -124,10 +163,18 @@ pub(super) fn hand_over(context: &Context<'_>, to: &ActorId) -> Result<Decision,
         )),
         Some(Role::Coordinator | Role::Investigator | Role::Responder) => {
             let from = &incident.coordinator;
-            let mut decision = Decision::from(Event::CommandHandedOver { from: from.clone(), to: to.clone() });
+            let mut decision =
+                Decision::from(Event::CommandHandedOver { from: from.clone(), to: to.clone() });
             // A coordinator cannot run queries, so their streams go to the previous coordinator.
-            let owned = context.state.streams.iter().filter(|stream| stream.source.is_some() && stream.owner.as_ref() == Some(to));
-            let transfers = owned.map(|stream| Event::StreamOwned { stream: stream.key.clone(), owner: Some(from.clone()) });
+            let owned = context
+                .state
+                .streams
+                .iter()
+                .filter(|stream| stream.source.is_some() && stream.owner.as_ref() == Some(to));
+            let transfers = owned.map(|stream| Event::StreamOwned {
+                stream: stream.key.clone(),
+                owner: Some(from.clone()),
+            });
             decision.events.extend(transfers.filter(|_| !incident.solo));
             Ok(decision)
         }
@@ -136,17 +183,31 @@ pub(super) fn hand_over(context: &Context<'_>, to: &ActorId) -> Result<Decision,
 
 /// Outside solo mode the coordinator cannot run queries, so their streams are reassigned or
 /// released.
-pub(super) fn end_solo(context: &Context<'_>, streams_to: Option<&ActorId>) -> Result<Decision, Refusal> {
-    let Some(incident) = context.state.incident.as_ref().filter(|incident| incident.solo) else { return Ok(Decision::default()) };
+pub(super) fn end_solo(
+    context: &Context<'_>,
+    streams_to: Option<&ActorId>,
+) -> Result<Decision, Refusal> {
+    let Some(incident) = context.state.incident.as_ref().filter(|incident| incident.solo) else {
+        return Ok(Decision::default());
+    };
     if let Some(to) = streams_to
         && (incident.coordinator == *to || !context.state.members.contains_key(to))
     {
         let next_step = "Choose another member, or leave the streams unowned.";
-        return Err(context.refuse(RefusalKind::Invalid, "the streams cannot be assigned to that person", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "the streams cannot be assigned to that person",
+            next_step,
+        ));
     }
     let mut decision = Decision::from(Event::SoloEnded {});
-    let own = context.state.streams.iter().filter(|stream| stream.source.is_some() && stream.owner.as_ref() == Some(&incident.coordinator));
-    decision.events.extend(own.map(|stream| Event::StreamOwned { stream: stream.key.clone(), owner: streams_to.cloned() }));
+    let own = context.state.streams.iter().filter(|stream| {
+        stream.source.is_some() && stream.owner.as_ref() == Some(&incident.coordinator)
+    });
+    decision.events.extend(own.map(|stream| Event::StreamOwned {
+        stream: stream.key.clone(),
+        owner: streams_to.cloned(),
+    }));
     Ok(decision)
 }
 
@@ -155,7 +216,11 @@ pub(super) fn open_stream(context: &Context<'_>, stream: &NewStream) -> Result<D
 }
 
 /// Derives the stream key from the name, adding a numeric suffix if the key is taken.
-fn stream_opened_event(context: &Context<'_>, stream: &NewStream, taken: &[StreamKey]) -> Result<Event, Refusal> {
+fn stream_opened_event(
+    context: &Context<'_>,
+    stream: &NewStream,
+    taken: &[StreamKey],
+) -> Result<Event, Refusal> {
     let name = context.text("the name of the stream", &stream.name, MAX_TITLE_CHARS)?;
     let base = match slug_of(&name) {
         slug if slug.is_empty() => "stream".to_owned(),
@@ -163,11 +228,23 @@ fn stream_opened_event(context: &Context<'_>, stream: &NewStream, taken: &[Strea
     };
     let is_free = |key: &StreamKey| context.state.stream(key).is_none() && !taken.contains(key);
     let numbered = (2u32..).map(|number| StreamKey(format!("{base}-{number}")));
-    let key = std::iter::once(StreamKey(base.clone())).chain(numbered).find(is_free).unwrap_or(StreamKey(base));
-    Ok(Event::StreamOpened { stream: key, name, source: stream.source.clone(), owner: stream.owner.clone() })
+    let key = std::iter::once(StreamKey(base.clone()))
+        .chain(numbered)
+        .find(is_free)
+        .unwrap_or(StreamKey(base));
+    Ok(Event::StreamOpened {
+        stream: key,
+        name,
+        source: stream.source.clone(),
+        owner: stream.owner.clone(),
+    })
 }
 
-pub(super) fn own_stream(context: &Context<'_>, stream: &StreamKey, owner: Option<&ActorId>) -> Result<Decision, Refusal> {
+pub(super) fn own_stream(
+    context: &Context<'_>,
+    stream: &StreamKey,
+    owner: Option<&ActorId>,
+) -> Result<Decision, Refusal> {
     let existing = context.stream(stream)?;
     if existing.owner.as_ref() == owner {
         return Ok(Decision::default());
@@ -176,14 +253,25 @@ pub(super) fn own_stream(context: &Context<'_>, stream: &StreamKey, owner: Optio
         && *new != context.permit.actor().id
         && !context.state.members.contains_key(new)
     {
-        return Err(context.refuse(RefusalKind::Missing, "the new owner is not a member of this incident", "Let them join first."));
+        return Err(context.refuse(
+            RefusalKind::Missing,
+            "the new owner is not a member of this incident",
+            "Let them join first.",
+        ));
     }
     Ok(Event::StreamOwned { stream: stream.clone(), owner: owner.cloned() }.into())
 }
 
-pub(super) fn set_update_due(context: &Context<'_>, at: Option<Micros>) -> Result<Decision, Refusal> {
+pub(super) fn set_update_due(
+    context: &Context<'_>,
+    at: Option<Micros>,
+) -> Result<Decision, Refusal> {
     if at.is_some_and(|at| at < context.now) {
-        return Err(context.refuse(RefusalKind::Invalid, "that time has passed", "Enter a future time in UTC."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "that time has passed",
+            "Enter a future time in UTC.",
+        ));
     }
     if context.state.update_due == at {
         return Ok(Decision::default());
@@ -195,14 +283,22 @@ fn check_severity(context: &Context<'_>, severity: u8) -> Result<(), Refusal> {
     if (1..=5).contains(&severity) {
         return Ok(());
     }
-    Err(context.refuse(RefusalKind::Invalid, format!("{severity} is not a valid severity"), "Enter a number from 1 (most severe) to 5."))
+    Err(context.refuse(
+        RefusalKind::Invalid,
+        format!("{severity} is not a valid severity"),
+        "Enter a number from 1 (most severe) to 5.",
+    ))
 }
 
 fn check_past(context: &Context<'_>, name: &str, at: Option<Micros>) -> Result<(), Refusal> {
     match at {
         Some(at) if at > context.now => {
             let why = format!("{name}, {} UTC, is in the future", at.day_time());
-            Err(context.refuse(RefusalKind::Invalid, why, "Give the time in UTC; it may be corrected later."))
+            Err(context.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Give the time in UTC; it may be corrected later.",
+            ))
         }
         _ => Ok(()),
     }

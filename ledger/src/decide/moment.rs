@@ -8,18 +8,37 @@ use crate::id::MomentId;
 use crate::refusal::{Refusal, RefusalKind};
 
 /// Adds all entries, or none if any is invalid.
-pub(super) fn add_moments(context: &Context<'_>, moments: &[NewMoment]) -> Result<Decision, Refusal> {
+pub(super) fn add_moments(
+    context: &Context<'_>,
+    moments: &[NewMoment],
+) -> Result<Decision, Refusal> {
     if moments.is_empty() || moments.len() > MAX_MOMENTS {
         let why = format!("the request has {} timeline entries", moments.len());
-        return Err(context.refuse(RefusalKind::Invalid, why, format!("Add 1 to {MAX_MOMENTS} at once.")));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            format!("Add 1 to {MAX_MOMENTS} at once."),
+        ));
     }
     let mut events = Vec::with_capacity(moments.len());
     let mut id = MomentId::next(&context.state.moments);
     for moment in moments {
         let (text, cites) = validate(context, moment)?;
         let (stream, told) = (moment.stream.clone(), moment.told.clone());
-        events.push(Event::MomentAdded { moment: id, occurred: moment.occurred, text, cites, stream, kind: moment.kind, told });
-        events.extend(moment.milestone.map(|milestone| Event::MilestoneNamed { milestone, moment: Some(id), also: true }));
+        events.push(Event::MomentAdded {
+            moment: id,
+            occurred: moment.occurred,
+            text,
+            cites,
+            stream,
+            kind: moment.kind,
+            told,
+        });
+        events.extend(moment.milestone.map(|milestone| Event::MilestoneNamed {
+            milestone,
+            moment: Some(id),
+            also: true,
+        }));
         id = MomentId(id.0.saturating_add(1));
     }
     Ok(Decision { events, hint: None })
@@ -33,12 +52,22 @@ fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>
     if let Some(stream) = &new.stream {
         context.stream(stream)?;
     }
-    if let Some(at) = [Some(occurred.at), occurred.until].into_iter().flatten().find(|at| *at > context.now) {
+    if let Some(at) =
+        [Some(occurred.at), occurred.until].into_iter().flatten().find(|at| *at > context.now)
+    {
         let why = format!("{} UTC is in the future", at.day_time());
-        return Err(context.refuse(RefusalKind::Invalid, why, "Give the time it happened, in UTC; perhaps another zone was meant."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Give the time it happened, in UTC; perhaps another zone was meant.",
+        ));
     }
     if occurred.until.is_some_and(|until| until < occurred.at) {
-        return Err(context.refuse(RefusalKind::Invalid, "it ends before it begins", "Give the earlier time first."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "it ends before it begins",
+            "Give the earlier time first.",
+        ));
     }
     if occurred.precision == Precision::Between && occurred.until.is_none() {
         return Err(context.refuse(
@@ -60,7 +89,8 @@ fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>
         cites.push(Cite { id: (*id).into(), line: *line, how: CitationKind::RestsOn });
     }
     for cite in context.resolve_citations(&text)? {
-        if !cites.iter().any(|existing: &Cite| existing.id == cite.id && existing.line == cite.line) {
+        if !cites.iter().any(|existing: &Cite| existing.id == cite.id && existing.line == cite.line)
+        {
             cites.push(cite);
         }
     }
@@ -69,25 +99,46 @@ fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>
 
 pub(super) fn decide(context: &Context<'_>, command: &MomentCommand) -> Result<Decision, Refusal> {
     match command {
-        MomentCommand::Correct { moment, anew: replacement } => correct(context, *moment, replacement),
+        MomentCommand::Correct { moment, anew: replacement } => {
+            correct(context, *moment, replacement)
+        }
         MomentCommand::Name { milestone, moment } => assign_milestone(context, *milestone, *moment),
     }
 }
 
-fn correct(context: &Context<'_>, id: MomentId, replacement: &NewMoment) -> Result<Decision, Refusal> {
+fn correct(
+    context: &Context<'_>,
+    id: MomentId,
+    replacement: &NewMoment,
+) -> Result<Decision, Refusal> {
     let existing = context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
     context.require_active(id)?;
     let (text, cites) = validate(context, replacement)?;
     let kind = Some(replacement.kind).filter(|kind| *kind != existing.kind);
-    let stream = replacement.stream.clone().filter(|stream| existing.stream.as_ref() != Some(stream));
-    let is_unchanged = existing.text == text && existing.occurred == replacement.occurred && existing.cites == cites;
+    let stream =
+        replacement.stream.clone().filter(|stream| existing.stream.as_ref() != Some(stream));
+    let is_unchanged = existing.text == text
+        && existing.occurred == replacement.occurred
+        && existing.cites == cites;
     if is_unchanged && kind.is_none() && stream.is_none() {
         return Ok(Decision::default());
     }
-    Ok(Event::MomentCorrected { moment: id, occurred: replacement.occurred, text, cites, kind, stream }.into())
+    Ok(Event::MomentCorrected {
+        moment: id,
+        occurred: replacement.occurred,
+        text,
+        cites,
+        kind,
+        stream,
+    }
+    .into())
 }
 
-fn assign_milestone(context: &Context<'_>, milestone: Milestone, moment: Option<MomentId>) -> Result<Decision, Refusal> {
+fn assign_milestone(
+    context: &Context<'_>,
+    milestone: Milestone,
+    moment: Option<MomentId>,
+) -> Result<Decision, Refusal> {
     if context.state.milestones.get(&milestone).copied() == moment {
         return Ok(Decision::default());
     }

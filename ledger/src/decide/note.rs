@@ -11,7 +11,12 @@ pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision
     let text = context.text("the impact", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     // Compare citations too: saving the same text after a retraction drops that dependency.
-    if context.state.impact.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
+    if context
+        .state
+        .impact
+        .last()
+        .is_some_and(|latest| latest.text == text && latest.cites == cites)
+    {
         return Ok(Decision::default());
     }
     Ok(Event::ImpactWritten { text, cites }.into())
@@ -20,7 +25,8 @@ pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision
 pub(super) fn write_status_summary(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.text("the status summary", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
-    if context.state.stand.last().is_some_and(|latest| latest.text == text && latest.cites == cites) {
+    if context.state.stand.last().is_some_and(|latest| latest.text == text && latest.cites == cites)
+    {
         return Ok(Decision::default());
     }
     Ok(Event::StandWritten { text, cites }.into())
@@ -34,14 +40,19 @@ pub(super) fn start_pass(context: &Context<'_>, title: &str) -> Result<Decision,
 /// A pass can be ended only once.
 pub(super) fn end_pass(context: &Context<'_>, end: &PassEnd) -> Result<Decision, Refusal> {
     let Some(current) = context.state.passes.last() else {
-        return Err(context.refuse(RefusalKind::Missing, "no pass was started", "Start one, or write a status summary."));
+        return Err(context.refuse(
+            RefusalKind::Missing,
+            "no pass was started",
+            "Start one, or write a status summary.",
+        ));
     };
     if let Some(ended) = &current.ended {
         let why = format!("pass {} ended on {} UTC", current.number, ended.stamp.at.day_time());
         return Err(context.refuse(RefusalKind::Conflict, why, "Start the next pass."));
     }
     let believed = context.text("the current understanding", &end.believed, MAX_PARAGRAPH_CHARS)?;
-    let fell = context.optional_text("the list of retracted claims", &end.fell, MAX_PARAGRAPH_CHARS)?;
+    let fell =
+        context.optional_text("the list of retracted claims", &end.fell, MAX_PARAGRAPH_CHARS)?;
     let next = context.optional_text("the list of next steps", &end.next, MAX_PARAGRAPH_CHARS)?;
     let mut cites: Vec<Cite> = Vec::new();
     for text in [&believed, &fell, &next] {
@@ -58,23 +69,36 @@ pub(super) fn write_paragraph(context: &Context<'_>, text: &str) -> Result<Decis
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
     let cites = context.resolve_citations(&text)?;
     let paragraph = ParagraphId::next(&context.state.paragraphs);
-    Ok(Event::ParagraphWritten { paragraph, pass: context.state.current_pass(), text, cites }.into())
+    Ok(Event::ParagraphWritten { paragraph, pass: context.state.current_pass(), text, cites }
+        .into())
 }
 
 /// Accepts outdated bases. The paragraph is then in conflict and both texts are kept.
-pub(super) fn revise_paragraph(context: &Context<'_>, paragraph: ParagraphId, bases: &[u64], text: &str) -> Result<Decision, Refusal> {
+pub(super) fn revise_paragraph(
+    context: &Context<'_>,
+    paragraph: ParagraphId,
+    bases: &[u64],
+    text: &str,
+) -> Result<Decision, Refusal> {
     let existing = context.paragraph(paragraph)?;
     let text = context.text("the paragraph", text, MAX_PARAGRAPH_CHARS)?;
-    if bases.is_empty() || !bases.iter().all(|base| existing.versions.iter().any(|version| version.stamp.seq == *base)) {
+    if bases.is_empty()
+        || !bases
+            .iter()
+            .all(|base| existing.versions.iter().any(|version| version.stamp.seq == *base))
+    {
         let why = "the edit is not based on a version of this paragraph";
-        return Err(context.refuse(RefusalKind::Invalid, why, "Reload the paragraph and save again; your text is kept."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Reload the paragraph and save again; your text is kept.",
+        ));
     }
     let cites = context.resolve_citations(&text)?;
     let unchanged = existing.heads == bases
-        && existing
-            .versions
-            .last()
-            .is_some_and(|latest| existing.heads == [latest.stamp.seq] && latest.text == text && latest.cites == cites);
+        && existing.versions.last().is_some_and(|latest| {
+            existing.heads == [latest.stamp.seq] && latest.text == text && latest.cites == cites
+        });
     if unchanged {
         return Ok(Decision::default());
     }

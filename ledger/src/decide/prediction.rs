@@ -17,7 +17,11 @@ pub(super) fn seal(context: &Context<'_>, new: &NewPrediction) -> Result<Decisio
     let about = context.optional_text("the subject", &new.about, MAX_SENTENCE_CHARS)?;
     if new.concerns.is_none() && about.is_empty() {
         let next_step = "Specify the query, dump or measurement that will decide it.";
-        return Err(context.refuse(RefusalKind::Invalid, "the prediction has no subject", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "the prediction has no subject",
+            next_step,
+        ));
     }
     build_sealed(context, &new.stream, &new.expects, new.concerns.clone(), about, None)
 }
@@ -30,7 +34,8 @@ pub(super) fn seal_run(
     run: EvidenceId,
     request: &QueryRequest<'_>,
 ) -> Result<Decision, Refusal> {
-    let concerns = PredictedQuery { source: request.source.to_owned(), query: request.query.clone() };
+    let concerns =
+        PredictedQuery { source: request.source.to_owned(), query: request.query.clone() };
     build_sealed(context, stream, expects, Some(concerns), String::new(), Some(run))
 }
 
@@ -59,7 +64,11 @@ fn build_sealed(
         about: about.clone(),
         run,
         seal: seal.clone(),
-        sealed: Stamp { seq: context.state.seq.saturating_add(1), at: context.now, by: context.permit.actor().id.clone() },
+        sealed: Stamp {
+            seq: context.state.seq.saturating_add(1),
+            at: context.now,
+            by: context.permit.actor().id.clone(),
+        },
         scores: Vec::new(),
     };
     let hint = already_seen(context.state, &candidate).map(|id| {
@@ -67,17 +76,37 @@ fn build_sealed(
     });
     // The run already stores the query.
     let concerns = concerns.filter(|_| run.is_none()).map(Box::new);
-    let event =
-        Event::PredictionSealed { prediction, stream: stream.clone(), text, hypothesis: expects.hypothesis, concerns, about, run, seal };
+    let event = Event::PredictionSealed {
+        prediction,
+        stream: stream.clone(),
+        text,
+        hypothesis: expects.hypothesis,
+        concerns,
+        about,
+        run,
+        seal,
+    };
     Ok(Decision { events: vec![event], hint })
 }
 
 /// SHA-256 of the length-prefixed content and time. The text alone could be guessed, and including
 /// the time makes it verifiable.
-fn compute_seal(context: &Context<'_>, id: PredictionId, text: &str, concerns: Option<&PredictedQuery>, about: &str) -> String {
+fn compute_seal(
+    context: &Context<'_>,
+    id: PredictionId,
+    text: &str,
+    concerns: Option<&PredictedQuery>,
+    about: &str,
+) -> String {
     let query_text = concerns.map_or_else(String::new, |predicted| {
         let window = predicted.query.window;
-        format!("{}\n{}\n{} {}", predicted.source, predicted.query.ask.text(), window.start.0, window.end.0)
+        format!(
+            "{}\n{}\n{} {}",
+            predicted.source,
+            predicted.query.ask.text(),
+            window.start.0,
+            window.end.0
+        )
     });
     let mut hash = Sha256::new_with_prefix("inquest.prediction.1");
     for part in [&id.to_string(), text, &query_text, about, &context.now.0.to_string()] {
@@ -99,25 +128,42 @@ pub(super) fn score(
     evidence: &[EvidenceId],
     why: &str,
 ) -> Result<Decision, Refusal> {
-    let existing = context.state.predictions.get(&prediction).ok_or_else(|| context.not_found(prediction.into()))?;
+    let existing = context
+        .state
+        .predictions
+        .get(&prediction)
+        .ok_or_else(|| context.not_found(prediction.into()))?;
     let why = context.optional_text("the reason", why, MAX_PARAGRAPH_CHARS)?;
     context.resolve_citations(&why)?;
     if score == Score::NotDecidable && why.is_empty() {
         let next_step = "Say in one sentence what would have decided it.";
-        return Err(context.refuse(RefusalKind::Invalid, "no reason is given why it can't be decided", next_step));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            "no reason is given why it can't be decided",
+            next_step,
+        ));
     }
     let evidence = match evidence {
         [] if score == Score::NotDecidable => Vec::new(),
-        _ => context.require_evidence(evidence, "Cite evidence executed after the prediction was sealed.")?,
+        _ => context.require_evidence(
+            evidence,
+            "Cite evidence executed after the prediction was sealed.",
+        )?,
     };
     for id in &evidence {
-        if let Some(executed) = context.evidence(*id)?.executed_at().filter(|executed| *executed < existing.sealed.at) {
+        if let Some(executed) =
+            context.evidence(*id)?.executed_at().filter(|executed| *executed < existing.sealed.at)
+        {
             let why = format!(
                 "{id} was executed on {} UTC, before {prediction} was sealed on {} UTC",
                 executed.day_time(),
                 existing.sealed.at.day_time()
             );
-            return Err(context.refuse(RefusalKind::Invalid, why, "Run the query again and score the prediction with the new result."));
+            return Err(context.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Run the query again and score the prediction with the new result.",
+            ));
         }
     }
     Ok(Event::PredictionScored { prediction, score, evidence, why }.into())

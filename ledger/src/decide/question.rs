@@ -20,7 +20,10 @@ pub(super) fn ask(
     context.resolve_citations(&text)?;
     context.check_window(window)?;
     let optional_field = |name: &str, value: Option<&str>| -> Result<Option<String>, Refusal> {
-        Ok(value.map(|value| context.optional_text(name, value, MAX_TITLE_CHARS)).transpose()?.filter(|value| !value.is_empty()))
+        Ok(value
+            .map(|value| context.optional_text(name, value, MAX_TITLE_CHARS))
+            .transpose()?
+            .filter(|value| !value.is_empty()))
     };
     let hint = broad_question::hint(&text);
     let event = Event::QuestionAsked {
@@ -44,14 +47,22 @@ pub(super) fn mark_seen(context: &Context<'_>, question: QuestionId) -> Result<D
 }
 
 pub(super) fn take(context: &Context<'_>, question: QuestionId) -> Result<Decision, Refusal> {
-    let taken_by_me = context.open_question(question)?.taken.as_ref().is_some_and(|taken| taken.by == context.permit.actor().id);
+    let taken_by_me = context
+        .open_question(question)?
+        .taken
+        .as_ref()
+        .is_some_and(|taken| taken.by == context.permit.actor().id);
     if taken_by_me {
         return Ok(Decision::default());
     }
     Ok(Event::QuestionTaken { question }.into())
 }
 
-pub(super) fn reassign(context: &Context<'_>, question: QuestionId, stream: &StreamKey) -> Result<Decision, Refusal> {
+pub(super) fn reassign(
+    context: &Context<'_>,
+    question: QuestionId,
+    stream: &StreamKey,
+) -> Result<Decision, Refusal> {
     context.stream(stream)?;
     if context.open_question(question)?.stream == *stream {
         return Ok(Decision::default());
@@ -59,10 +70,21 @@ pub(super) fn reassign(context: &Context<'_>, question: QuestionId, stream: &Str
     Ok(Event::QuestionReassigned { question, stream: stream.clone() }.into())
 }
 
-pub(super) fn answer(context: &Context<'_>, question: QuestionId, evidence: &[EvidenceId], text: &str) -> Result<Decision, Refusal> {
+pub(super) fn answer(
+    context: &Context<'_>,
+    question: QuestionId,
+    evidence: &[EvidenceId],
+    text: &str,
+) -> Result<Decision, Refusal> {
     if let Some(hypothesis) = context.open_question(question)?.refutes {
-        let why = format!("{question} would refute {hypothesis}, so the answer must state whether that was observed");
-        return Err(context.refuse(RefusalKind::Invalid, why, "Say on its page whether it was observed: yes, no, or can't tell."));
+        let why = format!(
+            "{question} would refute {hypothesis}, so the answer must state whether that was observed"
+        );
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            why,
+            "Say on its page whether it was observed: yes, no, or can't tell.",
+        ));
     }
     let next_step = "Cite the run, file or statement that answers it. If it could not be checked, close it with that reason.";
     let evidence = context.require_evidence(evidence, next_step)?;
@@ -71,17 +93,30 @@ pub(super) fn answer(context: &Context<'_>, question: QuestionId, evidence: &[Ev
     Ok(Event::QuestionAnswered { question, finding: None, evidence, text }.into())
 }
 
-pub(super) fn close(context: &Context<'_>, question: QuestionId, how: QuestionEnd, why: &str) -> Result<Decision, Refusal> {
+pub(super) fn close(
+    context: &Context<'_>,
+    question: QuestionId,
+    how: QuestionEnd,
+    why: &str,
+) -> Result<Decision, Refusal> {
     let asked = context.open_question(question)?;
     let why = context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?;
     match how {
         QuestionEnd::Answered if asked.answers.is_empty() => {
             let next_step = "Answer it with evidence first, or close it with another resolution.";
-            return Err(context.refuse(RefusalKind::Invalid, "it has no answer on record", next_step));
+            return Err(context.refuse(
+                RefusalKind::Invalid,
+                "it has no answer on record",
+                next_step,
+            ));
         }
         QuestionEnd::Unproven | QuestionEnd::CouldNotLook if why.is_empty() => {
             let next_step = "Describe what was checked, or why it could not be checked.";
-            return Err(context.refuse(RefusalKind::Invalid, "an unanswered question can only be closed with a reason", next_step));
+            return Err(context.refuse(
+                RefusalKind::Invalid,
+                "an unanswered question can only be closed with a reason",
+                next_step,
+            ));
         }
         QuestionEnd::Answered | QuestionEnd::Unproven | QuestionEnd::CouldNotLook => {}
     }
@@ -93,8 +128,16 @@ impl Context<'_> {
     pub(super) fn check_window(&self, window: Option<Window>) -> Result<(), Refusal> {
         match window {
             Some(window) if window.end < window.start => {
-                let why = format!("the window ends {} before it begins {}", window.end.rfc3339(), window.start.rfc3339());
-                Err(self.refuse(RefusalKind::Invalid, why, "Give the earlier time first, both in UTC."))
+                let why = format!(
+                    "the window ends {} before it begins {}",
+                    window.end.rfc3339(),
+                    window.start.rfc3339()
+                );
+                Err(self.refuse(
+                    RefusalKind::Invalid,
+                    why,
+                    "Give the earlier time first, both in UTC.",
+                ))
             }
             _ => Ok(()),
         }

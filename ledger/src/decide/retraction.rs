@@ -15,28 +15,53 @@ pub(super) fn retract(
     why: &str,
     believed: &str,
 ) -> Result<Decision, Refusal> {
-    let refuse = |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
+    let refuse =
+        |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
     match claim {
         AnyId::FindingId(id) => drop(context.active_finding(id)?),
-        AnyId::HypothesisId(_) | AnyId::MomentId(_) if context.state.claimed_at(claim).is_none() => return Err(context.not_found(claim)),
+        AnyId::HypothesisId(_) | AnyId::MomentId(_)
+            if context.state.claimed_at(claim).is_none() =>
+        {
+            return Err(context.not_found(claim));
+        }
         AnyId::HypothesisId(_) | AnyId::MomentId(_) => context.require_active(claim)?,
         AnyId::EvidenceId(id) => drop(context.usable_evidence(id)?),
-        AnyId::ParagraphId(_) => return refuse(format!("{claim} is a paragraph"), "Edit it instead. Earlier versions are kept."),
-        AnyId::QuestionId(_) => return refuse(format!("{claim} is a question"), "Close it."),
-        AnyId::ActionId(_) => return refuse(format!("{claim} is an action"), "Measure its effect instead."),
-        AnyId::FollowUpId(_) => return refuse(format!("{claim} is a follow-up"), "Close it, and say why."),
-        AnyId::PredictionId(_) => {
-            return refuse(format!("{claim} is a prediction"), "Score it instead. A miss is a valid result.");
+        AnyId::ParagraphId(_) => {
+            return refuse(
+                format!("{claim} is a paragraph"),
+                "Edit it instead. Earlier versions are kept.",
+            );
         }
-        AnyId::ContradictionId(_) => return refuse(format!("{claim} is a contradiction"), "Explain it."),
+        AnyId::QuestionId(_) => return refuse(format!("{claim} is a question"), "Close it."),
+        AnyId::ActionId(_) => {
+            return refuse(format!("{claim} is an action"), "Measure its effect instead.");
+        }
+        AnyId::FollowUpId(_) => {
+            return refuse(format!("{claim} is a follow-up"), "Close it, and say why.");
+        }
+        AnyId::PredictionId(_) => {
+            return refuse(
+                format!("{claim} is a prediction"),
+                "Score it instead. A miss is a valid result.",
+            );
+        }
+        AnyId::ContradictionId(_) => {
+            return refuse(format!("{claim} is a contradiction"), "Explain it.");
+        }
         AnyId::RetractionId(_) => {
-            return refuse(format!("{claim} is a retraction"), "Record the claim again, with new supporting evidence.");
+            return refuse(
+                format!("{claim} is a retraction"),
+                "Record the claim again, with new supporting evidence.",
+            );
         }
     }
     let next_step = "Cite the evidence that refutes it. To cite a person, add their statement as evidence first.";
     let refuted_by = context.require_successful_evidence(refuted_by, next_step)?;
     if refuted_by.iter().any(|refuting| AnyId::from(*refuting) == claim) {
-        return refuse(format!("{claim} cannot be the evidence for its own retraction"), "Cite other evidence that refutes it.");
+        return refuse(
+            format!("{claim} cannot be the evidence for its own retraction"),
+            "Cite other evidence that refutes it.",
+        );
     }
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     let believed = context.optional_text("why it was believed", believed, MAX_SENTENCE_CHARS)?;
@@ -53,7 +78,11 @@ fn is_second_review(context: &Context<'_>, claim: AnyId) -> bool {
     finding.recorded.by != context.permit.actor().id && needs_second_review(context.state, finding)
 }
 
-pub(super) fn affirm(context: &Context<'_>, claims: &[AnyId], why: &str) -> Result<Decision, Refusal> {
+pub(super) fn affirm(
+    context: &Context<'_>,
+    claims: &[AnyId],
+    why: &str,
+) -> Result<Decision, Refusal> {
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&why)?;
     let impact = RetractionImpact::of(context.state);
@@ -70,7 +99,10 @@ pub(super) fn affirm(context: &Context<'_>, claims: &[AnyId], why: &str) -> Resu
         // Nothing to do if the claim has already been reaffirmed or revised.
         let Some(flagged) = impact.for_item(*claim) else { continue };
         if !affirmed.iter().any(|existing| existing.claim == *claim) {
-            affirmed.push(AffirmedClaim { claim: *claim, despite: flagged.falls.iter().map(|dependency| dependency.retraction).collect() });
+            affirmed.push(AffirmedClaim {
+                claim: *claim,
+                despite: flagged.falls.iter().map(|dependency| dependency.retraction).collect(),
+            });
         }
     }
     if affirmed.is_empty() {

@@ -41,7 +41,11 @@ pub(super) fn ask(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<D
     if let Some(earlier) = request.purpose.rerun
         && !matches!(context.evidence(earlier)?.what, EvidenceKind::Run(_))
     {
-        return Err(context.refuse(RefusalKind::Invalid, format!("{earlier} is not a query run"), "Only queries can be rerun."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("{earlier} is not a query run"),
+            "Only queries can be rerun.",
+        ));
     }
     if let Some(absence) = request.purpose.control {
         check_control(context, request, absence)?;
@@ -66,41 +70,72 @@ pub(super) fn ask(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<D
 
 /// A control must run the same query over a different window. A different query would prove nothing
 /// about the original.
-fn check_control(context: &Context<'_>, request: &QueryRequest<'_>, absence: EvidenceId) -> Result<(), Refusal> {
-    let invalid = |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
+fn check_control(
+    context: &Context<'_>,
+    request: &QueryRequest<'_>,
+    absence: EvidenceId,
+) -> Result<(), Refusal> {
+    let invalid =
+        |why: String, next_step: &str| Err(context.refuse(RefusalKind::Invalid, why, next_step));
     let EvidenceKind::Run(run) = &context.evidence(absence)?.what else {
-        return invalid(format!("{absence} is not a query run"), "A control is for a query that found nothing.");
+        return invalid(
+            format!("{absence} is not a query run"),
+            "A control is for a query that found nothing.",
+        );
     };
     if absence_of(context.state, absence).is_none() {
-        return invalid(format!("{absence} is not a zero or no-data result"), "Only zero and no-data results need a control.");
+        return invalid(
+            format!("{absence} is not a zero or no-data result"),
+            "Only zero and no-data results need a control.",
+        );
     }
     if run.source != request.source {
-        let why = format!("{absence} queried {}, but the control queries {}", run.source, request.source);
+        let why =
+            format!("{absence} queried {}, but the control queries {}", run.source, request.source);
         return invalid(why, "Run the control on the same source.");
     }
     if run.query.shape() != request.query.shape() {
-        let why = format!("the query differs from {absence} in its index, selector, field or component");
-        return invalid(why, "Change the window only, to one with a known event. Counting alone is enough.");
+        let why =
+            format!("the query differs from {absence} in its index, selector, field or component");
+        return invalid(
+            why,
+            "Change the window only, to one with a known event. Counting alone is enough.",
+        );
     }
     if run.query.window == request.query.window {
-        return invalid(format!("the control uses the same window as {absence}"), "Widen or move the window to one with a known event.");
+        return invalid(
+            format!("the control uses the same window as {absence}"),
+            "Widen or move the window to one with a known event.",
+        );
     }
     Ok(())
 }
 
 /// Records why no control can be run. This does not prove the absence.
-pub(super) fn waive_control(context: &Context<'_>, evidence: EvidenceId, why: &str) -> Result<Decision, Refusal> {
+pub(super) fn waive_control(
+    context: &Context<'_>,
+    evidence: EvidenceId,
+    why: &str,
+) -> Result<Decision, Refusal> {
     context.usable_evidence(evidence)?;
     let why = context.text("the reason", why, MAX_SENTENCE_CHARS)?;
     context.resolve_citations(&why)?;
     match absence_of(context.state, evidence) {
         None => {
             let why = format!("{evidence} is not a zero or no-data result");
-            Err(context.refuse(RefusalKind::Invalid, why, "Only zero and no-data results need a control."))
+            Err(context.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Only zero and no-data results need a control.",
+            ))
         }
         Some(Absence::ControlFailed { control }) => {
             let why = format!("a known event exists: {control} looked for it and did not find it");
-            Err(context.refuse(RefusalKind::Conflict, why, "Use a different query: this one misses a known event."))
+            Err(context.refuse(
+                RefusalKind::Conflict,
+                why,
+                "Use a different query: this one misses a known event.",
+            ))
         }
         Some(_) => Ok(Event::AbsenceExcused { evidence, why }.into()),
     }
@@ -119,8 +154,14 @@ pub(super) fn record_unsent_query(
     if let Some(question) = question {
         context.question(question)?;
     }
-    Ok(Event::QueryNotSent { stream: stream.clone(), source: source.to_owned(), query: query.clone(), reason: reason.clone(), question }
-        .into())
+    Ok(Event::QueryNotSent {
+        stream: stream.clone(),
+        source: source.to_owned(),
+        query: query.clone(),
+        reason: reason.clone(),
+        question,
+    }
+    .into())
 }
 
 pub(super) fn cancel(context: &Context<'_>, evidence: EvidenceId) -> Result<Decision, Refusal> {
@@ -128,8 +169,16 @@ pub(super) fn cancel(context: &Context<'_>, evidence: EvidenceId) -> Result<Deci
         EvidenceKind::Run(run) if run.progress == Progress::Pending => {
             Ok(Event::QueryEnded { evidence, how: QueryEnd::Cancelled, why: String::new() }.into())
         }
-        EvidenceKind::Run(_) => Err(context.refuse(RefusalKind::Conflict, "the query has already ended", "Nothing needs to be done.")),
-        EvidenceKind::Material { .. } => Err(context.refuse(RefusalKind::Invalid, "it is not a query run", "Nothing needs to be done.")),
+        EvidenceKind::Run(_) => Err(context.refuse(
+            RefusalKind::Conflict,
+            "the query has already ended",
+            "Nothing needs to be done.",
+        )),
+        EvidenceKind::Material { .. } => Err(context.refuse(
+            RefusalKind::Invalid,
+            "it is not a query run",
+            "Nothing needs to be done.",
+        )),
     }
 }
 
@@ -166,11 +215,19 @@ fn check_source(context: &Context<'_>, stream: &StreamKey, source: &str) -> Resu
         Some(configured) if configured == source => Ok(()),
         Some(configured) => {
             let why = format!("stream {stream} queries {configured}, not {source}");
-            Err(context.refuse(RefusalKind::Invalid, why, format!("Query {configured}, or open a stream for {source}.")))
+            Err(context.refuse(
+                RefusalKind::Invalid,
+                why,
+                format!("Query {configured}, or open a stream for {source}."),
+            ))
         }
         None => {
             let why = format!("stream {stream} has no source to query");
-            Err(context.refuse(RefusalKind::Invalid, why, "Add a file, a paste or a statement instead, or use the stream of the source."))
+            Err(context.refuse(
+                RefusalKind::Invalid,
+                why,
+                "Add a file, a paste or a statement instead, or use the stream of the source.",
+            ))
         }
     }
 }
@@ -179,18 +236,32 @@ fn check_query(context: &Context<'_>, query: &Query) -> Result<(), Refusal> {
     context.text("the query", query.ask.text(), MAX_QUERY_CHARS)?;
     context.check_window(Some(query.window))?;
     match &query.ask {
-        Ask::PromqlRange { step_secs: 0, .. } => {
-            Err(context.refuse(RefusalKind::Invalid, "the step is 0 seconds", "Give a step of at least 1 second."))
-        }
+        Ask::PromqlRange { step_secs: 0, .. } => Err(context.refuse(
+            RefusalKind::Invalid,
+            "the step is 0 seconds",
+            "Give a step of at least 1 second.",
+        )),
         Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } if index.trim().is_empty() => {
-            Err(context.refuse(RefusalKind::Invalid, "no index is named", "Name an index, an alias or a pattern."))
+            Err(context.refuse(
+                RefusalKind::Invalid,
+                "no index is named",
+                "Name an index, an alias or a pattern.",
+            ))
         }
-        Ask::PromqlRange { .. } | Ask::PromqlInstant { .. } | Ask::QueryDsl { .. } | Ask::QueryString { .. } | Ask::Esql { .. } => Ok(()),
+        Ask::PromqlRange { .. }
+        | Ask::PromqlInstant { .. }
+        | Ask::QueryDsl { .. }
+        | Ask::QueryString { .. }
+        | Ask::Esql { .. } => Ok(()),
     }
 }
 
 /// Checks the required fields of each kind of material.
-fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyRef>) -> Result<(), Refusal> {
+fn check_material(
+    context: &Context<'_>,
+    material: &Material,
+    raw: Option<&BodyRef>,
+) -> Result<(), Refusal> {
     match material {
         Material::File { name } => {
             context.text("the name of the file", name, MAX_SENTENCE_CHARS)?;
@@ -220,7 +291,11 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
             match lines {
                 Some((first, last)) if *first == 0 || last < first => {
                     let why = format!("lines {first} to {last} are not a valid range");
-                    Err(context.refuse(RefusalKind::Invalid, why, "Give the first line, from 1, and then the last."))
+                    Err(context.refuse(
+                        RefusalKind::Invalid,
+                        why,
+                        "Give the first line, from 1, and then the last.",
+                    ))
                 }
                 _ => Ok(()),
             }
@@ -228,7 +303,10 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
         Material::Statement { who, said_at, .. } => {
             context.text("the speaker", who, MAX_TITLE_CHARS)?;
             if *said_at > context.now {
-                let why = format!("the statement is dated {} UTC, which is in the future", said_at.day_time());
+                let why = format!(
+                    "the statement is dated {} UTC, which is in the future",
+                    said_at.day_time()
+                );
                 return Err(context.refuse(RefusalKind::Invalid, why, "Give the time in UTC."));
             }
             Ok(())
@@ -239,6 +317,10 @@ fn check_material(context: &Context<'_>, material: &Material, raw: Option<&BodyR
 fn check_bytes(context: &Context<'_>, raw: Option<&BodyRef>) -> Result<(), Refusal> {
     match raw {
         Some(_) => Ok(()),
-        None => Err(context.refuse(RefusalKind::Invalid, "the content is missing", "Attach the file, text or image.")),
+        None => Err(context.refuse(
+            RefusalKind::Invalid,
+            "the content is missing",
+            "Attach the file, text or image.",
+        )),
     }
 }

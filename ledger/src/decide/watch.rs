@@ -19,14 +19,26 @@ pub(super) fn decide(context: &Context<'_>, command: &WatchCommand) -> Result<De
 
 fn pin(context: &Context<'_>, evidence: EvidenceId, every_secs: u32) -> Result<Decision, Refusal> {
     if !INTERVAL_RANGE_SECS.contains(&every_secs) {
-        let why =
-            format!("{every_secs} s is shorter than {} s or longer than {} s", INTERVAL_RANGE_SECS.start(), INTERVAL_RANGE_SECS.end());
+        let why = format!(
+            "{every_secs} s is shorter than {} s or longer than {} s",
+            INTERVAL_RANGE_SECS.start(),
+            INTERVAL_RANGE_SECS.end()
+        );
         return Err(context.refuse(RefusalKind::Invalid, why, "60 s is usual."));
     }
     if !matches!(&context.usable_evidence(evidence)?.what, EvidenceKind::Run(_)) {
-        return Err(context.refuse(RefusalKind::Invalid, format!("{evidence} is not a query run"), "Choose a query run to repeat."));
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("{evidence} is not a query run"),
+            "Choose a query run to repeat.",
+        ));
     }
-    if context.state.watch.as_ref().is_some_and(|watch| watch.evidence == evidence && watch.every_secs == every_secs) {
+    if context
+        .state
+        .watch
+        .as_ref()
+        .is_some_and(|watch| watch.evidence == evidence && watch.every_secs == every_secs)
+    {
         return Ok(Decision::default());
     }
     Ok(Event::WatchPinned { evidence, every_secs }.into())

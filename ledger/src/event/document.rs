@@ -22,8 +22,16 @@ pub enum Part {
 
 impl Part {
     /// In document order.
-    pub const ALL: [Self; 8] =
-        [Self::Summary, Self::Impact, Self::WhatHappened, Self::Findings, Self::Hypotheses, Self::Actions, Self::NotKnown, Self::FollowUps];
+    pub const ALL: [Self; 8] = [
+        Self::Summary,
+        Self::Impact,
+        Self::WhatHappened,
+        Self::Findings,
+        Self::Hypotheses,
+        Self::Actions,
+        Self::NotKnown,
+        Self::FollowUps,
+    ];
 
     /// The section's URL fragment.
     pub fn anchor(self) -> &'static str {

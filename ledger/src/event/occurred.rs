@@ -29,7 +29,14 @@ impl Occurred {
 
     /// Like [`Self::short`], with the year: `10 Sep 2026 13:18 to 15:49`.
     pub fn full(self) -> String {
-        self.format_with(|at| at.day_time().rsplit_once(':').map_or_else(String::new, |(minute, _)| minute.to_owned()), Micros::day_time)
+        self.format_with(
+            |at| {
+                at.day_time()
+                    .rsplit_once(':')
+                    .map_or_else(String::new, |(minute, _)| minute.to_owned())
+            },
+            Micros::day_time,
+        )
     }
 
     fn format_with(self, minute: fn(Micros) -> String, second: fn(Micros) -> String) -> String {
@@ -41,7 +48,11 @@ impl Occurred {
         };
         match self.until {
             Some(until) if self.precision == Precision::Between => {
-                format!("between {}", format_time_range(&format_time(self.at), &format_time(until)).replacen(" to ", " and ", 1))
+                format!(
+                    "between {}",
+                    format_time_range(&format_time(self.at), &format_time(until))
+                        .replacen(" to ", " and ", 1)
+                )
             }
             Some(until) => format_time_range(&format_time(self.at), &format_time(until)),
             None if self.open => format!("since {}, not ended", format_time(self.at)),
@@ -54,7 +65,9 @@ impl Occurred {
 pub fn format_time_range(from: &str, to: &str) -> String {
     match (from.rsplit_once(' '), to.rsplit_once(' ')) {
         _ if from == to => from.to_owned(),
-        (Some((day, _)), Some((same, time))) if day == same && time.contains(':') => format!("{from} to {time}"),
+        (Some((day, _)), Some((same, time))) if day == same && time.contains(':') => {
+            format!("{from} to {time}")
+        }
         _ => format!("{from} to {to}"),
     }
 }
@@ -126,7 +139,9 @@ impl MomentKind {
     }
 
     /// Also accepts the boolean `change` field of older records.
-    pub(crate) fn deserialize_kind_or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+    pub(crate) fn deserialize_kind_or_flag<'de, D: Deserializer<'de>>(
+        from: D,
+    ) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(untagged)]
         enum Stored {
@@ -157,7 +172,8 @@ pub enum Milestone {
 
 impl Milestone {
     /// In lifecycle order.
-    pub const ALL: [Self; 5] = [Self::Onset, Self::Detected, Self::Responding, Self::Mitigated, Self::Resolved];
+    pub const ALL: [Self; 5] =
+        [Self::Onset, Self::Detected, Self::Responding, Self::Mitigated, Self::Resolved];
 
     /// The serialized name.
     pub fn as_str(self) -> &'static str {
@@ -227,13 +243,19 @@ mod tests {
         let until = |secs: i64| Occurred { until: Some(AT.plus_secs(secs)), ..point };
         assert_eq!(until(600).short(), "10 Sep 14:10 to 14:20");
         assert_eq!(until(86_400).full(), "10 Sep 2026 14:10 to 11 Sep 2026 14:10");
-        assert_eq!(Occurred { precision: Precision::Between, ..until(600) }.short(), "between 10 Sep 14:10 and 14:20");
+        assert_eq!(
+            Occurred { precision: Precision::Between, ..until(600) }.short(),
+            "between 10 Sep 14:10 and 14:20"
+        );
         assert_eq!(Occurred { open: true, ..point }.short(), "since 10 Sep 14:10, not ended");
     }
 
     #[test]
     fn joins_dates_and_collapses_equal_times() {
         assert_eq!(format_time_range("2 Sep 2026", "10 Sep 2026"), "2 Sep 2026 to 10 Sep 2026");
-        assert_eq!(format_time_range("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"), "10 Sep 2026 13:30:00");
+        assert_eq!(
+            format_time_range("10 Sep 2026 13:30:00", "10 Sep 2026 13:30:00"),
+            "10 Sep 2026 13:30:00"
+        );
     }
 }

@@ -132,7 +132,8 @@ impl Cite {
     /// Whether this cites evidence or a finding as support. A hypothesis is unproven and does not
     /// count.
     pub fn is_evidential(&self) -> bool {
-        self.how == CitationKind::RestsOn && matches!(self.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
+        self.how == CitationKind::RestsOn
+            && matches!(self.id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
     }
 }
 

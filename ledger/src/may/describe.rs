@@ -1,7 +1,10 @@
 //! Describes operations for refusal messages.
 
 use super::Act;
-use crate::command::{ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, MomentCommand, WatchCommand};
+use crate::command::{
+    ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, MomentCommand,
+    WatchCommand,
+};
 
 /// Returns a phrase such as "closing the incident".
 pub(crate) fn describe_act(act: Act<'_>) -> String {
@@ -11,7 +14,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Act::OpenIncident => return "opening an incident".to_owned(),
         Act::GetHelp(stream) => return format!("completing a query on stream {stream}"),
         Act::MakeLink => return "managing join links".to_owned(),
-        Act::MakeUploadToken(stream) => return format!("creating an upload token for stream {stream}"),
+        Act::MakeUploadToken(stream) => {
+            return format!("creating an upload token for stream {stream}");
+        }
         Act::Redact => return "redacting the record".to_owned(),
         Act::RunHouse => return "managing people and sources".to_owned(),
         Act::Write(command) => command,
@@ -33,7 +38,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::AskQuestion { stream, .. } => format!("asking stream {stream} a question"),
         Command::SeeQuestion { question } => format!("marking {question} as seen"),
         Command::TakeQuestion { question } => format!("taking {question}"),
-        Command::ReassignQuestion { question, .. } => format!("sending {question} to another stream"),
+        Command::ReassignQuestion { question, .. } => {
+            format!("sending {question} to another stream")
+        }
         Command::AnswerQuestion { question, .. } => format!("answering {question}"),
         Command::CloseQuestion { question, .. } => format!("closing {question}"),
         Command::AskQuery { source, .. } => format!("querying source {source}"),
@@ -44,7 +51,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::CompleteFinding { finding, .. } => format!("completing {finding}"),
         Command::AmendFinding { finding, .. } => format!("amending {finding}"),
         Command::Mend(FixCommand::Mend { finding, .. }) => format!("recording a fix for {finding}"),
-        Command::Mend(FixCommand::Check { finding, .. }) => format!("checking the fix for {finding}"),
+        Command::Mend(FixCommand::Check { finding, .. }) => {
+            format!("checking the fix for {finding}")
+        }
         Command::RetractClaim { claim, .. } => format!("retracting {claim}"),
         Command::AffirmClaims { claims, .. } => {
             let names: Vec<String> = claims.iter().map(ToString::to_string).collect();
@@ -54,16 +63,24 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::ProposeHypothesis { .. } => "proposing a hypothesis".to_owned(),
         Command::AddRefuters { hypothesis, .. } => format!("adding a refuter to {hypothesis}"),
         Command::LookFor { question, .. } => format!("recording whether {question} was observed"),
-        Command::RelateHypothesis { hypothesis, other, .. } => format!("relating {hypothesis} to {other}"),
+        Command::RelateHypothesis { hypothesis, other, .. } => {
+            format!("relating {hypothesis} to {other}")
+        }
         Command::DemoteHypothesis { hypothesis, .. } => format!("demoting {hypothesis}"),
         Command::ProposeCause { hypothesis, .. } => format!("proposing {hypothesis} as the cause"),
-        Command::RateEvidence { hypothesis, evidence, .. } => format!("rating {evidence} for {hypothesis}"),
-        Command::ExpectAnswer { question, hypothesis, .. } => format!("expecting an answer to {question} under {hypothesis}"),
+        Command::RateEvidence { hypothesis, evidence, .. } => {
+            format!("rating {evidence} for {hypothesis}")
+        }
+        Command::ExpectAnswer { question, hypothesis, .. } => {
+            format!("expecting an answer to {question} under {hypothesis}")
+        }
         Command::ExcuseAbsence { evidence, .. } => format!("waiving the control for {evidence}"),
         Command::SealPrediction(_) => "sealing a prediction".to_owned(),
         Command::ScorePrediction { prediction, .. } => format!("scoring {prediction}"),
         Command::NoteContradiction { .. } => "noting a contradiction".to_owned(),
-        Command::ExplainContradiction { contradiction, .. } => format!("explaining {contradiction}"),
+        Command::ExplainContradiction { contradiction, .. } => {
+            format!("explaining {contradiction}")
+        }
         Command::Action(command) => describe_action(command),
         Command::Watch(WatchCommand::Pin { evidence, .. }) => format!("watching {evidence}"),
         Command::Watch(WatchCommand::End { .. }) => "ending the watch".to_owned(),
@@ -76,7 +93,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::ReviseParagraph { paragraph, .. } => format!("saving {paragraph}"),
         Command::AddMoments { .. } => "adding timeline entries".to_owned(),
         Command::Moment(MomentCommand::Correct { moment, .. }) => format!("correcting {moment}"),
-        Command::Moment(MomentCommand::Name { milestone, .. }) => format!("setting the milestone \"{}\"", milestone.as_str()),
+        Command::Moment(MomentCommand::Name { milestone, .. }) => {
+            format!("setting the milestone \"{}\"", milestone.as_str())
+        }
     }
 }
 
@@ -98,7 +117,9 @@ fn describe_document(command: &DocumentCommand) -> String {
     match command {
         DocumentCommand::Write { .. } => "writing a part of the post-mortem".to_owned(),
         DocumentCommand::Pin { id, pinned: true } => format!("including {id} in the post-mortem"),
-        DocumentCommand::Pin { id, pinned: false } => format!("leaving {id} out of the post-mortem"),
+        DocumentCommand::Pin { id, pinned: false } => {
+            format!("leaving {id} out of the post-mortem")
+        }
         DocumentCommand::Comment { on, .. } => format!("commenting on {on}"),
         DocumentCommand::SetAlias { .. } => "setting an alias".to_owned(),
         DocumentCommand::Publish { .. } => "publishing the post-mortem".to_owned(),

@@ -27,9 +27,17 @@ pub fn brief(state: &State) -> Option<Document> {
         section("marked", "Items that depend on retracted claims", list_flagged(state)),
         section("streams", "Streams", list_streams(state)),
     ];
-    let sections: Vec<_> = sections.into_iter().filter(|section| !section.blocks.is_empty()).collect();
+    let sections: Vec<_> =
+        sections.into_iter().filter(|section| !section.blocks.is_empty()).collect();
     let fallen = find_retracted(state, &sections);
-    Some(Document { title: format!("{title}: handover brief"), facts, lint: Vec::new(), sections, fallen, seq })
+    Some(Document {
+        title: format!("{title}: handover brief"),
+        facts,
+        lint: Vec::new(),
+        sections,
+        fallen,
+        seq,
+    })
 }
 
 /// Prefilled values for the form that ends a pass.
@@ -46,25 +54,44 @@ pub struct PassDraft {
 /// Drafts the summary of the current pass. Fields with nothing to report are empty.
 pub fn pass_draft(state: &State) -> PassDraft {
     let began = state.passes.last().map_or(0, |pass| pass.started.seq);
-    let believed = state.hypotheses.values().filter_map(|hypothesis| match state_of(state, hypothesis) {
-        alive @ (HypothesisState::Surviving(_) | HypothesisState::Contradicted) => {
-            Some(format!("- {} {} ({})", hypothesis.id, single_line(&hypothesis.text), state_label(alive)))
-        }
-        _ => None,
-    });
+    let believed =
+        state.hypotheses.values().filter_map(|hypothesis| match state_of(state, hypothesis) {
+            alive @ (HypothesisState::Surviving(_) | HypothesisState::Contradicted) => {
+                Some(format!(
+                    "- {} {} ({})",
+                    hypothesis.id,
+                    single_line(&hypothesis.text),
+                    state_label(alive)
+                ))
+            }
+            _ => None,
+        });
     let fell = state.retractions.values().filter(|retraction| retraction.stamp.seq > began);
-    let fell = fell.map(|retraction| format!("- {}: {} {}", retraction.id, retraction.claim, single_line(&retraction.why)));
-    let disputed = state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
-    let disputed = disputed.map(|contradiction| format!("- {}: which is correct? {}", contradiction.id, single_line(&contradiction.text)));
-    let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
+    let fell = fell.map(|retraction| {
+        format!("- {}: {} {}", retraction.id, retraction.claim, single_line(&retraction.why))
+    });
+    let disputed =
+        state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
+    let disputed = disputed.map(|contradiction| {
+        format!("- {}: which is correct? {}", contradiction.id, single_line(&contradiction.text))
+    });
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.answers.is_empty() && question.closed.is_none());
     let open = open.map(|question| format!("- {} {}", question.id, single_line(&question.text)));
     let lines = |lines: Vec<String>| lines.join("\n");
-    PassDraft { believed: lines(believed.collect()), fell: lines(fell.collect()), next: lines(disputed.chain(open).collect()) }
+    PassDraft {
+        believed: lines(believed.collect()),
+        fell: lines(fell.collect()),
+        next: lines(disputed.chain(open).collect()),
+    }
 }
 
 fn summarize_last_pass(state: &State) -> Vec<Block> {
     let Some(pass) = state.passes.last() else { return Vec::new() };
-    let Some(ended) = state.passes.iter().rev().find_map(|pass| Some((pass, pass.ended.as_ref()?))) else {
+    let Some(ended) = state.passes.iter().rev().find_map(|pass| Some((pass, pass.ended.as_ref()?)))
+    else {
         return vec![Block::Prose(Prose(format!(
             "Pass {}, {}, since {} UTC.",
             pass.number,
@@ -73,9 +100,15 @@ fn summarize_last_pass(state: &State) -> Vec<Block> {
         )))];
     };
     let (pass, ended) = ended;
-    let mut blocks =
-        vec![Block::Heading(format!("{}. {}, ended {} UTC", pass.number, single_line(&pass.title), format_time(ended.stamp.at)))];
-    for (name, text) in [("Believed", &ended.believed), ("Retracted", &ended.fell), ("Next", &ended.next)] {
+    let mut blocks = vec![Block::Heading(format!(
+        "{}. {}, ended {} UTC",
+        pass.number,
+        single_line(&pass.title),
+        format_time(ended.stamp.at)
+    ))];
+    for (name, text) in
+        [("Believed", &ended.believed), ("Retracted", &ended.fell), ("Next", &ended.next)]
+    {
         if !text.is_empty() {
             blocks.push(Block::Prose(Prose(format!("**{name}**\n\n{text}"))));
         }
@@ -86,17 +119,32 @@ fn summarize_last_pass(state: &State) -> Vec<Block> {
 fn list_live_hypotheses(state: &State) -> Vec<Block> {
     let rows = state.hypotheses.values().filter_map(|hypothesis| {
         let text = match state_of(state, hypothesis) {
-            HypothesisState::Hunch | HypothesisState::Refuted | HypothesisState::Demoted | HypothesisState::Retracted => return None,
+            HypothesisState::Hunch
+            | HypothesisState::Refuted
+            | HypothesisState::Demoted
+            | HypothesisState::Retracted => return None,
             alive => state_label(alive),
         };
-        let unchecked = hypothesis.refuters.iter().filter(|refuter| refuter.looks.is_empty()).map(|refuter| refuter.question.to_string());
-        Some([hypothesis.id.to_string(), single_line(&hypothesis.text), text, unchecked.collect::<Vec<_>>().join(" ")])
+        let unchecked = hypothesis
+            .refuters
+            .iter()
+            .filter(|refuter| refuter.looks.is_empty())
+            .map(|refuter| refuter.question.to_string());
+        Some([
+            hypothesis.id.to_string(),
+            single_line(&hypothesis.text),
+            text,
+            unchecked.collect::<Vec<_>>().join(" "),
+        ])
     });
     table(["Id", "Claim", "State", "Open tests"], rows.collect())
 }
 
 fn list_open_questions(state: &State) -> Vec<Block> {
-    let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.answers.is_empty() && question.closed.is_none());
     let rows = open.map(|question| {
         let status = match (&question.taken, &question.seen) {
             (Some(_), _) => "taken",
@@ -133,9 +181,11 @@ fn list_actions(state: &State) -> Vec<Block> {
 }
 
 fn list_contradictions(state: &State) -> Vec<Block> {
-    let open = state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
+    let open =
+        state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
     let rows = open.map(|contradiction| {
-        let sides = contradiction.sides.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
+        let sides =
+            contradiction.sides.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
         [contradiction.id.to_string(), single_line(&contradiction.text), sides]
     });
     table(["Id", "Contradiction", "Sides"], rows.collect())

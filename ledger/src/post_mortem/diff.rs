@@ -20,9 +20,18 @@ pub fn diff(before: &Document, now: &Document) -> Vec<Difference> {
     let mut differences = Vec::new();
     for section in &now.sections {
         let old = before.sections.iter().find(|old| old.anchor == section.anchor);
-        compare(section, &old.map(split_section).unwrap_or_default(), &split_section(section), &mut differences);
+        compare(
+            section,
+            &old.map(split_section).unwrap_or_default(),
+            &split_section(section),
+            &mut differences,
+        );
     }
-    for removed in before.sections.iter().filter(|old| !now.sections.iter().any(|section| section.anchor == old.anchor)) {
+    for removed in before
+        .sections
+        .iter()
+        .filter(|old| !now.sections.iter().any(|section| section.anchor == old.anchor))
+    {
         compare(removed, &split_section(removed), &[], &mut differences);
     }
     differences
@@ -37,11 +46,16 @@ fn split_section(section: &Section) -> Vec<Piece> {
         match block {
             // A drawing's entries are compared through the table below it.
             Block::Heading(_) | Block::Drawing { .. } => {}
-            Block::Prose(Prose(text)) | Block::Chart { caption: Prose(text), .. } => pieces.push((text.clone(), text.clone())),
+            Block::Prose(Prose(text)) | Block::Chart { caption: Prose(text), .. } => {
+                pieces.push((text.clone(), text.clone()))
+            }
             Block::Table { rows, .. } => {
                 for row in rows {
                     let name = row.first().map(|cell| cell.0.clone()).unwrap_or_default();
-                    pieces.push((name, row.iter().map(|cell| cell.0.as_str()).collect::<Vec<_>>().join(" | ")));
+                    pieces.push((
+                        name,
+                        row.iter().map(|cell| cell.0.as_str()).collect::<Vec<_>>().join(" | "),
+                    ));
                 }
             }
         }

@@ -45,7 +45,9 @@ pub(super) fn state_label(state: HypothesisState) -> String {
         HypothesisState::Hunch => "hunch".to_owned(),
         HypothesisState::Untested => "untested".to_owned(),
         HypothesisState::Surviving(1) => "surviving, 1 attempt to refute it".to_owned(),
-        HypothesisState::Surviving(attempts) => format!("surviving, {attempts} attempts to refute it"),
+        HypothesisState::Surviving(attempts) => {
+            format!("surviving, {attempts} attempts to refute it")
+        }
         HypothesisState::Inconclusive => "inconclusive".to_owned(),
         HypothesisState::Contradicted => "contradicted".to_owned(),
         HypothesisState::Demoted => "demoted to a trigger".to_owned(),

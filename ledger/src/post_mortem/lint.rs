@@ -1,9 +1,14 @@
 //! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
 use crate::event::{CitationKind, Milestone, Part};
-use crate::id::{ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId};
+use crate::id::{
+    ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
+};
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, missing_milestones, state_of, verdict_of};
+use crate::rules::{
+    Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, missing_milestones,
+    state_of, verdict_of,
+};
 use crate::state::{AuthoredText, State};
 use crate::text::{citations, one_line};
 use serde::{Deserialize, Serialize};
@@ -62,35 +67,51 @@ pub enum Lint {
 impl Lint {
     pub fn message(&self) -> String {
         match self {
-            Self::UncitedNumber { place, sentence } => format!("{} states a number and cites nothing: \"{sentence}\"", place.label()),
-            Self::RelativeTime { place, words } => format!("{} says \"{words}\", which depends on when it is read", place.label()),
+            Self::UncitedNumber { place, sentence } => {
+                format!("{} states a number and cites nothing: \"{sentence}\"", place.label())
+            }
+            Self::RelativeTime { place, words } => {
+                format!("{} says \"{words}\", which depends on when it is read", place.label())
+            }
             Self::RestsOnFallen(id) => format!("{id} depends on a retracted claim"),
-            Self::TextRestsOnFallen(place) => format!("{} depends on a retracted claim", place.label()),
+            Self::TextRestsOnFallen(place) => {
+                format!("{} depends on a retracted claim", place.label())
+            }
             Self::AbsenceUnproven { finding, absence: Absence::ControlFailed { control } } => {
                 format!("{finding} is a finding of absence whose control failed ({control})")
             }
-            Self::AbsenceUnproven { finding, .. } => format!("{finding} is a finding of absence that no control has proven"),
+            Self::AbsenceUnproven { finding, .. } => {
+                format!("{finding} is a finding of absence that no control has proven")
+            }
             Self::OpenQuestion(question) => format!("{question} is open"),
             Self::OpenContradiction(contradiction) => format!("{contradiction} is not explained"),
             Self::NeverAttacked(hypothesis) => format!("{hypothesis} was never tested"),
-            Self::CauseRefuted(hypothesis) => format!("{hypothesis} was proposed as the cause, and refuted since"),
+            Self::CauseRefuted(hypothesis) => {
+                format!("{hypothesis} was proposed as the cause, and refuted since")
+            }
             Self::Unmeasured { action, why: Unmeasured::NoExpectation } => {
                 format!("{action} is unmeasured: no expected effect was recorded")
             }
-            Self::Unmeasured { action, why: Unmeasured::TooFewPoints } => format!("{action} was measured over too few points to tell"),
+            Self::Unmeasured { action, why: Unmeasured::TooFewPoints } => {
+                format!("{action} was measured over too few points to tell")
+            }
             Self::Unmeasured { action, .. } => format!("{action} is unmeasured"),
             Self::Conflict(paragraph) => format!("{paragraph} has conflicting edits"),
             Self::FollowUpLacks { follow_up, lacks } => format!("{follow_up} has {lacks}"),
             Self::MendUnchecked(finding) => format!("{finding} has a fix that nobody has checked"),
             Self::MendMisses(finding) => format!("{finding} has a fix that does not address it"),
-            Self::NoMoment(milestone) => format!("No timeline entry is marked as \"{}\"", milestone.as_str()),
+            Self::NoMoment(milestone) => {
+                format!("No timeline entry is marked as \"{}\"", milestone.as_str())
+            }
         }
     }
 
     /// The item to open in order to resolve this point, if it concerns one.
     pub fn target(&self) -> Option<AnyId> {
         match self {
-            Self::UncitedNumber { place, .. } | Self::RelativeTime { place, .. } | Self::TextRestsOnFallen(place) => match place {
+            Self::UncitedNumber { place, .. }
+            | Self::RelativeTime { place, .. }
+            | Self::TextRestsOnFallen(place) => match place {
                 Place::Impact | Place::Stand | Place::Part(_) => None,
                 Place::Thing(id) => Some(*id),
             },
@@ -134,8 +155,18 @@ pub enum Place {
 
 const MAX_SENTENCE_CHARS: usize = 160;
 
-const RELATIVE_TIMES: [&str; 10] =
-    ["yesterday", "today", "tomorrow", "last night", "this morning", "tonight", "an hour ago", "recently", "just now", "minutes ago"];
+const RELATIVE_TIMES: [&str; 10] = [
+    "yesterday",
+    "today",
+    "tomorrow",
+    "last night",
+    "this morning",
+    "tonight",
+    "an hour ago",
+    "recently",
+    "just now",
+    "minutes ago",
+];
 
 /// Returns all open points in reading order.
 pub fn lint(state: &State) -> Vec<Lint> {
@@ -144,21 +175,31 @@ pub fn lint(state: &State) -> Vec<Lint> {
     for (place, versions) in [(Place::Impact, &state.impact), (Place::Stand, &state.stand)] {
         if let Some(latest) = versions.last().map(AsRef::<AuthoredText>::as_ref) {
             check_text(place, &latest.text, &mut lints);
-            lints.extend(impact.for_citations(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)));
+            lints.extend(
+                impact.for_citations(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)),
+            );
         }
     }
     for (part, written) in &state.parts {
         check_text(Place::Part(*part), &written.text, &mut lints);
-        lints.extend(impact.for_citations(state, &written.cites).map(|_| Lint::TextRestsOnFallen(Place::Part(*part))));
+        lints.extend(
+            impact
+                .for_citations(state, &written.cites)
+                .map(|_| Lint::TextRestsOnFallen(Place::Part(*part))),
+        );
     }
     for paragraph in state.paragraphs.values() {
-        for version in paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq)) {
+        for version in
+            paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq))
+        {
             check_text(Place::Thing(paragraph.id.into()), &version.text, &mut lints);
         }
         lints.extend((paragraph.heads.len() > 1).then_some(Lint::Conflict(paragraph.id)));
         check_dependencies(&impact, paragraph.id.into(), &mut lints);
     }
-    for moment in state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into())) {
+    for moment in
+        state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into()))
+    {
         // An entry's citations cover its whole text.
         if !moment.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
             check_text(Place::Thing(moment.id.into()), &moment.text, &mut lints);
@@ -166,9 +207,12 @@ pub fn lint(state: &State) -> Vec<Lint> {
         check_dependencies(&impact, moment.id.into(), &mut lints);
     }
     lints.extend(missing_milestones(state).into_iter().map(Lint::NoMoment));
-    for finding in state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into())) {
+    for finding in
+        state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()))
+    {
         let unproven = absence_of_finding(state, finding).filter(|absence| !absence.holds());
-        lints.extend(unproven.map(|absence| Lint::AbsenceUnproven { finding: finding.id, absence }));
+        lints
+            .extend(unproven.map(|absence| Lint::AbsenceUnproven { finding: finding.id, absence }));
         lints.extend(finding.mended.as_ref().and_then(|mended| match &mended.checked {
             None => Some(Lint::MendUnchecked(finding.id)),
             Some((_, false, _)) => Some(Lint::MendMisses(finding.id)),
@@ -179,13 +223,17 @@ pub fn lint(state: &State) -> Vec<Lint> {
     for hypothesis in state.hypotheses.values() {
         match state_of(state, hypothesis) {
             HypothesisState::Untested => lints.push(Lint::NeverAttacked(hypothesis.id)),
-            HypothesisState::Refuted if hypothesis.cause.is_some() => lints.push(Lint::CauseRefuted(hypothesis.id)),
+            HypothesisState::Refuted if hypothesis.cause.is_some() => {
+                lints.push(Lint::CauseRefuted(hypothesis.id))
+            }
             _ => {}
         }
         check_dependencies(&impact, hypothesis.id.into(), &mut lints);
     }
     for contradiction in state.contradictions.values() {
-        lints.extend(contradiction.explained.is_none().then_some(Lint::OpenContradiction(contradiction.id)));
+        lints.extend(
+            contradiction.explained.is_none().then_some(Lint::OpenContradiction(contradiction.id)),
+        );
         check_dependencies(&impact, contradiction.id.into(), &mut lints);
     }
     for action in state.actions.values() {
@@ -199,7 +247,8 @@ pub fn lint(state: &State) -> Vec<Lint> {
             follow_up.owner.is_empty().then_some("no owner"),
             follow_up.due.is_none().then_some("no due date"),
             follow_up.ticket.is_empty().then_some("no ticket"),
-            (follow_up.answers.is_none() && follow_up.cites.is_empty()).then_some("no claim that it addresses"),
+            (follow_up.answers.is_none() && follow_up.cites.is_empty())
+                .then_some("no claim that it addresses"),
         ];
         let lacks: Vec<&str> = lacks.into_iter().flatten().collect();
         if !lacks.is_empty() {
@@ -207,9 +256,15 @@ pub fn lint(state: &State) -> Vec<Lint> {
         }
         check_dependencies(&impact, follow_up.id.into(), &mut lints);
     }
-    let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.answers.is_empty() && question.closed.is_none());
     // An unanswered refuter is reported through its hypothesis.
-    lints.extend(open.filter(|question| question.refutes.is_none()).map(|question| Lint::OpenQuestion(question.id)));
+    lints.extend(
+        open.filter(|question| question.refutes.is_none())
+            .map(|question| Lint::OpenQuestion(question.id)),
+    );
     lints
 }
 
@@ -220,13 +275,21 @@ fn check_dependencies(impact: &RetractionImpact, id: AnyId, lints: &mut Vec<Lint
 /// Checks each sentence for uncited numbers and relative times.
 fn check_text(place: Place, text: &str, lints: &mut Vec<Lint>) {
     for sentence in split_sentences(text) {
-        let cited = citations(&sentence).iter().any(|(id, _)| matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
+        let cited = citations(&sentence)
+            .iter()
+            .any(|(id, _)| matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
         if !cited && contains_number(&sentence) {
-            lints.push(Lint::UncitedNumber { place, sentence: one_line(&sentence, MAX_SENTENCE_CHARS) });
+            lints.push(Lint::UncitedNumber {
+                place,
+                sentence: one_line(&sentence, MAX_SENTENCE_CHARS),
+            });
         }
         let lower = sentence.to_lowercase();
-        let relative = RELATIVE_TIMES.iter().find(|words| lower.match_indices(**words).any(|(at, _)| is_word(&lower, at, words.len())));
-        lints.extend(relative.map(|words| Lint::RelativeTime { place, words: (*words).to_owned() }));
+        let relative = RELATIVE_TIMES.iter().find(|words| {
+            lower.match_indices(**words).any(|(at, _)| is_word(&lower, at, words.len()))
+        });
+        lints
+            .extend(relative.map(|words| Lint::RelativeTime { place, words: (*words).to_owned() }));
     }
 }
 
@@ -264,21 +327,41 @@ fn contains_number(sentence: &str) -> bool {
     for (index, part) in sentence.split('`').enumerate() {
         outside.push_str(if index % 2 == 0 { part } else { " " });
     }
-    let words: Vec<&str> =
-        outside.split_whitespace().map(|word| word.trim_matches(|character: char| "(),;:.!?\"'".contains(character))).collect();
+    let words: Vec<&str> = outside
+        .split_whitespace()
+        .map(|word| word.trim_matches(|character: char| "(),;:.!?\"'".contains(character)))
+        .collect();
     words.iter().enumerate().any(|(index, word)| {
-        let neighbours = [index.checked_sub(1).and_then(|before| words.get(before)), words.get(index + 1)];
+        let neighbours =
+            [index.checked_sub(1).and_then(|before| words.get(before)), words.get(index + 1)];
         // "2 to 10 September", "3 and 4 May".
-        let begins_days = words.get(index + 1).is_some_and(|next| ["to", "and", "or"].contains(next))
-            && words.get(index + 3).is_some_and(|next| is_month(next));
-        let beside_month = begins_days || neighbours.into_iter().flatten().any(|next| is_month(next));
-        word.starts_with(|first: char| first.is_ascii_digit()) && !beside_month && !is_time_or_version(word) && !is_month(word)
+        let begins_days =
+            words.get(index + 1).is_some_and(|next| ["to", "and", "or"].contains(next))
+                && words.get(index + 3).is_some_and(|next| is_month(next));
+        let beside_month =
+            begins_days || neighbours.into_iter().flatten().any(|next| is_month(next));
+        word.starts_with(|first: char| first.is_ascii_digit())
+            && !beside_month
+            && !is_time_or_version(word)
+            && !is_month(word)
     })
 }
 
 fn is_month(word: &str) -> bool {
-    const MONTHS: [&str; 12] =
-        ["january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december"];
+    const MONTHS: [&str; 12] = [
+        "january",
+        "february",
+        "march",
+        "april",
+        "may",
+        "june",
+        "july",
+        "august",
+        "september",
+        "october",
+        "november",
+        "december",
+    ];
     let word = word.to_lowercase();
     word.len() >= 3 && MONTHS.iter().any(|month| month.starts_with(&word))
 }
@@ -286,10 +369,16 @@ fn is_month(word: &str) -> bool {
 /// Matches `17:41`, `2026-09-10`, `3.7.0` and `2.x`.
 fn is_time_or_version(word: &str) -> bool {
     let digits_between = |separator: char| {
-        word.contains(separator) && word.split(separator).all(|part| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit()))
+        word.contains(separator)
+            && word
+                .split(separator)
+                .all(|part| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit()))
     };
     let dots = word.matches('.').count();
-    digits_between(':') || word.matches('-').count() == 2 && digits_between('-') || dots == 2 && digits_between('.') || word.ends_with(".x")
+    digits_between(':')
+        || word.matches('-').count() == 2 && digits_between('-')
+        || dots == 2 && digits_between('.')
+        || word.ends_with(".x")
 }
 
 #[cfg(test)]
@@ -305,7 +394,10 @@ mod tests {
     #[test]
     fn a_number_needs_a_citation_in_its_own_sentence() {
         assert_eq!(count_lints("Consumers were 2 to 40 hours behind (E-8)."), 0);
-        assert_eq!(count_lints("Consumers were 2 to 40 hours behind. It was seen at once (E-8)."), 1);
+        assert_eq!(
+            count_lints("Consumers were 2 to 40 hours behind. It was seen at once (E-8)."),
+            1
+        );
     }
 
     #[test]
@@ -329,7 +421,10 @@ mod tests {
 
     #[test]
     fn a_decimal_point_does_not_end_a_sentence() {
-        assert_eq!(split_sentences("It rose 2.8 times (F-27). Then it fell."), ["It rose 2.8 times (F-27).", " Then it fell."]);
+        assert_eq!(
+            split_sentences("It rose 2.8 times (F-27). Then it fell."),
+            ["It rose 2.8 times (F-27).", " Then it fell."]
+        );
     }
 
     #[test]

@@ -42,7 +42,10 @@ pub fn markdown(document: &Document, options: ExportOptions<'_>) -> String {
     }
     if !lint.is_empty() {
         let points: String = lint.iter().map(|point| format!("- {}\n", escape(point))).collect();
-        out.push_str(&format!("## {OPEN_POINTS}\n\n{points}\nExported by {}.\n\n", escape(exporter)));
+        out.push_str(&format!(
+            "## {OPEN_POINTS}\n\n{points}\nExported by {}.\n\n",
+            escape(exporter)
+        ));
     }
     out.push_str(&format!("---\n\nGenerated from {} events. Ledger head {head}.\n", document.seq));
     out
@@ -56,7 +59,9 @@ pub fn chart_file(of: AnyId) -> String {
 fn write_prose(prose: &Prose, retracted: &[AnyId], out: &mut String) {
     for block in prose.blocks() {
         match block {
-            text::Block::Paragraph(inlines) => out.push_str(&format!("{}\n\n", render_inline(&inlines, retracted))),
+            text::Block::Paragraph(inlines) => {
+                out.push_str(&format!("{}\n\n", render_inline(&inlines, retracted)))
+            }
             text::Block::List(items) => {
                 for item in items {
                     out.push_str(&format!("- {}\n", render_inline(&item, retracted)));
@@ -73,7 +78,11 @@ fn write_table(columns: &[String], rows: &[Vec<Prose>], retracted: &[AnyId], out
     out.push_str(&line(columns.iter().map(|_| "---".to_owned()).collect()));
     for row in rows {
         out.push_str(&line(
-            row.iter().map(|cell| render_inline(&cell.inline(), retracted).replace("\\|", "|").replace('|', "\\|")).collect(),
+            row.iter()
+                .map(|cell| {
+                    render_inline(&cell.inline(), retracted).replace("\\|", "|").replace('|', "\\|")
+                })
+                .collect(),
         ));
     }
     out.push('\n');
@@ -84,7 +93,9 @@ fn render_inline(inlines: &[Inline], retracted: &[AnyId]) -> String {
     for piece in inlines {
         match piece {
             Inline::Text(text) => out.push_str(&escape(text)),
-            Inline::Bold(inner) => out.push_str(&format!("**{}**", render_inline(inner, retracted))),
+            Inline::Bold(inner) => {
+                out.push_str(&format!("**{}**", render_inline(inner, retracted)))
+            }
             Inline::Code(code) => {
                 // CommonMark needs a longer fence around code that contains a backtick.
                 let fence = if code.contains('`') { "``" } else { "`" };
@@ -114,7 +125,10 @@ fn render_inline(inlines: &[Inline], retracted: &[AnyId]) -> String {
 fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for character in text.chars() {
-        if matches!(character, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '#' | '|' | '~' | '!' | '&') {
+        if matches!(
+            character,
+            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '#' | '|' | '~' | '!' | '&'
+        ) {
             out.push('\\');
         }
         out.push(if matches!(character, '\n' | '\r') { ' ' } else { character });
@@ -132,7 +146,8 @@ mod tests {
     fn markup_and_pipes_are_escaped_and_retractions_flagged() {
         let rows = vec![vec![Prose("**A** <b> F-1".to_owned()), Prose("`a|b` E-2:4".to_owned())]];
         let block = Block::Table { columns: vec!["What".to_owned(), "Shown".to_owned()], rows };
-        let section = Section { anchor: "x".to_owned(), heading: "H # 1".to_owned(), blocks: vec![block] };
+        let section =
+            Section { anchor: "x".to_owned(), heading: "H # 1".to_owned(), blocks: vec![block] };
         let document = Document {
             title: "T".to_owned(),
             facts: Vec::new(),
@@ -143,33 +158,85 @@ mod tests {
         };
         let expected = "# T\n\n\n## H \\# 1\n\n| What | Shown |\n| --- | --- |\n| **A** \\<b\\> F-1 (retracted) | `a\\|b` E-2:4 |\n\n---\n\nGenerated from 7 events. Ledger head 00ff.\n";
         assert_eq!(
-            markdown(&document, ExportOptions { exporter: "", lint: &[], head: "00ff", charts: &Charts::new(), has_files: false }),
+            markdown(
+                &document,
+                ExportOptions {
+                    exporter: "",
+                    lint: &[],
+                    head: "00ff",
+                    charts: &Charts::new(),
+                    has_files: false
+                }
+            ),
             expected
         );
     }
 
     #[test]
     fn timeline_images_are_linked_only_in_exports_with_files() {
-        let block = Block::Drawing { svg: "<svg/>".to_owned(), caption: Prose("What happened.".to_owned()) };
-        let section = Section { anchor: "x".to_owned(), heading: "H".to_owned(), blocks: vec![block.clone(), block] };
-        let document =
-            Document { title: "T".to_owned(), facts: Vec::new(), lint: Vec::new(), sections: vec![section], fallen: Vec::new(), seq: 1 };
-        let text =
-            |has_files| markdown(&document, ExportOptions { exporter: "", lint: &[], head: "00", charts: &Charts::new(), has_files });
-        assert!(text(true).contains("![Timeline](charts/timeline-2.svg)\n\nWhat happened.\n"), "{}", text(true));
+        let block = Block::Drawing {
+            svg: "<svg/>".to_owned(),
+            caption: Prose("What happened.".to_owned()),
+        };
+        let section = Section {
+            anchor: "x".to_owned(),
+            heading: "H".to_owned(),
+            blocks: vec![block.clone(), block],
+        };
+        let document = Document {
+            title: "T".to_owned(),
+            facts: Vec::new(),
+            lint: Vec::new(),
+            sections: vec![section],
+            fallen: Vec::new(),
+            seq: 1,
+        };
+        let text = |has_files| {
+            markdown(
+                &document,
+                ExportOptions {
+                    exporter: "",
+                    lint: &[],
+                    head: "00",
+                    charts: &Charts::new(),
+                    has_files,
+                },
+            )
+        };
+        assert!(
+            text(true).contains("![Timeline](charts/timeline-2.svg)\n\nWhat happened.\n"),
+            "{}",
+            text(true)
+        );
         assert!(!text(false).contains("timeline"), "{}", text(false));
-        let files: Vec<String> = crate::post_mortem::drawings_of(&document).into_iter().map(|(file, _)| file).collect();
+        let files: Vec<String> =
+            crate::post_mortem::drawings_of(&document).into_iter().map(|(file, _)| file).collect();
         assert_eq!(files, ["charts/timeline-1.svg", "charts/timeline-2.svg"]);
     }
 
     #[test]
     fn open_points_are_an_appendix_that_names_the_exporter() {
-        let document =
-            Document { title: "T".to_owned(), facts: Vec::new(), lint: Vec::new(), sections: Vec::new(), fallen: Vec::new(), seq: 1 };
+        let document = Document {
+            title: "T".to_owned(),
+            facts: Vec::new(),
+            lint: Vec::new(),
+            sections: Vec::new(),
+            fallen: Vec::new(),
+            seq: 1,
+        };
         let text = markdown(
             &document,
-            ExportOptions { exporter: "Carla", lint: &["Q-4 is open".to_owned()], head: "00", charts: &Charts::new(), has_files: false },
+            ExportOptions {
+                exporter: "Carla",
+                lint: &["Q-4 is open".to_owned()],
+                head: "00",
+                charts: &Charts::new(),
+                has_files: false,
+            },
         );
-        assert!(text.contains("## Appendix: open points\n\n- Q-4 is open\n\nExported by Carla.\n\n---"), "{text}");
+        assert!(
+            text.contains("## Appendix: open points\n\n- Q-4 is open\n\nExported by Carla.\n\n---"),
+            "{text}"
+        );
     }
 }

@@ -18,9 +18,14 @@ const LANE_WIDTH: f64 = 640.0;
 const DAY_SECS: i64 = 86_400;
 
 pub(super) fn blocks(state: &State) -> Vec<Block> {
-    let mut all: Vec<_> = state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into())).collect();
+    let mut all: Vec<_> = state
+        .moments
+        .values()
+        .filter(|moment| !state.fallen.contains_key(&moment.id.into()))
+        .collect();
     all.sort_by_key(|moment| (moment.occurred.at, moment.id));
-    let is_pinned = |moment: &&std::sync::Arc<crate::state::Moment>| state.pinned.contains(&moment.id.into());
+    let is_pinned =
+        |moment: &&std::sync::Arc<crate::state::Moment>| state.pinned.contains(&moment.id.into());
     let count = all.len();
     if all.iter().any(&is_pinned) {
         all.retain(is_pinned);
@@ -28,15 +33,27 @@ pub(super) fn blocks(state: &State) -> Vec<Block> {
     let omitted = count - all.len();
     let shown: BTreeSet<AnyId> = all.iter().map(|moment| moment.id.into()).collect();
     let rows = all.into_iter().map(|moment| {
-        let shown: Vec<String> = moment.cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id.to_string()).collect();
+        let shown: Vec<String> = moment
+            .cites
+            .iter()
+            .filter(|cite| cite.is_evidential())
+            .map(|cite| cite.id.to_string())
+            .collect();
         let cited = if shown.is_empty() { "uncited".to_owned() } else { shown.join(" ") };
         [moment.occurred.full(), single_line(&moment.text), cited]
     });
     let mut blocks = draw(state, &shown);
     let turns = milestone_times(state).into_iter().filter(|turn| turn.moment.is_some());
     let turns = turns.filter_map(|turn| {
-        let after = turn.since_onset_secs.map_or_else(String::new, |secs| format_duration(secs.saturating_mul(1_000_000)));
-        Some([turn.milestone.as_str().to_owned(), turn.at?.short(), after, turn.moment?.to_string()])
+        let after = turn
+            .since_onset_secs
+            .map_or_else(String::new, |secs| format_duration(secs.saturating_mul(1_000_000)));
+        Some([
+            turn.milestone.as_str().to_owned(),
+            turn.at?.short(),
+            after,
+            turn.moment?.to_string(),
+        ])
     });
     blocks.extend(table(["Milestone", "When, UTC", "After the onset", "Entry"], turns.collect()));
     blocks.extend(table(["Occurred, UTC", "What", "Evidence"], rows.collect()));
@@ -51,11 +68,21 @@ pub(super) fn blocks(state: &State) -> Vec<Block> {
 fn draw(state: &State, shown: &BTreeSet<AnyId>) -> Vec<Block> {
     let mut list = items(state, &Names::default(), Lanes::Stream, Axis::Occurred);
     list.retain(|item| shown.contains(&item.id) || (item.kind == Kind::Action && !item.fallen));
-    let Some(window) = extent(&list, Axis::Occurred).filter(|_| list.len() > 1) else { return Vec::new() };
-    let drawing =
-        |window: Window| svg(&layout(&list, window, Axis::Occurred, LANE_WIDTH), &list, &Links { thing: None, window: None, zone: None });
+    let Some(window) = extent(&list, Axis::Occurred).filter(|_| list.len() > 1) else {
+        return Vec::new();
+    };
+    let drawing = |window: Window| {
+        svg(
+            &layout(&list, window, Axis::Occurred, LANE_WIDTH),
+            &list,
+            &Links { thing: None, window: None, zone: None },
+        )
+    };
     let [from, to] = [window.start, window.end].map(Micros::day_time);
-    let caption = format!("{LEGEND} Numbers: clusters of nearby entries. {} UTC.", format_time_range(&from, &to));
+    let caption = format!(
+        "{LEGEND} Numbers: clusters of nearby entries. {} UTC.",
+        format_time_range(&from, &to)
+    );
     let mut blocks = vec![Block::Drawing { svg: drawing(window), caption: Prose(caption) }];
     if let Some((day, window)) = busiest_day(&list).filter(|_| window.secs() > 2 * DAY_SECS) {
         let caption = format!("Detail of the busiest day, {} UTC.", day.day());
@@ -70,6 +97,9 @@ fn busiest_day(list: &[Item]) -> Option<(Micros, Window)> {
     for item in list {
         days.entry(item.at.secs().div_euclid(DAY_SECS)).or_default().push(item.clone());
     }
-    let (day, items) = days.into_iter().max_by_key(|(_, items)| items.len()).filter(|(_, items)| items.len() > 2)?;
+    let (day, items) = days
+        .into_iter()
+        .max_by_key(|(_, items)| items.len())
+        .filter(|(_, items)| items.len() > 2)?;
     Some((Micros::from_secs(day * DAY_SECS), extent(&items, Axis::Occurred)?))
 }

@@ -60,18 +60,27 @@ impl Chain {
             self.rewritten.insert(record.seq, body_sha256(record));
         }
         if record.kind == "text.redacted"
-            && let Some(redaction) = record.body.as_ref().and_then(|body| serde_json::from_slice::<RedactionBody>(body).ok())
+            && let Some(redaction) = record
+                .body
+                .as_ref()
+                .and_then(|body| serde_json::from_slice::<RedactionBody>(body).ok())
         {
             let earlier = redaction.rewritten.into_iter().filter(|event| event.seq < record.seq);
             self.declared.extend(earlier.map(|event| (event.seq, event.digest)));
         }
-        self.head = Head { ledger: Some(record.ledger.clone()), seq: record.seq, at: record.at, hash: record.hash };
+        self.head = Head {
+            ledger: Some(record.ledger.clone()),
+            seq: record.seq,
+            at: record.at,
+            hash: record.hash,
+        };
         Ok(())
     }
 
     /// Checks that a redaction accounts for every modified body. Call this after the last record.
     pub fn finish(&self) -> Result<(), ChainError> {
-        let undeclared = self.rewritten.iter().find(|(seq, digest)| self.declared.get(seq) != Some(digest));
+        let undeclared =
+            self.rewritten.iter().find(|(seq, digest)| self.declared.get(seq) != Some(digest));
         let what = "its content was changed or erased, and no recorded redaction accounts for that";
         undeclared.map_or(Ok(()), |(seq, _)| Err(ChainError { seq: *seq, what: what.to_owned() }))
     }
@@ -83,7 +92,10 @@ impl Chain {
 
     fn find_mismatch(&self, record: &Record) -> Option<String> {
         if record.seq != self.head.seq.saturating_add(1) {
-            return Some(format!("it follows event {}, so records are missing, duplicated or out of order", self.head.seq));
+            return Some(format!(
+                "it follows event {}, so records are missing, duplicated or out of order",
+                self.head.seq
+            ));
         }
         if self.head.ledger.as_ref().is_some_and(|ledger| *ledger != record.ledger) {
             return Some("it belongs to another ledger".to_owned());

@@ -35,29 +35,43 @@ pub mod hex_option {
     use super::{Deserialize, Deserializer, Serializer, from_hex, to_hex};
     use serde::de::Error as _;
 
-    pub fn serialize<S: Serializer>(bytes: &Option<[u8; 32]>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(
+        bytes: &Option<[u8; 32]>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         match bytes {
             Some(bytes) => serializer.serialize_some(&to_hex(bytes)),
             None => serializer.serialize_none(),
         }
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<[u8; 32]>, D::Error> {
-        Option::<String>::deserialize(deserializer)?.map(|text| from_hex(&text)).transpose().map_err(D::Error::custom)
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Option<[u8; 32]>, D::Error> {
+        Option::<String>::deserialize(deserializer)?
+            .map(|text| from_hex(&text))
+            .transpose()
+            .map_err(D::Error::custom)
     }
 }
 
 pub mod utf8_option {
     use super::{Deserialize, Deserializer, Serializer};
 
-    pub fn serialize<S: Serializer>(body: &Option<Vec<u8>>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(
+        body: &Option<Vec<u8>>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         match body {
-            Some(body) => serializer.serialize_some(std::str::from_utf8(body).map_err(serde::ser::Error::custom)?),
+            Some(body) => serializer
+                .serialize_some(std::str::from_utf8(body).map_err(serde::ser::Error::custom)?),
             None => serializer.serialize_none(),
         }
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<u8>>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Option<Vec<u8>>, D::Error> {
         Ok(Option::<String>::deserialize(deserializer)?.map(String::into_bytes))
     }
 }

@@ -26,7 +26,8 @@ pub fn redact(record: &Record, text: &str) -> Result<Option<Record>, RedactionEr
     if text.is_empty() || !redact_value(&mut value, text) {
         return Ok(None);
     }
-    let rewritten = Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
+    let rewritten =
+        Record { nonce: None, body: Some(value.to_string().into_bytes()), ..record.clone() };
     match decode::<Event>(&rewritten).event {
         Content::Event(_) => Ok(Some(rewritten)),
         Content::Redacted | Content::Unreadable { .. } => Err(RedactionError { seq: record.seq }),
@@ -56,7 +57,10 @@ fn redact_value(value: &mut Value, text: &str) -> bool {
         Value::Object(fields) => {
             let mut found = fields.keys().any(|name| name.contains(text));
             if found {
-                *fields = std::mem::take(fields).into_iter().map(|(name, item)| (name.replace(text, REDACTED), item)).collect();
+                *fields = std::mem::take(fields)
+                    .into_iter()
+                    .map(|(name, item)| (name.replace(text, REDACTED), item))
+                    .collect();
             }
             for item in fields.values_mut() {
                 found |= redact_value(item, text);

@@ -80,7 +80,11 @@ fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceI
         let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
         let is_active = !state.fallen.contains_key(&AnyId::from(*peer));
         let is_control = found || other.control_of.is_some() && succeeded;
-        (is_control && is_active && other.query.window != run.query.window).then_some((answered.executed_at, *peer, found))
+        (is_control && is_active && other.query.window != run.query.window).then_some((
+            answered.executed_at,
+            *peer,
+            found,
+        ))
     });
     controls.max().map(|(_, peer, found)| (peer, found))
 }

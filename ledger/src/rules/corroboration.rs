@@ -27,8 +27,12 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
     let mut against = BTreeSet::new();
     match claim {
         AnyId::HypothesisId(id) => {
-            let tests =
-                state.hypotheses.get(&id).into_iter().flat_map(|hypothesis| &hypothesis.refuters).flat_map(|refuter| &refuter.looks);
+            let tests = state
+                .hypotheses
+                .get(&id)
+                .into_iter()
+                .flat_map(|hypothesis| &hypothesis.refuters)
+                .flat_map(|refuter| &refuter.looks);
             for test in tests {
                 match evaluate_test(state, test) {
                     TestOutcome::NotSeen => supporting.extend(test.evidence.iter().copied()),
@@ -39,7 +43,8 @@ pub fn corroboration_of(state: &State, claim: AnyId) -> Corroboration {
         }
         _ => collect_support(state, claim, &mut supporting),
     }
-    let open = state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
+    let open =
+        state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
     for contradiction in open.filter(|contradiction| contradiction.sides.contains(&claim)) {
         for side in contradiction.sides.iter().filter(|side| **side != claim) {
             collect_support(state, *side, &mut against);
@@ -67,7 +72,10 @@ fn collect_support(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>
             }
             _ if visited.insert(id) => {
                 pending.extend(
-                    crate::retraction_impact::cites(state, id).iter().filter(|cite| cite.how == CitationKind::RestsOn).map(|cite| cite.id),
+                    crate::retraction_impact::cites(state, id)
+                        .iter()
+                        .filter(|cite| cite.how == CitationKind::RestsOn)
+                        .map(|cite| cite.id),
                 );
             }
             _ => {}

@@ -47,7 +47,9 @@ impl Verdict {
             Self::Incomplete => "incomplete, not every series could be compared",
             Self::StatedAfterwards => "measured, expectation stated afterwards",
             Self::Unmeasured(Unmeasured::NoExpectation) => "unmeasured, no expectation before",
-            Self::Unmeasured(Unmeasured::NotCompared) => "unmeasured, the windows were not compared yet",
+            Self::Unmeasured(Unmeasured::NotCompared) => {
+                "unmeasured, the windows were not compared yet"
+            }
             Self::Unmeasured(Unmeasured::NoNumbers) => "unmeasured, no numbers in both windows",
             Self::Unmeasured(Unmeasured::TooFewPoints) => "measured, too few points to tell",
         }
@@ -58,7 +60,9 @@ impl Verdict {
 /// that an obvious jump is still visible.
 pub fn describe_effect(action: &Action) -> String {
     match (verdict_of(action), &action.measured) {
-        (Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)), Some((_, before, after))) => describe_change(before, after),
+        (Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)), Some((_, before, after))) => {
+            describe_change(before, after)
+        }
         (verdict, _) => verdict.map_or("not done", Verdict::label).to_owned(),
     }
 }
@@ -85,16 +89,25 @@ pub fn effect_title(text: &str, effect: &str) -> String {
 /// | no series moved beyond its noise | `None` |
 pub fn verdict_of(action: &Action) -> Option<Verdict> {
     action.done.as_ref()?;
-    let Some((_, effect)) = &action.expects else { return Some(Verdict::Unmeasured(Unmeasured::NoExpectation)) };
-    let Some((_, before, after)) = &action.measured else { return Some(Verdict::Unmeasured(Unmeasured::NotCompared)) };
+    let Some((_, effect)) = &action.expects else {
+        return Some(Verdict::Unmeasured(Unmeasured::NoExpectation));
+    };
+    let Some((_, before, after)) = &action.measured else {
+        return Some(Verdict::Unmeasured(Unmeasured::NotCompared));
+    };
     let changes = compare_series(before, after);
     let as_expected = changes.iter().any(|item| item.beyond == Some(effect.direction));
-    let opposite = changes.iter().any(|item| item.beyond.is_some_and(|direction| direction != effect.direction));
-    let is_complete =
-        changes.iter().all(SeriesChange::has_enough_points) && only_in(before, after).is_empty() && only_in(after, before).is_empty();
+    let opposite = changes
+        .iter()
+        .any(|item| item.beyond.is_some_and(|direction| direction != effect.direction));
+    let is_complete = changes.iter().all(SeriesChange::has_enough_points)
+        && only_in(before, after).is_empty()
+        && only_in(after, before).is_empty();
     Some(match (as_expected, opposite) {
         _ if changes.is_empty() => Verdict::Unmeasured(Unmeasured::NoNumbers),
-        _ if !changes.iter().any(SeriesChange::has_enough_points) => Verdict::Unmeasured(Unmeasured::TooFewPoints),
+        _ if !changes.iter().any(SeriesChange::has_enough_points) => {
+            Verdict::Unmeasured(Unmeasured::TooFewPoints)
+        }
         _ if stated_afterwards(action) => Verdict::StatedAfterwards,
         (true, true) => Verdict::Mixed,
         (false, true) => Verdict::Worse,
@@ -107,7 +120,11 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
 /// Whether the expected effect was recorded after the action, when it could have been
 /// cherry-picked.
 pub(crate) fn stated_afterwards(action: &Action) -> bool {
-    action.done.as_ref().zip(action.expects.as_ref()).is_some_and(|(done, (stated, _))| stated.at > latest_possible_time(done.at))
+    action
+        .done
+        .as_ref()
+        .zip(action.expects.as_ref())
+        .is_some_and(|(done, (stated, _))| stated.at > latest_possible_time(done.at))
 }
 
 /// A time with zero seconds is assumed to have minute precision, so this returns the end of that
@@ -130,24 +147,37 @@ pub struct SeriesChange<'a> {
 
 impl SeriesChange<'_> {
     fn has_enough_points(&self) -> bool {
-        [self.before, self.after].iter().all(|item| usize::try_from(item.points).is_ok_and(|points| points >= MIN_POINTS))
+        [self.before, self.after]
+            .iter()
+            .all(|item| usize::try_from(item.points).is_ok_and(|points| points >= MIN_POINTS))
     }
 
     /// Formats the difference of the medians with its 95% interval. Adds the ratio unless the
     /// change is within the noise, and a caveat if there are too few points.
     pub fn difference(&self) -> String {
-        let (Some(first), Some(second)) = (parse_finite(&self.before.median), parse_finite(&self.after.median)) else {
+        let (Some(first), Some(second)) =
+            (parse_finite(&self.before.median), parse_finite(&self.after.median))
+        else {
             return String::new();
         };
-        let range =
-            |measured: &Measurement| measured.median_range.as_ref().and_then(|[low, high]| Some((parse_finite(low)?, parse_finite(high)?)));
+        let range = |measured: &Measurement| {
+            measured
+                .median_range
+                .as_ref()
+                .and_then(|[low, high]| Some((parse_finite(low)?, parse_finite(high)?)))
+        };
         let within = match (range(self.before), range(self.after)) {
             (Some((low, high)), Some((after_low, after_high))) => {
-                format!(" (95 %: {} to {})", format_signed(after_low - high), format_signed(after_high - low))
+                format!(
+                    " (95 %: {} to {})",
+                    format_signed(after_low - high),
+                    format_signed(after_high - low)
+                )
             }
             _ => String::new(),
         };
-        let has_ratio = (self.beyond.is_some() || !self.has_enough_points()) && first > 0.0 && second > 0.0;
+        let has_ratio =
+            (self.beyond.is_some() || !self.has_enough_points()) && first > 0.0 && second > 0.0;
         let times = if has_ratio { format_ratio(second / first) } else { String::new() };
         format!("{}{within}{times}{}", format_signed(second - first), self.sample_size_caveat())
     }
@@ -156,7 +186,10 @@ impl SeriesChange<'_> {
         if self.has_enough_points() {
             return String::new();
         }
-        format!(" (too few points to tell it from noise: {} before, {} after)", self.before.points, self.after.points)
+        format!(
+            " (too few points to tell it from noise: {} before, {} after)",
+            self.before.points, self.after.points
+        )
     }
 
     /// For example, `rose from 11870 to 33100, +21200, 2.79 times`.
@@ -170,18 +203,31 @@ impl SeriesChange<'_> {
             None if self.has_enough_points() => "stayed within its noise,",
             None => "went",
         };
-        format!("{verb} from {} to {}, {}", self.before.median, self.after.median, self.difference())
+        format!(
+            "{verb} from {} to {}, {}",
+            self.before.median,
+            self.after.median,
+            self.difference()
+        )
     }
 }
 
 /// Compares each series separately, because one broker's recovery can hide within the spread of its
 /// peers. Changed series come first. Series without values in both windows are omitted.
-pub fn compare_series<'a>(before: &'a Measurement, after: &'a Measurement) -> Vec<SeriesChange<'a>> {
-    let pairs: Vec<(&str, &Measurement, &Measurement)> = if before.series.is_empty() && after.series.is_empty() {
-        vec![("", before, after)]
-    } else {
-        before.series.iter().filter_map(|(name, before)| Some((name.as_str(), before, after.series.get(name)?))).collect()
-    };
+pub fn compare_series<'a>(
+    before: &'a Measurement,
+    after: &'a Measurement,
+) -> Vec<SeriesChange<'a>> {
+    let pairs: Vec<(&str, &Measurement, &Measurement)> =
+        if before.series.is_empty() && after.series.is_empty() {
+            vec![("", before, after)]
+        } else {
+            before
+                .series
+                .iter()
+                .filter_map(|(name, before)| Some((name.as_str(), before, after.series.get(name)?)))
+                .collect()
+        };
     let compared = pairs.into_iter().filter_map(|(name, before, after)| {
         let ((low, high), median) = (value_range(before)?, parse_finite(&after.median)?);
         let beyond = if median > high {
@@ -202,8 +248,14 @@ pub fn compare_series<'a>(before: &'a Measurement, after: &'a Measurement) -> Ve
 /// Lists the series that have values in `item` but not in `other`.
 fn only_in<'a>(item: &'a Measurement, other: &Measurement) -> Vec<&'a str> {
     let has_number = |measured: &Measurement| parse_finite(&measured.median).is_some();
-    let is_alone = |name: &str, measured: &Measurement| has_number(measured) && !other.series.get(name).is_some_and(has_number);
-    item.series.iter().filter(|(name, measured)| is_alone(name, measured)).map(|(name, _)| name.as_str()).collect()
+    let is_alone = |name: &str, measured: &Measurement| {
+        has_number(measured) && !other.series.get(name).is_some_and(has_number)
+    };
+    item.series
+        .iter()
+        .filter(|(name, measured)| is_alone(name, measured))
+        .map(|(name, _)| name.as_str())
+        .collect()
 }
 
 const MAX_LISTED_SERIES: usize = 5;
@@ -218,18 +270,27 @@ pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
     {
         return format!("the median {}", item.describe());
     }
-    let (comparable, sparse): (Vec<&SeriesChange<'_>>, Vec<&SeriesChange<'_>>) = changes.iter().partition(|item| item.has_enough_points());
+    let (comparable, sparse): (Vec<&SeriesChange<'_>>, Vec<&SeriesChange<'_>>) =
+        changes.iter().partition(|item| item.has_enough_points());
     let beyond = comparable.iter().filter(|item| item.beyond.is_some()).count();
-    let describe_all =
-        |group: &[&SeriesChange<'_>]| join_truncated(group.iter().map(|item| format!("{} {}", quote_name(item.name), item.describe())));
+    let describe_all = |group: &[&SeriesChange<'_>]| {
+        join_truncated(
+            group.iter().map(|item| format!("{} {}", quote_name(item.name), item.describe())),
+        )
+    };
     let mut parts = match (comparable.len(), beyond) {
-        (0, _) if sparse.is_empty() => match (parse_finite(&before.median), parse_finite(&after.median)) {
-            (Some(_), None) => vec!["there are numbers before and none after".to_owned()],
-            (None, Some(_)) => vec!["there are numbers after and none before".to_owned()],
-            _ => vec!["no series has a number in both windows".to_owned()],
-        },
+        (0, _) if sparse.is_empty() => {
+            match (parse_finite(&before.median), parse_finite(&after.median)) {
+                (Some(_), None) => vec!["there are numbers before and none after".to_owned()],
+                (None, Some(_)) => vec!["there are numbers after and none before".to_owned()],
+                _ => vec!["no series has a number in both windows".to_owned()],
+            }
+        }
         (0, _) => Vec::new(),
-        (all, 0) => vec![format!("none of {all} series moved beyond its noise: {}", describe_all(&comparable))],
+        (all, 0) => vec![format!(
+            "none of {all} series moved beyond its noise: {}",
+            describe_all(&comparable)
+        )],
         (all, changed) => vec![format!(
             "{changed} of {all} series moved beyond their noise: {}",
             describe_all(comparable.get(..changed).unwrap_or(&comparable))
@@ -237,7 +298,8 @@ pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
     };
     parts.extend((!sparse.is_empty()).then(|| describe_all(&sparse)));
     let named = |text: &str, names: Vec<&str>| {
-        (!names.is_empty()).then(|| format!("{text}: {}", join_truncated(names.into_iter().map(quote_name))))
+        (!names.is_empty())
+            .then(|| format!("{text}: {}", join_truncated(names.into_iter().map(quote_name))))
     };
     parts.extend(named("no number after", only_in(before, after)));
     parts.extend(named("no number before", only_in(after, before)));
@@ -266,7 +328,11 @@ fn parse_finite(text: &str) -> Option<f64> {
 
 /// Formats as `, 2.93 times`, or below a factor of two as a percentage: `, -81.8 %`.
 fn format_ratio(ratio: f64) -> String {
-    if ratio >= 2.0 { format!(", {} times", format_significant(ratio)) } else { format!(", {} %", format_signed(100.0 * (ratio - 1.0))) }
+    if ratio >= 2.0 {
+        format!(", {} times", format_significant(ratio))
+    } else {
+        format!(", {} %", format_signed(100.0 * (ratio - 1.0)))
+    }
 }
 
 fn format_signed(value: f64) -> String {
@@ -283,7 +349,9 @@ fn format_significant(value: f64) -> String {
     let exponent = value.abs().log10().floor() as i32;
     match usize::try_from(2 - exponent) {
         Ok(0) => format!("{value:.0}"),
-        Ok(decimals) => format!("{value:.decimals$}").trim_end_matches('0').trim_end_matches('.').to_owned(),
+        Ok(decimals) => {
+            format!("{value:.decimals$}").trim_end_matches('0').trim_end_matches('.').to_owned()
+        }
         Err(_) => {
             let unit = 10_f64.powi(exponent - 2);
             format!("{:.0}", (value / unit).round() * unit)
@@ -300,7 +368,15 @@ mod tests {
     fn measured([low, median, high]: [&str; 3], range: Option<[&str; 2]>) -> Measurement {
         let median_range = range.map(|range| range.map(str::to_owned));
         let (low, median, high) = (low.into(), median.into(), high.into());
-        Measurement { evidence: EvidenceId(1), points: 20, low, median, high, median_range, series: BTreeMap::new() }
+        Measurement {
+            evidence: EvidenceId(1),
+            points: 20,
+            low,
+            median,
+            high,
+            median_range,
+            series: BTreeMap::new(),
+        }
     }
 
     /// Builds one series per broker from its minimum, median and maximum.
@@ -314,14 +390,26 @@ mod tests {
         // The experiment of 10 September: 11,870 requests a second before, 33,100 after.
         let before = measured(["11400", "11870", "12160"], Some(["11400", "12160"]));
         let after = measured(["32600", "33100", "36300"], Some(["32600", "36300"]));
-        assert_eq!(describe_change(&before, &after), "the median rose from 11870 to 33100, +21200 (95 %: +20400 to +24900), 2.79 times");
+        assert_eq!(
+            describe_change(&before, &after),
+            "the median rose from 11870 to 33100, +21200 (95 %: +20400 to +24900), 2.79 times"
+        );
     }
 
     #[test]
     fn omits_unavailable_intervals_and_values() {
-        assert_eq!(describe_change(&measured(["0"; 3], None), &measured(["-2.5"; 3], None)), "the median fell from 0 to -2.5, -2.5");
-        assert_eq!(describe_change(&measured([""; 3], None), &measured([""; 3], None)), "no series has a number in both windows");
-        assert_eq!(describe_change(&measured(["3"; 3], None), &measured([""; 3], None)), "there are numbers before and none after");
+        assert_eq!(
+            describe_change(&measured(["0"; 3], None), &measured(["-2.5"; 3], None)),
+            "the median fell from 0 to -2.5, -2.5"
+        );
+        assert_eq!(
+            describe_change(&measured([""; 3], None), &measured([""; 3], None)),
+            "no series has a number in both windows"
+        );
+        assert_eq!(
+            describe_change(&measured(["3"; 3], None), &measured([""; 3], None)),
+            "there are numbers before and none after"
+        );
     }
 
     #[test]
@@ -335,13 +423,17 @@ mod tests {
     fn change_within_noise_includes_its_interval() {
         let before = measured(["11491", "11700", "11907"], Some(["11600", "11800"]));
         let after = measured(["11565", "11750", "11920"], Some(["11650", "11850"]));
-        assert_eq!(describe_change(&before, &after), "the median stayed within its noise, from 11700 to 11750, +50 (95 %: -150 to +250)");
+        assert_eq!(
+            describe_change(&before, &after),
+            "the median stayed within its noise, from 11700 to 11750, +50 (95 %: -150 to +250)"
+        );
     }
 
     #[test]
     fn unchanged_sparse_series_has_a_caveat() {
         let before = Measurement { points: 2, ..measured(["0"; 3], None) };
-        let expected = "the median stayed at 0 (too few points to tell it from noise: 2 before, 20 after)";
+        let expected =
+            "the median stayed at 0 (too few points to tell it from noise: 2 before, 20 after)";
         assert_eq!(describe_change(&before, &measured(["0"; 3], None)), expected);
     }
 
@@ -349,10 +441,18 @@ mod tests {
     fn seven_points_are_too_few_to_detect_a_change() {
         let before = Measurement { points: 7, ..measured(["100"; 3], None) };
         let after = measured(["101"; 3], None);
-        assert_eq!(compare_series(&before, &after).iter().map(|item| item.beyond).collect::<Vec<_>>(), [None]);
+        assert_eq!(
+            compare_series(&before, &after).iter().map(|item| item.beyond).collect::<Vec<_>>(),
+            [None]
+        );
         let text = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 7 before, 20 after)";
         assert_eq!(describe_change(&before, &after), text);
-        assert_eq!(compare_series(&Measurement { points: 8, ..before }, &after).first().and_then(|item| item.beyond), Some(Direction::Up));
+        assert_eq!(
+            compare_series(&Measurement { points: 8, ..before }, &after)
+                .first()
+                .and_then(|item| item.beyond),
+            Some(Direction::Up)
+        );
     }
 
     /// FetchFollower local time, p75 in ms: D drops from 12-15 to 1, while E stays at 17-47.
@@ -360,12 +460,16 @@ mod tests {
     fn detects_one_recovering_series_among_peers() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);
         let after = brokers([("D", ["1", "1", "1"]), ("E", ["17", "31", "47"])]);
-        assert_eq!(describe_change(&before, &after), "1 of 2 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %");
+        assert_eq!(
+            describe_change(&before, &after),
+            "1 of 2 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %"
+        );
     }
 
     #[test]
     fn sparse_series_reports_both_medians() {
-        let (mut before, after) = (brokers([("D", ["12", "13", "15"])]), brokers([("D", ["1", "1", "1"])]));
+        let (mut before, after) =
+            (brokers([("D", ["12", "13", "15"])]), brokers([("D", ["1", "1", "1"])]));
         before.series.values_mut().for_each(|item| item.points = 3);
         let text = "`D` went from 13 to 1, -12, -92.3 % (too few points to tell it from noise: 3 before, 20 after)";
         assert_eq!(describe_change(&before, &after), text);
@@ -375,8 +479,7 @@ mod tests {
     fn lists_series_present_in_only_one_window() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);
         let after = brokers([("D", ["1", "1", "1"]), ("F", ["2", "2", "2"])]);
-        let expected =
-            "1 of 1 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %; no number after: `E`; no number before: `F`";
+        let expected = "1 of 1 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %; no number after: `E`; no number before: `F`";
         assert_eq!(describe_change(&before, &after), expected);
     }
 }

@@ -54,7 +54,11 @@ impl<'a> ImportedEntry<'a> {
     fn items(&self) -> u64 {
         let Ask::PromqlRange { step_secs, .. } = self.run.query.ask else { return 1 };
         let original = self.original_time();
-        let end = if original.open { self.run.query.window.end } else { original.until.unwrap_or(original.at) };
+        let end = if original.open {
+            self.run.query.window.end
+        } else {
+            original.until.unwrap_or(original.at)
+        };
         let steps = Window { start: original.at, end }.secs() / i64::from(step_secs.max(1));
         u64::try_from(steps).unwrap_or(0) + 1
     }
@@ -70,20 +74,26 @@ struct ImportSummary<'a> {
 
 /// Lists the feeds in the order of their first run.
 pub fn feeds(state: &State) -> Vec<Feed> {
-    let lines: Vec<ImportedEntry<'_>> = state.moments.values().filter_map(|moment| ImportedEntry::of(state, moment)).collect();
+    let lines: Vec<ImportedEntry<'_>> =
+        state.moments.values().filter_map(|moment| ImportedEntry::of(state, moment)).collect();
     let mut items: BTreeMap<EvidenceId, u64> = BTreeMap::new();
     for line in &lines {
         *items.entry(line.evidence).or_default() += line.items();
     }
     // Older entries lack the `whole` flag, so infer it from the item count.
-    let is_complete = |line: &&ImportedEntry<'_>| line.moment.told.whole || items.get(&line.evidence).copied() == item_count(line.run);
+    let is_complete = |line: &&ImportedEntry<'_>| {
+        line.moment.told.whole || items.get(&line.evidence).copied() == item_count(line.run)
+    };
     let mut imports: BTreeMap<EvidenceId, ImportSummary<'_>> = BTreeMap::new();
     let mut imported_runs: BTreeSet<EvidenceId> = BTreeSet::new();
     for line in lines.iter().filter(is_complete) {
         imported_runs.insert(line.evidence);
         let (moment, at) = (line.moment, line.original_time().at);
-        let imports =
-            imports.entry(original_run(state, line.evidence)).or_insert(ImportSummary { ask: &line.run.query.ask, newest: at, kind: None });
+        let imports = imports.entry(original_run(state, line.evidence)).or_insert(ImportSummary {
+            ask: &line.run.query.ask,
+            newest: at,
+            kind: None,
+        });
         imports.newest = imports.newest.max(at);
         if !state.fallen.contains_key(&moment.id.into()) {
             imports.kind = Some(moment.kind);
@@ -97,7 +107,11 @@ pub fn feeds(state: &State) -> Vec<Feed> {
     for record in state.evidence.values().filter(|_| !imports.is_empty()) {
         let EvidenceKind::Run(run) = &record.what else { continue };
         let first = original_run(state, record.id);
-        let Some((imports, kind)) = imports.get(&first).and_then(|imports| Some((imports, imports.kind?))) else { continue };
+        let Some((imports, kind)) =
+            imports.get(&first).and_then(|imports| Some((imports, imports.kind?)))
+        else {
+            continue;
+        };
         let Progress::Answered(answered) = &run.progress else { continue };
         // The window of a failed query must be queried again.
         let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
@@ -105,8 +119,12 @@ pub fn feeds(state: &State) -> Vec<Feed> {
             continue;
         }
         let known = reached.get(&first).copied();
-        let is_empty_continuation = || item_count(run) == Some(0) && known.is_some_and(|known| run.query.window.start <= known);
-        if let Some(up_to) = series_end(run, answered).filter(|_| imported_runs.contains(&record.id) || is_empty_continuation()) {
+        let is_empty_continuation = || {
+            item_count(run) == Some(0) && known.is_some_and(|known| run.query.window.start <= known)
+        };
+        if let Some(up_to) = series_end(run, answered)
+            .filter(|_| imported_runs.contains(&record.id) || is_empty_continuation())
+        {
             reached.insert(first, known.map_or(up_to, |known| known.max(up_to)));
         }
         let until = run.query.window.end;
@@ -121,9 +139,23 @@ pub fn feeds(state: &State) -> Vec<Feed> {
             _ if crowded.is_some() || run.query.window.start == after => after,
             _ => imports.newest,
         };
-        feeds.insert(first, Feed { first, evidence: record.id, stream: record.stream.clone(), kind, until, from, crowded });
+        feeds.insert(
+            first,
+            Feed {
+                first,
+                evidence: record.id,
+                stream: record.stream.clone(),
+                kind,
+                until,
+                from,
+                crowded,
+            },
+        );
     }
-    feeds.into_values().map(|feed| Feed { from: reached.get(&feed.first).copied().unwrap_or(feed.from), ..feed }).collect()
+    feeds
+        .into_values()
+        .map(|feed| Feed { from: reached.get(&feed.first).copied().unwrap_or(feed.from), ..feed })
+        .collect()
 }
 
 /// The sample time up to which a range query's result is complete. `None` for other queries.
@@ -132,28 +164,38 @@ fn series_end(run: &Run, answered: &Answered) -> Option<Micros> {
     let (window, step) = (run.query.window, i64::from(step_secs.max(1)));
     // Missing data could be anywhere in the window.
     let is_complete = answered.summary.missing.is_empty();
-    Some(if is_complete { window.start.plus_secs((window.secs() - OVERLAP_SECS.max(step)).max(0) / step * step) } else { window.start })
+    Some(if is_complete {
+        window.start.plus_secs((window.secs() - OVERLAP_SECS.max(step)).max(0) / step * step)
+    } else {
+        window.start
+    })
 }
 
 /// Compares queries, ignoring how they were split into requests.
 fn is_same_query(one: &Ask, other: &Ask) -> bool {
     match (one, other) {
-        (Ask::PromqlRange { text, step_secs, .. }, Ask::PromqlRange { text: other_text, step_secs: other_step, .. }) => {
-            text == other_text && step_secs == other_step
-        }
+        (
+            Ask::PromqlRange { text, step_secs, .. },
+            Ask::PromqlRange { text: other_text, step_secs: other_step, .. },
+        ) => text == other_text && step_secs == other_step,
         _ => one == other,
     }
 }
 
 /// The number of documents or samples in a result.
 fn item_count(run: &Run) -> Option<u64> {
-    if let Progress::Answered(answered) = &run.progress { Some(answered.summary.items) } else { None }
+    if let Progress::Answered(answered) = &run.progress {
+        Some(answered.summary.items)
+    } else {
+        None
+    }
 }
 
 /// Whether a search starting at the newest entry hit its size limit without finding a newer one.
 fn is_saturated(run: &Run, newest: Micros) -> bool {
     let is_full = |size: u32| item_count(run).is_some_and(|items| items >= u64::from(size));
-    run.query.window.start == newest && matches!(run.query.ask, Ask::QueryString { size, .. } if is_full(size))
+    run.query.window.start == newest
+        && matches!(run.query.ask, Ask::QueryString { size, .. } if is_full(size))
 }
 
 /// Resolves a line citation to its query run.
@@ -202,9 +244,21 @@ mod tests {
     /// Adds a run from `start` to minute 60 that returned `items` documents or samples.
     fn add_run(state: &mut State, ask: &Ask, start: Micros, items: u64) -> EvidenceId {
         let id = EvidenceId::next(&state.evidence);
-        let summary = Summary { items, ..Reading::succeeded(Outcome::Value, Headline::default(), Data::Nothing).summary() };
+        let summary = Summary {
+            items,
+            ..Reading::succeeded(Outcome::Value, Headline::default(), Data::Nothing).summary()
+        };
         let (executed_at, status) = (at(60), Some(200));
-        let answered = Answered { summary, raw: None, executed_at, took_us: 1, status, source_build: None, replayed: None, late: false };
+        let answered = Answered {
+            summary,
+            raw: None,
+            executed_at,
+            took_us: 1,
+            status,
+            source_build: None,
+            replayed: None,
+            late: false,
+        };
         let run = Run {
             source: "source".to_owned(),
             query: Query { ask: ask.clone(), window: Window { start, end: at(60) } },
@@ -214,17 +268,32 @@ mod tests {
             progress: Progress::Answered(Box::new(answered)),
         };
         let what = EvidenceKind::Run(Box::new(run));
-        let record = Evidence { id, stream: "stream".into(), question: None, recorded: stamp(), no_known_event: None, what };
+        let record = Evidence {
+            id,
+            stream: "stream".into(),
+            question: None,
+            recorded: stamp(),
+            no_known_event: None,
+            what,
+        };
         state.evidence.insert(id, Arc::new(record));
         id
     }
 
     /// Imports a result line in the older format, without the `whole` flag.
-    fn import_line(state: &mut State, evidence: EvidenceId, line: u32, (from, until): (i64, Option<i64>)) {
+    fn import_line(
+        state: &mut State,
+        evidence: EvidenceId,
+        line: u32,
+        (from, until): (i64, Option<i64>),
+    ) {
         let id = MomentId::next(&state.moments);
         let moment = Moment {
             id,
-            occurred: Occurred { until: until.map(at), ..Occurred::point(at(from), Precision::Second) },
+            occurred: Occurred {
+                until: until.map(at),
+                ..Occurred::point(at(from), Precision::Second)
+            },
             text: format!("Line {line}"),
             cites: vec![Cite { id: evidence.into(), line: Some(line), how: CitationKind::RestsOn }],
             stream: None,
@@ -238,7 +307,12 @@ mod tests {
     }
 
     fn search(size: u32) -> Ask {
-        Ask::QueryString { index: "kafka-*".to_owned(), text: "deployed".to_owned(), time_field: "@timestamp".to_owned(), size }
+        Ask::QueryString {
+            index: "kafka-*".to_owned(),
+            text: "deployed".to_owned(),
+            time_field: "@timestamp".to_owned(),
+            size,
+        }
     }
 
     /// Returns the number of feeds after importing each line.
@@ -256,28 +330,40 @@ mod tests {
     fn older_import_becomes_a_feed_once_complete() {
         assert_eq!(feed_counts(&search(20), 3, &[(10, None), (20, None), (30, None)]), [0, 0, 1]);
         // One sample per minute: 10 to 14, 20, and 30 to 31.
-        let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
-        assert_eq!(feed_counts(&series, 8, &[(10, Some(14)), (20, None), (30, Some(31))]), [0, 0, 1]);
+        let series =
+            Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
+        assert_eq!(
+            feed_counts(&series, 8, &[(10, Some(14)), (20, None), (30, Some(31))]),
+            [0, 0, 1]
+        );
     }
 
     #[test]
     fn split_rerun_belongs_to_the_same_feed() {
         let mut state = State::default();
-        let series = |piece_secs| Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs };
+        let series =
+            |piece_secs| Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs };
         let first = add_run(&mut state, &series(None), at(0), 1);
         import_line(&mut state, first, 1, (10, None));
         let again = add_run(&mut state, &series(Some(600)), at(20), 0);
-        assert_eq!(feeds(&state).first().map(|feed| (feed.evidence, feed.from)), Some((again, at(55))));
+        assert_eq!(
+            feeds(&state).first().map(|feed| (feed.evidence, feed.from)),
+            Some((again, at(55)))
+        );
     }
 
     #[test]
     fn result_that_was_not_imported_does_not_advance_the_feed() {
         let mut state = State::default();
-        let series = Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
+        let series =
+            Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
         let first = add_run(&mut state, &series, at(0), 1);
         import_line(&mut state, first, 1, (10, None));
         let not_imported = add_run(&mut state, &series, at(58), 2);
-        assert_eq!(feeds(&state).first().map(|feed| (feed.evidence, feed.from)), Some((not_imported, at(55))));
+        assert_eq!(
+            feeds(&state).first().map(|feed| (feed.evidence, feed.from)),
+            Some((not_imported, at(55)))
+        );
     }
 
     #[test]

@@ -26,7 +26,10 @@ pub fn state_since(state: &State) -> Option<Micros> {
         IncidentState::Mitigated => Milestone::Mitigated,
         IncidentState::Resolved => Milestone::Resolved,
     };
-    let assigned = milestone_times(state).into_iter().find(|time| time.milestone == milestone).and_then(|time| time.at);
+    let assigned = milestone_times(state)
+        .into_iter()
+        .find(|time| time.milestone == milestone)
+        .and_then(|time| time.at);
     Some(assigned.unwrap_or(incident.state_since))
 }
 
@@ -34,13 +37,20 @@ pub fn state_since(state: &State) -> Option<Micros> {
 pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     let incident_onset = state.incident.as_ref().and_then(|incident| incident.onset);
     let assigned = |milestone: Milestone| {
-        let id = state.milestones.get(&milestone).filter(|id| !state.fallen.contains_key(&(**id).into()))?;
+        let id = state
+            .milestones
+            .get(&milestone)
+            .filter(|id| !state.fallen.contains_key(&(**id).into()))?;
         state.moments.get(id)
     };
     let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
     Milestone::ALL.map(|milestone| {
         let moment = assigned(milestone);
-        let at = if milestone == Milestone::Onset { onset } else { moment.map(|moment| moment.occurred.at) };
+        let at = if milestone == Milestone::Onset {
+            onset
+        } else {
+            moment.map(|moment| moment.occurred.at)
+        };
         let since = at.zip(onset).map(|(at, onset)| at.secs() - onset.secs());
         MilestoneTime {
             milestone,
@@ -60,5 +70,9 @@ pub fn missing_milestones(state: &State) -> Vec<Milestone> {
         IncidentState::Mitigated => Milestone::Mitigated,
         IncidentState::Investigating => return Vec::new(),
     };
-    milestone_times(state).into_iter().filter(|time| time.milestone <= reached && time.at.is_none()).map(|time| time.milestone).collect()
+    milestone_times(state)
+        .into_iter()
+        .filter(|time| time.milestone <= reached && time.at.is_none())
+        .map(|time| time.milestone)
+        .collect()
 }

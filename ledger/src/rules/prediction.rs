@@ -17,7 +17,9 @@ pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId
     };
     let (key, window) = predicted;
     let seen_before = |id: &&EvidenceId| {
-        let Some(EvidenceKind::Run(run)) = state.evidence.get(id).map(|found| &found.what) else { return false };
+        let Some(EvidenceKind::Run(run)) = state.evidence.get(id).map(|found| &found.what) else {
+            return false;
+        };
         let Progress::Answered(answered) = &run.progress else { return false };
         let overlaps = run.query.window.start <= window.end && window.start <= run.query.window.end;
         prediction.run != Some(**id) && overlaps && answered.executed_at < prediction.sealed.at
@@ -27,13 +29,18 @@ pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId
 
 /// The latest score whose evidence is not retracted.
 pub fn score_of<'a>(state: &State, prediction: &'a Prediction) -> Option<&'a PredictionScore> {
-    let is_active = |scored: &&PredictionScore| !scored.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)));
+    let is_active = |scored: &&PredictionScore| {
+        !scored.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)))
+    };
     prediction.scores.iter().rev().find(is_active)
 }
 
 pub(super) fn has_missed(state: &State, hypothesis: HypothesisId) -> bool {
-    let follows = state.predictions.values().filter(|prediction| prediction.hypothesis == Some(hypothesis));
-    follows.into_iter().any(|prediction| score_of(state, prediction).is_some_and(|scored| scored.score == Score::Miss))
+    let follows =
+        state.predictions.values().filter(|prediction| prediction.hypothesis == Some(hypothesis));
+    follows.into_iter().any(|prediction| {
+        score_of(state, prediction).is_some_and(|scored| scored.score == Score::Miss)
+    })
 }
 
 /// Counts only predictions whose result was unknown when they were sealed.
@@ -44,7 +51,10 @@ pub struct HitRate {
 }
 
 /// Counts the hits and misses among predictions.
-pub fn hit_rate<'a>(state: &State, predictions: impl IntoIterator<Item = &'a Prediction>) -> HitRate {
+pub fn hit_rate<'a>(
+    state: &State,
+    predictions: impl IntoIterator<Item = &'a Prediction>,
+) -> HitRate {
     let mut rate = HitRate::default();
     for prediction in predictions {
         match score_of(state, prediction).map(|scored| scored.score) {

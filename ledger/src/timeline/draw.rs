@@ -61,16 +61,32 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     for tick in &layout.ticks {
         let x = LEFT_MARGIN + tick.x;
         let _ = write!(rules, "M{x:.1} {top}V{height:.1}");
-        let _ = write!(times, "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>", anchor(layout, tick), escape_html(&tick.label));
+        let _ = write!(
+            times,
+            "<text x=\"{x:.1}\" y=\"16\"{}>{}</text>",
+            anchor(layout, tick),
+            escape_html(&tick.label)
+        );
     }
     let mut y = top;
     for lane in &layout.lanes {
         let name: String = lane.name.chars().take(20).collect();
         let lane_height = height_of(lane);
         let _ = write!(rules, "M0 {y:.1}H{width:.1}");
-        let _ = write!(layers.marks, "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", y + lane_height / 2.0 + 4.0, escape_html(&name));
+        let _ = write!(
+            layers.marks,
+            "<text x=\"0\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>",
+            y + lane_height / 2.0 + 4.0,
+            escape_html(&name)
+        );
         for mark in &lane.marks {
-            draw(&mut layers, mark, items, (y + LANE_PADDING / 2.0 + rows(mark.row), top, height), links);
+            draw(
+                &mut layers,
+                mark,
+                items,
+                (y + LANE_PADDING / 2.0 + rows(mark.row), top, height),
+                links,
+            );
         }
         y += lane_height;
     }
@@ -86,7 +102,10 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     // One `<text>` holds all counts, because each is laid out separately. The link titles repeat
     // the counts for screen readers.
     if !counts.is_empty() {
-        let _ = write!(out, "<text {TEXT_STYLE} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>");
+        let _ = write!(
+            out,
+            "<text {TEXT_STYLE} text-anchor=\"middle\" pointer-events=\"none\" aria-hidden=\"true\">{counts}</text>"
+        );
     }
     out.push_str("</svg>");
     out
@@ -102,12 +121,21 @@ fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
         let local = zone.to_local(tick.at);
         let (day, offset) = (local.day(), zone.offset(tick.at));
         let clock = local.clock();
-        let mut label = if day == last_day { clock.get(..5).unwrap_or(&clock).to_owned() } else { local.short() };
+        let mut label = if day == last_day {
+            clock.get(..5).unwrap_or(&clock).to_owned()
+        } else {
+            local.short()
+        };
         if offset != last_offset {
             label = format!("{label} {offset}");
         }
         (last_day, last_offset) = (day, offset);
-        let _ = write!(out, "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>", LEFT_MARGIN + tick.x, anchor(layout, tick));
+        let _ = write!(
+            out,
+            "<text x=\"{:.1}\" y=\"32\"{}>{label}</text>",
+            LEFT_MARGIN + tick.x,
+            anchor(layout, tick)
+        );
     }
     out.push_str("</g>");
 }
@@ -145,12 +173,19 @@ fn draw(
         Kind::Moment | Kind::Alert | Kind::Retraction => None,
     };
     if let Some(stroke) = guide_color {
-        let _ = write!(behind, "<path d=\"M{x:.1} {head}V{height:.1}\" stroke=\"{stroke}\" stroke-dasharray=\"2 4\"/>");
+        let _ = write!(
+            behind,
+            "<path d=\"M{x:.1} {head}V{height:.1}\" stroke=\"{stroke}\" stroke-dasharray=\"2 4\"/>"
+        );
     }
     if mark.items.len() > 1 {
         let count = mark.items.len();
-        let same_kind = mark.items.iter().all(|index| items.get(*index).is_some_and(|item| item.kind == first.kind));
-        let noun = if same_kind { format!("{}s", first.kind.label()) } else { "entries".to_owned() };
+        let same_kind = mark
+            .items
+            .iter()
+            .all(|index| items.get(*index).is_some_and(|item| item.kind == first.kind));
+        let noun =
+            if same_kind { format!("{}s", first.kind.label()) } else { "entries".to_owned() };
         let label = format!("{count} {noun}, {}: opens them", format_window(mark.window));
         let url = links.window.map(|before| {
             let (start, end) = zoom_window(mark.window);
@@ -160,14 +195,22 @@ fn draw(
         #[expect(clippy::cast_precision_loss, reason = "a count of at most a few digits")]
         let half = 7.0 + 3.5 * count.to_string().len() as f64;
         let (left, width, top) = (x - half, 2.0 * half, middle - 8.0);
-        let _ = write!(out, "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"16\" rx=\"8\"/>");
+        let _ = write!(
+            out,
+            "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"16\" rx=\"8\"/>"
+        );
         let _ = write!(counts, "<tspan x=\"{x:.1}\" y=\"{:.1}\">{count}</tspan>", middle + 4.0);
         close_link(out, url.is_some());
         return;
     }
     let suffix = if first.fallen { ", retracted" } else { "" };
     let text = one_line(&first.text, MAX_TEXT_CHARS);
-    let label = format!("{}, {} {}{suffix}: {text}", format_occurrence(first, mark.window), first.kind.label(), first.id);
+    let label = format!(
+        "{}, {} {}{suffix}: {text}",
+        format_occurrence(first, mark.window),
+        first.kind.label(),
+        first.id
+    );
     let url = links.thing.map(|before| format!("{}{}", escape_html(before), first.id));
     open_link(out, url.as_deref(), mark.window, &label);
     let dashed = if first.fallen { " stroke-dasharray=\"3 2\"" } else { "" };
@@ -187,13 +230,27 @@ fn draw(
         );
         if first.open {
             // An arrowhead marks an ongoing span.
-            let _ = write!(out, "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>", x + width);
+            let _ = write!(
+                out,
+                "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>",
+                x + width
+            );
         }
         let max_chars = ((width - 8.0) / 7.0).max(0.0);
-        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a number of letters")]
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "a number of letters"
+        )]
         let bar_label = fit_label(&first.id.to_string(), &text, max_chars as usize);
         if !bar_label.is_empty() {
-            let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>", x + 4.0, middle + 4.0, escape_html(&bar_label));
+            let _ = write!(
+                out,
+                "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>",
+                x + 4.0,
+                middle + 4.0,
+                escape_html(&bar_label)
+            );
         }
     } else {
         let (fill, stroke) = match (first.kind, first.fallen) {
@@ -205,14 +262,27 @@ fn draw(
         };
         let shape = match first.kind {
             Kind::Moment => format!("<circle cx=\"{x:.1}\" cy=\"{middle:.1}\" r=\"5.5\""),
-            Kind::Change => format!("<rect x=\"{:.1}\" y=\"{:.1}\" width=\"10\" height=\"10\"", x - 5.0, middle - 5.0),
+            Kind::Change => format!(
+                "<rect x=\"{:.1}\" y=\"{:.1}\" width=\"10\" height=\"10\"",
+                x - 5.0,
+                middle - 5.0
+            ),
             Kind::Alert => format!("<path d=\"M{x:.1} {:.1}l7 12h-14z\"", middle - 7.0),
             Kind::Action => format!("<path d=\"M{x:.1} {:.1}l7 7l-7 7l-7 -7z\"", middle - 7.0),
-            Kind::Retraction => format!("<path d=\"M{:.1} {:.1}l12 12m0 -12l-12 12\" stroke-width=\"2\"", x - 6.0, middle - 6.0),
+            Kind::Retraction => format!(
+                "<path d=\"M{:.1} {:.1}l12 12m0 -12l-12 12\" stroke-width=\"2\"",
+                x - 6.0,
+                middle - 6.0
+            ),
         };
         let _ = write!(out, "{shape} fill=\"{fill}\" stroke=\"{stroke}\"{dashed}/>");
         if first.precision == Precision::About {
-            let _ = write!(out, "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--ink-2)\" stroke-dasharray=\"2 2\"/>", x - 12.0, middle + 9.0);
+            let _ = write!(
+                out,
+                "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--ink-2)\" stroke-dasharray=\"2 2\"/>",
+                x - 12.0,
+                middle + 9.0
+            );
         }
     }
     close_link(out, url.is_some());
@@ -223,7 +293,11 @@ fn fit_label(id: &str, text: &str, max_chars: usize) -> String {
     let whole = format!("{id} {text}");
     let Some((end, _)) = whole.char_indices().nth(max_chars) else { return whole };
     // The ellipsis takes one character.
-    let words = whole.get(..end).and_then(|cut| cut.rfind(' ')).and_then(|last| whole.get(..last)).filter(|words| words.len() > id.len());
+    let words = whole
+        .get(..end)
+        .and_then(|cut| cut.rfind(' '))
+        .and_then(|last| whole.get(..last))
+        .filter(|words| words.len() > id.len());
     match words {
         Some(words) => format!("{}…", words.trim_end_matches([',', ':', ';', '.'])),
         None if max_chars >= id.len() => id.to_owned(),
@@ -254,11 +328,16 @@ fn close_link(out: &mut String, is_link: bool) {
 fn format_occurrence(item: &Item, window: Window) -> String {
     let is_span = window.end > window.start;
     let until = (is_span && !item.open).then_some(window.end);
-    Occurred { at: window.start, until, open: is_span && item.open, precision: item.precision }.short()
+    Occurred { at: window.start, until, open: is_span && item.open, precision: item.precision }
+        .short()
 }
 
 fn format_window(window: Window) -> String {
-    if window.start == window.end { window.start.day_time() } else { format!("{} to {}", window.start.short(), window.end.short()) }
+    if window.start == window.end {
+        window.start.day_time()
+    } else {
+        format!("{} to {}", window.start.short(), window.end.short())
+    }
 }
 
 /// Pads a cluster's window by 10% on each side, to at least one minute in total.

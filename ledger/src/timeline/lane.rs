@@ -21,13 +21,21 @@ pub(super) struct LaneInput<'a> {
 pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, input: &LaneInput<'_>) -> String {
     match lanes {
         Lanes::Stream if !matches!(input.kind, Kind::Change | Kind::Alert) => {
-            let key = input.stream.or_else(|| input.cites.iter().find_map(|cite| stream_of(state, cite.id)));
-            let named = |key: &StreamKey| state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone());
+            let key = input
+                .stream
+                .or_else(|| input.cites.iter().find_map(|cite| stream_of(state, cite.id)));
+            let named = |key: &StreamKey| {
+                state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone())
+            };
             key.map_or_else(|| "no stream".to_owned(), named)
         }
         Lanes::Stream | Lanes::Kind => format!("{}s", input.kind.label()),
-        Lanes::Person => names.0.get(input.by).map_or_else(|| input.by.0.clone(), |name| name.name.clone()),
-        Lanes::Broker => find_broker(input.text).or_else(|| find_broker(input.author)).unwrap_or_else(|| "no broker named".to_owned()),
+        Lanes::Person => {
+            names.0.get(input.by).map_or_else(|| input.by.0.clone(), |name| name.name.clone())
+        }
+        Lanes::Broker => find_broker(input.text)
+            .or_else(|| find_broker(input.author))
+            .unwrap_or_else(|| "no broker named".to_owned()),
     }
 }
 
@@ -43,11 +51,14 @@ pub(super) fn stream_of(state: &State, id: AnyId) -> Option<&StreamKey> {
 /// Finds the first broker named in `text`: `broker A`, `broker #3`, `[Broker id=3]`, or a host or
 /// pod such as `kafka03` or `my-cluster-kafka-3`. Ignores versions such as `kafka-3.9.1`.
 fn find_broker(text: &str) -> Option<String> {
-    let mut starts = text.bytes().enumerate().filter(|(_, byte)| matches!(byte, b'b' | b'B' | b'k' | b'K'));
+    let mut starts =
+        text.bytes().enumerate().filter(|(_, byte)| matches!(byte, b'b' | b'B' | b'k' | b'K'));
     let name = starts.find_map(|(at, _)| {
         let after = |word: &str| {
             let rest = text.get(at + word.len()..)?;
-            text.get(at..at + word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word)).then_some(rest)
+            text.get(at..at + word.len())
+                .is_some_and(|start| start.eq_ignore_ascii_case(word))
+                .then_some(rest)
         };
         let host = || leading_number(after("kafka")?.trim_start_matches(['-', '_']));
         after("broker").and_then(parse_broker_name).or_else(host)
@@ -61,8 +72,14 @@ fn find_broker(text: &str) -> Option<String> {
 fn parse_broker_name(rest: &str) -> Option<&str> {
     let id = rest.strip_prefix([' ', '.', '_', '-', '(']).unwrap_or(rest);
     let rest = ["id", "Id", "ID"].iter().find_map(|word| id.strip_prefix(word)).unwrap_or(rest);
-    let after_separator = [": ", " #", " = ", "=\"", " ", "#", "=", "-", "_"].iter().find_map(|between| rest.strip_prefix(between));
-    let letter = || after_separator.map(first_word).filter(|name| name.len() == 1 && name.bytes().all(|byte| byte.is_ascii_alphabetic()));
+    let after_separator = [": ", " #", " = ", "=\"", " ", "#", "=", "-", "_"]
+        .iter()
+        .find_map(|between| rest.strip_prefix(between));
+    let letter = || {
+        after_separator
+            .map(first_word)
+            .filter(|name| name.len() == 1 && name.bytes().all(|byte| byte.is_ascii_alphabetic()))
+    };
     leading_number(after_separator.unwrap_or(rest)).or_else(letter)
 }
 
@@ -70,7 +87,8 @@ fn parse_broker_name(rest: &str) -> Option<&str> {
 fn leading_number(text: &str) -> Option<&str> {
     let name = first_word(text);
     let is_version = matches!(text.as_bytes().get(name.len()..), Some([b'.', b'0'..=b'9', ..]));
-    (!name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit()) && !is_version).then_some(name)
+    (!name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit()) && !is_version)
+        .then_some(name)
 }
 
 fn first_word(text: &str) -> &str {

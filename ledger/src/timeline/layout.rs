@@ -23,8 +23,10 @@ const OVERFLOW_LANE: &str = "others";
 /// In pixels.
 const MIN_TICK_SPACING: f64 = 96.0;
 /// Candidate tick intervals in seconds.
-const TICK_STEPS: [i64; 18] =
-    [1, 5, 15, 30, 60, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800, 1_209_600];
+const TICK_STEPS: [i64; 18] = [
+    1, 5, 15, 30, 60, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800,
+    604_800, 1_209_600,
+];
 /// Longer tick intervals are multiples of 30 days.
 const MONTH_SECS: i64 = 2_592_000;
 
@@ -79,7 +81,8 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
     #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
     let span = ((window.end.0 - window.start.0) as f64).max(1.0);
     #[expect(clippy::cast_precision_loss, reason = "pixels need no more than 53 bits")]
-    let x_of = |at: Micros| (at.0.saturating_sub(window.start.0) as f64 / span * width).clamp(0.0, width);
+    let x_of =
+        |at: Micros| (at.0.saturating_sub(window.start.0) as f64 / span * width).clamp(0.0, width);
     let mut outside = (0, 0);
     let mut lanes: Vec<LaneItems<'_>> = Vec::new();
     for (index, item) in items.iter().enumerate() {
@@ -118,7 +121,15 @@ pub fn layout(items: &[Item], window: Window, axis: Axis, width: f64) -> Layout 
         arranged = arrange_lanes(wider, false);
     }
     let shown = items.len() - outside.0 - outside.1;
-    Layout { window, axis, width, lanes: arranged, ticks: ticks(window, width, &x_of), shown, outside }
+    Layout {
+        window,
+        axis,
+        width,
+        lanes: arranged,
+        ticks: ticks(window, width, &x_of),
+        shown,
+        outside,
+    }
 }
 
 struct LaneItems<'a> {
@@ -131,14 +142,26 @@ struct LaneItems<'a> {
 
 impl LaneItems<'_> {
     /// Stacks spans in non-overlapping rows and clusters the remaining items.
-    fn arrange(&self, items: &[Item], axis: Axis, (spacing, is_full_zoom): (f64, bool), x_of: &impl Fn(Micros) -> f64) -> Lane {
+    fn arrange(
+        &self,
+        items: &[Item],
+        axis: Axis,
+        (spacing, is_full_zoom): (f64, bool),
+        x_of: &impl Fn(Micros) -> f64,
+    ) -> Lane {
         let mut spans = Vec::new();
         let mut points: Vec<(f64, usize, Micros)> = Vec::new();
         for index in &self.inside {
             let Some((start, end)) = items.get(*index).map(|item| item.on(axis)) else { continue };
             let (left, right) = (x_of(start), x_of(end));
             if right - left >= MIN_SPAN_WIDTH {
-                spans.push(Mark { x: left, width: right - left, row: 0, items: vec![*index], window: Window { start, end } });
+                spans.push(Mark {
+                    x: left,
+                    width: right - left,
+                    row: 0,
+                    items: vec![*index],
+                    window: Window { start, end },
+                });
             } else {
                 points.push((left, *index, start));
             }
@@ -147,7 +170,11 @@ impl LaneItems<'_> {
         let mut marks: Vec<(Band, Mark)> = Vec::new();
         let (stacked, overflow) = stack(spans);
         marks.extend(stacked.into_iter().map(|span| (Band::Spans, span)));
-        points.extend(overflow.iter().filter_map(|span| Some((span.x, *span.items.first()?, span.window.start))));
+        points.extend(
+            overflow
+                .iter()
+                .filter_map(|span| Some((span.x, *span.items.first()?, span.window.start))),
+        );
         points.sort_by(|one, other| one.0.total_cmp(&other.0));
         // Cluster per band, so that other entries never hide an action.
         let mut last: [Option<usize>; BANDS] = [None; BANDS];
@@ -162,12 +189,22 @@ impl LaneItems<'_> {
                 }
                 _ => {
                     *last = Some(marks.len());
-                    marks.push((band, Mark { x, width: 0.0, row: 0, items: vec![index], window: Window { start: at, end: at } }));
+                    marks.push((
+                        band,
+                        Mark {
+                            x,
+                            width: 0.0,
+                            row: 0,
+                            items: vec![index],
+                            window: Window { start: at, end: at },
+                        },
+                    ));
                 }
             }
         }
-        let marks =
-            expand_small_clusters(marks, is_full_zoom, |index| items.get(index).map(|item| item.on(axis).0).map(|at| (x_of(at), at)));
+        let marks = expand_small_clusters(marks, is_full_zoom, |index| {
+            items.get(index).map(|item| item.on(axis).0).map(|at| (x_of(at), at))
+        });
         let mut rows = self.rows;
         for (band, mark) in &marks {
             if let Some(rows) = rows.get_mut(*band as usize) {
@@ -175,7 +212,10 @@ impl LaneItems<'_> {
             }
         }
         let above = |band: Band| rows.iter().take(band as usize).sum::<usize>();
-        let marks = marks.into_iter().map(|(band, mark)| Mark { row: above(band) + mark.row, ..mark }).collect();
+        let marks = marks
+            .into_iter()
+            .map(|(band, mark)| Mark { row: above(band) + mark.row, ..mark })
+            .collect();
         Lane { name: self.name.to_owned(), rows: rows.iter().sum(), marks }
     }
 }
@@ -187,8 +227,11 @@ fn stack(mut spans: Vec<Mark>) -> (Vec<Mark>, Vec<Mark>) {
     let mut overflow = spans.split_off(MAX_SPANS.min(spans.len()));
     let mut stacked: Vec<Mark> = Vec::new();
     for span in spans {
-        let covers = |other: &&Mark| other.x < span.x + span.width && span.x < other.x + other.width;
-        let free = (0..MAX_SPAN_ROWS).find(|row| !stacked.iter().filter(|other| other.row == *row).any(|other| covers(&other)));
+        let covers =
+            |other: &&Mark| other.x < span.x + span.width && span.x < other.x + other.width;
+        let free = (0..MAX_SPAN_ROWS).find(|row| {
+            !stacked.iter().filter(|other| other.row == *row).any(|other| covers(&other))
+        });
         match free {
             Some(row) => stacked.push(Mark { row, ..span }),
             None => overflow.push(span),
@@ -210,19 +253,30 @@ fn expand_small_clusters(
     // The x position of the last mark in each row of each band.
     let mut last: [Vec<f64>; BANDS] = Default::default();
     for (band, mark) in marks {
-        let is_few = (2..=limit).contains(&mark.items.len()) && (is_full_zoom || mark.window.start == mark.window.end);
+        let is_few = (2..=limit).contains(&mark.items.len())
+            && (is_full_zoom || mark.window.start == mark.window.end);
         let Some(last) = last.get_mut(band as usize).filter(|_| is_few) else {
             expanded.push((band, mark));
             continue;
         };
         for index in mark.items {
             let Some((x, at)) = locate(index) else { continue };
-            let row = last.iter().position(|last| x - last >= MIN_MARK_SPACING).unwrap_or(last.len());
+            let row =
+                last.iter().position(|last| x - last >= MIN_MARK_SPACING).unwrap_or(last.len());
             match last.get_mut(row) {
                 Some(last) => *last = x,
                 None => last.push(x),
             }
-            expanded.push((band, Mark { x, width: 0.0, row, items: vec![index], window: Window { start: at, end: at } }));
+            expanded.push((
+                band,
+                Mark {
+                    x,
+                    width: 0.0,
+                    row,
+                    items: vec![index],
+                    window: Window { start: at, end: at },
+                },
+            ));
         }
     }
     expanded

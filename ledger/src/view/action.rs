@@ -4,7 +4,9 @@ use crate::actor::Names;
 use crate::decide::effect_windows;
 use crate::event::{Effect, Measurement, Score};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
-use crate::rules::{Verdict, describe_effect, latest_possible_time, score_of, stated_afterwards, verdict_of};
+use crate::rules::{
+    Verdict, describe_effect, latest_possible_time, score_of, stated_afterwards, verdict_of,
+};
 use crate::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
@@ -83,19 +85,31 @@ pub struct ActionPage {
     pub chips: Chips,
 }
 
-pub fn action_page(state: &State, names: &Names, viewer: &ActorId, id: ActionId) -> Option<ActionPage> {
+pub fn action_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: ActionId,
+) -> Option<ActionPage> {
     let context = ViewContext::new(state, names, viewer);
     let action = state.actions.get(&id)?;
     let row = action_row(&context, action);
     let (cited_by, windows) = (context.cited_by(id.into()), windows_of(action));
-    let mut related = windows.map_or_else(Vec::new, |windows| find_related_results(state, action, windows));
+    let mut related =
+        windows.map_or_else(Vec::new, |windows| find_related_results(state, action, windows));
     let further = count(related.len().saturating_sub(MAX_RELATED_RESULTS));
     related.truncate(MAX_RELATED_RESULTS);
-    let measured = action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
+    let measured =
+        action.measured.iter().flat_map(|(_, before, after)| [before.evidence, after.evidence]);
     let shown: Vec<AnyId> = related.iter().copied().chain(measured).map(AnyId::from).collect();
-    let predictions = action.done.as_ref().map_or_else(Vec::new, |done| predictions_of(state, done.at, &shown));
-    let contradictions = state.contradictions.values().filter(|one| one.sides.iter().any(|side| shown.contains(side)));
-    let contradictions: Vec<ContradictionRow> = contradictions.map(|one| contradiction_row(&context, one)).collect();
+    let predictions =
+        action.done.as_ref().map_or_else(Vec::new, |done| predictions_of(state, done.at, &shown));
+    let contradictions = state
+        .contradictions
+        .values()
+        .filter(|one| one.sides.iter().any(|side| shown.contains(side)));
+    let contradictions: Vec<ContradictionRow> =
+        contradictions.map(|one| contradiction_row(&context, one)).collect();
     let beside = related.iter().filter_map(|id| context.evidence_line(*id, None)).collect();
     let mut referenced = ReferencedIds::default();
     collect_ids(&row, &mut referenced);
@@ -103,31 +117,57 @@ pub fn action_page(state: &State, names: &Names, viewer: &ActorId, id: ActionId)
     referenced.ids(&cited_by);
     referenced.ids(&shown);
     referenced.ids(&predictions.iter().map(|(id, _)| *id).collect::<Vec<_>>());
-    Some(ActionPage { row, windows, beside, further, predictions, contradictions, cited_by, chips: context.chips(&referenced) })
+    Some(ActionPage {
+        row,
+        windows,
+        beside,
+        further,
+        predictions,
+        contradictions,
+        cited_by,
+        chips: context.chips(&referenced),
+    })
 }
 
 /// Predictions sealed before the action and scored by evidence in `shown`.
 fn predictions_of(state: &State, done: Micros, shown: &[AnyId]) -> Vec<(PredictionId, Score)> {
-    let before = state.predictions.values().filter(|prediction| prediction.sealed.at <= latest_possible_time(done));
-    let scored = before.filter_map(|prediction| Some((prediction.id, score_of(state, prediction)?)));
-    let by_these = scored.filter(|(_, scored)| scored.evidence.iter().any(|id| shown.contains(&AnyId::from(*id))));
+    let before = state
+        .predictions
+        .values()
+        .filter(|prediction| prediction.sealed.at <= latest_possible_time(done));
+    let scored =
+        before.filter_map(|prediction| Some((prediction.id, score_of(state, prediction)?)));
+    let by_these = scored
+        .filter(|(_, scored)| scored.evidence.iter().any(|id| shown.contains(&AnyId::from(*id))));
     by_these.map(|(id, scored)| (id, scored.score)).collect()
 }
 
 /// The effect's windows, or ten minutes on each side by default.
 fn windows_of(action: &Action) -> Option<(Window, Window)> {
     let at = action.done.as_ref()?.at;
-    let around = (Window { start: at.plus_secs(-600), end: at }, Window { start: at, end: at.plus_secs(600) });
+    let around = (
+        Window { start: at.plus_secs(-600), end: at },
+        Window { start: at, end: at.plus_secs(600) },
+    );
     Some(effect_windows(action).unwrap_or(around))
 }
 
 /// Finds one result per query that covers both windows. The action's own metric comes first, then
 /// others from its source, closest window first.
-fn find_related_results(state: &State, action: &Action, (before, after): (Window, Window)) -> Vec<EvidenceId> {
-    let effect_query = action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
-    let is_in_both = |run: &Run| [before, after].into_iter().all(|window| points_in(&run.query, window) >= MIN_POINTS);
+fn find_related_results(
+    state: &State,
+    action: &Action,
+    (before, after): (Window, Window),
+) -> Vec<EvidenceId> {
+    let effect_query =
+        action.expects.as_ref().map(|(_, effect)| (effect.source.as_str(), effect.ask.text()));
+    let is_in_both = |run: &Run| {
+        [before, after].into_iter().all(|window| points_in(&run.query, window) >= MIN_POINTS)
+    };
     let mut related: Vec<(EvidenceId, &Run)> = Vec::new();
-    for evidence in state.evidence.values().filter(|record| !state.fallen.contains_key(&record.id.into())) {
+    for evidence in
+        state.evidence.values().filter(|record| !state.fallen.contains_key(&record.id.into()))
+    {
         if let EvidenceKind::Run(run) = &evidence.what
             && let Progress::Answered(answered) = &run.progress
             && matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
@@ -139,8 +179,17 @@ fn find_related_results(state: &State, action: &Action, (before, after): (Window
     related.sort_by_key(|(id, run)| {
         let query_key = (run.source.as_str(), run.query.ask.text());
         let window = run.query.window;
-        let distance = window.start.0.abs_diff(before.start.0).saturating_add(window.end.0.abs_diff(after.end.0));
-        (effect_query != Some(query_key), effect_query.is_some_and(|(source, _)| source != run.source), distance, *id)
+        let distance = window
+            .start
+            .0
+            .abs_diff(before.start.0)
+            .saturating_add(window.end.0.abs_diff(after.end.0));
+        (
+            effect_query != Some(query_key),
+            effect_query.is_some_and(|(source, _)| source != run.source),
+            distance,
+            *id,
+        )
     });
     let mut seen_queries = BTreeSet::new();
     related.retain(|(_, run)| seen_queries.insert((run.source.as_str(), run.query.ask.text())));
@@ -150,14 +199,18 @@ fn find_related_results(state: &State, action: &Action, (before, after): (Window
 /// Counts the points of a range query inside `window`.
 fn points_in(query: &Query, window: Window) -> i64 {
     let Ask::PromqlRange { step_secs, .. } = query.ask else { return 0 };
-    let steps_to = |at: Micros| at.0.saturating_sub(query.window.start.0).div_euclid(i64::from(step_secs.max(1)) * 1_000_000);
+    let steps_to = |at: Micros| {
+        at.0.saturating_sub(query.window.start.0)
+            .div_euclid(i64::from(step_secs.max(1)) * 1_000_000)
+    };
     let before_first = steps_to(Micros(window.start.0.saturating_sub(1))).max(-1);
     steps_to(window.end.min(query.window.end)).saturating_sub(before_first).max(0)
 }
 
 /// Lists actions in the order: undecided, approved, done (newest first), declined.
 pub(super) fn actions(context: &ViewContext<'_>) -> Vec<ActionRow> {
-    let mut rows: Vec<ActionRow> = context.state.actions.values().map(|action| action_row(context, action)).collect();
+    let mut rows: Vec<ActionRow> =
+        context.state.actions.values().map(|action| action_row(context, action)).collect();
     rows.sort_by_key(|row| {
         let rank = match (&row.done, &row.decided) {
             (None, None) => 0,
@@ -173,9 +226,18 @@ pub(super) fn actions(context: &ViewContext<'_>) -> Vec<ActionRow> {
 fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
     let done = action.done.as_ref().map(|done| DoneRow {
         at: done.at,
-        by: if done.by.is_empty() { context.person(&done.recorded.by).name } else { done.by.clone() },
+        by: if done.by.is_empty() {
+            context.person(&done.recorded.by).name
+        } else {
+            done.by.clone()
+        },
         recorded: context.attribution(&done.recorded),
-        earlier: done.earlier.iter().rev().map(|(stamp, at)| (context.attribution(stamp), *at)).collect(),
+        earlier: done
+            .earlier
+            .iter()
+            .rev()
+            .map(|(stamp, at)| (context.attribution(stamp), *at))
+            .collect(),
         corrected: done.corrected.as_ref().map(|stamp| context.attribution(stamp)),
         confirmed: action.confirmed.as_ref().map(|stamp| context.attribution(stamp)),
     });
@@ -187,7 +249,10 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
             stated_afterwards: stated_afterwards(action).then_some(stated.at),
             windows,
             runs: windows.map_or((None, None), |(before, after)| (run(before), run(after))),
-            measured: action.measured.as_ref().map(|(_, before, after)| (before.clone(), after.clone())),
+            measured: action
+                .measured
+                .as_ref()
+                .map(|(_, before, after)| (before.clone(), after.clone())),
         }
     });
     ActionRow {
@@ -195,7 +260,9 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         text: Prose(action.text.clone()),
         command: action.command.clone(),
         proposed: context.attribution(&action.proposed),
-        decided: action.decided.as_ref().map(|(stamp, approved, why)| (context.attribution(stamp), *approved, Prose(why.clone()))),
+        decided: action.decided.as_ref().map(|(stamp, approved, why)| {
+            (context.attribution(stamp), *approved, Prose(why.clone()))
+        }),
         done,
         effect,
         verdict: verdict_of(action),
@@ -215,12 +282,9 @@ fn latest_run(context: &ViewContext<'_>, effect: &Effect, window: Window) -> Opt
         }
         EvidenceKind::Material { .. } => false,
     };
-    let record = context
-        .state
-        .evidence
-        .values()
-        .rev()
-        .find(|record| matches(&record.what) && !context.state.fallen.contains_key(&record.id.into()))?;
+    let record = context.state.evidence.values().rev().find(|record| {
+        matches(&record.what) && !context.state.fallen.contains_key(&record.id.into())
+    })?;
     context.evidence_line(record.id, None)
 }
 

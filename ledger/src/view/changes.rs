@@ -2,7 +2,9 @@
 
 use crate::actor::Names;
 use crate::apply::{Content, Entry};
-use crate::event::{Amendment, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role, Score};
+use crate::event::{
+    Amendment, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role, Score,
+};
 use crate::id::{ActorId, AnyId, HypothesisId, StreamKey};
 use crate::rules::{HypothesisState, state_of};
 use crate::state::{EvidenceKind, Progress, State};
@@ -57,7 +59,13 @@ const MAX_ROWS: usize = 200;
 const MAX_TEXT_CHARS: usize = 240;
 
 /// `entries` must be the events between `before` and `after`.
-pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, viewer: &ActorId) -> Changes {
+pub fn changes(
+    before: &State,
+    entries: &[Entry],
+    after: &State,
+    names: &Names,
+    viewer: &ActorId,
+) -> Changes {
     let context = ViewContext::new(after, names, viewer);
     let mut rows = Vec::new();
     let (mut quiet, mut left_out) = (0_usize, 0_usize);
@@ -66,12 +74,20 @@ pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, 
             Some(_) if rows.len() >= MAX_ROWS && !is_retraction(&entry.event) => left_out += 1,
             Some((id, did, text)) => {
                 let by = context.person(&entry.actor);
-                rows.push(ChangeRow { seq: entry.seq, at: entry.at, by, id, did, text: Prose(shorten(&text)) });
+                rows.push(ChangeRow {
+                    seq: entry.seq,
+                    at: entry.at,
+                    by,
+                    id,
+                    did,
+                    text: Prose(shorten(&text)),
+                });
             }
             None => quiet += 1,
         }
     }
-    let state_in = |state: &State, id| state.hypotheses.get(id).map(|hypothesis| state_of(state, hypothesis));
+    let state_in =
+        |state: &State, id| state.hypotheses.get(id).map(|hypothesis| state_of(state, hypothesis));
     let moved = after.hypotheses.keys().filter_map(|id| {
         let (before, after) = (state_in(before, id), state_in(after, id)?);
         (before != Some(after)).then_some(StateChange { id: *id, before, after })
@@ -83,12 +99,22 @@ pub fn changes(before: &State, entries: &[Entry], after: &State, names: &Names, 
         referenced.ids(&row.id.into_iter().collect::<Vec<_>>());
         referenced.text(&row.text);
     }
-    Changes { moved, rows, left_out: count(left_out), quiet: count(quiet), chips: context.chips(&referenced) }
+    Changes {
+        moved,
+        rows,
+        left_out: count(left_out),
+        quiet: count(quiet),
+        chips: context.chips(&referenced),
+    }
 }
 
 /// Flattens and truncates long text. Short text keeps its markup.
 fn shorten(text: &str) -> String {
-    if text.chars().count() <= MAX_TEXT_CHARS { text.to_owned() } else { one_line(text, MAX_TEXT_CHARS) }
+    if text.chars().count() <= MAX_TEXT_CHARS {
+        text.to_owned()
+    } else {
+        one_line(text, MAX_TEXT_CHARS)
+    }
 }
 
 fn is_retraction(content: &Content) -> bool {
@@ -102,7 +128,9 @@ fn describe(context: &ViewContext<'_>, content: &Content) -> Description {
     let event = match content {
         Content::Event(event) => event,
         Content::Redacted => return Some((None, "redacted".to_owned(), String::new())),
-        Content::Unreadable { kind, .. } => return Some((None, "cannot be read here".to_owned(), kind.clone())),
+        Content::Unreadable { kind, .. } => {
+            return Some((None, "cannot be read here".to_owned(), kind.clone()));
+        }
     };
     describe_incident_event(event)
         .or_else(|| describe_inquiry_event(context, event))
@@ -119,9 +147,11 @@ fn row(id: Option<AnyId>, did: impl Into<String>, text: &str) -> Description {
 fn describe_incident_event(event: &Event) -> Description {
     match event {
         Event::IncidentOpened { title, .. } => row(None, "opened", title),
-        Event::IncidentDescribed { title, description, .. } => {
-            row(None, "description updated", title.as_ref().or(description.as_ref()).map_or("", String::as_str))
-        }
+        Event::IncidentDescribed { title, description, .. } => row(
+            None,
+            "description updated",
+            title.as_ref().or(description.as_ref()).map_or("", String::as_str),
+        ),
         Event::StateChanged { state, why } => {
             let label = match state {
                 IncidentState::Investigating => "investigating",
@@ -145,7 +175,9 @@ fn describe_incident_event(event: &Event) -> Description {
         Event::PassStarted { pass, title } => row(None, format!("pass {pass} began"), title),
         Event::ImpactWritten { text, .. } => row(None, "impact written", text),
         Event::StandWritten { text, .. } => row(None, "status summary written", text),
-        Event::UpdateDue { at: Some(at) } => row(None, format!("next update due {} UTC", at.short()), ""),
+        Event::UpdateDue { at: Some(at) } => {
+            row(None, format!("next update due {} UTC", at.short()), "")
+        }
         Event::UpdateDue { at: None } => row(None, "no update due", ""),
         _ => None,
     }
@@ -156,20 +188,30 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
     let stream_name = |key: &StreamKey| context.stream_link(key).name;
     match event {
         Event::StreamOpened { name, .. } => row(None, "stream opened", name),
-        Event::CommandHandedOver { from, to } => {
-            row(None, "coordinator changed", &format!("{} to {}", context.person(from).name, context.person(to).name))
-        }
+        Event::CommandHandedOver { from, to } => row(
+            None,
+            "coordinator changed",
+            &format!("{} to {}", context.person(from).name, context.person(to).name),
+        ),
         Event::SoloEnded {} => row(None, "solo mode ended", ""),
         Event::StreamOwned { stream, owner } => row(
             None,
             "stream has a new owner",
-            &format!("{}: {}", stream_name(stream), owner.as_ref().map_or_else(|| "nobody".to_owned(), |owner| context.person(owner).name)),
+            &format!(
+                "{}: {}",
+                stream_name(stream),
+                owner
+                    .as_ref()
+                    .map_or_else(|| "nobody".to_owned(), |owner| context.person(owner).name)
+            ),
         ),
         Event::QuestionAsked { question, stream, text, .. } => {
             row(Some((*question).into()), format!("asked of {}", stream_name(stream)), text)
         }
         Event::QuestionTaken { question } => row(Some((*question).into()), "taken", ""),
-        Event::QuestionReassigned { question, stream } => row(Some((*question).into()), format!("sent to {}", stream_name(stream)), ""),
+        Event::QuestionReassigned { question, stream } => {
+            row(Some((*question).into()), format!("sent to {}", stream_name(stream)), "")
+        }
         Event::QuestionAnswered { question, finding, text, .. } => {
             let answer = finding.map_or_else(|| text.clone(), |finding| finding.to_string());
             row(Some((*question).into()), "answered", &answer)
@@ -185,8 +227,17 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
         // A finished query gets its row from the event that finished it.
         Event::QueryAsked { evidence, .. } => {
             let found = context.state.evidence.get(evidence)?;
-            let pending = matches!(&found.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
-            if pending { row(Some((*evidence).into()), "asked, not answered yet", &format_code(evidence_title(found))) } else { None }
+            let pending =
+                matches!(&found.what, EvidenceKind::Run(run) if run.progress == Progress::Pending);
+            if pending {
+                row(
+                    Some((*evidence).into()),
+                    "asked, not answered yet",
+                    &format_code(evidence_title(found)),
+                )
+            } else {
+                None
+            }
         }
         Event::QueryAnswered { evidence, .. } => {
             let found = context.state.evidence.get(evidence)?;
@@ -196,24 +247,38 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
                 ResultKind::TrueZero => "reads 0, proven".to_owned(),
                 ResultKind::NoData => "no data".to_owned(),
                 ResultKind::CouldNotAsk => "query failed".to_owned(),
-                _ => format!("reads {} {}", result.headline.text, result.headline.unit).trim_end().to_owned(),
+                _ => format!("reads {} {}", result.headline.text, result.headline.unit)
+                    .trim_end()
+                    .to_owned(),
             };
             row(Some((*evidence).into()), label, &format_code(evidence_title(found)))
         }
-        Event::QueryEnded { evidence, why, .. } => row(Some((*evidence).into()), "ended without an answer", why),
+        Event::QueryEnded { evidence, why, .. } => {
+            row(Some((*evidence).into()), "ended without an answer", why)
+        }
         Event::QueryNotSent { query, .. } => row(None, "not sent", &format_code(query.ask.text())),
-        Event::EvidenceAdded { evidence, title, .. } => row(Some((*evidence).into()), "added", title),
+        Event::EvidenceAdded { evidence, title, .. } => {
+            row(Some((*evidence).into()), "added", title)
+        }
         Event::MomentAdded { moment, text, .. } => row(Some((*moment).into()), "added", text),
-        Event::MomentCorrected { moment, text, .. } => row(Some((*moment).into()), "corrected", text),
-        Event::MilestoneNamed { milestone, moment: Some(moment), .. } => row(Some((*moment).into()), "named", milestone.as_str()),
-        Event::MilestoneNamed { milestone, moment: None, .. } => row(None, "no longer named", milestone.as_str()),
+        Event::MomentCorrected { moment, text, .. } => {
+            row(Some((*moment).into()), "corrected", text)
+        }
+        Event::MilestoneNamed { milestone, moment: Some(moment), .. } => {
+            row(Some((*moment).into()), "named", milestone.as_str())
+        }
+        Event::MilestoneNamed { milestone, moment: None, .. } => {
+            row(None, "no longer named", milestone.as_str())
+        }
         _ => None,
     }
 }
 
 fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
-        Event::FindingRecorded { finding, text, .. } => row(Some((*finding).into()), "recorded", text),
+        Event::FindingRecorded { finding, text, .. } => {
+            row(Some((*finding).into()), "recorded", text)
+        }
         Event::FindingCompleted { finding, reasoning, ruled_out, could_not_check, .. } => {
             let text = reasoning.as_ref().or(ruled_out.as_ref()).or(could_not_check.as_ref());
             row(Some((*finding).into()), "completed", text.map_or("", String::as_str))
@@ -225,22 +290,33 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             };
             row(Some((*finding).into()), label, new)
         }
-        Event::ClaimRetracted { retraction, claim, why, .. } => row(Some(*claim), "retracted", &format!("{retraction} {why}")),
+        Event::ClaimRetracted { retraction, claim, why, .. } => {
+            row(Some(*claim), "retracted", &format!("{retraction} {why}"))
+        }
         Event::ClaimsAffirmed { claims, why } => {
-            let ids: Vec<String> = claims.iter().map(|affirmed| affirmed.claim.to_string()).collect();
+            let ids: Vec<String> =
+                claims.iter().map(|affirmed| affirmed.claim.to_string()).collect();
             row(None, "reaffirmed", &format!("{} {why}", ids.join(", ")))
         }
-        Event::HunchNoted { hypothesis, text, .. } => row(Some((*hypothesis).into()), "noted as a hunch", text),
-        Event::HypothesisProposed { hypothesis, text, .. } => row(Some((*hypothesis).into()), "proposed", text),
-        Event::RefuterAdded { hypothesis, question } => row(Some((*hypothesis).into()), "would be refuted by", &question.to_string()),
+        Event::HunchNoted { hypothesis, text, .. } => {
+            row(Some((*hypothesis).into()), "noted as a hunch", text)
+        }
+        Event::HypothesisProposed { hypothesis, text, .. } => {
+            row(Some((*hypothesis).into()), "proposed", text)
+        }
+        Event::RefuterAdded { hypothesis, question } => {
+            row(Some((*hypothesis).into()), "would be refuted by", &question.to_string())
+        }
         Event::RefuterLookedFor { question, observed, .. } => {
-            let refutes = context.state.questions.get(question).and_then(|question| question.refutes);
+            let refutes =
+                context.state.questions.get(question).and_then(|question| question.refutes);
             let label = match observed {
                 Observed::Yes => "checked, observed",
                 Observed::No => "checked, not observed",
                 Observed::CantTell => "checked, inconclusive",
             };
-            let text = refutes.map_or_else(String::new, |hypothesis| format!("would refute {hypothesis}"));
+            let text =
+                refutes.map_or_else(String::new, |hypothesis| format!("would refute {hypothesis}"));
             row(Some((*question).into()), label, &text)
         }
         Event::HypothesisRelated { hypothesis, relation, other } => {
@@ -251,16 +327,26 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
             };
             row(Some((*hypothesis).into()), label, &other.to_string())
         }
-        Event::HypothesisDemoted { hypothesis, why, .. } => row(Some((*hypothesis).into()), "demoted to a trigger", why),
+        Event::HypothesisDemoted { hypothesis, why, .. } => {
+            row(Some((*hypothesis).into()), "demoted to a trigger", why)
+        }
         Event::CauseProposed { hypothesis, rival, .. } => {
             row(Some((*hypothesis).into()), "proposed as the cause", &format!("against {rival}"))
         }
         Event::AnswerExpected { question, hypothesis, answer } => {
-            let text = if answer.is_empty() { format!("no expectation if {hypothesis}") } else { format!("{answer} if {hypothesis}") };
+            let text = if answer.is_empty() {
+                format!("no expectation if {hypothesis}")
+            } else {
+                format!("{answer} if {hypothesis}")
+            };
             row(Some((*question).into()), "expected", &text)
         }
-        Event::ParagraphWritten { paragraph, text, .. } => row(Some((*paragraph).into()), "written", text),
-        Event::ParagraphRevised { paragraph, text, .. } => row(Some((*paragraph).into()), "revised", text),
+        Event::ParagraphWritten { paragraph, text, .. } => {
+            row(Some((*paragraph).into()), "written", text)
+        }
+        Event::ParagraphRevised { paragraph, text, .. } => {
+            row(Some((*paragraph).into()), "revised", text)
+        }
         _ => None,
     }
 }
@@ -268,8 +354,12 @@ fn describe_claim_event(context: &ViewContext<'_>, event: &Event) -> Description
 /// Controls, predictions, contradictions and actions.
 fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description {
     match event {
-        Event::AbsenceExcused { evidence, why } => row(Some((*evidence).into()), "has no known event", why),
-        Event::PredictionSealed { prediction, text, .. } => row(Some((*prediction).into()), "sealed", text),
+        Event::AbsenceExcused { evidence, why } => {
+            row(Some((*evidence).into()), "has no known event", why)
+        }
+        Event::PredictionSealed { prediction, text, .. } => {
+            row(Some((*prediction).into()), "sealed", text)
+        }
         Event::PredictionScored { prediction, score, why, .. } => {
             let label = match score {
                 Score::Hit => "scored, a hit",
@@ -278,8 +368,12 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
             };
             row(Some((*prediction).into()), label, why)
         }
-        Event::ContradictionNoted { contradiction, text, .. } => row(Some((*contradiction).into()), "noted", text),
-        Event::ContradictionExplained { contradiction, text, .. } => row(Some((*contradiction).into()), "explained", text),
+        Event::ContradictionNoted { contradiction, text, .. } => {
+            row(Some((*contradiction).into()), "noted", text)
+        }
+        Event::ContradictionExplained { contradiction, text, .. } => {
+            row(Some((*contradiction).into()), "explained", text)
+        }
         Event::ActionProposed { action, text, .. } => row(Some((*action).into()), "proposed", text),
         Event::ActionExpects { action, effect } => {
             let label = match effect.direction {
@@ -288,16 +382,26 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
             };
             row(Some((*action).into()), label, &format_code(effect.ask.text()))
         }
-        Event::ActionDecided { action, approved, why } => row(Some((*action).into()), if *approved { "approved" } else { "declined" }, why),
+        Event::ActionDecided { action, approved, why } => {
+            row(Some((*action).into()), if *approved { "approved" } else { "declined" }, why)
+        }
         Event::ActionDone { action, at, .. } => {
-            let text = context.state.actions.get(action).map_or_else(String::new, |action| action.text.clone());
+            let text = context
+                .state
+                .actions
+                .get(action)
+                .map_or_else(String::new, |action| action.text.clone());
             row(Some((*action).into()), format!("done {} UTC", at.short()), &text)
         }
-        Event::ActionCorrected { action, at } => row(Some((*action).into()), format!("was done {} UTC, as corrected", at.short()), ""),
-        Event::ActionConfirmed { action } => row(Some((*action).into()), "confirmed", ""),
-        Event::EffectMeasured { action, before, after } => {
-            row(Some((*action).into()), "measured", &format!("{} before, {} after", before.median, after.median))
+        Event::ActionCorrected { action, at } => {
+            row(Some((*action).into()), format!("was done {} UTC, as corrected", at.short()), "")
         }
+        Event::ActionConfirmed { action } => row(Some((*action).into()), "confirmed", ""),
+        Event::EffectMeasured { action, before, after } => row(
+            Some((*action).into()),
+            "measured",
+            &format!("{} before, {} after", before.median, after.median),
+        ),
         _ => None,
     }
 }
@@ -305,21 +409,35 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
 /// Passes, fixes, the watch, the post-mortem and follow-ups. Watch readings are not listed.
 fn describe_report_event(event: &Event) -> Description {
     match event {
-        Event::PassEnded { pass, believed, .. } => row(None, format!("pass {pass} ended"), believed),
-        Event::FindingMended { finding, by, .. } => row(Some((*finding).into()), "fixed by", by),
-        Event::MendChecked { finding, holds, why, .. } => {
-            row(Some((*finding).into()), if *holds { "its fix addresses it" } else { "its fix does not address it" }, why)
+        Event::PassEnded { pass, believed, .. } => {
+            row(None, format!("pass {pass} ended"), believed)
         }
+        Event::FindingMended { finding, by, .. } => row(Some((*finding).into()), "fixed by", by),
+        Event::MendChecked { finding, holds, why, .. } => row(
+            Some((*finding).into()),
+            if *holds { "its fix addresses it" } else { "its fix does not address it" },
+            why,
+        ),
         Event::WatchPinned { evidence, .. } => row(Some((*evidence).into()), "watch started", ""),
         Event::WatchEnded { why } => row(None, "watch stopped", why),
-        Event::ThingPinned { id, pinned } => row(Some(*id), if *pinned { "pinned" } else { "unpinned" }, ""),
+        Event::ThingPinned { id, pinned } => {
+            row(Some(*id), if *pinned { "pinned" } else { "unpinned" }, "")
+        }
         Event::PartWritten { text, .. } => row(None, "post-mortem written", text),
         Event::CommentMade { on, text } => row(Some(*on), "commented on", text),
-        Event::FollowUpRecorded { follow_up, text, .. } => row(Some((*follow_up).into()), "recorded", text),
-        Event::FollowUpAssigned { follow_up, owner, .. } => row(Some((*follow_up).into()), "assigned to", owner),
-        Event::FollowUpClosed { follow_up, done, why } => row(Some((*follow_up).into()), if *done { "done" } else { "cancelled" }, why),
+        Event::FollowUpRecorded { follow_up, text, .. } => {
+            row(Some((*follow_up).into()), "recorded", text)
+        }
+        Event::FollowUpAssigned { follow_up, owner, .. } => {
+            row(Some((*follow_up).into()), "assigned to", owner)
+        }
+        Event::FollowUpClosed { follow_up, done, why } => {
+            row(Some((*follow_up).into()), if *done { "done" } else { "cancelled" }, why)
+        }
         Event::AliasSet { .. } => row(None, "alias set", ""),
-        Event::PostMortemPublished { version, why, .. } => row(None, format!("version {version} published"), why),
+        Event::PostMortemPublished { version, why, .. } => {
+            row(None, format!("version {version} published"), why)
+        }
         Event::PostMortemSigned { version } => row(None, format!("version {version} signed"), ""),
         Event::TextRedacted { why, .. } => row(None, "redacted", why),
         _ => None,

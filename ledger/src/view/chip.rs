@@ -65,29 +65,69 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
         AnyId::EvidenceId(id) => {
             let record = state.evidence.get(&id)?;
             let shown = describe_result(state, record);
-            let standing = if shown.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
-            (evidence_kind(&record.what), Some(&record.stream), record.recorded.at, evidence_title(record), Some(shown), standing)
+            let standing =
+                if shown.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
+            (
+                evidence_kind(&record.what),
+                Some(&record.stream),
+                record.recorded.at,
+                evidence_title(record),
+                Some(shown),
+                standing,
+            )
         }
         AnyId::FindingId(id) => {
             let finding = state.findings.get(&id)?;
             let standing = finding_status(finding, base_status);
-            ("finding", Some(&finding.stream), finding.recorded.at, finding.text.as_str(), None, standing)
+            (
+                "finding",
+                Some(&finding.stream),
+                finding.recorded.at,
+                finding.text.as_str(),
+                None,
+                standing,
+            )
         }
         AnyId::HypothesisId(id) => {
             let hypothesis = state.hypotheses.get(&id)?;
             let hypothesis_state = state_of(state, hypothesis);
-            let standing = if hypothesis_state == HypothesisState::Refuted { ItemStatus::Refuted } else { base_status };
-            (state_label(hypothesis_state), None, hypothesis.noted.at, hypothesis.text.as_str(), None, standing)
+            let standing = if hypothesis_state == HypothesisState::Refuted {
+                ItemStatus::Refuted
+            } else {
+                base_status
+            };
+            (
+                state_label(hypothesis_state),
+                None,
+                hypothesis.noted.at,
+                hypothesis.text.as_str(),
+                None,
+                standing,
+            )
         }
         AnyId::QuestionId(id) => {
             let question = state.questions.get(&id)?;
             let open = question.answers.is_empty() && question.closed.is_none();
             let standing = if open { ItemStatus::Pending } else { ItemStatus::Stands };
-            ("question", Some(&question.stream), question.asked.at, question.text.as_str(), None, standing)
+            (
+                "question",
+                Some(&question.stream),
+                question.asked.at,
+                question.text.as_str(),
+                None,
+                standing,
+            )
         }
         AnyId::RetractionId(id) => {
             let retraction = state.retractions.get(&id)?;
-            ("retraction", None, retraction.stamp.at, retraction.why.as_str(), None, ItemStatus::Stands)
+            (
+                "retraction",
+                None,
+                retraction.stamp.at,
+                retraction.why.as_str(),
+                None,
+                ItemStatus::Stands,
+            )
         }
         AnyId::ParagraphId(id) => {
             let paragraph = state.paragraphs.get(&id)?;
@@ -96,28 +136,56 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
         }
         AnyId::ActionId(id) => {
             let action = state.actions.get(&id)?;
-            let open = action.done.is_none() && action.decided.as_ref().is_none_or(|(_, approved, _)| *approved);
+            let open = action.done.is_none()
+                && action.decided.as_ref().is_none_or(|(_, approved, _)| *approved);
             let standing = if open { ItemStatus::Pending } else { base_status };
             ("action", None, action.proposed.at, action.text.as_str(), None, standing)
         }
         AnyId::PredictionId(id) => {
             let prediction = state.predictions.get(&id)?;
-            let standing = if score_of(state, prediction).is_none() { ItemStatus::Pending } else { ItemStatus::Stands };
-            ("prediction", Some(&prediction.stream), prediction.sealed.at, prediction.text.as_str(), None, standing)
+            let standing = if score_of(state, prediction).is_none() {
+                ItemStatus::Pending
+            } else {
+                ItemStatus::Stands
+            };
+            (
+                "prediction",
+                Some(&prediction.stream),
+                prediction.sealed.at,
+                prediction.text.as_str(),
+                None,
+                standing,
+            )
         }
         AnyId::ContradictionId(id) => {
             let contradiction = state.contradictions.get(&id)?;
-            let standing = if contradiction.explained.is_none() { ItemStatus::Pending } else { base_status };
-            ("contradiction", None, contradiction.noted.at, contradiction.text.as_str(), None, standing)
+            let standing =
+                if contradiction.explained.is_none() { ItemStatus::Pending } else { base_status };
+            (
+                "contradiction",
+                None,
+                contradiction.noted.at,
+                contradiction.text.as_str(),
+                None,
+                standing,
+            )
         }
         AnyId::FollowUpId(id) => {
             let follow_up = state.follow_ups.get(&id)?;
-            let standing = if follow_up.closed.is_none() { ItemStatus::Pending } else { ItemStatus::Stands };
+            let standing =
+                if follow_up.closed.is_none() { ItemStatus::Pending } else { ItemStatus::Stands };
             ("follow-up", None, follow_up.recorded.at, follow_up.text.as_str(), None, standing)
         }
         AnyId::MomentId(id) => {
             let moment = state.moments.get(&id)?;
-            ("moment", moment.stream.as_ref(), moment.recorded.at, moment.text.as_str(), None, base_status)
+            (
+                "moment",
+                moment.stream.as_ref(),
+                moment.recorded.at,
+                moment.text.as_str(),
+                None,
+                base_status,
+            )
         }
     };
     Some(Chip {
@@ -145,7 +213,11 @@ pub(super) fn item_status(state: &State, impact: &RetractionImpact, id: AnyId) -
 
 /// Any other status takes precedence over `Amended`.
 pub(super) fn finding_status(finding: &Finding, otherwise: ItemStatus) -> ItemStatus {
-    if otherwise == ItemStatus::Stands && !finding.amended.is_empty() { ItemStatus::Amended } else { otherwise }
+    if otherwise == ItemStatus::Stands && !finding.amended.is_empty() {
+        ItemStatus::Amended
+    } else {
+        otherwise
+    }
 }
 
 fn state_label(state: HypothesisState) -> &'static str {

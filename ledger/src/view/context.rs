@@ -9,7 +9,8 @@ use crate::state::{Evidence, EvidenceKind, Finding, Progress, Retraction, Stamp,
 use crate::text::{Prose, citations, one_line};
 use crate::view::chip::{Chips, ItemStatus, chip_of, item_status};
 use crate::view::parts::{
-    Attribution, CorroborationView, EvidenceLine, Person, ResultDisplay, ResultKind, RetractionRow, RetractionSummary, StreamLink,
+    Attribution, CorroborationView, EvidenceLine, Person, ResultDisplay, ResultKind, RetractionRow,
+    RetractionSummary, StreamLink,
 };
 use evidence::reading::{Headline, Outcome, RemarkLevel};
 use std::collections::BTreeSet;
@@ -90,7 +91,11 @@ impl<'a> ViewContext<'a> {
 
     pub(super) fn corroboration(&self, record: &Corroboration) -> CorroborationView {
         let links = |keys: &[StreamKey]| keys.iter().map(|key| self.stream_link(key)).collect();
-        CorroborationView { carry: links(&record.streams), sources: record.sources, against: links(&record.against) }
+        CorroborationView {
+            carry: links(&record.streams),
+            sources: record.sources,
+            against: links(&record.against),
+        }
     }
 
     pub(super) fn retraction_summary(&self, claim: impl Into<AnyId>) -> Option<RetractionSummary> {
@@ -123,8 +128,12 @@ impl<'a> ViewContext<'a> {
 
     /// Cited findings that were amended after event `seq`.
     pub(super) fn amended_since(&self, cites: &[Cite], seq: u64) -> Vec<FindingId> {
-        let amended =
-            |id: &FindingId| self.state.findings.get(id).is_some_and(|finding| finding.amended.iter().any(|(stamp, ..)| stamp.seq > seq));
+        let amended = |id: &FindingId| {
+            self.state
+                .findings
+                .get(id)
+                .is_some_and(|finding| finding.amended.iter().any(|(stamp, ..)| stamp.seq > seq))
+        };
         let cited = cites.iter().filter_map(|cite| match cite.id {
             AnyId::FindingId(id) => Some(id),
             _ => None,
@@ -137,7 +146,11 @@ impl<'a> ViewContext<'a> {
     }
 
     pub(super) fn chips(&self, referenced: &ReferencedIds) -> Chips {
-        referenced.0.iter().filter_map(|id| chip_of(self.state, &self.impact, *id).map(|chip| (*id, chip))).collect()
+        referenced
+            .0
+            .iter()
+            .filter_map(|id| chip_of(self.state, &self.impact, *id).map(|chip| (*id, chip)))
+            .collect()
     }
 }
 
@@ -188,14 +201,21 @@ impl ReferencedIds {
 /// The text and stream of a retractable item.
 pub(crate) fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&StreamKey>)> {
     match id {
-        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| (finding.text.clone(), Some(&finding.stream))),
-        AnyId::HypothesisId(id) => state.hypotheses.get(&id).map(|hypothesis| (hypothesis.text.clone(), None)),
-        AnyId::MomentId(id) => state.moments.get(&id).map(|moment| (moment.text.clone(), moment.stream.as_ref())),
+        AnyId::FindingId(id) => {
+            state.findings.get(&id).map(|finding| (finding.text.clone(), Some(&finding.stream)))
+        }
+        AnyId::HypothesisId(id) => {
+            state.hypotheses.get(&id).map(|hypothesis| (hypothesis.text.clone(), None))
+        }
+        AnyId::MomentId(id) => {
+            state.moments.get(&id).map(|moment| (moment.text.clone(), moment.stream.as_ref()))
+        }
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|record| {
             let shown = describe_result(state, record);
             let Headline { text, unit } = &shown.headline;
             // A code span keeps the query from being parsed as markup or IDs.
-            let description = format!("`{}` {text} {unit}", evidence_title(record).replace('`', "'"));
+            let description =
+                format!("`{}` {text} {unit}", evidence_title(record).replace('`', "'"));
             (description.trim_end().to_owned(), Some(&record.stream))
         }),
         AnyId::QuestionId(_)
@@ -210,17 +230,28 @@ pub(crate) fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&St
 
 /// An unknown stream uses its key as its name.
 pub(super) fn stream_link(state: &State, key: &StreamKey) -> StreamLink {
-    StreamLink { key: key.clone(), name: state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone()) }
+    StreamLink {
+        key: key.clone(),
+        name: state.stream(key).map_or_else(|| key.0.clone(), |stream| stream.name.clone()),
+    }
 }
 
 /// Uses the newest active finding that the evidence supports, falling back to its question and then
 /// to the query text.
-pub(super) fn chart_title(state: &State, impact: &RetractionImpact, id: EvidenceId) -> Option<String> {
+pub(super) fn chart_title(
+    state: &State,
+    impact: &RetractionImpact,
+    id: EvidenceId,
+) -> Option<String> {
     let supporting = |cite: &Cite| cite.id == id.into() && cite.how == CitationKind::RestsOn;
-    let is_active = |finding: &Finding| item_status(state, impact, finding.id.into()) == ItemStatus::Stands;
+    let is_active =
+        |finding: &Finding| item_status(state, impact, finding.id.into()) == ItemStatus::Stands;
     let citing = state.cited_by.get(&id.into()).into_iter().flatten().rev();
-    let mut findings = citing.filter_map(|id| if let AnyId::FindingId(id) = id { state.findings.get(id) } else { None });
-    if let Some(finding) = findings.find(|finding| finding.cites.iter().any(supporting) && is_active(finding)) {
+    let mut findings = citing
+        .filter_map(|id| if let AnyId::FindingId(id) = id { state.findings.get(id) } else { None });
+    if let Some(finding) =
+        findings.find(|finding| finding.cites.iter().any(supporting) && is_active(finding))
+    {
         return Some(format!("{}: {}", finding.id, one_line(&finding.text, MAX_TITLE_CHARS)));
     }
     let record = state.evidence.get(&id)?;
@@ -260,14 +291,18 @@ pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
     let EvidenceKind::Run(run) = &record.what else { return without_answer(ResultKind::Material) };
     let summary = match &run.progress {
         Progress::Pending => return without_answer(ResultKind::Pending),
-        Progress::Ended { how, why, .. } => return without_answer(ResultKind::Ended { how: *how, why: why.clone() }),
+        Progress::Ended { how, why, .. } => {
+            return without_answer(ResultKind::Ended { how: *how, why: why.clone() });
+        }
         Progress::Answered(answered) => &answered.summary,
     };
     let absence = absence_of(state, record.id);
     ResultDisplay {
         sign: match summary.outcome {
             Outcome::Value => ResultKind::Value,
-            Outcome::Zero if matches!(absence, Some(Absence::Proven { .. })) => ResultKind::TrueZero,
+            Outcome::Zero if matches!(absence, Some(Absence::Proven { .. })) => {
+                ResultKind::TrueZero
+            }
             Outcome::Zero => ResultKind::UnprovenZero,
             Outcome::NoData => ResultKind::NoData,
             Outcome::CouldNotAsk => ResultKind::CouldNotAsk,
@@ -277,7 +312,12 @@ pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
         reason: summary.reason.clone(),
         missing: summary.missing.clone(),
         truncated: summary.truncated.clone(),
-        warnings: summary.remarks.iter().filter(|remark| remark.level == RemarkLevel::Warning).map(|_| 1).sum(),
+        warnings: summary
+            .remarks
+            .iter()
+            .filter(|remark| remark.level == RemarkLevel::Warning)
+            .map(|_| 1)
+            .sum(),
         absence,
     }
 }

@@ -39,7 +39,12 @@ pub struct ContradictionPage {
     pub chips: Chips,
 }
 
-pub fn contradiction_page(state: &State, names: &Names, viewer: &ActorId, id: ContradictionId) -> Option<ContradictionPage> {
+pub fn contradiction_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: ContradictionId,
+) -> Option<ContradictionPage> {
     let context = ViewContext::new(state, names, viewer);
     let row = contradiction_row(&context, state.contradictions.get(&id)?);
     let cited_by = context.cited_by(id.into());
@@ -51,12 +56,16 @@ pub fn contradiction_page(state: &State, names: &Names, viewer: &ActorId, id: Co
 
 /// The contradictions of an incident: the open ones first, oldest first.
 pub(super) fn contradictions(context: &ViewContext<'_>) -> Vec<ContradictionRow> {
-    let mut rows: Vec<ContradictionRow> = context.state.contradictions.values().map(|one| contradiction_row(context, one)).collect();
+    let mut rows: Vec<ContradictionRow> =
+        context.state.contradictions.values().map(|one| contradiction_row(context, one)).collect();
     rows.sort_by_key(|row| (row.explained.is_some(), row.id));
     rows
 }
 
-pub(super) fn contradiction_row(context: &ViewContext<'_>, contradiction: &Contradiction) -> ContradictionRow {
+pub(super) fn contradiction_row(
+    context: &ViewContext<'_>,
+    contradiction: &Contradiction,
+) -> ContradictionRow {
     let sides = contradiction.sides.iter().filter_map(|id| {
         let (says, stream) = claim_text(context.state, *id)?;
         Some(Side {
@@ -71,7 +80,10 @@ pub(super) fn contradiction_row(context: &ViewContext<'_>, contradiction: &Contr
         text: Prose(contradiction.text.clone()),
         sides: sides.collect(),
         noted: contradiction.noted.at,
-        explained: contradiction.explained.as_ref().map(|explained| (Prose(explained.text.clone()), explained.stamp.at)),
+        explained: contradiction
+            .explained
+            .as_ref()
+            .map(|explained| (Prose(explained.text.clone()), explained.stamp.at)),
         marked: context.impact.for_item(contradiction.id.into()),
     }
 }

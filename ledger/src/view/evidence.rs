@@ -99,7 +99,12 @@ pub fn chart_title(state: &State, id: EvidenceId) -> Option<String> {
     context::chart_title(state, &RetractionImpact::of(state), id)
 }
 
-pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: EvidenceId) -> Option<EvidencePage> {
+pub fn evidence_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: EvidenceId,
+) -> Option<EvidencePage> {
     let context = ViewContext::new(state, names, viewer);
     let record = state.evidence.get(&id)?;
     let reruns: Vec<EvidenceId> = state
@@ -116,9 +121,13 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
         .collect();
     let no_known_event = record.no_known_event.as_ref().map(|(_, why)| Prose(why.clone()));
     let prediction = prediction_of_run(&context, id);
-    let related = chains(&context, |stream, question| *stream == record.stream || question.is_some() && question == record.question);
-    let mut rows = related.iter().flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier));
-    let place = rows.find(|row| row.id == Some(id)).map_or(Place { number: 1, of: 1 }, |row| row.place);
+    let related = chains(&context, |stream, question| {
+        *stream == record.stream || question.is_some() && question == record.question
+    });
+    let mut rows =
+        related.iter().flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier));
+    let place =
+        rows.find(|row| row.id == Some(id)).map_or(Place { number: 1, of: 1 }, |row| row.place);
     let cited_by = context.cited_by(id.into());
     let (body, raw) = match &record.what {
         EvidenceKind::Run(run) => {
@@ -131,7 +140,14 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
         }
         EvidenceKind::Material { title, material, raw } => {
             let can_be_repeated = material.can_be_repeated();
-            (EvidenceBody::Material { title: title.clone(), material: material.clone(), can_be_repeated }, raw.clone())
+            (
+                EvidenceBody::Material {
+                    title: title.clone(),
+                    material: material.clone(),
+                    can_be_repeated,
+                },
+                raw.clone(),
+            )
         }
     };
     let shown = describe_result(state, record);
@@ -151,11 +167,19 @@ pub fn evidence_page(state: &State, names: &Names, viewer: &ActorId, id: Evidenc
     if let EvidenceBody::Run(run) = &body {
         referenced.ids(&run.rerun_of.into_iter().chain(run.control_of).collect::<Vec<_>>());
     }
-    let open = state.questions.values().filter(|question| question.stream == record.stream && question.closed.is_none());
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.stream == record.stream && question.closed.is_none());
     Some(EvidencePage {
         id,
         stream: context.stream_link(&record.stream),
-        question: record.question.map(|id| (id, Prose(state.questions.get(&id).map(|asked| asked.text.clone()).unwrap_or_default()))),
+        question: record.question.map(|id| {
+            (
+                id,
+                Prose(state.questions.get(&id).map(|asked| asked.text.clone()).unwrap_or_default()),
+            )
+        }),
         open: open.map(|question| question_row(&context, question)).collect(),
         recorded: context.attribution(&record.recorded),
         chart_title: context::chart_title(state, &context.impact, id),

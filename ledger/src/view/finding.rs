@@ -8,7 +8,10 @@ use crate::state::{Finding, State};
 use crate::text::Prose;
 use crate::view::chip::{Chips, ItemStatus, finding_status, item_status};
 use crate::view::context::{ReferencedIds, ViewContext};
-use crate::view::parts::{CorroborationView, EvidenceLine, RetractionRow, RetractionSummary, RetractionWarning, StreamLink};
+use crate::view::parts::{
+    CorroborationView, EvidenceLine, RetractionRow, RetractionSummary, RetractionWarning,
+    StreamLink,
+};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -112,7 +115,12 @@ pub struct Dependent {
     pub lost: u32,
 }
 
-pub fn finding_page(state: &State, names: &Names, viewer: &ActorId, id: FindingId) -> Option<FindingPage> {
+pub fn finding_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: FindingId,
+) -> Option<FindingPage> {
     let context = ViewContext::new(state, names, viewer);
     let finding = finding_view(&context, state.findings.get(&id)?);
     let mut referenced = ReferencedIds::default();
@@ -120,26 +128,45 @@ pub fn finding_page(state: &State, names: &Names, viewer: &ActorId, id: FindingI
     Some(FindingPage { chips: context.chips(&referenced), finding })
 }
 
-pub fn retraction_page(state: &State, names: &Names, viewer: &ActorId, id: RetractionId) -> Option<RetractionPage> {
+pub fn retraction_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: RetractionId,
+) -> Option<RetractionPage> {
     let context = ViewContext::new(state, names, viewer);
     let row = context.retraction_row(state.retractions.get(&id)?)?;
     let finding = match row.fallen {
-        AnyId::FindingId(id) => state.findings.get(&id).map(|finding| Box::new(finding_view(&context, finding))),
+        AnyId::FindingId(id) => {
+            state.findings.get(&id).map(|finding| Box::new(finding_view(&context, finding)))
+        }
         _ => None,
     };
     let above = context.impact.affected_by(row.fallen).into_iter().filter_map(|id| {
         let marked = context.impact.for_item(id)?;
         Some(Dependent { id, supports: marked.supports, lost: marked.lost })
     });
-    let (rests, leans): (Vec<_>, Vec<_>) = above.partition(|dependent| dependent.lost == dependent.supports);
+    let (rests, leans): (Vec<_>, Vec<_>) =
+        above.partition(|dependent| dependent.lost == dependent.supports);
     let mut referenced = ReferencedIds::default();
     referenced.retraction(&row);
     referenced.ids(&rests.iter().chain(&leans).map(|dependent| dependent.id).collect::<Vec<_>>());
     if let Some(finding) = &finding {
         collect_ids(finding, &mut referenced);
     }
-    let killed_by = row.killed_by.iter().filter_map(|refuting| context.evidence_line(*refuting, None)).collect();
-    Some(RetractionPage { chips: context.chips(&referenced), killed_by, rests, leans, finding, row })
+    let killed_by = row
+        .killed_by
+        .iter()
+        .filter_map(|refuting| context.evidence_line(*refuting, None))
+        .collect();
+    Some(RetractionPage {
+        chips: context.chips(&referenced),
+        killed_by,
+        rests,
+        leans,
+        finding,
+        row,
+    })
 }
 
 pub(super) fn finding_row(context: &ViewContext<'_>, finding: &Finding) -> FindingRow {
@@ -157,7 +184,11 @@ pub(super) fn finding_row(context: &ViewContext<'_>, finding: &Finding) -> Findi
 
 pub(super) fn finding_view(context: &ViewContext<'_>, finding: &Finding) -> FindingView {
     let latest_seq = finding.amended.last().map_or(finding.recorded.seq, |(stamp, ..)| stamp.seq);
-    let earlier = finding.amended.iter().map(|(stamp, why, text)| EarlierText { text: Prose(text.clone()), until: stamp.at, why: *why });
+    let earlier = finding.amended.iter().map(|(stamp, why, text)| EarlierText {
+        text: Prose(text.clone()),
+        until: stamp.at,
+        why: *why,
+    });
     FindingView {
         id: finding.id,
         stream: context.stream_link(&finding.stream),
@@ -179,7 +210,10 @@ pub(super) fn finding_view(context: &ViewContext<'_>, finding: &Finding) -> Find
         mended: finding.mended.as_ref().map(|mended| FixView {
             at: mended.stamp.at,
             by: Prose(mended.by.clone()),
-            checked: mended.checked.as_ref().map(|(stamp, holds, why)| (stamp.at, *holds, Prose(why.clone()))),
+            checked: mended
+                .checked
+                .as_ref()
+                .map(|(stamp, holds, why)| (stamp.at, *holds, Prose(why.clone()))),
         }),
         sharpened: context.amended_since(&finding.cites, latest_seq),
         cited_by: context.cited_by(finding.id.into()),
@@ -189,7 +223,9 @@ pub(super) fn finding_view(context: &ViewContext<'_>, finding: &Finding) -> Find
 
 pub(super) fn collect_ids(finding: &FindingView, referenced: &mut ReferencedIds) {
     referenced.text(&finding.text);
-    for text in [&finding.reasoning, &finding.ruled_out, &finding.could_not_check].into_iter().flatten() {
+    for text in
+        [&finding.reasoning, &finding.ruled_out, &finding.could_not_check].into_iter().flatten()
+    {
         referenced.text(text);
     }
     for earlier in &finding.earlier {

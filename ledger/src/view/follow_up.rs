@@ -34,7 +34,12 @@ pub struct FollowUpPage {
     pub chips: Chips,
 }
 
-pub fn follow_up_page(state: &State, names: &Names, viewer: &ActorId, id: FollowUpId) -> Option<FollowUpPage> {
+pub fn follow_up_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: FollowUpId,
+) -> Option<FollowUpPage> {
     let context = ViewContext::new(state, names, viewer);
     let row = follow_up_row(&context, state.follow_ups.get(&id)?);
     let mut referenced = ReferencedIds::default();
@@ -52,7 +57,8 @@ pub(super) fn follow_up_row(context: &ViewContext<'_>, follow_up: &FollowUp) -> 
         due: follow_up.due,
         ticket: follow_up.ticket.clone(),
         recorded: context.attribution(&follow_up.recorded),
-        closed: closed.map(|(stamp, done, why)| (context.attribution(stamp), *done, Prose(why.clone()))),
+        closed: closed
+            .map(|(stamp, done, why)| (context.attribution(stamp), *done, Prose(why.clone()))),
         marked: context.impact.for_item(follow_up.id.into()),
     }
 }

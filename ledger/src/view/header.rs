@@ -111,17 +111,27 @@ pub fn header(state: &State, names: &Names, viewer: &ActorId) -> Option<Header> 
         state_since: state_since(state)?,
         onset: incident.onset,
         opened: context.attribution(&incident.opened),
-        closed: incident.closed.as_ref().map(|(stamp, why)| (context.attribution(stamp), why.clone())),
+        closed: incident
+            .closed
+            .as_ref()
+            .map(|(stamp, why)| (context.attribution(stamp), why.clone())),
         solo: incident.solo,
         description: incident.description.clone(),
         labels: incident.labels.iter().map(|(name, value)| (name.clone(), value.clone())).collect(),
         coordinator: context.person(&incident.coordinator),
         me: viewer_role(state, viewer),
-        members: members.into_iter().map(|(id, member)| (context.person(id), member.role)).collect(),
+        members: members
+            .into_iter()
+            .map(|(id, member)| (context.person(id), member.role))
+            .collect(),
         update_due: state.update_due,
         needs_you: collect_pending(&context),
         watch: state.watch.as_ref().map(|watch| watch_view(&context, watch)),
-        redactions: state.redactions.iter().map(|one| (context.attribution(&one.stamp), one.why.clone())).collect(),
+        redactions: state
+            .redactions
+            .iter()
+            .map(|one| (context.attribution(&one.stamp), one.why.clone()))
+            .collect(),
         problems: state.problems.clone(),
         read_only: state.unreadable > 0,
     })
@@ -148,32 +158,50 @@ fn viewer_role(state: &State, viewer: &ActorId) -> Me {
     let member = state.members.get(viewer);
     let role = member.map(|member| member.role);
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
-    let coordinates = role == Some(Role::Coordinator) || state.incident.as_ref().is_some_and(|incident| incident.coordinator == *viewer);
+    let coordinates = role == Some(Role::Coordinator)
+        || state.incident.as_ref().is_some_and(|incident| incident.coordinator == *viewer);
     let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(viewer));
     let owns: Vec<StreamKey> = owned.clone().map(|stream| stream.key.clone()).collect();
     let may_ask = !matches!(role, Some(Role::Reader | Role::Responder)) && (solo || !coordinates);
-    let asks = owned.filter(|stream| may_ask && stream.source.is_some()).map(|stream| stream.key.clone()).collect();
+    let asks = owned
+        .filter(|stream| may_ask && stream.source.is_some())
+        .map(|stream| stream.key.clone())
+        .collect();
     Me { role, coordinates, by_link: member.is_some_and(|member| member.by_link), owns, asks }
 }
 
 fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
     let state = context.state;
-    let is_mine = |key: &StreamKey| state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(context.viewer));
+    let is_mine = |key: &StreamKey| {
+        state.stream(key).is_some_and(|stream| stream.owner.as_ref() == Some(context.viewer))
+    };
     let unseen = state.questions.values().filter(|question| {
-        question.seen.is_none() && question.answers.is_empty() && question.closed.is_none() && is_mine(&question.stream)
+        question.seen.is_none()
+            && question.answers.is_empty()
+            && question.closed.is_none()
+            && is_mine(&question.stream)
     });
     let is_author = |id: &AnyId| {
         let by = match id {
             AnyId::FindingId(id) => state.findings.get(id).map(|finding| &finding.recorded.by),
-            AnyId::HypothesisId(id) => state.hypotheses.get(id).map(|hypothesis| &hypothesis.noted.by),
-            AnyId::ParagraphId(id) => state.paragraphs.get(id).and_then(|paragraph| newest_head(paragraph)).map(|head| &head.stamp.by),
+            AnyId::HypothesisId(id) => {
+                state.hypotheses.get(id).map(|hypothesis| &hypothesis.noted.by)
+            }
+            AnyId::ParagraphId(id) => state
+                .paragraphs
+                .get(id)
+                .and_then(|paragraph| newest_head(paragraph))
+                .map(|head| &head.stamp.by),
             AnyId::MomentId(id) => state.moments.get(id).map(|moment| &moment.recorded.by),
             _ => None,
         };
         by == Some(context.viewer)
     };
     let conflicting = state.paragraphs.values().filter(|paragraph| {
-        let mut heads = paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
+        let mut heads = paragraph
+            .versions
+            .iter()
+            .filter(|version| paragraph.heads.contains(&version.stamp.seq));
         paragraph.heads.len() > 1 && heads.any(|head| head.stamp.by == *context.viewer)
     });
     NeedsYou {

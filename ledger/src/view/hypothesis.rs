@@ -9,7 +9,9 @@ use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
-use crate::view::parts::{CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count};
+use crate::view::parts::{
+    CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count,
+};
 use crate::view::prediction::{self, Predictions, predictions};
 use crate::view::room::median;
 use evidence::time::Micros;
@@ -114,9 +116,13 @@ pub struct HypothesisPage {
 pub fn hypotheses_page(state: &State, names: &Names, viewer: &ActorId) -> HypothesesPage {
     let context = ViewContext::new(state, names, viewer);
     let all = state.hypotheses.values().map(|hypothesis| hypothesis_row(&context, hypothesis));
-    let (hunches, rows): (Vec<_>, Vec<_>) = all.partition(|row| row.state == HypothesisState::Hunch);
-    let mut retractions: Vec<RetractionRow> =
-        state.retractions.values().filter_map(|retraction| context.retraction_row(retraction)).collect();
+    let (hunches, rows): (Vec<_>, Vec<_>) =
+        all.partition(|row| row.state == HypothesisState::Hunch);
+    let mut retractions: Vec<RetractionRow> = state
+        .retractions
+        .values()
+        .filter_map(|retraction| context.retraction_row(retraction))
+        .collect();
     retractions.sort_by_key(|row| (row.stood_us, row.id));
     let next = next_question(&context);
     let predictions = predictions(&context);
@@ -150,7 +156,12 @@ pub fn hypotheses_page(state: &State, names: &Names, viewer: &ActorId) -> Hypoth
     }
 }
 
-pub fn hypothesis_page(state: &State, names: &Names, viewer: &ActorId, id: HypothesisId) -> Option<HypothesisPage> {
+pub fn hypothesis_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: HypothesisId,
+) -> Option<HypothesisPage> {
     let context = ViewContext::new(state, names, viewer);
     let row = hypothesis_row(&context, state.hypotheses.get(&id)?);
     let cited_by = context.cited_by(id.into());
@@ -170,7 +181,10 @@ fn live(state: &State) -> impl Iterator<Item = &Hypothesis> {
     let is_live = |hypothesis: &&Hypothesis| {
         matches!(
             rules::state_of(state, hypothesis),
-            HypothesisState::Untested | HypothesisState::Surviving(_) | HypothesisState::Inconclusive | HypothesisState::Contradicted
+            HypothesisState::Untested
+                | HypothesisState::Surviving(_)
+                | HypothesisState::Inconclusive
+                | HypothesisState::Contradicted
         )
     };
     state.hypotheses.values().map(AsRef::as_ref).filter(is_live)
@@ -182,7 +196,11 @@ fn hypothesis_row(context: &ViewContext<'_>, hypothesis: &Hypothesis) -> Hypothe
         text: Prose(hypothesis.text.clone()),
         state: rules::state_of(context.state, hypothesis),
         noted: hypothesis.noted.at,
-        refuters: hypothesis.refuters.iter().filter_map(|refuter| refuter_row(context, refuter)).collect(),
+        refuters: hypothesis
+            .refuters
+            .iter()
+            .filter_map(|refuter| refuter_row(context, refuter))
+            .collect(),
         relations: hypothesis.relations.iter().copied().collect(),
         demoted: hypothesis.demoted.as_ref().map(|(_, why)| Prose(why.clone())),
         cause_against: hypothesis.cause.as_ref().map(|(_, rival)| *rival),
@@ -215,15 +233,24 @@ pub(super) fn next_question(context: &ViewContext<'_>) -> Option<NextQuestion> {
     let state = context.state;
     let live: Vec<&Hypothesis> = live(state).collect();
     let pairs_of = |question: &Question| {
-        let expected: Vec<&String> = live.iter().filter_map(|hypothesis| question.expected.get(&hypothesis.id)).collect();
+        let expected: Vec<&String> =
+            live.iter().filter_map(|hypothesis| question.expected.get(&hypothesis.id)).collect();
         let differ = |(index, one): (usize, &&String)| {
-            expected.iter().skip(index + 1).filter(|other| one.trim().to_lowercase() != other.trim().to_lowercase()).count()
+            expected
+                .iter()
+                .skip(index + 1)
+                .filter(|other| one.trim().to_lowercase() != other.trim().to_lowercase())
+                .count()
         };
         expected.iter().enumerate().map(differ).sum::<usize>()
     };
-    let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.answers.is_empty() && question.closed.is_none());
     // The older question wins a tie.
-    let best = open.map(|question| (pairs_of(question), question)).rev().max_by_key(|(pairs, _)| *pairs);
+    let best =
+        open.map(|question| (pairs_of(question), question)).rev().max_by_key(|(pairs, _)| *pairs);
     let (question, why) = match best {
         Some((pairs, question)) if pairs > 0 => {
             let of = live.len() * live.len().saturating_sub(1) / 2;
@@ -234,12 +261,20 @@ pub(super) fn next_question(context: &ViewContext<'_>) -> Option<NextQuestion> {
                 let open = hypothesis.refuters.iter().filter(|refuter| refuter.looks.is_empty());
                 open.map(|refuter| (refuter.added.seq, hypothesis.id, refuter.question))
             });
-            let is_open = |id: &QuestionId| state.questions.get(id).is_some_and(|question| question.closed.is_none());
-            let (_, hypothesis, question) = untried.filter(|(_, _, question)| is_open(question)).min()?;
+            let is_open = |id: &QuestionId| {
+                state.questions.get(id).is_some_and(|question| question.closed.is_none())
+            };
+            let (_, hypothesis, question) =
+                untried.filter(|(_, _, question)| is_open(question)).min()?;
             (state.questions.get(&question)?, NextQuestionReason::OldestRefuter { hypothesis })
         }
     };
-    Some(NextQuestion { question: question.id, text: Prose(question.text.clone()), stream: context.stream_link(&question.stream), why })
+    Some(NextQuestion {
+        question: question.id,
+        text: Prose(question.text.clone()),
+        stream: context.stream_link(&question.stream),
+        why,
+    })
 }
 
 pub(super) fn collect_ids(row: &HypothesisRow, referenced: &mut ReferencedIds) {

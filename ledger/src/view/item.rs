@@ -47,16 +47,34 @@ pub enum ItemPage {
 
 pub fn item_page(state: &State, names: &Names, viewer: &ActorId, id: AnyId) -> Option<ItemPage> {
     match id {
-        AnyId::EvidenceId(id) => evidence_page(state, names, viewer, id).map(|page| ItemPage::Evidence(Box::new(page))),
-        AnyId::QuestionId(id) => question_page(state, names, viewer, id).map(|page| ItemPage::Question(Box::new(page))),
-        AnyId::FindingId(id) => finding_page(state, names, viewer, id).map(|page| ItemPage::Finding(Box::new(page))),
-        AnyId::HypothesisId(id) => hypothesis_page(state, names, viewer, id).map(|page| ItemPage::Hypothesis(Box::new(page))),
-        AnyId::RetractionId(id) => retraction_page(state, names, viewer, id).map(|page| ItemPage::Retraction(Box::new(page))),
-        AnyId::ParagraphId(id) => paragraph_page(state, names, viewer, id).map(|page| ItemPage::Paragraph(Box::new(page))),
-        AnyId::MomentId(id) => moment_page(state, names, viewer, id).map(|page| ItemPage::Moment(Box::new(page))),
-        AnyId::ActionId(id) => action_page(state, names, viewer, id).map(|page| ItemPage::Action(Box::new(page))),
-        AnyId::PredictionId(id) => prediction_page(state, names, viewer, id).map(|page| ItemPage::Prediction(Box::new(page))),
-        AnyId::ContradictionId(id) => contradiction_page(state, names, viewer, id).map(|page| ItemPage::Contradiction(Box::new(page))),
-        AnyId::FollowUpId(id) => follow_up_page(state, names, viewer, id).map(|page| ItemPage::FollowUp(Box::new(page))),
+        AnyId::EvidenceId(id) => {
+            evidence_page(state, names, viewer, id).map(|page| ItemPage::Evidence(Box::new(page)))
+        }
+        AnyId::QuestionId(id) => {
+            question_page(state, names, viewer, id).map(|page| ItemPage::Question(Box::new(page)))
+        }
+        AnyId::FindingId(id) => {
+            finding_page(state, names, viewer, id).map(|page| ItemPage::Finding(Box::new(page)))
+        }
+        AnyId::HypothesisId(id) => hypothesis_page(state, names, viewer, id)
+            .map(|page| ItemPage::Hypothesis(Box::new(page))),
+        AnyId::RetractionId(id) => retraction_page(state, names, viewer, id)
+            .map(|page| ItemPage::Retraction(Box::new(page))),
+        AnyId::ParagraphId(id) => {
+            paragraph_page(state, names, viewer, id).map(|page| ItemPage::Paragraph(Box::new(page)))
+        }
+        AnyId::MomentId(id) => {
+            moment_page(state, names, viewer, id).map(|page| ItemPage::Moment(Box::new(page)))
+        }
+        AnyId::ActionId(id) => {
+            action_page(state, names, viewer, id).map(|page| ItemPage::Action(Box::new(page)))
+        }
+        AnyId::PredictionId(id) => prediction_page(state, names, viewer, id)
+            .map(|page| ItemPage::Prediction(Box::new(page))),
+        AnyId::ContradictionId(id) => contradiction_page(state, names, viewer, id)
+            .map(|page| ItemPage::Contradiction(Box::new(page))),
+        AnyId::FollowUpId(id) => {
+            follow_up_page(state, names, viewer, id).map(|page| ItemPage::FollowUp(Box::new(page)))
+        }
     }
 }

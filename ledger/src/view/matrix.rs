@@ -71,7 +71,8 @@ impl Cell {
     pub fn is_disputed(&self) -> bool {
         let mut values = self.given.iter().filter_map(|(rating, _)| value(*rating));
         let Some(first) = values.next() else { return false };
-        let (low, high) = values.fold((first, first), |(low, high), value| (low.min(value), high.max(value)));
+        let (low, high) =
+            values.fold((first, first), |(low, high), value| (low.min(value), high.max(value)));
         high - low > 1.0
     }
 }
@@ -90,23 +91,38 @@ pub fn value(rating: Rating) -> Option<f64> {
 
 /// Builds the viewer's matrix. `ratings` must contain only the cells they have rated.
 pub fn matrix(state: &State, ratings: &Ratings, viewer: &ActorId) -> Matrix {
-    let hypotheses: Vec<&Hypothesis> = state.hypotheses.values().map(AsRef::as_ref).filter(|one| is_row(state, one)).collect();
-    let mut columns: Vec<Column> =
-        collect_evidence(&hypotheses).into_iter().filter_map(|id| build_column(state, ratings, &hypotheses, id)).collect();
+    let hypotheses: Vec<&Hypothesis> =
+        state.hypotheses.values().map(AsRef::as_ref).filter(|one| is_row(state, one)).collect();
+    let mut columns: Vec<Column> = collect_evidence(&hypotheses)
+        .into_iter()
+        .filter_map(|id| build_column(state, ratings, &hypotheses, id))
+        .collect();
     columns.sort_by(|a, b| {
         let split = |column: &Column| column.splits.unwrap_or(-1.0);
-        a.fallen.cmp(&b.fallen).then(split(b).total_cmp(&split(a))).then(a.evidence.cmp(&b.evidence))
+        a.fallen
+            .cmp(&b.fallen)
+            .then(split(b).total_cmp(&split(a)))
+            .then(a.evidence.cmp(&b.evidence))
     });
-    let mut rows: Vec<Row> = hypotheses.into_iter().map(|hypothesis| build_row(state, ratings, viewer, hypothesis, &columns)).collect();
+    let mut rows: Vec<Row> = hypotheses
+        .into_iter()
+        .map(|hypothesis| build_row(state, ratings, viewer, hypothesis, &columns))
+        .collect();
     rows.sort_by(|a, b| {
         let unrated = |row: &Row| row.cells.iter().all(|cell| cell.mean.is_none());
-        a.against.total_cmp(&b.against).then(unrated(a).cmp(&unrated(b))).then(a.hypothesis.cmp(&b.hypothesis))
+        a.against
+            .total_cmp(&b.against)
+            .then(unrated(a).cmp(&unrated(b)))
+            .then(a.hypothesis.cmp(&b.hypothesis))
     });
     Matrix { columns, rows }
 }
 
 fn is_row(state: &State, hypothesis: &Hypothesis) -> bool {
-    !matches!(rules::state_of(state, hypothesis), HypothesisState::Hunch | HypothesisState::Retracted)
+    !matches!(
+        rules::state_of(state, hypothesis),
+        HypothesisState::Hunch | HypothesisState::Retracted
+    )
 }
 
 /// Collects evidence that was rated, used in a refuter check or cited by a hypothesis.
@@ -114,7 +130,13 @@ fn collect_evidence(hypotheses: &[&Hypothesis]) -> BTreeSet<EvidenceId> {
     let mut found = BTreeSet::new();
     for hypothesis in hypotheses {
         found.extend(hypothesis.rated.keys());
-        found.extend(hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks).flat_map(|check| &check.evidence));
+        found.extend(
+            hypothesis
+                .refuters
+                .iter()
+                .flat_map(|refuter| &refuter.looks)
+                .flat_map(|check| &check.evidence),
+        );
         found.extend(hypothesis.cites.iter().filter_map(|cite| match cite.id {
             AnyId::EvidenceId(id) => Some(id),
             _ => None,
@@ -123,24 +145,48 @@ fn collect_evidence(hypotheses: &[&Hypothesis]) -> BTreeSet<EvidenceId> {
     found
 }
 
-fn build_column(state: &State, ratings: &Ratings, hypotheses: &[&Hypothesis], id: EvidenceId) -> Option<Column> {
+fn build_column(
+    state: &State,
+    ratings: &Ratings,
+    hypotheses: &[&Hypothesis],
+    id: EvidenceId,
+) -> Option<Column> {
     let found = state.evidence.get(&id)?;
-    let means: Vec<f64> = hypotheses.iter().filter_map(|hypothesis| mean(ratings, hypothesis.id, id)).collect();
+    let means: Vec<f64> =
+        hypotheses.iter().filter_map(|hypothesis| mean(ratings, hypothesis.id, id)).collect();
     let fallen = state.fallen.contains_key(&AnyId::from(id));
     let title = supported_finding_text(state, id).unwrap_or_else(|| evidence_title(found));
-    Some(Column { evidence: id, title: one_line(title, MAX_TITLE_CHARS), splits: if fallen { None } else { deviation(&means) }, fallen })
+    Some(Column {
+        evidence: id,
+        title: one_line(title, MAX_TITLE_CHARS),
+        splits: if fallen { None } else { deviation(&means) },
+        fallen,
+    })
 }
 
 /// The text of the oldest unretracted finding that the evidence supports.
 fn supported_finding_text(state: &State, id: EvidenceId) -> Option<&str> {
     let is_support = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == CitationKind::RestsOn;
-    let mut findings = state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()));
-    findings.find(|finding| finding.cites.iter().any(is_support)).map(|finding| finding.text.as_str())
+    let mut findings =
+        state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()));
+    findings
+        .find(|finding| finding.cites.iter().any(is_support))
+        .map(|finding| finding.text.as_str())
 }
 
-fn build_row(state: &State, ratings: &Ratings, viewer: &ActorId, hypothesis: &Hypothesis, columns: &[Column]) -> Row {
-    let cells: Vec<Cell> = columns.iter().map(|column| build_cell(state, ratings, viewer, hypothesis, column.evidence)).collect();
-    let counted = || cells.iter().zip(columns).filter(|(_, column)| !column.fallen).map(|(cell, _)| cell);
+fn build_row(
+    state: &State,
+    ratings: &Ratings,
+    viewer: &ActorId,
+    hypothesis: &Hypothesis,
+    columns: &[Column],
+) -> Row {
+    let cells: Vec<Cell> = columns
+        .iter()
+        .map(|column| build_cell(state, ratings, viewer, hypothesis, column.evidence))
+        .collect();
+    let counted =
+        || cells.iter().zip(columns).filter(|(_, column)| !column.fallen).map(|(cell, _)| cell);
     Row {
         hypothesis: hypothesis.id,
         against: counted().filter_map(|cell| cell.mean).map(|mean| (-mean).max(0.0)).sum(),
@@ -150,7 +196,13 @@ fn build_row(state: &State, ratings: &Ratings, viewer: &ActorId, hypothesis: &Hy
     }
 }
 
-fn build_cell(state: &State, ratings: &Ratings, viewer: &ActorId, hypothesis: &Hypothesis, evidence: EvidenceId) -> Cell {
+fn build_cell(
+    state: &State,
+    ratings: &Ratings,
+    viewer: &ActorId,
+    hypothesis: &Hypothesis,
+    evidence: EvidenceId,
+) -> Cell {
     let visible = ratings.cell(hypothesis.id, evidence);
     let mut given: Vec<(Rating, u32)> = Vec::new();
     for rating in visible.into_iter().flat_map(|cell| cell.values()) {
@@ -182,7 +234,8 @@ fn suggest_rating(state: &State, hypothesis: &Hypothesis, evidence: EvidenceId) 
 }
 
 fn mean(ratings: &Ratings, hypothesis: HypothesisId, evidence: EvidenceId) -> Option<f64> {
-    let values: Vec<f64> = ratings.cell(hypothesis, evidence)?.values().filter_map(|rating| value(*rating)).collect();
+    let values: Vec<f64> =
+        ratings.cell(hypothesis, evidence)?.values().filter_map(|rating| value(*rating)).collect();
     average(&values)
 }
 

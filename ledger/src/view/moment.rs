@@ -7,7 +7,9 @@ use crate::state::{Moment, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
-use crate::view::parts::{Attribution, EvidenceLine, RetractionSummary, RetractionWarning, StreamLink};
+use crate::view::parts::{
+    Attribution, EvidenceLine, RetractionSummary, RetractionWarning, StreamLink,
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,17 +49,27 @@ pub struct MomentPage {
 /// Lists all timeline entries in order of occurrence.
 pub fn moments(state: &State, names: &Names, viewer: &ActorId) -> Vec<MomentView> {
     let context = ViewContext::new(state, names, viewer);
-    let mut moments: Vec<MomentView> = state.moments.values().map(|moment| moment_view(&context, moment)).collect();
+    let mut moments: Vec<MomentView> =
+        state.moments.values().map(|moment| moment_view(&context, moment)).collect();
     moments.sort_by_key(|moment| (moment.occurred.at, moment.id));
     moments
 }
 
-pub fn moment_page(state: &State, names: &Names, viewer: &ActorId, id: MomentId) -> Option<MomentPage> {
+pub fn moment_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: MomentId,
+) -> Option<MomentPage> {
     let context = ViewContext::new(state, names, viewer);
     let known = state.moments.get(&id)?;
     let moment = moment_view(&context, known);
-    let earlier: Vec<_> =
-        known.earlier.iter().rev().map(|(stamp, occurred, text)| (context.attribution(stamp), *occurred, Prose(text.clone()))).collect();
+    let earlier: Vec<_> = known
+        .earlier
+        .iter()
+        .rev()
+        .map(|(stamp, occurred, text)| (context.attribution(stamp), *occurred, Prose(text.clone())))
+        .collect();
     let cited_by = context.cited_by(id.into());
     let mut referenced = ReferencedIds::default();
     referenced.text(&moment.text);
@@ -85,6 +97,12 @@ fn moment_view(context: &ViewContext<'_>, moment: &Moment) -> MomentView {
         marked: context.impact.for_item(moment.id.into()),
         pinned: context.state.pinned.contains(&moment.id.into()),
         is_mine: moment.recorded.by == *context.viewer,
-        milestones: context.state.milestones.iter().filter(|(_, named)| **named == moment.id).map(|(milestone, _)| *milestone).collect(),
+        milestones: context
+            .state
+            .milestones
+            .iter()
+            .filter(|(_, named)| **named == moment.id)
+            .map(|(milestone, _)| *milestone)
+            .collect(),
     }
 }

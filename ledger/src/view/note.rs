@@ -6,7 +6,9 @@ use crate::state::{Finding, Paragraph, State, Version};
 use crate::text::Prose;
 use crate::view::chip::{Chips, newest_head};
 use crate::view::context::{ReferencedIds, ViewContext};
-use crate::view::parts::{Attribution, Person, RetractionSummary, RetractionWarning, StreamLink, count};
+use crate::view::parts::{
+    Attribution, Person, RetractionSummary, RetractionWarning, StreamLink, count,
+};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -108,16 +110,29 @@ pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
     let state = context.state;
     let mut passes: BTreeMap<u32, PassView> = BTreeMap::new();
     for pass in &state.passes {
-        let ended =
-            pass.ended.as_ref().map(|ended| (ended.stamp.at, [&ended.believed, &ended.fell, &ended.next].map(|text| Prose(text.clone()))));
-        let view = PassView { number: pass.number, title: pass.title.clone(), started: Some(pass.started.at), ended, entries: Vec::new() };
+        let ended = pass.ended.as_ref().map(|ended| {
+            (
+                ended.stamp.at,
+                [&ended.believed, &ended.fell, &ended.next].map(|text| Prose(text.clone())),
+            )
+        });
+        let view = PassView {
+            number: pass.number,
+            title: pass.title.clone(),
+            started: Some(pass.started.at),
+            ended,
+            entries: Vec::new(),
+        };
         passes.entry(pass.number).or_insert(view);
     }
     // IDs are assigned in recording order, so the last ones are the newest.
     let findings = state.findings.values().rev().take(limit);
-    let findings = findings.map(|finding| (finding.recorded.seq, finding.pass, EntrySource::Finding(finding)));
+    let findings =
+        findings.map(|finding| (finding.recorded.seq, finding.pass, EntrySource::Finding(finding)));
     let paragraphs = state.paragraphs.values().rev().take(limit);
-    let paragraphs = paragraphs.map(|paragraph| (paragraph.written.seq, paragraph.pass, EntrySource::Paragraph(paragraph)));
+    let paragraphs = paragraphs.map(|paragraph| {
+        (paragraph.written.seq, paragraph.pass, EntrySource::Paragraph(paragraph))
+    });
     let mut entries: Vec<(u64, u32, EntrySource<'_>)> = findings.chain(paragraphs).collect();
     entries.sort_by_key(|(seq, ..)| *seq);
     let entries = entries.split_off(entries.len().saturating_sub(limit));
@@ -134,7 +149,13 @@ pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
             EntrySource::Paragraph(paragraph) => paragraph_entry(context, paragraph),
         };
         collect_ids(&entry, &mut referenced);
-        let untitled_pass = || PassView { number: pass, title: String::new(), started: None, ended: None, entries: Vec::new() };
+        let untitled_pass = || PassView {
+            number: pass,
+            title: String::new(),
+            started: None,
+            ended: None,
+            entries: Vec::new(),
+        };
         passes.entry(pass).or_insert_with(untitled_pass).entries.push(entry);
     }
     for (_, texts) in passes.values().filter_map(|pass| pass.ended.as_ref()) {
@@ -145,16 +166,27 @@ pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
     NoteView {
         passes: passes.into_values().rev().collect(),
         older: count(older),
-        conflicts: state.paragraphs.values().filter(|paragraph| paragraph.heads.len() > 1).map(|paragraph| paragraph.id).collect(),
+        conflicts: state
+            .paragraphs
+            .values()
+            .filter(|paragraph| paragraph.heads.len() > 1)
+            .map(|paragraph| paragraph.id)
+            .collect(),
         chips: context.chips(&referenced),
     }
 }
 
-pub fn paragraph_page(state: &State, names: &Names, viewer: &ActorId, id: ParagraphId) -> Option<ParagraphPage> {
+pub fn paragraph_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: ParagraphId,
+) -> Option<ParagraphPage> {
     let context = ViewContext::new(state, names, viewer);
     let paragraph = state.paragraphs.get(&id)?;
     let entry = paragraph_entry(&context, paragraph);
-    let versions: Vec<VersionView> = paragraph.versions.iter().map(|version| version_view(&context, version)).collect();
+    let versions: Vec<VersionView> =
+        paragraph.versions.iter().map(|version| version_view(&context, version)).collect();
     let cited_by = context.cited_by(id.into());
     let mut referenced = ReferencedIds::default();
     collect_ids(&entry, &mut referenced);
@@ -162,7 +194,13 @@ pub fn paragraph_page(state: &State, names: &Names, viewer: &ActorId, id: Paragr
     for version in &versions {
         referenced.text(&version.text);
     }
-    Some(ParagraphPage { entry, pass: paragraph.pass, versions, cited_by, chips: context.chips(&referenced) })
+    Some(ParagraphPage {
+        entry,
+        pass: paragraph.pass,
+        versions,
+        cited_by,
+        chips: context.chips(&referenced),
+    })
 }
 
 enum EntrySource<'a> {
@@ -189,25 +227,39 @@ fn finding_entry(context: &ViewContext<'_>, finding: &Finding) -> NoteEntry {
 
 fn paragraph_entry(context: &ViewContext<'_>, paragraph: &Paragraph) -> NoteEntry {
     let head = newest_head(paragraph);
-    let heads = || paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
+    let heads =
+        || paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
     NoteEntry {
         id: paragraph.id.into(),
-        voice: Author::Person(context.person(&head.map_or(&paragraph.written, |version| &version.stamp).by)),
+        voice: Author::Person(
+            context.person(&head.map_or(&paragraph.written, |version| &version.stamp).by),
+        ),
         at: paragraph.written.at,
         text: Prose(head.map(|version| version.text.clone()).unwrap_or_default()),
         fallen: None,
         marked: context.impact.for_item(paragraph.id.into()),
-        sharpened: head.map(|version| context.amended_since(&version.cites, version.stamp.seq)).unwrap_or_default(),
+        sharpened: head
+            .map(|version| context.amended_since(&version.cites, version.stamp.seq))
+            .unwrap_or_default(),
         versions: count(paragraph.versions.len()),
         bases: paragraph.heads.clone(),
-        conflict: if paragraph.heads.len() > 1 { heads().map(|version| version_view(context, version)).collect() } else { Vec::new() },
+        conflict: if paragraph.heads.len() > 1 {
+            heads().map(|version| version_view(context, version)).collect()
+        } else {
+            Vec::new()
+        },
         comments: comments_on(context, paragraph.id.into()),
     }
 }
 
 fn comments_on(context: &ViewContext<'_>, id: AnyId) -> Vec<CommentView> {
     let comments = context.state.comments.get(&id).into_iter().flatten();
-    comments.map(|comment| CommentView { by: context.attribution(&comment.stamp), text: Prose(comment.text.clone()) }).collect()
+    comments
+        .map(|comment| CommentView {
+            by: context.attribution(&comment.stamp),
+            text: Prose(comment.text.clone()),
+        })
+        .collect()
 }
 
 fn version_view(context: &ViewContext<'_>, version: &Version) -> VersionView {

@@ -61,14 +61,16 @@ mod tests {
 
     #[test]
     fn a_number_out_of_range_selects_the_nearest_page() {
-        let ranges = [0, 1, 2, 3, usize::MAX].map(|number| PageRequest::new(number, 10).locate(25).range);
+        let ranges =
+            [0, 1, 2, 3, usize::MAX].map(|number| PageRequest::new(number, 10).locate(25).range);
         assert_eq!(ranges, [0..10, 0..10, 10..20, 20..25, 20..25]);
         assert_eq!(PageRequest::new(2, 10).locate(0).range, 0..0);
     }
 
     #[test]
     fn a_pinned_page_keeps_its_items_when_the_list_grows() {
-        let ranges = [1, 2].map(|number| PageRequest::new(number, 10).locate(25).pin().locate(28).range);
+        let ranges =
+            [1, 2].map(|number| PageRequest::new(number, 10).locate(25).pin().locate(28).range);
         assert_eq!(ranges, [0..13, 13..23]);
     }
 }

@@ -54,7 +54,12 @@ pub struct BriefPage {
 }
 
 /// Returns `None` before the incident is opened.
-pub fn post_mortem_page(state: &State, names: &Names, viewer: &ActorId, profile: Profile) -> Option<PostMortemPage> {
+pub fn post_mortem_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    profile: Profile,
+) -> Option<PostMortemPage> {
     let full = post_mortem(state)?;
     // The editor lists the open points for every audience.
     let document = Document { lint: full.lint.clone(), ..for_profile(full, profile, state) };
@@ -62,7 +67,8 @@ pub fn post_mortem_page(state: &State, names: &Names, viewer: &ActorId, profile:
     let mut referenced = ReferencedIds::default();
     referenced.ids(&ids_of(&document));
     referenced.ids(&document.lint.iter().filter_map(Lint::target).collect::<Vec<_>>());
-    let mut follow_ups: Vec<FollowUpRow> = state.follow_ups.values().map(|follow_up| follow_up_row(&context, follow_up)).collect();
+    let mut follow_ups: Vec<FollowUpRow> =
+        state.follow_ups.values().map(|follow_up| follow_up_row(&context, follow_up)).collect();
     follow_ups.sort_by_key(|row| (row.closed.is_some(), row.id));
     for row in &follow_ups {
         collect_ids(row, &mut referenced);
@@ -76,7 +82,8 @@ pub fn post_mortem_page(state: &State, names: &Names, viewer: &ActorId, profile:
         signed: one.signed.iter().map(|stamp| context.attribution(stamp)).collect(),
         signed_by_me: one.signed.iter().any(|stamp| stamp.by == *viewer),
     };
-    let written = |part: Part| state.parts.get(&part).map(|written| written.text.clone()).unwrap_or_default();
+    let written =
+        |part: Part| state.parts.get(&part).map(|written| written.text.clone()).unwrap_or_default();
     Some(PostMortemPage {
         chips: context.chips(&referenced),
         profile,
@@ -85,7 +92,10 @@ pub fn post_mortem_page(state: &State, names: &Names, viewer: &ActorId, profile:
         aliases: state.aliases.iter().map(|(name, alias)| (name.clone(), alias.clone())).collect(),
         versions: state.published.iter().rev().map(version).collect(),
         pinned: state.pinned.iter().copied().collect(),
-        coordinates: state.incident.as_ref().is_some_and(|incident| incident.coordinator == *viewer),
+        coordinates: state
+            .incident
+            .as_ref()
+            .is_some_and(|incident| incident.coordinator == *viewer),
         document,
     })
 }

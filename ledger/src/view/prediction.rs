@@ -65,7 +65,12 @@ pub struct PredictionPage {
     pub chips: Chips,
 }
 
-pub fn prediction_page(state: &State, names: &Names, viewer: &ActorId, id: PredictionId) -> Option<PredictionPage> {
+pub fn prediction_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: PredictionId,
+) -> Option<PredictionPage> {
     let context = ViewContext::new(state, names, viewer);
     let row = prediction_row(&context, state.predictions.get(&id)?);
     let cited_by = context.cited_by(id.into());
@@ -77,10 +82,16 @@ pub fn prediction_page(state: &State, names: &Names, viewer: &ActorId, id: Predi
 
 pub(super) fn predictions(context: &ViewContext<'_>) -> Predictions {
     let state = context.state;
-    let mut rows: Vec<PredictionRow> = state.predictions.values().map(|prediction| prediction_row(context, prediction)).collect();
+    let mut rows: Vec<PredictionRow> =
+        state.predictions.values().map(|prediction| prediction_row(context, prediction)).collect();
     rows.sort_by_key(|row| (row.scored.is_some(), std::cmp::Reverse(row.id)));
     let of_stream = state.streams.iter().filter_map(|stream| {
-        let mut own = state.predictions.values().map(AsRef::as_ref).filter(|prediction| prediction.stream == stream.key).peekable();
+        let mut own = state
+            .predictions
+            .values()
+            .map(AsRef::as_ref)
+            .filter(|prediction| prediction.stream == stream.key)
+            .peekable();
         own.peek()?;
         Some((context.stream_link(&stream.key), hit_rate(state, own)))
     });
@@ -94,23 +105,40 @@ pub(super) fn predictions(context: &ViewContext<'_>) -> Predictions {
         rows,
         all: hit_rate(state, state.predictions.values().map(AsRef::as_ref)),
         by_stream: of_stream.collect(),
-        by_hypothesis: of_hypothesis.into_iter().map(|(id, own)| (id, hit_rate(state, own))).collect(),
+        by_hypothesis: of_hypothesis
+            .into_iter()
+            .map(|(id, own)| (id, hit_rate(state, own)))
+            .collect(),
     }
 }
 
 /// The prediction submitted with `run`.
-pub(super) fn prediction_of_run(context: &ViewContext<'_>, run: EvidenceId) -> Option<PredictionRow> {
-    context.state.predictions.values().find(|prediction| prediction.run == Some(run)).map(|prediction| prediction_row(context, prediction))
+pub(super) fn prediction_of_run(
+    context: &ViewContext<'_>,
+    run: EvidenceId,
+) -> Option<PredictionRow> {
+    context
+        .state
+        .predictions
+        .values()
+        .find(|prediction| prediction.run == Some(run))
+        .map(|prediction| prediction_row(context, prediction))
 }
 
 fn prediction_row(context: &ViewContext<'_>, prediction: &Prediction) -> PredictionRow {
     let asked = prediction.run.and_then(|run| match &context.state.evidence.get(&run)?.what {
-        EvidenceKind::Run(run) => Some(PredictedQuery { source: run.source.clone(), query: run.query.clone() }),
+        EvidenceKind::Run(run) => {
+            Some(PredictedQuery { source: run.source.clone(), query: run.query.clone() })
+        }
         EvidenceKind::Material { .. } => None,
     });
     let scored = score_of(context.state, prediction).map(|scored| ScoredRow {
         score: scored.score,
-        evidence: scored.evidence.iter().filter_map(|id| context.evidence_line(*id, None)).collect(),
+        evidence: scored
+            .evidence
+            .iter()
+            .filter_map(|id| context.evidence_line(*id, None))
+            .collect(),
         why: Prose(scored.why.clone()),
         at: scored.stamp.at,
     });

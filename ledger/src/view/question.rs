@@ -77,7 +77,12 @@ pub struct QuestionPage {
     pub chips: Chips,
 }
 
-pub fn question_page(state: &State, names: &Names, viewer: &ActorId, id: QuestionId) -> Option<QuestionPage> {
+pub fn question_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: QuestionId,
+) -> Option<QuestionPage> {
     let context = ViewContext::new(state, names, viewer);
     let question = state.questions.get(&id)?;
     let row = question_row(&context, question);
@@ -88,7 +93,11 @@ pub fn question_page(state: &State, names: &Names, viewer: &ActorId, id: Questio
             by: context.attribution(&answer.stamp),
             finding: answer.finding,
             text: Prose(answer.text.clone()),
-            evidence: answer.evidence.iter().filter_map(|evidence| context.evidence_line(*evidence, None)).collect(),
+            evidence: answer
+                .evidence
+                .iter()
+                .filter_map(|evidence| context.evidence_line(*evidence, None))
+                .collect(),
         })
         .collect();
     let mut referenced = ReferencedIds::default();
@@ -100,13 +109,17 @@ pub fn question_page(state: &State, names: &Names, viewer: &ActorId, id: Questio
         referenced.ids(&answer.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
         referenced.ids(&answer.finding.into_iter().collect::<Vec<_>>());
     }
-    let chain = chains(&context, |_, question| question == Some(id)).into_iter().find(|chain| chain.question == Some(id));
+    let chain = chains(&context, |_, question| question == Some(id))
+        .into_iter()
+        .find(|chain| chain.question == Some(id));
     Some(QuestionPage { row, answers, chain, chips: context.chips(&referenced) })
 }
 
 pub(super) fn question_row(context: &ViewContext<'_>, question: &Question) -> QuestionRow {
     let state = match (&question.closed, question.answers.last()) {
-        (Some((stamp, how, why)), _) => QuestionState::Closed { how: *how, why: why.clone(), by: context.attribution(stamp) },
+        (Some((stamp, how, why)), _) => {
+            QuestionState::Closed { how: *how, why: why.clone(), by: context.attribution(stamp) }
+        }
         (None, Some(answer)) => QuestionState::Answered { finding: answer.finding },
         (None, None) if question.taken.is_some() => QuestionState::Taken,
         (None, None) if question.seen.is_some() => QuestionState::Seen,

@@ -72,14 +72,22 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
     let context = ViewContext::new(state, names, viewer);
     let impact = written_view(&context, &state.impact);
     let stand = written_view(&context, &state.stand);
-    let streams: Vec<StreamCard> = state.streams.iter().map(|stream| stream_card(&context, stream)).collect();
+    let streams: Vec<StreamCard> =
+        state.streams.iter().map(|stream| stream_card(&context, stream)).collect();
     let mut newest: Vec<_> = state.findings.values().collect();
     newest.sort_by_key(|finding| std::cmp::Reverse(finding.recorded.seq));
-    let findings: Vec<FindingRow> = newest.into_iter().take(MAX_RECENT_ITEMS).map(|finding| finding_row(&context, finding)).collect();
+    let findings: Vec<FindingRow> = newest
+        .into_iter()
+        .take(MAX_RECENT_ITEMS)
+        .map(|finding| finding_row(&context, finding))
+        .collect();
     let mut newest: Vec<_> = state.retractions.values().collect();
     newest.sort_by_key(|retraction| std::cmp::Reverse(retraction.stamp.seq));
-    let retractions: Vec<RetractionRow> =
-        newest.into_iter().filter_map(|retraction| context.retraction_row(retraction)).take(MAX_RECENT_ITEMS).collect();
+    let retractions: Vec<RetractionRow> = newest
+        .into_iter()
+        .filter_map(|retraction| context.retraction_row(retraction))
+        .take(MAX_RECENT_ITEMS)
+        .collect();
     let mut moments = moments(state, names, viewer);
     let older = moments.len().saturating_sub(MAX_RECENT_ITEMS);
     let moments: Vec<MomentView> = moments.split_off(older).into_iter().rev().collect();
@@ -136,7 +144,9 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
         moments,
         draft: state.passes.last().filter(|pass| pass.ended.is_none()).map(|_| pass_draft(state)),
         retraction_count: count(state.retractions.len()),
-        median_stood_us: median(state.retractions.values().map(|retraction| retraction.stood_us).collect()),
+        median_stood_us: median(
+            state.retractions.values().map(|retraction| retraction.stood_us).collect(),
+        ),
         chips: context.chips(&referenced),
     }
 }

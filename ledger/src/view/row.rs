@@ -38,9 +38,16 @@ pub struct IncidentRow {
 /// Returns `None` if the opening event is missing or unreadable.
 pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
     let incident = state.incident.as_ref()?;
-    let open = state.questions.values().filter(|question| question.answers.is_empty() && question.closed.is_none());
-    let (retracted, live): (Vec<_>, Vec<_>) = state.findings.values().partition(|finding| state.fallen.contains_key(&finding.id.into()));
-    let surviving = state.hypotheses.values().filter(|hypothesis| matches!(state_of(state, hypothesis), HypothesisState::Surviving(_)));
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.answers.is_empty() && question.closed.is_none());
+    let (retracted, live): (Vec<_>, Vec<_>) =
+        state.findings.values().partition(|finding| state.fallen.contains_key(&finding.id.into()));
+    let surviving = state
+        .hypotheses
+        .values()
+        .filter(|hypothesis| matches!(state_of(state, hypothesis), HypothesisState::Surviving(_)));
     Some(IncidentRow {
         slug: slug.clone(),
         title: incident.title.clone(),

@@ -4,7 +4,9 @@ use crate::actor::Names;
 use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
 use crate::state::{Evidence, EvidenceKind, Progress, State, Stream, UnsentQuery};
 use crate::view::chip::Chips;
-use crate::view::context::{ReferencedIds, ViewContext, chart_title, describe_result, evidence_title};
+use crate::view::context::{
+    ReferencedIds, ViewContext, chart_title, describe_result, evidence_title,
+};
 use crate::view::finding::{FindingView, collect_ids, finding_view};
 use crate::view::paging::{PageRequest, Paging};
 use crate::view::parts::{Attribution, Person, ResultDisplay, ResultKind, count};
@@ -112,8 +114,14 @@ pub struct PagedStream {
 }
 
 /// Builds a stream's page with all findings and runs, or `None` for an unknown stream.
-pub fn stream_page(state: &State, names: &Names, viewer: &ActorId, key: &StreamKey) -> Option<StreamPage> {
-    paginate_stream(state, names, viewer, key, PageRequest::ALL, PageRequest::ALL).map(|paged| paged.page)
+pub fn stream_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    key: &StreamKey,
+) -> Option<StreamPage> {
+    paginate_stream(state, names, viewer, key, PageRequest::ALL, PageRequest::ALL)
+        .map(|paged| paged.page)
 }
 
 /// Like [`stream_page`], with one page of findings and one page of runs.
@@ -139,7 +147,8 @@ pub fn paginate_stream(
     }
     let of_stream = state.findings.values().rev().filter(|finding| finding.stream == *key);
     let finding_paging = findings.locate(of_stream.clone().count());
-    let findings: Vec<FindingView> = finding_paging.select(of_stream).map(|finding| finding_view(&context, finding)).collect();
+    let findings: Vec<FindingView> =
+        finding_paging.select(of_stream).map(|finding| finding_view(&context, finding)).collect();
     let card = stream_card(&context, stream);
     let tries = chains(&context, |stream, _| stream == key);
     let run_paging = runs.locate(tries.len());
@@ -164,27 +173,32 @@ pub fn paginate_stream(
         }
     }
     referenced.ids(&tries.iter().filter_map(|chain| chain.question).collect::<Vec<_>>());
-    let page = StreamPage { card, answered, closed, findings, tries, chips: context.chips(&referenced) };
+    let page =
+        StreamPage { card, answered, closed, findings, tries, chips: context.chips(&referenced) };
     Some(PagedStream { page, findings: finding_paging, runs: run_paging })
 }
 
 pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamCard {
     let state = context.state;
-    let open = state
-        .questions
-        .values()
-        .filter(|question| question.stream == stream.key && question.answers.is_empty() && question.closed.is_none());
-    let pending = state.evidence.values().filter(|record| record.stream == stream.key).filter_map(|record| match &record.what {
-        EvidenceKind::Run(run) if run.progress == Progress::Pending => Some(RunRow {
-            id: record.id,
-            query: run.query.clone(),
-            source: run.source.clone(),
-            asked: context.attribution(&record.recorded),
-            question: record.question,
-        }),
-        EvidenceKind::Run(_) | EvidenceKind::Material { .. } => None,
+    let open = state.questions.values().filter(|question| {
+        question.stream == stream.key && question.answers.is_empty() && question.closed.is_none()
     });
-    let active = state.findings.values().filter(|finding| finding.stream == stream.key && !state.fallen.contains_key(&finding.id.into()));
+    let pending =
+        state.evidence.values().filter(|record| record.stream == stream.key).filter_map(|record| {
+            match &record.what {
+                EvidenceKind::Run(run) if run.progress == Progress::Pending => Some(RunRow {
+                    id: record.id,
+                    query: run.query.clone(),
+                    source: run.source.clone(),
+                    asked: context.attribution(&record.recorded),
+                    question: record.question,
+                }),
+                EvidenceKind::Run(_) | EvidenceKind::Material { .. } => None,
+            }
+        });
+    let active = state.findings.values().filter(|finding| {
+        finding.stream == stream.key && !state.fallen.contains_key(&finding.id.into())
+    });
     StreamCard {
         key: stream.key.clone(),
         name: stream.name.clone(),
@@ -206,17 +220,24 @@ enum ChainKey {
 }
 
 /// Groups the attempts and evidence that `keep` accepts into chains, newest first.
-pub(super) fn chains(context: &ViewContext<'_>, keep: impl Fn(&StreamKey, Option<QuestionId>) -> bool) -> Vec<Chain> {
+pub(super) fn chains(
+    context: &ViewContext<'_>,
+    keep: impl Fn(&StreamKey, Option<QuestionId>) -> bool,
+) -> Vec<Chain> {
     let state = context.state;
     let mut groups: BTreeMap<ChainKey, Vec<(u64, TryRow)>> = BTreeMap::new();
     for record in state.evidence.values().filter(|record| keep(&record.stream, record.question)) {
-        groups.entry(chain_key(state, record)).or_default().push((record.recorded.seq, evidence_row(context, record)));
+        groups
+            .entry(chain_key(state, record))
+            .or_default()
+            .push((record.recorded.seq, evidence_row(context, record)));
     }
     for attempt in state.tries.iter().filter(|attempt| keep(&attempt.stream, attempt.question)) {
         let key = attempt.question.map_or(ChainKey::Unsent(attempt.stamp.seq), ChainKey::Question);
         groups.entry(key).or_default().push((attempt.stamp.seq, try_row(context, attempt)));
     }
-    let mut chains: Vec<(u64, Chain)> = groups.into_iter().filter_map(|(key, rows)| build_chain(key, rows)).collect();
+    let mut chains: Vec<(u64, Chain)> =
+        groups.into_iter().filter_map(|(key, rows)| build_chain(key, rows)).collect();
     chains.sort_by_key(|(seq, _)| Reverse(*seq));
     chains.into_iter().map(|(_, chain)| chain).collect()
 }
@@ -232,7 +253,10 @@ fn build_chain(key: ChainKey, mut rows: Vec<(u64, TryRow)>) -> Option<(u64, Chai
         ChainKey::Question(question) => Some(question),
         ChainKey::Root(_) | ChainKey::Unsent(_) => None,
     };
-    Some((seq, Chain { question, latest, earlier: rows.into_iter().rev().map(|(_, row)| row).collect() }))
+    Some((
+        seq,
+        Chain { question, latest, earlier: rows.into_iter().rev().map(|(_, row)| row).collect() },
+    ))
 }
 
 fn chain_key(state: &State, record: &Evidence) -> ChainKey {

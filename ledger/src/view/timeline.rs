@@ -39,11 +39,19 @@ impl TimelineParams {
     /// Parses URL parameters, ignoring invalid values.
     pub fn read(value: impl Fn(&str) -> Option<String>) -> Self {
         // URLs hold absolute times. Relative ones resolve against the epoch and are discarded.
-        let moment = |name: &str| value(name).and_then(|text| parse_timestamp(&text, Micros(0)).ok()).filter(|at| at.0 > 0);
+        let moment = |name: &str| {
+            value(name)
+                .and_then(|text| parse_timestamp(&text, Micros(0)).ok())
+                .filter(|at| at.0 > 0)
+        };
         Self {
             from: moment("from"),
             to: moment("to"),
-            axis: if value("by").as_deref() == Some("recorded") { Axis::Recorded } else { Axis::Occurred },
+            axis: if value("by").as_deref() == Some("recorded") {
+                Axis::Recorded
+            } else {
+                Axis::Occurred
+            },
             lanes: match value("lanes").as_deref() {
                 Some("broker") => Lanes::Broker,
                 Some("kind") => Lanes::Kind,
@@ -60,7 +68,8 @@ impl TimelineParams {
 
     /// The URL of the incident's page or export `file` with these parameters.
     pub fn file_url(self, slug: &Slug, file: &str) -> String {
-        let parts: Vec<String> = self.fields().into_iter().map(|(name, value)| format!("{name}={value}")).collect();
+        let parts: Vec<String> =
+            self.fields().into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         let query = if parts.is_empty() { String::new() } else { format!("?{}", parts.join("&")) };
         format!("/i/{slug}/{file}{query}")
     }
@@ -143,9 +152,17 @@ pub struct TimelineRow {
 }
 
 /// Builds the page. `zone` is displayed in addition to UTC.
-pub fn timeline_page(state: &State, names: &Names, slug: &Slug, params: TimelineParams, zone: Option<&Zone>) -> TimelinePage {
+pub fn timeline_page(
+    state: &State,
+    names: &Names,
+    slug: &Slug,
+    params: TimelineParams,
+    zone: Option<&Zone>,
+) -> TimelinePage {
     let items = items(state, names, params.lanes, params.axis);
-    let drawing = draw_window(&items, (slug, zone), params, onset(state), WIDTH).map(|(_, drawing)| drawing).unwrap_or_default();
+    let drawing = draw_window(&items, (slug, zone), params, onset(state), WIDTH)
+        .map(|(_, drawing)| drawing)
+        .unwrap_or_default();
     TimelinePage { drawing, ..page_of(state, &items, params) }
 }
 
@@ -161,14 +178,36 @@ pub fn draw_window(
 ) -> Option<(Window, String)> {
     let window = resolve_window(items, params, onset).filter(|_| !items.is_empty())?;
     let (item_prefix, window_prefix) = (format!("/i/{slug}/"), window_url_prefix(slug, params));
-    Some((window, render(items, window, params.axis, width, &Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone })))
+    Some((
+        window,
+        render(
+            items,
+            window,
+            params.axis,
+            width,
+            &Links { thing: Some(&item_prefix), window: Some(&window_prefix), zone },
+        ),
+    ))
 }
 
 /// Like [`draw_window`], but without links, for exports.
-pub fn draw_standalone(state: &State, names: &Names, params: TimelineParams) -> Option<(Window, String)> {
+pub fn draw_standalone(
+    state: &State,
+    names: &Names,
+    params: TimelineParams,
+) -> Option<(Window, String)> {
     let items = items(state, names, params.lanes, params.axis);
     let window = resolve_window(&items, params, onset(state)).filter(|_| !items.is_empty())?;
-    Some((window, render(&items, window, params.axis, WIDTH, &Links { thing: None, window: None, zone: None })))
+    Some((
+        window,
+        render(
+            &items,
+            window,
+            params.axis,
+            WIDTH,
+            &Links { thing: None, window: None, zone: None },
+        ),
+    ))
 }
 
 /// When the incident began, if recorded.
@@ -187,7 +226,8 @@ fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>)
     };
     let default = match (params.from, params.to) {
         (Some(start), Some(end)) => Window { start, end },
-        _ => extent(items.iter().filter(is_in_incident), params.axis).or_else(|| extent(items, params.axis))?,
+        _ => extent(items.iter().filter(is_in_incident), params.axis)
+            .or_else(|| extent(items, params.axis))?,
     };
     let start = params.from.unwrap_or(default.start);
     Some(Window { start, end: params.to.unwrap_or(default.end).max(start.plus_secs(1)) })
@@ -219,15 +259,21 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
     };
     let window = resolve_window(items, params, onset(state)).unwrap_or(all);
     let inside: Vec<&Item> = within(items, window, params.axis).collect();
-    let rows: Vec<TimelineRow> = inside.iter().rev().take(MAX_ROWS).filter_map(|item| build_row(state, item)).collect();
+    let rows: Vec<TimelineRow> =
+        inside.iter().rev().take(MAX_ROWS).filter_map(|item| build_row(state, item)).collect();
     let milestone_ids = state.milestones.values().map(|moment| AnyId::from(*moment));
-    let ids = rows
-        .iter()
-        .flat_map(|row| row.evidence.iter().copied().chain([row.id]).chain(citations(&row.text.0).into_iter().map(|(id, _)| id)));
+    let ids = rows.iter().flat_map(|row| {
+        row.evidence
+            .iter()
+            .copied()
+            .chain([row.id])
+            .chain(citations(&row.text.0).into_iter().map(|(id, _)| id))
+    });
     let (impact, feeds) = (RetractionImpact::of(state), feeds(state));
     let (gaps, more_gaps) = longest_gaps(state, items, params);
     let feed_ids = feeds.iter().map(|feed| AnyId::from(feed.evidence));
-    let gap_ids = gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
+    let gap_ids =
+        gaps.iter().flat_map(|gap| gap.during.into_iter().chain(gap.asked.map(AnyId::from)));
     let chips = ids
         .chain(milestone_ids)
         .chain(feed_ids)
@@ -268,10 +314,18 @@ fn render(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<
 }
 
 fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
-    let evidence_of = |cites: &[Cite]| cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id).collect::<Vec<_>>();
+    let evidence_of = |cites: &[Cite]| {
+        cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id).collect::<Vec<_>>()
+    };
     let (told, evidence) = match item.id {
-        AnyId::MomentId(id) => state.moments.get(&id).map(|moment| (moment.told.clone(), evidence_of(&moment.cites)))?,
-        AnyId::ActionId(id) => state.actions.get(&id).map(|action| (Provenance::default(), evidence_of(&action.cites)))?,
+        AnyId::MomentId(id) => state
+            .moments
+            .get(&id)
+            .map(|moment| (moment.told.clone(), evidence_of(&moment.cites)))?,
+        AnyId::ActionId(id) => state
+            .actions
+            .get(&id)
+            .map(|action| (Provenance::default(), evidence_of(&action.cites)))?,
         AnyId::RetractionId(id) => {
             let killed_by = &state.retractions.get(&id)?.killed_by;
             (Provenance::default(), killed_by.iter().map(|id| AnyId::from(*id)).collect())
@@ -280,7 +334,12 @@ fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
     };
     Some(TimelineRow {
         id: item.id,
-        occurred: Occurred { at: item.at, until: item.until.filter(|_| !item.open), open: item.open, precision: item.precision },
+        occurred: Occurred {
+            at: item.at,
+            until: item.until.filter(|_| !item.open),
+            open: item.open,
+            precision: item.precision,
+        },
         kind: item.kind,
         text: Prose(item.text.clone()),
         evidence,
@@ -308,11 +367,15 @@ fn busiest_days(items: &[Item], axis: Axis) -> Vec<(Micros, u32)> {
 /// Returns the longest gaps in chronological order and the number omitted. Gaps are reported only
 /// between the incident's onset and end, and only on [`Axis::Occurred`].
 fn longest_gaps(state: &State, items: &[Item], params: TimelineParams) -> (Vec<Gap>, usize) {
-    let Some(incident) = state.incident.as_ref().filter(|_| params.axis == Axis::Occurred) else { return (Vec::new(), 0) };
+    let Some(incident) = state.incident.as_ref().filter(|_| params.axis == Axis::Occurred) else {
+        return (Vec::new(), 0);
+    };
     let began = onset(state).unwrap_or(incident.opened.at);
     let start = params.from.map_or(began, |from| began.max(from));
     let ended = match (&incident.closed, incident.state) {
-        (_, IncidentState::Mitigated | IncidentState::Resolved) => state_since(state).unwrap_or(incident.state_since),
+        (_, IncidentState::Mitigated | IncidentState::Resolved) => {
+            state_since(state).unwrap_or(incident.state_since)
+        }
         (Some((closed, _)), _) => closed.at,
         // Round down to ten minutes so that the page does not change with every event.
         (None, IncidentState::Investigating) => Micros::from_secs(state.at.secs() / 600 * 600),
@@ -328,14 +391,29 @@ fn longest_gaps(state: &State, items: &[Item], params: TimelineParams) -> (Vec<G
     found.truncate(MAX_GAPS);
     found.sort_by_key(|gap| gap.start);
     let during = |gap: &Window| {
-        let covers_gap = |item: &&Item| !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end);
+        let covers_gap = |item: &&Item| {
+            !item.fallen && item.at <= gap.start && item.until.is_some_and(|until| until >= gap.end)
+        };
         items.iter().find(covers_gap).map(|item| item.id)
     };
     // The gap may have grown since the question was asked.
     let concerns_gap = |question: &Question, gap: &Window| {
         let is_open = question.answers.is_empty() && question.closed.is_none();
-        is_open && question.window.is_some_and(|asked| asked.start == gap.start && asked.end <= gap.end)
+        is_open
+            && question.window.is_some_and(|asked| asked.start == gap.start && asked.end <= gap.end)
     };
-    let asked = |gap: &Window| state.questions.values().find(|question| concerns_gap(question, gap)).map(|question| question.id);
-    (found.into_iter().map(|gap| Gap { window: gap, during: during(&gap), asked: asked(&gap) }).collect(), more)
+    let asked = |gap: &Window| {
+        state
+            .questions
+            .values()
+            .find(|question| concerns_gap(question, gap))
+            .map(|question| question.id)
+    };
+    (
+        found
+            .into_iter()
+            .map(|gap| Gap { window: gap, during: during(&gap), asked: asked(&gap) })
+            .collect(),
+        more,
+    )
 }

@@ -12,7 +12,10 @@ use ledger::view::parts::ResultKind;
 const ERRORS: &str = r#"increase(broker_errors_total{broker="A"}[5m])"#;
 
 fn sign(fixture: &Fixture, id: EvidenceId) -> ResultKind {
-    evidence_page(&fixture.state, &names(), &"max".into(), id).expect("the evidence exists").shown.sign
+    evidence_page(&fixture.state, &names(), &"max".into(), id)
+        .expect("the evidence exists")
+        .shown
+        .sign
 }
 
 fn retract(fixture: &mut Fixture, claim: EvidenceId, refuting: EvidenceId) {
@@ -95,7 +98,8 @@ fn control_must_query_the_same_component() {
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     fixture.run_past_query(&other, 9, None, Outcome::Value);
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::Unproven));
-    let refusal = fixture.try_submit_past_query(&other, 9, Some(zero)).expect_err("the component differs");
+    let refusal =
+        fixture.try_submit_past_query(&other, 9, Some(zero)).expect_err("the component differs");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
     assert!(refusal.why.contains("component"), "{refusal}");
 }
@@ -104,7 +108,8 @@ fn control_must_query_the_same_component() {
 fn control_must_use_another_window() {
     let mut fixture = Fixture::open();
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
-    let refusal = fixture.try_submit_past_query(ERRORS, 1, Some(zero)).expect_err("it is the same window");
+    let refusal =
+        fixture.try_submit_past_query(ERRORS, 1, Some(zero)).expect_err("it is the same window");
     assert!(refusal.todo.contains("known event"), "{}", refusal.todo);
 }
 
@@ -125,8 +130,14 @@ fn waiver_needs_a_reason_and_is_overridden_by_a_control() {
     fixture.execute(&person("max"), excuse("The counter was added yesterday and has never moved."));
     assert_eq!(absence_of(&fixture.state, zero), Some(Absence::NoKnownEvent));
     let control = fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Zero);
-    assert_eq!(absence_of(&fixture.state, zero), Some(Absence::ControlFailed { control }), "a control overrides a waiver");
-    let refusal = fixture.try_execute(&person("max"), &excuse("Still none.")).expect_err("there is a known event");
+    assert_eq!(
+        absence_of(&fixture.state, zero),
+        Some(Absence::ControlFailed { control }),
+        "a control overrides a waiver"
+    );
+    let refusal = fixture
+        .try_execute(&person("max"), &excuse("Still none."))
+        .expect_err("there is a known event");
     assert!(refusal.why.contains(&control.to_string()), "{refusal}");
 }
 
@@ -135,7 +146,10 @@ fn finding_reports_the_worst_absence_of_its_evidence() {
     let mut fixture = Fixture::open();
     let value = fixture.run_past_query("up", 1, None, Outcome::Value);
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
-    fixture.execute(&person("max"), record("Broker A has no errors while it is up.", vec![value, zero]));
+    fixture.execute(
+        &person("max"),
+        record("Broker A has no errors while it is up.", vec![value, zero]),
+    );
     let finding = fixture.state.findings.values().next().expect("a finding").clone();
     assert_eq!(absence_of_finding(&fixture.state, &finding), Some(Absence::Unproven));
     let control = fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);
@@ -151,14 +165,25 @@ fn an_attempt_to_refute_counts_once_a_control_has_passed() {
         component: None,
         window: None,
     };
-    let propose = Command::ProposeHypothesis { hunch: None, text: "Broker A fails without an error.".into(), refuters: vec![refuter] };
+    let propose = Command::ProposeHypothesis {
+        hunch: None,
+        text: "Broker A fails without an error.".into(),
+        refuters: vec![refuter],
+    };
     fixture.execute(&person("max"), propose);
     let zero = fixture.run_past_query(ERRORS, 1, None, Outcome::Zero);
     let question = *fixture.state.questions.last_key_value().expect("the refuter's question").0;
-    let looked = Command::LookFor { question, observed: ledger::event::Observed::No, evidence: vec![zero], text: String::new() };
+    let looked = Command::LookFor {
+        question,
+        observed: ledger::event::Observed::No,
+        evidence: vec![zero],
+        text: String::new(),
+    };
     let hint = fixture.execute(&person("max"), looked).hint;
     assert!(hint.is_some_and(|hint| hint.contains("does not count as an attempt yet")));
-    let state = |fixture: &Fixture| state_of(&fixture.state, fixture.state.hypotheses.values().next().expect("a hypothesis"));
+    let state = |fixture: &Fixture| {
+        state_of(&fixture.state, fixture.state.hypotheses.values().next().expect("a hypothesis"))
+    };
     assert_eq!(state(&fixture), HypothesisState::Inconclusive);
     fixture.run_past_query(ERRORS, 9, Some(zero), Outcome::Value);
     assert_eq!(state(&fixture), HypothesisState::Surviving(1));

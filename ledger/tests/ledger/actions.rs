@@ -18,11 +18,19 @@ const A1: ActionId = ActionId(1);
 
 /// Produce requests per second: every minute for ten minutes before the action, then every 30
 /// seconds from 17:45:14.
-const BEFORE: [f64; 11] = [11_791.0, 11_583.0, 11_770.0, 11_615.0, 11_472.0, 11_556.0, 11_883.0, 11_818.0, 11_728.0, 11_870.0, 11_400.0];
-const AFTER: [f64; 9] = [35_900.0, 35_900.0, 36_300.0, 36_300.0, 35_000.0, 35_000.0, 33_100.0, 33_100.0, 33_100.0];
+const BEFORE: [f64; 11] = [
+    11_791.0, 11_583.0, 11_770.0, 11_615.0, 11_472.0, 11_556.0, 11_883.0, 11_818.0, 11_728.0,
+    11_870.0, 11_400.0,
+];
+const AFTER: [f64; 9] =
+    [35_900.0, 35_900.0, 36_300.0, 36_300.0, 35_000.0, 35_000.0, 33_100.0, 33_100.0, 33_100.0];
 
 fn ask() -> Ask {
-    Ask::PromqlRange { text: "sum(rate(produce_requests_total[1m]))".into(), step_secs: 60, piece_secs: None }
+    Ask::PromqlRange {
+        text: "sum(rate(produce_requests_total[1m]))".into(),
+        step_secs: 60,
+        piece_secs: None,
+    }
 }
 
 fn effect(direction: Direction) -> Effect {
@@ -39,11 +47,21 @@ fn effect(direction: Direction) -> Effect {
 
 fn propose(effect: Option<Effect>) -> Command {
     let how = "kubectl scale deployment replicator --replicas 0".to_owned();
-    Command::Action(ActionCommand::Propose { text: "Stop the eight replication consumers.".into(), how, effect })
+    Command::Action(ActionCommand::Propose {
+        text: "Stop the eight replication consumers.".into(),
+        how,
+        effect,
+    })
 }
 
 fn done(action: Option<ActionId>, by: &str, at: Micros) -> Command {
-    Command::Action(ActionCommand::Done { action, text: "Publishers from 11 to 20.".into(), by: by.into(), at, how: String::new() })
+    Command::Action(ActionCommand::Done {
+        action,
+        text: "Publishers from 11 to 20.".into(),
+        by: by.into(),
+        at,
+        how: String::new(),
+    })
 }
 
 fn verdict(fixture: &Fixture) -> Option<Verdict> {
@@ -102,8 +120,13 @@ fn measure(fixture: &mut Fixture, before: &[f64], after: &[f64]) -> Result<(), R
     fixture.execute(&person("max"), done(Some(A1), "", at));
     fixture.now = at.plus_secs(900);
     let window_before = run(fixture, Window::new(at.plus_secs(-600), at).expect("ten minutes"));
-    let window_after = run(fixture, Window::new(at.plus_secs(120), at.plus_secs(720)).expect("ten minutes"));
-    let command = ActionCommand::Measure { action: A1, before: measured(window_before, before), after: measured(window_after, after) };
+    let window_after =
+        run(fixture, Window::new(at.plus_secs(120), at.plus_secs(720)).expect("ten minutes"));
+    let command = ActionCommand::Measure {
+        action: A1,
+        before: measured(window_before, before),
+        after: measured(window_after, after),
+    };
     fixture.try_execute(&person("max"), &Command::Action(command)).map(drop)
 }
 
@@ -127,7 +150,8 @@ fn change_in_the_opposite_direction_is_worse() {
 fn change_within_noise_has_no_effect() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    measure(&mut fixture, &BEFORE, &BEFORE.map(|value| value + 50.0)).expect("both windows were queried");
+    measure(&mut fixture, &BEFORE, &BEFORE.map(|value| value + 50.0))
+        .expect("both windows were queried");
     assert_eq!(verdict(&fixture), Some(Verdict::None));
 }
 
@@ -149,10 +173,18 @@ fn a_window_without_numbers_is_unmeasured() {
     fixture.now = at;
     fixture.execute(&person("max"), done(Some(A1), "", at));
     fixture.now = at.plus_secs(900);
-    let [before, after] = [(-600, 0), (120, 720)]
-        .map(|(from, to)| run(&mut fixture, Window::new(at.plus_secs(from), at.plus_secs(to)).expect("ten minutes")));
-    let nothing = Measurement { points: 0, low: String::new(), median: String::new(), high: String::new(), ..measured(after, &AFTER) };
-    let command = ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: nothing };
+    let [before, after] = [(-600, 0), (120, 720)].map(|(from, to)| {
+        run(&mut fixture, Window::new(at.plus_secs(from), at.plus_secs(to)).expect("ten minutes"))
+    });
+    let nothing = Measurement {
+        points: 0,
+        low: String::new(),
+        median: String::new(),
+        high: String::new(),
+        ..measured(after, &AFTER)
+    };
+    let command =
+        ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: nothing };
     fixture.execute(&person("max"), Command::Action(command));
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoNumbers)));
 }
@@ -163,7 +195,8 @@ fn expected_effect_cannot_be_added_after_the_action() {
     fixture.execute(&person("max"), done(None, "", fixture.now));
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::NoExpectation)));
     let late = Command::Action(ActionCommand::Expect { action: A1, effect: effect(Direction::Up) });
-    let refusal = fixture.try_execute(&person("max"), &late).expect_err("the action is already done");
+    let refusal =
+        fixture.try_execute(&person("max"), &late).expect_err("the action is already done");
     assert_eq!(refusal.kind, RefusalKind::Conflict);
 }
 
@@ -176,9 +209,16 @@ fn measurement_must_use_the_derived_windows() {
     fixture.execute(&person("max"), done(Some(A1), "", at));
     fixture.now = at.plus_secs(900);
     let before = run(&mut fixture, Window::new(at.plus_secs(-600), at).expect("ten minutes"));
-    let other = run(&mut fixture, Window::new(at.plus_secs(180), at.plus_secs(780)).expect("ten minutes"));
-    let command = ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: measured(other, &AFTER) };
-    let refusal = fixture.try_execute(&person("max"), &Command::Action(command)).expect_err("it is another window");
+    let other =
+        run(&mut fixture, Window::new(at.plus_secs(180), at.plus_secs(780)).expect("ten minutes"));
+    let command = ActionCommand::Measure {
+        action: A1,
+        before: measured(before, &BEFORE),
+        after: measured(other, &AFTER),
+    };
+    let refusal = fixture
+        .try_execute(&person("max"), &Command::Action(command))
+        .expect_err("it is another window");
     assert!(refusal.why.contains("after"), "{refusal}");
 }
 
@@ -190,15 +230,24 @@ fn measurement_refuses_a_partial_result() {
     fixture.now = DONE;
     fixture.execute(&person("max"), done(Some(A1), "", DONE));
     fixture.now = DONE.plus_secs(900);
-    let (before, after) = (run(&mut fixture, window(-600, 0)), submit(&mut fixture, ask(), window(120, 720)));
+    let (before, after) =
+        (run(&mut fixture, window(-600, 0)), submit(&mut fixture, ask(), window(120, 720)));
     let mut partial = answer(after, Outcome::Value, "1", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut partial {
         summary.missing = vec!["some of its storage nodes did not answer".into()];
     }
     fixture.execute_system(&partial);
-    let command = ActionCommand::Measure { action: A1, before: measured(before, &AFTER), after: measured(after, &BEFORE) };
-    let refusal = fixture.try_execute(&person("max"), &Command::Action(command)).expect_err("it is partial");
-    assert_eq!(refusal.why, format!("{after} is partial: some of its storage nodes did not answer"));
+    let command = ActionCommand::Measure {
+        action: A1,
+        before: measured(before, &AFTER),
+        after: measured(after, &BEFORE),
+    };
+    let refusal =
+        fixture.try_execute(&person("max"), &Command::Action(command)).expect_err("it is partial");
+    assert_eq!(
+        refusal.why,
+        format!("{after} is partial: some of its storage nodes did not answer")
+    );
 }
 
 #[test]
@@ -206,10 +255,14 @@ fn agent_can_propose_but_not_approve_or_complete() {
     let mut fixture = Fixture::open();
     let agent = Actor { nature: ActorKind::Agent, ..person("bot") };
     fixture.execute(&agent, propose(None));
-    for command in
-        [done(Some(A1), "", fixture.now), Command::Action(ActionCommand::Decide { action: A1, approve: true, why: String::new() })]
-    {
-        assert_eq!(fixture.try_execute(&agent, &command).expect_err("agents may only propose").kind, RefusalKind::Forbidden);
+    for command in [
+        done(Some(A1), "", fixture.now),
+        Command::Action(ActionCommand::Decide { action: A1, approve: true, why: String::new() }),
+    ] {
+        assert_eq!(
+            fixture.try_execute(&agent, &command).expect_err("agents may only propose").kind,
+            RefusalKind::Forbidden
+        );
     }
 }
 
@@ -218,7 +271,10 @@ fn action_recorded_for_someone_else_needs_confirmation() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), done(None, "operations", fixture.now));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
-    assert!(fixture.try_execute(&person("carla"), &confirm).is_err(), "the recorder cannot confirm");
+    assert!(
+        fixture.try_execute(&person("carla"), &confirm).is_err(),
+        "the recorder cannot confirm"
+    );
     fixture.execute(&person("max"), confirm);
     assert!(fixture.state.actions[&A1].confirmed.is_some());
 }
@@ -227,7 +283,9 @@ fn action_recorded_for_someone_else_needs_confirmation() {
 fn declining_needs_a_reason_and_does_not_block_completion() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(None));
-    let decline = |why: &str| Command::Action(ActionCommand::Decide { action: A1, approve: false, why: why.into() });
+    let decline = |why: &str| {
+        Command::Action(ActionCommand::Decide { action: A1, approve: false, why: why.into() })
+    };
     assert!(fixture.try_execute(&person("carla"), &decline("")).is_err());
     fixture.execute(&person("carla"), decline("Not while two brokers are down."));
     let result = fixture.execute(&person("max"), done(Some(A1), "", fixture.now));
@@ -237,7 +295,9 @@ fn declining_needs_a_reason_and_does_not_block_completion() {
 #[test]
 fn completion_time_cannot_be_in_the_future() {
     let mut fixture = Fixture::open();
-    let refusal = fixture.try_execute(&person("max"), &done(None, "", fixture.now.plus_secs(60))).expect_err("not yet");
+    let refusal = fixture
+        .try_execute(&person("max"), &done(None, "", fixture.now.plus_secs(60)))
+        .expect_err("not yet");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
 }
 
@@ -248,7 +308,15 @@ fn retracting_a_measurement_flags_the_action() {
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let refuting = fixture.run_query(Outcome::Value, "1");
     let (why, believed) = ("The exporter counted twice.".to_owned(), String::new());
-    fixture.execute(&person("max"), Command::RetractClaim { claim: EvidenceId(2).into(), killed_by: vec![refuting], why, believed });
+    fixture.execute(
+        &person("max"),
+        Command::RetractClaim {
+            claim: EvidenceId(2).into(),
+            killed_by: vec![refuting],
+            why,
+            believed,
+        },
+    );
     assert_eq!(chip(&fixture.state, A1.into()).expect("A-1").standing, ItemStatus::CitesFallen);
 }
 
@@ -284,7 +352,8 @@ fn after_window_cannot_be_queried_until_it_ends() {
         expects: None,
     };
     fixture.now = DONE.plus_secs(719);
-    let refusal = fixture.try_execute(&person("max"), &ask).expect_err("the window ends in one second");
+    let refusal =
+        fixture.try_execute(&person("max"), &ask).expect_err("the window ends in one second");
     assert!(refusal.why.contains("10 Sep 2026 13:22:00 UTC"), "{refusal}");
     fixture.now = DONE.plus_secs(720);
     fixture.execute(&person("max"), ask);
@@ -302,7 +371,8 @@ fn time_correction_moves_windows_and_keeps_history() {
     let page = page(&fixture);
     assert_eq!(page.windows, Some((window(-900, -300), window(-180, 420))));
     let done = page.row.done.expect("it is done");
-    let earlier: Vec<(&str, Micros)> = done.earlier.iter().map(|(by, at)| (by.by.name.as_str(), *at)).collect();
+    let earlier: Vec<(&str, Micros)> =
+        done.earlier.iter().map(|(by, at)| (by.by.name.as_str(), *at)).collect();
     assert_eq!((done.at, earlier), (at, vec![("Max", DONE)]));
     assert_eq!(done.corrected.map(|by| by.by.name).as_deref(), Some("Lena"));
 }
@@ -313,7 +383,10 @@ fn correction_by_another_person_needs_confirmation() {
     fixture.execute(&person("max"), done(None, "", fixture.now));
     fixture.execute(&person("lena"), correct(fixture.now.plus_secs(-60)));
     let confirm = Command::Action(ActionCommand::Confirm { action: A1 });
-    assert!(fixture.try_execute(&person("lena"), &confirm).is_err(), "the corrector cannot confirm");
+    assert!(
+        fixture.try_execute(&person("lena"), &confirm).is_err(),
+        "the corrector cannot confirm"
+    );
     fixture.execute(&person("max"), confirm);
     assert!(fixture.state.actions[&A1].confirmed.is_some());
 }
@@ -322,7 +395,10 @@ fn correction_by_another_person_needs_confirmation() {
 fn only_a_completed_action_can_be_corrected() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(None));
-    assert_eq!(fixture.try_execute(&person("max"), &correct(START)).expect_err("not done").kind, RefusalKind::Conflict);
+    assert_eq!(
+        fixture.try_execute(&person("max"), &correct(START)).expect_err("not done").kind,
+        RefusalKind::Conflict
+    );
 }
 
 /// The author of a backdated action has already seen its effect.
@@ -333,8 +409,13 @@ fn backdated_action_is_marked_stated_afterwards() {
     let stated = fixture.now;
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     fixture.execute(&person("max"), done(Some(A1), "", DONE));
-    let [before, after] = [(-600, 0), (120, 720)].map(|(from, to)| run(&mut fixture, window(from, to)));
-    let command = ActionCommand::Measure { action: A1, before: measured(before, &BEFORE), after: measured(after, &AFTER) };
+    let [before, after] =
+        [(-600, 0), (120, 720)].map(|(from, to)| run(&mut fixture, window(from, to)));
+    let command = ActionCommand::Measure {
+        action: A1,
+        before: measured(before, &BEFORE),
+        after: measured(after, &AFTER),
+    };
     fixture.execute(&person("max"), Command::Action(command));
     assert_eq!(verdict(&fixture), Some(Verdict::StatedAfterwards));
     assert_eq!(page(&fixture).row.effect.and_then(|effect| effect.stated_afterwards), Some(stated));
@@ -362,14 +443,22 @@ fn measure_two_brokers(e_before: &[f64], e_after: &[f64]) -> Option<Verdict> {
     fixture.now = DONE;
     fixture.execute(&person("max"), done(Some(A1), "", DONE));
     fixture.now = DONE.plus_secs(900);
-    let sides = [(window(-600, 0), [12.0, 13.0, 15.0], e_before), (window(120, 720), [1.0, 1.0, 1.0], e_after)];
+    let sides = [
+        (window(-600, 0), [12.0, 13.0, 15.0], e_before),
+        (window(120, 720), [1.0, 1.0, 1.0], e_after),
+    ];
     let [before, after] = sides.map(|(window, d, e)| {
         let id = run(&mut fixture, window);
-        let present = [("D", d.as_slice()), ("E", e)].into_iter().filter(|(_, values)| !values.is_empty());
-        let series = present.map(|(name, values)| (name.to_owned(), measured(id, &values.repeat(3))));
+        let present =
+            [("D", d.as_slice()), ("E", e)].into_iter().filter(|(_, values)| !values.is_empty());
+        let series =
+            present.map(|(name, values)| (name.to_owned(), measured(id, &values.repeat(3))));
         Measurement { series: series.collect(), ..measured(id, &[d.as_slice(), e].concat()) }
     });
-    fixture.execute(&person("max"), Command::Action(ActionCommand::Measure { action: A1, before, after }));
+    fixture.execute(
+        &person("max"),
+        Command::Action(ActionCommand::Measure { action: A1, before, after }),
+    );
     verdict(&fixture)
 }
 
@@ -405,19 +494,34 @@ fn page_lists_each_spanning_metric_once_with_its_own_first() {
     let own = run(&mut fixture, window(-600, 720));
     run_query(&mut fixture, range("only while it settled", 15), window(0, 120));
     run_query(&mut fixture, range("one point after it", 600), window(-3_600, 800));
-    assert_eq!(page(&fixture).beside.iter().map(|line| line.id).collect::<Vec<_>>(), [own, latency, idle]);
+    assert_eq!(
+        page(&fixture).beside.iter().map(|line| line.id).collect::<Vec<_>>(),
+        [own, latency, idle]
+    );
 }
 
 #[test]
 fn page_lists_predictions_scored_with_its_measurements() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
-    let expects = Expectation { text: "Produce requests at least double.".into(), hypothesis: None };
+    let expects =
+        Expectation { text: "Produce requests at least double.".into(), hypothesis: None };
     let about = "produce requests after the stop".to_owned();
-    fixture.execute(&person("max"), Command::SealPrediction(NewPrediction { stream: "metrics".into(), expects, concerns: None, about }));
+    fixture.execute(
+        &person("max"),
+        Command::SealPrediction(NewPrediction {
+            stream: "metrics".into(),
+            expects,
+            concerns: None,
+            about,
+        }),
+    );
     measure(&mut fixture, &BEFORE, &AFTER).expect("both windows were queried");
     let (prediction, evidence, why) = (PredictionId(1), vec![EvidenceId(2)], String::new());
-    fixture.execute(&person("max"), Command::ScorePrediction { prediction, score: Score::Hit, evidence, why });
+    fixture.execute(
+        &person("max"),
+        Command::ScorePrediction { prediction, score: Score::Hit, evidence, why },
+    );
     assert_eq!(page(&fixture).predictions, [(prediction, Score::Hit)]);
 }
 
@@ -429,6 +533,15 @@ fn page_lists_contradictions_of_its_metrics() {
     let other = fixture.run_query(Outcome::Value, "1");
     let latency = run_query(&mut fixture, range("produce_total_time_ms_p99", 60), window(-74, 466));
     let text = "For 17:43 one reads 344 ms, the other at least 354 ms.".to_owned();
-    fixture.execute(&person("max"), Command::NoteContradiction { text: text.clone(), sides: vec![latency.into(), other.into()] });
-    assert_eq!(page(&fixture).contradictions.into_iter().map(|row| row.text.0).collect::<Vec<_>>(), [text]);
+    fixture.execute(
+        &person("max"),
+        Command::NoteContradiction {
+            text: text.clone(),
+            sides: vec![latency.into(), other.into()],
+        },
+    );
+    assert_eq!(
+        page(&fixture).contradictions.into_iter().map(|row| row.text.0).collect::<Vec<_>>(),
+        [text]
+    );
 }

@@ -5,7 +5,10 @@ use evidence::time::Micros;
 use ledger::apply::Content;
 use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::record::{Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::record::{
+    Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal,
+    verify,
+};
 use ledger::system::SystemEvent;
 use proptest::prelude::*;
 
@@ -23,7 +26,10 @@ pub fn chain<E: LedgerEvent>(events: &[E]) -> Vec<Record> {
             actor: ActorId::from("max"),
             command: CommandId(format!("c{seq}")),
         };
-        records.push(seal(envelope, event, [u8::try_from(seq % 251).expect("below 251"); 32]).expect("small events"));
+        records.push(
+            seal(envelope, event, [u8::try_from(seq % 251).expect("below 251"); 32])
+                .expect("small events"),
+        );
     }
     records
 }
@@ -36,7 +42,10 @@ fn broken_at(records: &[Record]) -> Option<u64> {
 fn a_chain_verifies_and_its_head_is_the_last_hash() {
     let records = chain(&events(0));
     let head = verify(&records).expect("a valid chain");
-    assert_eq!((head.seq, head.hash), (u64::try_from(records.len()).expect("small"), records.last().expect("some").hash));
+    assert_eq!(
+        (head.seq, head.hash),
+        (u64::try_from(records.len()).expect("small"), records.last().expect("some").hash)
+    );
 }
 
 #[test]
@@ -47,7 +56,11 @@ fn the_hash_is_sha256_over_length_prefixed_fields() {
     let body = record.body.as_ref().expect("a body");
     let nonce = record.nonce.expect("a nonce");
     let digest: [u8; 32] = Sha256::digest([&nonce[..], &body[..]].concat()).into();
-    let numbers = [1u64.to_be_bytes(), 1_789_045_201_000_000i64.to_be_bytes(), 1_789_045_201_000_000i64.to_be_bytes()];
+    let numbers = [
+        1u64.to_be_bytes(),
+        1_789_045_201_000_000i64.to_be_bytes(),
+        1_789_045_201_000_000i64.to_be_bytes(),
+    ];
     let fields: [&[u8]; 10] = [
         &[0; 32],
         b"01990000-0000-7000-8000-000000000000",
@@ -78,9 +91,17 @@ fn every_event_kind_round_trips() {
 #[test]
 fn every_system_event_round_trips() {
     let events = [
-        SystemEvent::ServerStarted { version: "0.1.0".into(), config_digest: "00ff".into(), sources: vec!["prometheus".into()] },
+        SystemEvent::ServerStarted {
+            version: "0.1.0".into(),
+            config_digest: "00ff".into(),
+            sources: vec!["prometheus".into()],
+        },
         SystemEvent::PersonAdded { actor: "max".into() },
-        SystemEvent::SourceSwitched { source: "prometheus".into(), on: false, why: "it is down".into() },
+        SystemEvent::SourceSwitched {
+            source: "prometheus".into(),
+            on: false,
+            why: "it is down".into(),
+        },
     ];
     let records = chain(&events);
     assert!(verify(&records).is_ok());
@@ -95,7 +116,12 @@ fn erasing_any_event_except_a_rating_breaks_the_chain() {
     for (index, record) in whole.iter().enumerate() {
         let mut records = whole.clone();
         (records[index].body, records[index].nonce) = (None, None);
-        assert_eq!(broken_at(&records), (record.kind != "evidence.rated").then_some(record.seq), "{}", record.kind);
+        assert_eq!(
+            broken_at(&records),
+            (record.kind != "evidence.rated").then_some(record.seq),
+            "{}",
+            record.kind
+        );
         assert_eq!(decode::<Event>(&records[index]).event, Content::Redacted);
     }
 }
@@ -126,7 +152,8 @@ fn redact_chain(mut records: Vec<Record>, text: &str) -> Vec<Record> {
         actor: "carla".into(),
         command: "redaction".into(),
     };
-    let event = Event::TextRedacted { rewritten, bodies: Vec::new(), why: "It contained a name.".into() };
+    let event =
+        Event::TextRedacted { rewritten, bodies: Vec::new(), why: "It contained a name.".into() };
     records.push(seal(envelope, &event, [7; 32]).expect("it fits a record"));
     records
 }
@@ -138,22 +165,28 @@ fn redaction_removes_text_and_keeps_hashes() {
     assert_eq!(broken_at(&records), None);
     let bytes = serde_json::to_string(&records).expect("records are JSON");
     assert!(!bytes.contains("Broker A") && bytes.contains("[redacted] blocks completely"));
-    let hashes = |records: &[Record]| records.iter().take(before.len()).map(|record| record.hash).collect::<Vec<_>>();
+    let hashes = |records: &[Record]| {
+        records.iter().take(before.len()).map(|record| record.hash).collect::<Vec<_>>()
+    };
     assert_eq!(hashes(&records), hashes(&before));
 }
 
 #[test]
 fn undeclared_rewrite_breaks_the_chain() {
     let mut records = chain(&events(0));
-    records[3] = redact(&records[3], "failures").expect("the text is redactable").expect("the text occurs");
+    records[3] =
+        redact(&records[3], "failures").expect("the text is redactable").expect("the text occurs");
     assert_eq!(broken_at(&records), Some(4));
 }
 
 #[test]
 fn rewrite_after_a_redaction_breaks_the_chain() {
     let mut records = redact_chain(chain(&events(0)), "Broker A");
-    let changed = records.iter().position(|record| record.nonce.is_none()).expect("one was rewritten");
-    records[changed] = redact(&records[changed], "completely").expect("the text is redactable").expect("the text occurs");
+    let changed =
+        records.iter().position(|record| record.nonce.is_none()).expect("one was rewritten");
+    records[changed] = redact(&records[changed], "completely")
+        .expect("the text is redactable")
+        .expect("the text occurs");
     assert_eq!(broken_at(&records), Some(records[changed].seq));
 }
 
@@ -182,7 +215,9 @@ fn reordered_records_break_the_chain() {
 fn an_unknown_kind_is_unreadable_and_kept() {
     let mut record = chain(&events(0)).remove(0);
     record.kind = "hypothesis.raised".into();
-    assert!(matches!(decode::<Event>(&record).event, Content::Unreadable { kind, .. } if kind == "hypothesis.raised"));
+    assert!(
+        matches!(decode::<Event>(&record).event, Content::Unreadable { kind, .. } if kind == "hypothesis.raised")
+    );
 }
 
 #[test]
@@ -194,7 +229,8 @@ fn a_version_from_the_future_is_unreadable() {
 
 #[test]
 fn a_body_above_64_kib_is_too_large() {
-    let written = |length: usize| Event::ImpactWritten { text: "a".repeat(length), cites: Vec::new() };
+    let written =
+        |length: usize| Event::ImpactWritten { text: "a".repeat(length), cites: Vec::new() };
     let envelope = || Envelope {
         prev_hash: GENESIS,
         ledger: "l".into(),
@@ -206,7 +242,8 @@ fn a_body_above_64_kib_is_too_large() {
     };
     let around = r#"{"text":"","cites":[]}"#.len();
     assert!(seal(envelope(), &written(MAX_BODY_BYTES - around), [0; 32]).is_ok());
-    let refused = seal(envelope(), &written(MAX_BODY_BYTES - around + 1), [0; 32]).expect_err("one byte too many");
+    let refused = seal(envelope(), &written(MAX_BODY_BYTES - around + 1), [0; 32])
+        .expect_err("one byte too many");
     assert_eq!(refused.size_bytes, 65_537);
 }
 

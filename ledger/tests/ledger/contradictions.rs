@@ -24,12 +24,18 @@ fn open_count(fixture: &Fixture) -> usize {
 #[test]
 fn contradiction_is_listed_until_explained() {
     let mut fixture = Fixture::open();
-    let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
+    let [client, broker] =
+        [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
     assert_eq!(open_count(&fixture), 1);
-    let refusal = fixture.try_execute(&person("carla"), &explain("They measure different things.")).expect_err("no evidence is cited");
+    let refusal = fixture
+        .try_execute(&person("carla"), &explain("They measure different things."))
+        .expect_err("no evidence is cited");
     assert!(refusal.todo.contains("E-17"), "{}", refusal.todo);
-    fixture.execute(&person("carla"), explain(&format!("The client counts all its retries: {client}.")));
+    fixture.execute(
+        &person("carla"),
+        explain(&format!("The client counts all its retries: {client}.")),
+    );
     assert_eq!(open_count(&fixture), 0);
 }
 
@@ -45,7 +51,12 @@ fn contradiction_needs_two_distinct_claims() {
         metric: None,
     };
     fixture.execute(&person("carla"), asked);
-    for sides in [vec![], vec![reading.into()], vec![reading.into(), reading.into()], vec![reading.into(), QuestionId(1).into()]] {
+    for sides in [
+        vec![],
+        vec![reading.into()],
+        vec![reading.into(), reading.into()],
+        vec![reading.into(), QuestionId(1).into()],
+    ] {
         assert!(fixture.try_execute(&person("carla"), &note(sides.clone())).is_err(), "{sides:?}");
     }
 }
@@ -53,7 +64,8 @@ fn contradiction_needs_two_distinct_claims() {
 #[test]
 fn explanation_needs_no_citation_if_a_side_is_retracted() {
     let mut fixture = Fixture::open();
-    let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
+    let [client, broker] =
+        [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
     let refuting = fixture.run_query(Outcome::Value, "1");
     let retract = Command::RetractClaim {
@@ -70,11 +82,24 @@ fn explanation_needs_no_citation_if_a_side_is_retracted() {
 #[test]
 fn open_contradiction_marks_a_hypothesis_contradicted() {
     let mut fixture = Fixture::open();
-    let refuter =
-        NewRefuter::Ask { observation: "A peer without it stalls too.".into(), stream: "metrics".into(), component: None, window: None };
-    fixture.execute(&person("max"), Command::ProposeHypothesis { hunch: None, text: "The disk is slow.".into(), refuters: vec![refuter] });
+    let refuter = NewRefuter::Ask {
+        observation: "A peer without it stalls too.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    };
+    fixture.execute(
+        &person("max"),
+        Command::ProposeHypothesis {
+            hunch: None,
+            text: "The disk is slow.".into(),
+            refuters: vec![refuter],
+        },
+    );
     let hypothesis = HypothesisId(1);
-    let state = |fixture: &Fixture| state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("H-1"));
+    let state = |fixture: &Fixture| {
+        state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("H-1"))
+    };
     let reading = fixture.run_query(Outcome::Value, "2 ms");
     fixture.execute(&person("carla"), note(vec![hypothesis.into(), reading.into()]));
     assert_eq!(state(&fixture), HypothesisState::Contradicted);
@@ -85,14 +110,26 @@ fn open_contradiction_marks_a_hypothesis_contradicted() {
 #[test]
 fn retracting_its_evidence_flags_an_explanation() {
     let mut fixture = Fixture::open();
-    let [client, broker] = [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
+    let [client, broker] =
+        [fixture.run_query(Outcome::Value, "9 min"), fixture.run_query(Outcome::Value, "54 s")];
     fixture.execute(&person("carla"), note(vec![client.into(), broker.into()]));
     let support = fixture.run_query(Outcome::Value, "10 retries");
-    fixture.execute(&person("carla"), explain(&format!("The client counts its retries: {support}.")));
+    fixture
+        .execute(&person("carla"), explain(&format!("The client counts its retries: {support}.")));
     let refuting = fixture.run_query(Outcome::Value, "1");
-    let retract =
-        Command::RetractClaim { claim: support.into(), killed_by: vec![refuting], why: "Another client.".into(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: support.into(),
+        killed_by: vec![refuting],
+        why: "Another client.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
-    let page = ledger::view::contradiction::contradiction_page(&fixture.state, &names(), &"carla".into(), X1).expect("X-1");
+    let page = ledger::view::contradiction::contradiction_page(
+        &fixture.state,
+        &names(),
+        &"carla".into(),
+        X1,
+    )
+    .expect("X-1");
     assert!(page.row.marked.is_some());
 }

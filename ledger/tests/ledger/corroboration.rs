@@ -8,8 +8,15 @@ use ledger::id::{EvidenceId, FindingId, StreamKey};
 use ledger::rules::corroboration_of;
 
 fn add_statement(fixture: &mut Fixture, stream: &str) -> EvidenceId {
-    let material = Material::Statement { who: "operations".into(), said_at: fixture.now, first_hand: true };
-    let command = Command::AddEvidence { stream: stream.into(), title: "What they saw".into(), material, raw: None, question: None };
+    let material =
+        Material::Statement { who: "operations".into(), said_at: fixture.now, first_hand: true };
+    let command = Command::AddEvidence {
+        stream: stream.into(),
+        title: "What they saw".into(),
+        material,
+        raw: None,
+        question: None,
+    };
     fixture.execute(&person("max"), command);
     *fixture.state.evidence.last_key_value().expect("added").0
 }
@@ -30,7 +37,11 @@ fn two_runs_on_one_source_are_one_source() {
 #[test]
 fn streams_on_the_same_source_count_once() {
     let mut fixture = Fixture::open();
-    let stream = NewStream { name: "Metrics again".into(), source: Some("prometheus".into()), owner: Some("max".into()) };
+    let stream = NewStream {
+        name: "Metrics again".into(),
+        source: Some("prometheus".into()),
+        owner: Some("max".into()),
+    };
     fixture.execute(&person("max"), Command::OpenStream(stream));
     let first = fixture.run_query(Outcome::Value, "1");
     let again = Command::AskQuery {
@@ -57,9 +68,15 @@ fn support_is_transitive() {
     fixture.execute(&person("max"), record("It stalls.", vec![run]));
     let cited = last_finding(&fixture);
     let statement = add_statement(&mut fixture, "war-room");
-    fixture.execute(&person("max"), record(&format!("It waits for the lock, see {cited}."), vec![statement]));
+    fixture.execute(
+        &person("max"),
+        record(&format!("It waits for the lock, see {cited}."), vec![statement]),
+    );
     let found = corroboration_of(&fixture.state, last_finding(&fixture).into());
-    assert_eq!((found.sources, found.streams), (2, vec![StreamKey::from("metrics"), StreamKey::from("war-room")]));
+    assert_eq!(
+        (found.sources, found.streams),
+        (2, vec![StreamKey::from("metrics"), StreamKey::from("war-room")])
+    );
 }
 
 #[test]
@@ -71,9 +88,15 @@ fn open_contradiction_counts_against_a_claim() {
     let client = add_statement(&mut fixture, "war-room");
     fixture.execute(
         &person("carla"),
-        Command::NoteContradiction { text: "9 min or 54 s?".into(), sides: vec![finding.into(), client.into()] },
+        Command::NoteContradiction {
+            text: "9 min or 54 s?".into(),
+            sides: vec![finding.into(), client.into()],
+        },
     );
-    assert_eq!(corroboration_of(&fixture.state, finding.into()).against, vec![StreamKey::from("war-room")]);
+    assert_eq!(
+        corroboration_of(&fixture.state, finding.into()).against,
+        vec![StreamKey::from("war-room")]
+    );
     let explain = Command::ExplainContradiction {
         contradiction: ledger::id::ContradictionId(1),
         text: format!("The client counts its retries: {client}."),
@@ -85,12 +108,20 @@ fn open_contradiction_counts_against_a_claim() {
 #[test]
 fn retracted_evidence_gives_no_support() {
     let mut fixture = Fixture::open();
-    let [run, refuting] = [fixture.run_query(Outcome::Value, "1"), fixture.run_query(Outcome::Value, "2")];
+    let [run, refuting] =
+        [fixture.run_query(Outcome::Value, "1"), fixture.run_query(Outcome::Value, "2")];
     let statement = add_statement(&mut fixture, "war-room");
     fixture.execute(&person("max"), record("It stalls.", vec![run, statement]));
     let finding = last_finding(&fixture);
-    let retract =
-        Command::RetractClaim { claim: run.into(), killed_by: vec![refuting], why: "Other host.".into(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: run.into(),
+        killed_by: vec![refuting],
+        why: "Other host.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
-    assert_eq!(corroboration_of(&fixture.state, finding.into()).streams, vec![StreamKey::from("war-room")]);
+    assert_eq!(
+        corroboration_of(&fixture.state, finding.into()).streams,
+        vec![StreamKey::from("war-room")]
+    );
 }

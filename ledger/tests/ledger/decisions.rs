@@ -1,12 +1,16 @@
 //! The events or refusal that each command produces.
 
-use crate::fixture::{Fixture, START, answer, ask_query, by_link, open_incident, person, query, record};
+use crate::fixture::{
+    Fixture, START, answer, ask_query, by_link, open_incident, person, query, record,
+};
 use evidence::query::{Ask, Query};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, apply};
 use ledger::command::{Command, NewMoment, NewStream, SystemCommand};
-use ledger::event::{Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd, Role};
+use ledger::event::{
+    Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd, Role,
+};
 use ledger::id::{EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
 use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
@@ -14,7 +18,13 @@ use ledger::state::{EvidenceKind, Progress};
 
 /// Asserts the refusal's kind, that its reason contains `why`, and that the state is unchanged.
 #[track_caller]
-fn assert_refused(fixture: &mut Fixture, actor: &str, command: Command, kind: RefusalKind, why: &str) {
+fn assert_refused(
+    fixture: &mut Fixture,
+    actor: &str,
+    command: Command,
+    kind: RefusalKind,
+    why: &str,
+) {
     let before = fixture.state.clone();
     let refusal = fixture.try_execute(&person(actor), &command).expect_err("it is refused");
     assert_eq!(refusal.kind, kind, "{refusal:?}");
@@ -39,11 +49,22 @@ fn event(entry: &Entry) -> &Event {
 }
 
 fn ask(text: &str) -> Command {
-    Command::AskQuestion { stream: "metrics".into(), text: text.into(), window: None, component: None, metric: None }
+    Command::AskQuestion {
+        stream: "metrics".into(),
+        text: text.into(),
+        window: None,
+        component: None,
+        metric: None,
+    }
 }
 
 fn retract(killed_by: Vec<EvidenceId>) -> Command {
-    Command::RetractClaim { claim: FindingId(1).into(), killed_by, why: "The metric always reads zero.".into(), believed: String::new() }
+    Command::RetractClaim {
+        claim: FindingId(1).into(),
+        killed_by,
+        why: "The metric always reads zero.".into(),
+        believed: String::new(),
+    }
 }
 
 fn close() -> Command {
@@ -64,27 +85,49 @@ fn creator_becomes_the_coordinator() {
 fn duplicate_stream_keys_get_a_suffix() {
     let mut fixture = Fixture::empty();
     let stream = |name: &str| NewStream { name: name.into(), source: None, owner: None };
-    fixture.execute(&person("carla"), open_incident(vec![stream("Logs"), stream("logs"), stream("ログ")], false));
-    let keys: Vec<&str> = fixture.state.streams.iter().map(|stream| stream.key.0.as_str()).collect();
+    fixture.execute(
+        &person("carla"),
+        open_incident(vec![stream("Logs"), stream("logs"), stream("ログ")], false),
+    );
+    let keys: Vec<&str> =
+        fixture.state.streams.iter().map(|stream| stream.key.0.as_str()).collect();
     assert_eq!(keys, ["logs", "logs-2", "stream"]);
 }
 
 #[test]
 fn an_incident_opens_once() {
-    assert_refused(&mut Fixture::open(), "carla", open_incident(Vec::new(), false), RefusalKind::Conflict, "already open");
+    assert_refused(
+        &mut Fixture::open(),
+        "carla",
+        open_incident(Vec::new(), false),
+        RefusalKind::Conflict,
+        "already open",
+    );
 }
 
 #[test]
 fn commands_require_an_opened_incident() {
-    assert_refused(&mut Fixture::empty(), "max", Command::WriteParagraph { text: "x".into() }, RefusalKind::Missing, "not open yet");
+    assert_refused(
+        &mut Fixture::empty(),
+        "max",
+        Command::WriteParagraph { text: "x".into() },
+        RefusalKind::Missing,
+        "not open yet",
+    );
 }
 
 #[test]
 fn first_write_adds_the_actor_as_a_member() {
     let mut fixture = Fixture::open();
     let joined = events_of(&mut fixture, "lena", ask("Is it full?"));
-    assert_eq!(joined[0], Event::MemberJoined { member: "lena".into(), role: Role::Investigator, by_link: false });
-    assert!(matches!(events_of(&mut fixture, "lena", ask("Is it empty?"))[..], [Event::QuestionAsked { .. }]));
+    assert_eq!(
+        joined[0],
+        Event::MemberJoined { member: "lena".into(), role: Role::Investigator, by_link: false }
+    );
+    assert!(matches!(
+        events_of(&mut fixture, "lena", ask("Is it empty?"))[..],
+        [Event::QuestionAsked { .. }]
+    ));
 }
 
 #[test]
@@ -100,15 +143,20 @@ fn a_permit_is_for_one_command() {
     let (first, second) = (ask("Is it full?"), ask("Is it empty?"));
     let actor = person("max");
     let permit = may(&fixture.state, &actor, Act::Write(&first)).expect("may ask");
-    let refusal = ledger::decide::decide(&fixture.state, &permit, &second, fixture.now).expect_err("another command");
+    let refusal = ledger::decide::decide(&fixture.state, &permit, &second, fixture.now)
+        .expect_err("another command");
     assert_eq!(refusal.kind, RefusalKind::Forbidden);
 }
 
 #[test]
 fn an_event_that_cannot_be_read_makes_the_incident_read_only() {
     let mut fixture = Fixture::open();
-    let event = Content::Unreadable { kind: "hypothesis.raised".into(), version: 1, why: "unknown".into() };
-    apply(&mut fixture.state, &Entry { seq: 99, at: fixture.now, wall: fixture.now, actor: "max".into(), event });
+    let event =
+        Content::Unreadable { kind: "hypothesis.raised".into(), version: 1, why: "unknown".into() };
+    apply(
+        &mut fixture.state,
+        &Entry { seq: 99, at: fixture.now, wall: fixture.now, actor: "max".into(), event },
+    );
     assert_refused(&mut fixture, "max", ask("Is it full?"), RefusalKind::ReadOnly, "cannot read 1");
 }
 
@@ -137,7 +185,9 @@ fn texts_have_limits() {
 fn unknown_id_is_refused_with_a_suggestion() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
-    let refusal = fixture.try_execute(&person("max"), &Command::WriteParagraph { text: "see F-12".into() }).expect_err("no F-12");
+    let refusal = fixture
+        .try_execute(&person("max"), &Command::WriteParagraph { text: "see F-12".into() })
+        .expect_err("no F-12");
     assert_eq!(refusal.kind, RefusalKind::Missing);
     assert!(refusal.why.contains("F-12") && refusal.todo.contains("F-1."), "{refusal:?}");
 }
@@ -152,10 +202,17 @@ fn evidence_and_findings_are_support_and_questions_are_mentions() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     fixture.execute(&person("max"), ask("Is it full?"));
-    let result = fixture.execute(&person("max"), Command::WriteParagraph { text: "F-1, from E-1:4, asked in Q-1".into() });
+    let result = fixture.execute(
+        &person("max"),
+        Command::WriteParagraph { text: "F-1, from E-1:4, asked in Q-1".into() },
+    );
     let cites: Vec<(String, Option<u32>, CitationKind)> =
         result.cites.iter().map(|cite| (cite.id.to_string(), cite.line, cite.how)).collect();
-    let expected = [("F-1", None, CitationKind::RestsOn), ("E-1", Some(4), CitationKind::RestsOn), ("Q-1", None, CitationKind::Mentions)];
+    let expected = [
+        ("F-1", None, CitationKind::RestsOn),
+        ("E-1", Some(4), CitationKind::RestsOn),
+        ("Q-1", None, CitationKind::Mentions),
+    ];
     assert_eq!(cites, expected.map(|(id, line, how)| (id.to_owned(), line, how)));
 }
 
@@ -165,7 +222,8 @@ fn retracted_claim_is_cited_as_a_mention() {
     fixture.record_finding("It is fine.");
     let refuting = fixture.run_query(Outcome::Value, "500");
     fixture.execute(&person("max"), retract(vec![refuting]));
-    let result = fixture.execute(&person("carla"), Command::WriteParagraph { text: "F-1 was retracted".into() });
+    let result = fixture
+        .execute(&person("carla"), Command::WriteParagraph { text: "F-1 was retracted".into() });
     assert_eq!(result.cites[0].how, CitationKind::Mentions);
 }
 
@@ -183,14 +241,24 @@ fn finding_also_answers_its_question() {
         observed: None,
     };
     let events = events_of(&mut fixture, "max", command);
-    let answered =
-        Event::QuestionAnswered { question: QuestionId(1), finding: Some(FindingId(1)), evidence: vec![evidence], text: String::new() };
+    let answered = Event::QuestionAnswered {
+        question: QuestionId(1),
+        finding: Some(FindingId(1)),
+        evidence: vec![evidence],
+        text: String::new(),
+    };
     assert_eq!(events[1], answered);
 }
 
 #[test]
 fn a_finding_needs_evidence() {
-    assert_refused(&mut Fixture::open(), "max", record("It is full.", Vec::new()), RefusalKind::Invalid, "needs supporting evidence");
+    assert_refused(
+        &mut Fixture::open(),
+        "max",
+        record("It is full.", Vec::new()),
+        RefusalKind::Invalid,
+        "needs supporting evidence",
+    );
 }
 
 #[test]
@@ -204,9 +272,21 @@ fn evidence_cited_in_the_text_is_enough() {
 fn finding_cannot_attach_a_run_without_a_result() {
     let mut fixture = Fixture::open();
     let pending = fixture.submit_query();
-    assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Conflict, "E-1 has no result yet");
+    assert_refused(
+        &mut fixture,
+        "max",
+        record("It is full.", vec![pending]),
+        RefusalKind::Conflict,
+        "E-1 has no result yet",
+    );
     fixture.execute(&person("max"), Command::CancelQuery { evidence: pending });
-    assert_refused(&mut fixture, "max", record("It is full.", vec![pending]), RefusalKind::Invalid, "ended without a result");
+    assert_refused(
+        &mut fixture,
+        "max",
+        record("It is full.", vec![pending]),
+        RefusalKind::Invalid,
+        "ended without a result",
+    );
 }
 
 #[test]
@@ -214,7 +294,13 @@ fn finding_cannot_cite_a_pending_run() {
     let mut fixture = Fixture::open();
     let answered = fixture.run_query(Outcome::Value, "500");
     fixture.submit_query();
-    assert_refused(&mut fixture, "max", record("It is full, unless E-2.", vec![answered]), RefusalKind::Conflict, "E-2 has no result yet");
+    assert_refused(
+        &mut fixture,
+        "max",
+        record("It is full, unless E-2.", vec![answered]),
+        RefusalKind::Conflict,
+        "E-2 has no result yet",
+    );
 }
 
 #[test]
@@ -230,12 +316,23 @@ fn failed_query_cannot_justify_a_retraction() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     let failed = fixture.run_query(Outcome::CouldNotAsk, "");
-    assert_refused(&mut fixture, "max", retract(vec![failed]), RefusalKind::Invalid, "cited queries failed");
+    assert_refused(
+        &mut fixture,
+        "max",
+        retract(vec![failed]),
+        RefusalKind::Invalid,
+        "cited queries failed",
+    );
 }
 
 #[test]
 fn broad_question_is_accepted_with_a_hint() {
-    for text in ["Find the root cause", "What is wrong with the brokers?", "Why is it slow?", "Please check everything"] {
+    for text in [
+        "Find the root cause",
+        "What is wrong with the brokers?",
+        "Why is it slow?",
+        "Please check everything",
+    ] {
         let result = Fixture::open().execute(&person("carla"), ask(text));
         assert_eq!(result.ids.len(), 1, "{text}");
         assert!(result.hint.is_some(), "{text}");
@@ -244,7 +341,11 @@ fn broad_question_is_accepted_with_a_hint() {
 
 #[test]
 fn specific_question_gets_no_hint() {
-    for text in ["Which listener is starved?", "Is broker A short of CPU while it blocks?", "Any produce errors 17:40 to 17:49?"] {
+    for text in [
+        "Which listener is starved?",
+        "Is broker A short of CPU while it blocks?",
+        "Any produce errors 17:40 to 17:49?",
+    ] {
         assert_eq!(Fixture::open().execute(&person("carla"), ask(text)).hint, None, "{text}");
     }
 }
@@ -253,8 +354,13 @@ fn specific_question_gets_no_hint() {
 fn reversed_window_is_refused() {
     let mut fixture = Fixture::open();
     let window = Window { start: START, end: START.plus_secs(-1) };
-    let command =
-        Command::AskQuestion { stream: "metrics".into(), text: "Full?".into(), window: Some(window), component: None, metric: None };
+    let command = Command::AskQuestion {
+        stream: "metrics".into(),
+        text: "Full?".into(),
+        window: Some(window),
+        component: None,
+        metric: None,
+    };
     assert_refused(&mut fixture, "carla", command, RefusalKind::Invalid, "before it begins");
 }
 
@@ -262,7 +368,11 @@ fn reversed_window_is_refused() {
 fn an_answer_needs_evidence() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
-    let command = Command::AnswerQuestion { question: QuestionId(1), evidence: Vec::new(), text: "Yes.".into() };
+    let command = Command::AnswerQuestion {
+        question: QuestionId(1),
+        evidence: Vec::new(),
+        text: "Yes.".into(),
+    };
     assert_refused(&mut fixture, "max", command, RefusalKind::Invalid, "no evidence");
 }
 
@@ -270,9 +380,22 @@ fn an_answer_needs_evidence() {
 fn a_question_closes_as_answered_only_with_an_answer() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
-    let close = |how, why: &str| Command::CloseQuestion { question: QuestionId(1), how, why: why.into() };
-    assert_refused(&mut fixture, "max", close(QuestionEnd::Answered, ""), RefusalKind::Invalid, "no answer on record");
-    assert_refused(&mut fixture, "max", close(QuestionEnd::CouldNotLook, ""), RefusalKind::Invalid, "with a reason");
+    let close =
+        |how, why: &str| Command::CloseQuestion { question: QuestionId(1), how, why: why.into() };
+    assert_refused(
+        &mut fixture,
+        "max",
+        close(QuestionEnd::Answered, ""),
+        RefusalKind::Invalid,
+        "no answer on record",
+    );
+    assert_refused(
+        &mut fixture,
+        "max",
+        close(QuestionEnd::CouldNotLook, ""),
+        RefusalKind::Invalid,
+        "with a reason",
+    );
     fixture.execute(&person("max"), close(QuestionEnd::CouldNotLook, "outside retention"));
     assert_refused(
         &mut fixture,
@@ -297,9 +420,15 @@ fn reassigning_a_question_resets_seen_and_taken() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("carla"), ask("Is it full?"));
     fixture.execute(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
-    fixture.execute(&person("carla"), Command::ReassignQuestion { question: QuestionId(1), stream: "war-room".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::ReassignQuestion { question: QuestionId(1), stream: "war-room".into() },
+    );
     let question = &fixture.state.questions[&QuestionId(1)];
-    assert_eq!((question.stream.0.as_str(), &question.seen, &question.taken), ("war-room", &None, &None));
+    assert_eq!(
+        (question.stream.0.as_str(), &question.seen, &question.taken),
+        ("war-room", &None, &None)
+    );
 }
 
 #[test]
@@ -315,16 +444,43 @@ fn query_needs_the_streams_source_text_and_a_step() {
         control_of: None,
         expects: None,
     };
-    assert_refused(&mut fixture, "max", ask("metrics", "logs", query("up")), RefusalKind::Invalid, "queries prometheus, not logs");
-    assert_refused(&mut fixture, "max", ask("metrics", "prometheus", query("  ")), RefusalKind::Invalid, "empty");
-    let no_step = Query { ask: Ask::PromqlRange { text: "up".into(), step_secs: 0, piece_secs: None }, ..query("up") };
-    assert_refused(&mut fixture, "max", ask("metrics", "prometheus", no_step), RefusalKind::Invalid, "0 seconds");
+    assert_refused(
+        &mut fixture,
+        "max",
+        ask("metrics", "logs", query("up")),
+        RefusalKind::Invalid,
+        "queries prometheus, not logs",
+    );
+    assert_refused(
+        &mut fixture,
+        "max",
+        ask("metrics", "prometheus", query("  ")),
+        RefusalKind::Invalid,
+        "empty",
+    );
+    let no_step = Query {
+        ask: Ask::PromqlRange { text: "up".into(), step_secs: 0, piece_secs: None },
+        ..query("up")
+    };
+    assert_refused(
+        &mut fixture,
+        "max",
+        ask("metrics", "prometheus", no_step),
+        RefusalKind::Invalid,
+        "0 seconds",
+    );
 }
 
 #[test]
 fn rerun_requires_an_existing_run() {
     let mut fixture = Fixture::open();
-    assert_refused(&mut fixture, "max", ask_query(Some(EvidenceId(7))), RefusalKind::Missing, "E-7");
+    assert_refused(
+        &mut fixture,
+        "max",
+        ask_query(Some(EvidenceId(7))),
+        RefusalKind::Missing,
+        "E-7",
+    );
     let first = fixture.submit_query();
     fixture.execute(&person("max"), ask_query(Some(first)));
 }
@@ -357,22 +513,44 @@ fn answered_run_ignores_further_system_commands() {
     let run = fixture.run_query(Outcome::Value, "1");
     let at = fixture.now;
     assert_eq!(fixture.execute_system(&answer(run, Outcome::Value, "2", at)), []);
-    let end = SystemCommand::EndQuery { evidence: run, how: QueryEnd::ServerStopped, why: String::new() };
+    let end =
+        SystemCommand::EndQuery { evidence: run, how: QueryEnd::ServerStopped, why: String::new() };
     assert_eq!(fixture.execute_system(&end), []);
 }
 
 #[test]
 fn material_is_validated() {
     let mut fixture = Fixture::open();
-    let add = |material| Command::AddEvidence { stream: "war-room".into(), title: "It".into(), material, raw: None, question: None };
-    let code = |lines| Material::Code { repository: "broker".into(), commit: "8334".into(), path: "a.scala".into(), lines };
+    let add = |material| Command::AddEvidence {
+        stream: "war-room".into(),
+        title: "It".into(),
+        material,
+        raw: None,
+        question: None,
+    };
+    let code = |lines| Material::Code {
+        repository: "broker".into(),
+        commit: "8334".into(),
+        path: "a.scala".into(),
+        lines,
+    };
     let cases = [
         (Material::File { name: "dump.txt".into() }, "content is missing"),
         (Material::Paste, "content is missing"),
         (Material::Picture { shows: "traffic".into() }, "content is missing"),
-        (Material::Link { url: "ftp://example.org".into(), why: String::new() }, "not an HTTP or HTTPS URL"),
+        (
+            Material::Link { url: "ftp://example.org".into(), why: String::new() },
+            "not an HTTP or HTTPS URL",
+        ),
         (code(Some((9, 3))), "lines 9 to 3"),
-        (Material::Statement { who: "an operator".into(), said_at: START.plus_secs(1), first_hand: true }, "in the future"),
+        (
+            Material::Statement {
+                who: "an operator".into(),
+                said_at: START.plus_secs(1),
+                first_hand: true,
+            },
+            "in the future",
+        ),
     ];
     for (material, why) in cases {
         assert_refused(&mut fixture, "max", add(material), RefusalKind::Invalid, why);
@@ -387,10 +565,22 @@ fn retraction_requires_executed_evidence() {
     assert_refused(&mut fixture, "max", retract(Vec::new()), RefusalKind::Invalid, "no evidence");
     assert_refused(&mut fixture, "max", retract(vec![EvidenceId(9)]), RefusalKind::Missing, "E-9");
     let pending = fixture.submit_query();
-    assert_refused(&mut fixture, "max", retract(vec![pending]), RefusalKind::Conflict, "no result yet");
+    assert_refused(
+        &mut fixture,
+        "max",
+        retract(vec![pending]),
+        RefusalKind::Conflict,
+        "no result yet",
+    );
     let later = fixture.now.plus_secs(60);
     fixture.execute_system(&answer(pending, Outcome::Value, "500", later));
-    assert_refused(&mut fixture, "max", retract(vec![pending]), RefusalKind::Invalid, "in the future");
+    assert_refused(
+        &mut fixture,
+        "max",
+        retract(vec![pending]),
+        RefusalKind::Invalid,
+        "in the future",
+    );
 }
 
 #[test]
@@ -418,10 +608,17 @@ fn finding_cannot_be_retracted_twice() {
 fn an_amendment_keeps_both_texts_and_the_evidence() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is ful.");
-    let amend = Command::AmendFinding { finding: FindingId(1), text: "It is full.".into(), why: Amendment::Slip };
+    let amend = Command::AmendFinding {
+        finding: FindingId(1),
+        text: "It is full.".into(),
+        why: Amendment::Slip,
+    };
     fixture.execute(&person("max"), amend);
     let finding = &fixture.state.findings[&FindingId(1)];
-    assert_eq!((finding.text.as_str(), finding.amended[0].2.as_str()), ("It is full.", "It is ful."));
+    assert_eq!(
+        (finding.text.as_str(), finding.amended[0].2.as_str()),
+        ("It is full.", "It is ful.")
+    );
     assert_eq!(finding.cites[0].id.to_string(), "E-1");
 }
 
@@ -429,7 +626,11 @@ fn an_amendment_keeps_both_texts_and_the_evidence() {
 fn finding_cannot_cite_itself() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
-    let amend = Command::AmendFinding { finding: FindingId(1), text: "F-1 says so.".into(), why: Amendment::Slip };
+    let amend = Command::AmendFinding {
+        finding: FindingId(1),
+        text: "F-1 says so.".into(),
+        why: Amendment::Slip,
+    };
     assert_refused(&mut fixture, "max", amend, RefusalKind::Invalid, "cannot cite itself");
 }
 
@@ -438,7 +639,11 @@ fn concurrent_paragraph_edits_are_both_kept() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
     let base = fixture.state.seq;
-    let save = |bases: &[u64], text: &str| Command::ReviseParagraph { paragraph: ParagraphId(1), bases: bases.to_vec(), text: text.into() };
+    let save = |bases: &[u64], text: &str| Command::ReviseParagraph {
+        paragraph: ParagraphId(1),
+        bases: bases.to_vec(),
+        text: text.into(),
+    };
     fixture.execute(&person("max"), save(&[base], "two"));
     fixture.execute(&person("carla"), save(&[base], "three"));
     let heads = fixture.state.paragraphs[&ParagraphId(1)].heads.clone();
@@ -455,7 +660,8 @@ fn revision_requires_valid_bases() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::WriteParagraph { text: "one".into() });
     for bases in [vec![], vec![1]] {
-        let save = Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "two".into() };
+        let save =
+            Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "two".into() };
         assert_refused(&mut fixture, "max", save, RefusalKind::Invalid, "not based on a version");
     }
 }
@@ -464,16 +670,40 @@ fn revision_requires_valid_bases() {
 fn timeline_entry_must_be_in_the_past_and_ordered() {
     let mut fixture = Fixture::open();
     let at = |at: Micros, until| Occurred { until, ..Occurred::point(at, Precision::Minute) };
-    assert_refused(&mut fixture, "max", moment(at(START.plus_secs(1), None)), RefusalKind::Invalid, "in the future");
-    assert_refused(&mut fixture, "max", moment(at(START, Some(START.plus_secs(1)))), RefusalKind::Invalid, "in the future");
-    assert_refused(&mut fixture, "max", moment(at(START, Some(START.plus_secs(-1)))), RefusalKind::Invalid, "ends before");
+    assert_refused(
+        &mut fixture,
+        "max",
+        moment(at(START.plus_secs(1), None)),
+        RefusalKind::Invalid,
+        "in the future",
+    );
+    assert_refused(
+        &mut fixture,
+        "max",
+        moment(at(START, Some(START.plus_secs(1)))),
+        RefusalKind::Invalid,
+        "in the future",
+    );
+    assert_refused(
+        &mut fixture,
+        "max",
+        moment(at(START, Some(START.plus_secs(-1)))),
+        RefusalKind::Invalid,
+        "ends before",
+    );
     fixture.execute(&person("max"), moment(at(START.plus_secs(-60), Some(START))));
 }
 
 #[test]
 fn an_update_is_due_in_the_future() {
     let mut fixture = Fixture::open();
-    assert_refused(&mut fixture, "carla", Command::SetUpdateDue { at: Some(START.plus_secs(-1)) }, RefusalKind::Invalid, "has passed");
+    assert_refused(
+        &mut fixture,
+        "carla",
+        Command::SetUpdateDue { at: Some(START.plus_secs(-1)) },
+        RefusalKind::Invalid,
+        "has passed",
+    );
 }
 
 #[test]
@@ -481,7 +711,13 @@ fn closed_incident_refuses_new_claims() {
     let mut fixture = Fixture::open();
     let evidence = fixture.run_query(Outcome::Value, "1");
     fixture.execute(&person("carla"), close());
-    assert_refused(&mut fixture, "max", record("It is full.", vec![evidence]), RefusalKind::Conflict, "is closed");
+    assert_refused(
+        &mut fixture,
+        "max",
+        record("It is full.", vec![evidence]),
+        RefusalKind::Conflict,
+        "is closed",
+    );
     fixture.execute(&person("carla"), Command::ReopenIncident { why: "one more episode".into() });
     fixture.execute(&person("max"), record("It is full.", vec![evidence]));
 }

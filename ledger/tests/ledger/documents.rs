@@ -3,11 +3,14 @@
 use crate::fixture::{Fixture, answer, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
-use ledger::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, NewMoment, PassEnd, SystemCommand};
+use ledger::command::{
+    Command, DocumentCommand, FixCommand, FollowUpCommand, NewMoment, PassEnd, SystemCommand,
+};
 use ledger::event::{Occurred, Part, Precision, Profile};
 use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
 use ledger::post_mortem::{
-    Block, Charts, Document, ExportOptions, Lint, brief, diff, for_profile, lint, markdown, pass_draft, post_mortem,
+    Block, Charts, Document, ExportOptions, Lint, brief, diff, for_profile, lint, markdown,
+    pass_draft, post_mortem,
 };
 use ledger::view::note::note;
 
@@ -19,7 +22,16 @@ fn document(fixture: &Fixture) -> Document {
 }
 
 fn text(document: &Document) -> String {
-    markdown(document, ExportOptions { exporter: "carla", lint: &[], head: "00", charts: &Charts::new(), has_files: false })
+    markdown(
+        document,
+        ExportOptions {
+            exporter: "carla",
+            lint: &[],
+            head: "00",
+            charts: &Charts::new(),
+            has_files: false,
+        },
+    )
 }
 
 fn anchors(document: &Document) -> Vec<&str> {
@@ -35,10 +47,13 @@ fn fixture() -> Fixture {
     let mut fixture = Fixture::open();
     let run = fixture.run_query(Outcome::Value, "54 s");
     fixture.execute(&person("max"), record("broker-1 waits 54 s.", vec![run]));
-    fixture.execute(&person("carla"), Command::WriteStand { text: "broker-1 stalls (F-1).".into() });
+    fixture
+        .execute(&person("carla"), Command::WriteStand { text: "broker-1 stalls (F-1).".into() });
     for (minutes, what) in [(0, "broker-1 stalls"), (5, "broker-1 is back")] {
-        let occurred = Occurred::point(Micros(fixture.now.0 - (60 - minutes) * 60_000_000), Precision::Minute);
-        let moments = vec![NewMoment { evidence: vec![(run, None)], ..NewMoment::at(occurred, what) }];
+        let occurred =
+            Occurred::point(Micros(fixture.now.0 - (60 - minutes) * 60_000_000), Precision::Minute);
+        let moments =
+            vec![NewMoment { evidence: vec![(run, None)], ..NewMoment::at(occurred, what) }];
         fixture.execute(&person("max"), Command::AddMoments { moments });
     }
     fixture
@@ -47,12 +62,16 @@ fn fixture() -> Fixture {
 #[test]
 fn manual_text_moves_the_note_to_its_own_section() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Somebody looks at the disks.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::WriteParagraph { text: "Somebody looks at the disks.".into() },
+    );
     assert!(!anchors(&document(&fixture)).contains(&"note"));
     fixture.execute(&person("max"), write(Part::WhatHappened, "A lock was held too long (F-1)."));
     let written = document(&fixture);
     assert!(anchors(&written).contains(&"note"));
-    let happened = written.sections.iter().find(|section| section.anchor == "what-happened").expect("written");
+    let happened =
+        written.sections.iter().find(|section| section.anchor == "what-happened").expect("written");
     assert_eq!(happened.blocks.len(), 1);
     fixture.execute(&person("max"), write(Part::WhatHappened, ""));
     assert!(!anchors(&document(&fixture)).contains(&"note"));
@@ -70,21 +89,34 @@ fn a_number_in_prose_without_a_citation_is_an_open_point() {
 #[test]
 fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
     let mut fixture = fixture();
-    fixture.execute(&person("max"), Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }));
+    fixture.execute(
+        &person("max"),
+        Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }),
+    );
     let document = document(&fixture);
-    let timeline = document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
+    let timeline =
+        document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
     let Some(Block::Table { rows, .. }) = timeline.blocks.first() else { panic!("a table") };
     assert_eq!(rows.len(), 1);
-    assert!(matches!(timeline.blocks.get(1), Some(Block::Prose(text)) if text.0 == "1 more entry is on record."));
+    assert!(
+        matches!(timeline.blocks.get(1), Some(Block::Prose(text)) if text.0 == "1 more entry is on record.")
+    );
 }
 
 #[test]
 fn the_timeline_drawing_has_a_date_zone_and_legend() {
     let document = document(&fixture());
-    let timeline = document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
-    let Some(Block::Drawing { svg, caption }) = timeline.blocks.first() else { panic!("a drawing") };
+    let timeline =
+        document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
+    let Some(Block::Drawing { svg, caption }) = timeline.blocks.first() else {
+        panic!("a drawing")
+    };
     assert!(svg.contains(">10 Sep 12:0"), "{svg}");
-    assert!(caption.0.contains("Triangles: alerts.") && caption.0.ends_with(" UTC."), "{}", caption.0);
+    assert!(
+        caption.0.contains("Triangles: alerts.") && caption.0.ends_with(" UTC."),
+        "{}",
+        caption.0
+    );
 }
 
 #[test]
@@ -95,16 +127,27 @@ fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
     let mut several = answer(many, Outcome::Value, "77 to 864", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut several {
         (summary.series, summary.items) = (8, 8);
-        summary.missing = vec!["not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces".into()];
+        summary.missing =
+            vec!["not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces".into()];
     }
     fixture.execute_system(&several);
     for id in [single, many] {
-        fixture.execute(&person("max"), Command::Document(DocumentCommand::Pin { id: id.into(), pinned: true }));
+        fixture.execute(
+            &person("max"),
+            Command::Document(DocumentCommand::Pin { id: id.into(), pinned: true }),
+        );
     }
     let document = document(&fixture);
-    let charts = document.sections.iter().find(|section| section.anchor == "charts").expect("charts");
-    let [Block::Prose(caption), Block::Chart { of, caption: of_chart }] = &charts.blocks[..] else { panic!("{:?}", charts.blocks) };
-    assert!(caption.0.starts_with(&single.to_string()) && caption.0.ends_with("`864`"), "{}", caption.0);
+    let charts =
+        document.sections.iter().find(|section| section.anchor == "charts").expect("charts");
+    let [Block::Prose(caption), Block::Chart { of, caption: of_chart }] = &charts.blocks[..] else {
+        panic!("{:?}", charts.blocks)
+    };
+    assert!(
+        caption.0.starts_with(&single.to_string()) && caption.0.ends_with("`864`"),
+        "{}",
+        caption.0
+    );
     assert_eq!(*of, AnyId::from(many));
     assert!(
         of_chart.0.ends_with("`77 to 864, partial: not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces`"),
@@ -116,26 +159,47 @@ fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
 #[test]
 fn the_customer_profile_applies_aliases_and_omits_the_note() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Somebody blames the disks.".into() });
-    fixture.execute(&person("carla"), Command::Document(DocumentCommand::SetAlias { name: "broker-1".into(), alias: "one server".into() }));
+    fixture.execute(
+        &person("carla"),
+        Command::WriteParagraph { text: "Somebody blames the disks.".into() },
+    );
+    fixture.execute(
+        &person("carla"),
+        Command::Document(DocumentCommand::SetAlias {
+            name: "broker-1".into(),
+            alias: "one server".into(),
+        }),
+    );
     let customer = for_profile(document(&fixture), Profile::Customer, &fixture.state);
     let page = text(&customer);
-    assert!(page.contains("one server stalls") && !page.contains("broker-1") && !page.contains("disks"), "{page}");
+    assert!(
+        page.contains("one server stalls") && !page.contains("broker-1") && !page.contains("disks"),
+        "{page}"
+    );
     assert!(!anchors(&customer).contains(&"evidence"));
-    assert!(text(&for_profile(document(&fixture), Profile::Internal, &fixture.state)).contains("broker-1"));
+    assert!(
+        text(&for_profile(document(&fixture), Profile::Internal, &fixture.state))
+            .contains("broker-1")
+    );
 }
 
 #[test]
 fn signatures_are_unique_and_later_versions_need_a_summary() {
     let mut fixture = fixture();
-    let publish = |why: &str| Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: why.into() });
+    let publish = |why: &str| {
+        Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: why.into() })
+    };
     fixture.execute(&person("carla"), publish(""));
     for who in ["carla", "max", "max"] {
         fixture.execute(&person(who), Command::Document(DocumentCommand::Sign { version: 1 }));
     }
     assert_eq!(fixture.state.published[0].signed.len(), 2);
     assert!(fixture.try_execute(&person("carla"), &publish("")).is_err());
-    assert!(fixture.try_execute(&person("carla"), &Command::Document(DocumentCommand::Sign { version: 2 })).is_err());
+    assert!(
+        fixture
+            .try_execute(&person("carla"), &Command::Document(DocumentCommand::Sign { version: 2 }))
+            .is_err()
+    );
     fixture.execute(&person("carla"), publish("The cause is named."));
     assert!(text(&document(&fixture)).contains("The cause is named."));
 }
@@ -149,7 +213,10 @@ fn the_diff_lists_changed_rows() {
     fixture.execute(&person("max"), record("The client waits 9 min.", vec![run]));
     let differences = diff(&before, &document(&fixture));
     let new = differences.iter().find(|one| one.section == "Findings").expect("a new finding");
-    assert!(new.was.is_none() && new.now.as_ref().is_some_and(|now| now.0.contains("The client waits 9 min.")));
+    assert!(
+        new.was.is_none()
+            && new.now.as_ref().is_some_and(|now| now.0.contains("The client waits 9 min."))
+    );
     assert!(differences.iter().all(|one| one.was != one.now));
 }
 
@@ -164,7 +231,10 @@ fn missing_follow_up_fields_are_open_points() {
         ticket: String::new(),
     };
     fixture.execute(&person("max"), Command::FollowUp(record));
-    let lacks = || Lint::FollowUpLacks { follow_up: U1, lacks: "no owner, no due date, no ticket, no claim that it addresses".into() };
+    let lacks = || Lint::FollowUpLacks {
+        follow_up: U1,
+        lacks: "no owner, no due date, no ticket, no claim that it addresses".into(),
+    };
     assert!(lint(&fixture.state).contains(&lacks()));
     let assign = |ticket: &str| {
         Command::FollowUp(FollowUpCommand::Assign {
@@ -174,11 +244,22 @@ fn missing_follow_up_fields_are_open_points() {
             ticket: ticket.into(),
         })
     };
-    assert!(fixture.try_execute(&person("max"), &assign("OPS-7")).is_err(), "a ticket must be a URL");
+    assert!(
+        fixture.try_execute(&person("max"), &assign("OPS-7")).is_err(),
+        "a ticket must be a URL"
+    );
     fixture.execute(&person("max"), assign("https://tickets.example.org/7"));
-    assert!(lint(&fixture.state).contains(&Lint::FollowUpLacks { follow_up: U1, lacks: "no claim that it addresses".into() }));
-    let close = |done, why: &str| Command::FollowUp(FollowUpCommand::Close { follow_up: U1, done, why: why.into() });
-    assert!(fixture.try_execute(&person("max"), &close(false, "")).is_err(), "cancelling requires a reason");
+    assert!(lint(&fixture.state).contains(&Lint::FollowUpLacks {
+        follow_up: U1,
+        lacks: "no claim that it addresses".into()
+    }));
+    let close = |done, why: &str| {
+        Command::FollowUp(FollowUpCommand::Close { follow_up: U1, done, why: why.into() })
+    };
+    assert!(
+        fixture.try_execute(&person("max"), &close(false, "")).is_err(),
+        "cancelling requires a reason"
+    );
     fixture.execute(&person("max"), close(true, ""));
     assert!(!lint(&fixture.state).iter().any(|point| matches!(point, Lint::FollowUpLacks { .. })));
     assert!(fixture.try_execute(&person("max"), &close(true, "")).is_err(), "closed once");
@@ -189,32 +270,63 @@ fn a_comment_is_attached_to_its_paragraph() {
     let mut fixture = fixture();
     fixture.execute(&person("carla"), Command::WriteParagraph { text: "Here.".into() });
     let on: AnyId = "N-1".parse().expect("an id");
-    fixture.execute(&person("max"), Command::Document(DocumentCommand::Comment { on, text: "Where?".into() }));
+    fixture.execute(
+        &person("max"),
+        Command::Document(DocumentCommand::Comment { on, text: "Where?".into() }),
+    );
     let view = note(&fixture.state, &names(), &"carla".into());
-    let entry = view.passes.iter().flat_map(|pass| &pass.entries).find(|entry| entry.id == on).expect("the paragraph");
-    assert_eq!(entry.comments.iter().map(|comment| comment.text.0.as_str()).collect::<Vec<_>>(), ["Where?"]);
+    let entry = view
+        .passes
+        .iter()
+        .flat_map(|pass| &pass.entries)
+        .find(|entry| entry.id == on)
+        .expect("the paragraph");
+    assert_eq!(
+        entry.comments.iter().map(|comment| comment.text.0.as_str()).collect::<Vec<_>>(),
+        ["Where?"]
+    );
 }
 
 #[test]
 fn unchecked_and_failed_fixes_are_open_points() {
     let mut fixture = fixture();
-    let check = |holds, why: &str| Command::Mend(FixCommand::Check { finding: F1, holds, why: why.into() });
-    assert!(fixture.try_execute(&person("carla"), &check(true, "")).is_err(), "no fix is recorded yet");
-    fixture.execute(&person("max"), Command::Mend(FixCommand::Mend { finding: F1, by: "commit 4f2c".into() }));
+    let check =
+        |holds, why: &str| Command::Mend(FixCommand::Check { finding: F1, holds, why: why.into() });
+    assert!(
+        fixture.try_execute(&person("carla"), &check(true, "")).is_err(),
+        "no fix is recorded yet"
+    );
+    fixture.execute(
+        &person("max"),
+        Command::Mend(FixCommand::Mend { finding: F1, by: "commit 4f2c".into() }),
+    );
     assert!(lint(&fixture.state).contains(&Lint::MendUnchecked(F1)));
-    assert!(fixture.try_execute(&person("carla"), &check(false, "")).is_err(), "a failed check requires a reason");
+    assert!(
+        fixture.try_execute(&person("carla"), &check(false, "")).is_err(),
+        "a failed check requires a reason"
+    );
     fixture.execute(&person("carla"), check(false, "The second caller still blocks."));
     let open = lint(&fixture.state);
     assert!(!open.contains(&Lint::MendUnchecked(F1)) && open.contains(&Lint::MendMisses(F1)));
-    assert!(text(&document(&fixture)).contains("the fix does not address it: The second caller still blocks."));
+    assert!(
+        text(&document(&fixture))
+            .contains("the fix does not address it: The second caller still blocks.")
+    );
 }
 
 #[test]
 fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
     let mut fixture = fixture();
-    let end = || Command::EndPass(PassEnd { believed: "The lock (F-1).".into(), fell: String::new(), next: "Count the waiters.".into() });
+    let end = || {
+        Command::EndPass(PassEnd {
+            believed: "The lock (F-1).".into(),
+            fell: String::new(),
+            next: "Count the waiters.".into(),
+        })
+    };
     assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "no pass was started");
-    fixture.execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
+    fixture
+        .execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
     fixture.execute(&person("carla"), end());
     assert!(fixture.try_execute(&person("carla"), &end()).is_err(), "it ended before");
     let brief = text(&brief(&fixture.state).expect("open"));
@@ -224,10 +336,26 @@ fn a_pass_ends_once_and_its_summary_appears_in_the_brief() {
 #[test]
 fn the_pass_draft_suggests_contradictions_and_open_questions() {
     let mut fixture = fixture();
-    fixture.execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
-    let ask = Command::AskQuestion { stream: "metrics".into(), text: "How many wait?".into(), window: None, component: None, metric: None };
+    fixture
+        .execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
+    let ask = Command::AskQuestion {
+        stream: "metrics".into(),
+        text: "How many wait?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    };
     fixture.execute(&person("carla"), ask);
     let other = fixture.run_query(Outcome::Value, "9 min");
-    fixture.execute(&person("carla"), Command::NoteContradiction { text: "9 min or 54 s?".into(), sides: vec![F1.into(), other.into()] });
-    assert_eq!(pass_draft(&fixture.state).next, "- X-1: which is correct? 9 min or 54 s?\n- Q-1 How many wait?");
+    fixture.execute(
+        &person("carla"),
+        Command::NoteContradiction {
+            text: "9 min or 54 s?".into(),
+            sides: vec![F1.into(), other.into()],
+        },
+    );
+    assert_eq!(
+        pass_draft(&fixture.state).next,
+        "- X-1: which is correct? 9 min or 54 s?\n- Q-1 How many wait?"
+    );
 }

@@ -4,13 +4,14 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
 use evidence::time::{Micros, Window};
 use ledger::event::{
-    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, Event, IncidentState, Material, Measurement, Milestone,
-    MomentKind, Observed, Occurred, Part, Precision, PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation,
-    Replayed, RewrittenEvent, Role, Score,
+    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, Event, IncidentState,
+    Material, Measurement, Milestone, MomentKind, Observed, Occurred, Part, Precision,
+    PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation, Replayed,
+    RewrittenEvent, Role, Score,
 };
 use ledger::id::{
-    ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId,
-    RetractionId,
+    ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
+    ParagraphId, PredictionId, QuestionId, RetractionId,
 };
 use std::collections::BTreeMap;
 
@@ -21,13 +22,24 @@ fn support(id: impl Into<ledger::id::AnyId>) -> Cite {
 fn query(text: &str) -> Query {
     Query {
         ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
-        window: Window { start: Micros::from_secs(1_789_045_200), end: Micros::from_secs(1_789_056_000) },
+        window: Window {
+            start: Micros::from_secs(1_789_045_200),
+            end: Micros::from_secs(1_789_056_000),
+        },
     }
 }
 
 fn measured(evidence: EvidenceId, [low, median, high]: [&str; 3]) -> Measurement {
     let (low, median, high) = (low.into(), median.into(), high.into());
-    Measurement { evidence, points: 2, low, median, high, median_range: None, series: BTreeMap::new() }
+    Measurement {
+        evidence,
+        points: 2,
+        low,
+        median,
+        high,
+        median_range: None,
+        series: BTreeMap::new(),
+    }
 }
 
 /// `shift` offsets the IDs and varies the text; 0 gives the base investigation.
@@ -53,11 +65,25 @@ pub fn events(shift: u32) -> Vec<Event> {
             solo: false,
         },
         Event::MemberJoined { member: "carla".into(), role: Role::Coordinator, by_link: false },
-        Event::IncidentDescribed { title: None, onset: None, description: Some("One data centre.".into()) },
+        Event::IncidentDescribed {
+            title: None,
+            onset: None,
+            description: Some("One data centre.".into()),
+        },
         Event::StateChanged { state: IncidentState::Mitigated, why: "failures drop 15x".into() },
         Event::SeverityChanged { severity: 1, why: "consumers 2 to 40 h behind".into() },
-        Event::StreamOpened { stream: "metrics".into(), name: "Metrics".into(), source: Some("prometheus".into()), owner: None },
-        Event::StreamOpened { stream: "broker-logs".into(), name: "Broker logs".into(), source: None, owner: None },
+        Event::StreamOpened {
+            stream: "metrics".into(),
+            name: "Metrics".into(),
+            source: Some("prometheus".into()),
+            owner: None,
+        },
+        Event::StreamOpened {
+            stream: "broker-logs".into(),
+            name: "Broker logs".into(),
+            source: None,
+            owner: None,
+        },
         Event::StreamOwned { stream: "metrics".into(), owner: Some("max".into()) },
         Event::CommandHandedOver { from: "carla".into(), to: "lena".into() },
         Event::SoloEnded {},
@@ -112,13 +138,22 @@ pub fn events(shift: u32) -> Vec<Event> {
                 headline: Headline { text: "0".into(), unit: "requests".into() },
                 missing: vec!["1 of 2 replicas did not answer".into()],
                 truncated: Some("500 series".into()),
-                remarks: vec![Remark { level: RemarkLevel::Warning, text: "PromQL warning: a mixed answer".into() }],
+                remarks: vec![Remark {
+                    level: RemarkLevel::Warning,
+                    text: "PromQL warning: a mixed answer".into(),
+                }],
                 sentence: "One series of 181 points, all 0.".into(),
                 series: 1,
                 items: 181,
                 reader: 1,
             }),
-            raw: Some(BodyRef { body: "b1".into(), digest: "00ff".into(), size_bytes: 18_412, media_type: String::new(), cut: false }),
+            raw: Some(BodyRef {
+                body: "b1".into(),
+                digest: "00ff".into(),
+                size_bytes: 18_412,
+                media_type: String::new(),
+                cut: false,
+            }),
             executed_at: at,
             took_us: 212_000,
             status: Some(200),
@@ -142,8 +177,17 @@ pub fn events(shift: u32) -> Vec<Event> {
             severity: Some(3),
             pass: 1 + shift,
         },
-        Event::QuestionAnswered { question: q1, finding: Some(f1), evidence: vec![e1], text: String::new() },
-        Event::QuestionClosed { question: q2, how: QuestionEnd::CouldNotLook, why: "outside retention".into() },
+        Event::QuestionAnswered {
+            question: q1,
+            finding: Some(f1),
+            evidence: vec![e1],
+            text: String::new(),
+        },
+        Event::QuestionClosed {
+            question: q2,
+            how: QuestionEnd::CouldNotLook,
+            why: "outside retention".into(),
+        },
         Event::FindingCompleted {
             finding: f1,
             reasoning: Some("181 of 181 samples".into()),
@@ -158,8 +202,18 @@ pub fn events(shift: u32) -> Vec<Event> {
             cites: vec![support(e1)],
             why: Amendment::SharperReading,
         },
-        Event::ParagraphWritten { paragraph: n1, pass: 1 + shift, text: format!("Starved from outside {f1}"), cites: vec![support(f1)] },
-        Event::ParagraphRevised { paragraph: n1, bases: Vec::new(), text: format!("Starved, says {f1}"), cites: vec![support(f1)] },
+        Event::ParagraphWritten {
+            paragraph: n1,
+            pass: 1 + shift,
+            text: format!("Starved from outside {f1}"),
+            cites: vec![support(f1)],
+        },
+        Event::ParagraphRevised {
+            paragraph: n1,
+            bases: Vec::new(),
+            text: format!("Starved, says {f1}"),
+            cites: vec![support(f1)],
+        },
         Event::ClaimRetracted {
             retraction: RetractionId(1 + shift),
             claim: f1.into(),
@@ -168,10 +222,17 @@ pub fn events(shift: u32) -> Vec<Event> {
             believed: "It is the metric of that name.".into(),
         },
         Event::ClaimsAffirmed {
-            claims: vec![AffirmedClaim { claim: n1.into(), despite: vec![RetractionId(1 + shift)] }],
+            claims: vec![AffirmedClaim {
+                claim: n1.into(),
+                despite: vec![RetractionId(1 + shift)],
+            }],
             why: "The dumps show the same.".into(),
         },
-        Event::HunchNoted { hypothesis: h1, text: "A co-located workload's CPU bursts.".into(), cites: Vec::new() },
+        Event::HunchNoted {
+            hypothesis: h1,
+            text: "A co-located workload's CPU bursts.".into(),
+            cites: Vec::new(),
+        },
         Event::HypothesisProposed {
             hypothesis: h1,
             text: "A co-located workload's CPU bursts are the cause.".into(),
@@ -179,9 +240,17 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::RefuterAdded { hypothesis: h1, question: q1 },
         Event::RefuterLookedFor { question: q1, observed: Observed::Yes, evidence: vec![e3] },
-        Event::HypothesisProposed { hypothesis: h2, text: "The reassignment alone blocks the broker.".into(), cites: Vec::new() },
+        Event::HypothesisProposed {
+            hypothesis: h2,
+            text: "The reassignment alone blocks the broker.".into(),
+            cites: Vec::new(),
+        },
         Event::HypothesisRelated { hypothesis: h1, relation: Relation::RivalOf, other: h2 },
-        Event::EvidenceRated { hypothesis: h1, evidence: e3, rating: Some(Rating::VeryInconsistent) },
+        Event::EvidenceRated {
+            hypothesis: h1,
+            evidence: e3,
+            rating: Some(Rating::VeryInconsistent),
+        },
         Event::AnswerExpected { question: q2, hypothesis: h2, answer: "yes".into() },
         Event::AbsenceExcused { evidence: e1, why: "This queue was never seen to fill.".into() },
         Event::PredictionSealed {
@@ -189,12 +258,20 @@ pub fn events(shift: u32) -> Vec<Event> {
             stream: "metrics".into(),
             text: "The ranking of led partitions equals the ranking of stalls.".into(),
             hypothesis: Some(h2),
-            concerns: Some(Box::new(PredictedQuery { source: "prometheus".into(), query: query("leaders") })),
+            concerns: Some(Box::new(PredictedQuery {
+                source: "prometheus".into(),
+                query: query("leaders"),
+            })),
             about: "the next dump of broker A".into(),
             run: None,
             seal: "00ff".into(),
         },
-        Event::PredictionScored { prediction: PredictionId(1 + shift), score: Score::Hit, evidence: vec![e3], why: "A to H".into() },
+        Event::PredictionScored {
+            prediction: PredictionId(1 + shift),
+            score: Score::Hit,
+            evidence: vec![e3],
+            why: "A to H".into(),
+        },
         Event::ContradictionNoted {
             contradiction: ContradictionId(1 + shift),
             text: "Clients wait minutes, the broker says 54 s.".into(),
@@ -224,17 +301,34 @@ pub fn events(shift: u32) -> Vec<Event> {
             }),
         },
         Event::ActionDecided { action: ActionId(1 + shift), approved: true, why: String::new() },
-        Event::ActionDone { action: ActionId(1 + shift), at, by: "operations".into(), command: String::new() },
+        Event::ActionDone {
+            action: ActionId(1 + shift),
+            at,
+            by: "operations".into(),
+            command: String::new(),
+        },
         Event::ActionConfirmed { action: ActionId(1 + shift) },
         effect.clone(),
-        Event::HypothesisDemoted { hypothesis: h1, why: "It sets a convoy off.".into(), cites: Vec::new() },
+        Event::HypothesisDemoted {
+            hypothesis: h1,
+            why: "It sets a convoy off.".into(),
+            cites: Vec::new(),
+        },
         Event::CauseProposed { hypothesis: h2, rival: h1, paragraph: n1 },
-        Event::ImpactWritten { text: "1.6 to 1.85 million failed batch executions a day.".into(), cites: Vec::new() },
+        Event::ImpactWritten {
+            text: "1.6 to 1.85 million failed batch executions a day.".into(),
+            cites: Vec::new(),
+        },
         Event::StandWritten { text: "The stall follows leadership.".into(), cites: Vec::new() },
         Event::UpdateDue { at: Some(at.plus_secs(1_800)) },
         Event::MomentAdded {
             moment: MomentId(1 + shift),
-            occurred: Occurred { at, until: Some(at.plus_secs(9_060)), open: false, precision: Precision::Minute },
+            occurred: Occurred {
+                at,
+                until: Some(at.plus_secs(9_060)),
+                open: false,
+                precision: Precision::Minute,
+            },
             text: "Broker A blocks completely".into(),
             cites: vec![support(e3)],
             stream: Some("metrics".into()),
@@ -249,7 +343,11 @@ pub fn events(shift: u32) -> Vec<Event> {
             kind: None,
             stream: None,
         },
-        Event::MilestoneNamed { milestone: Milestone::Onset, moment: Some(MomentId(1 + shift)), also: false },
+        Event::MilestoneNamed {
+            milestone: Milestone::Onset,
+            moment: Some(MomentId(1 + shift)),
+            also: false,
+        },
         Event::PassEnded {
             pass: 1 + shift,
             believed: format!("It follows leadership ({f1})."),
@@ -258,7 +356,12 @@ pub fn events(shift: u32) -> Vec<Event> {
             cites: vec![support(f1)],
         },
         Event::FindingMended { finding: f1, by: "commit 4f2c".into(), cites: Vec::new() },
-        Event::MendChecked { finding: f1, holds: false, why: "The second caller still blocks.".into(), cites: Vec::new() },
+        Event::MendChecked {
+            finding: f1,
+            holds: false,
+            why: "The second caller still blocks.".into(),
+            cites: Vec::new(),
+        },
         Event::WatchPinned { evidence: e3, every_secs: 60 },
         Event::WatchRead {
             evidence: e3,
@@ -269,7 +372,11 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::WatchEnded { why: "It is over.".into() },
         Event::ThingPinned { id: MomentId(1 + shift).into(), pinned: true },
-        Event::PartWritten { part: Part::Summary, text: format!("A lock convoy ({f1})."), cites: vec![support(f1)] },
+        Event::PartWritten {
+            part: Part::Summary,
+            text: format!("A lock convoy ({f1})."),
+            cites: vec![support(f1)],
+        },
         Event::CommentMade { on: n1.into(), text: "Say which broker.".into() },
         Event::FollowUpRecorded {
             follow_up: FollowUpId(1 + shift),
@@ -285,7 +392,12 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::FollowUpClosed { follow_up: FollowUpId(1 + shift), done: true, why: String::new() },
         Event::AliasSet { name: "broker-1".into(), alias: "broker A".into() },
-        Event::PostMortemPublished { version: 1 + shift, profile: Profile::Customer, upto: 40, why: "First version.".into() },
+        Event::PostMortemPublished {
+            version: 1 + shift,
+            profile: Profile::Customer,
+            upto: 40,
+            why: "First version.".into(),
+        },
         Event::PostMortemSigned { version: 1 + shift },
         Event::TextRedacted {
             rewritten: vec![RewrittenEvent { seq: 2, digest: "00".repeat(32) }],

@@ -30,17 +30,28 @@ const PUBLIC: [(&str, &str); 7] = [
 fn export(state: &State, profile: Profile) -> [String; 2] {
     let document = for_profile(post_mortem(state).expect("the incident is open"), profile, state);
     let lint: Vec<String> = document.lint.iter().map(Lint::message).collect();
-    let options = ExportOptions { exporter: MARKER, lint: &lint, head: "00", charts: &Charts::new(), has_files: false };
+    let options = ExportOptions {
+        exporter: MARKER,
+        lint: &lint,
+        head: "00",
+        charts: &Charts::new(),
+        has_files: false,
+    };
     [markdown(&document, options), html(&document, "", options)]
 }
 
 fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {
     match value {
         Value::String(_) => vec![pointer.to_owned()],
-        Value::Array(items) => {
-            items.iter().zip(0..).flat_map(|(item, index)| string_pointers(item, &format!("{pointer}/{index}"))).collect()
-        }
-        Value::Object(fields) => fields.iter().flat_map(|(name, field)| string_pointers(field, &format!("{pointer}/{name}"))).collect(),
+        Value::Array(items) => items
+            .iter()
+            .zip(0..)
+            .flat_map(|(item, index)| string_pointers(item, &format!("{pointer}/{index}")))
+            .collect(),
+        Value::Object(fields) => fields
+            .iter()
+            .flat_map(|(name, field)| string_pointers(field, &format!("{pointer}/{name}")))
+            .collect(),
         _ => Vec::new(),
     }
 }
@@ -50,7 +61,9 @@ fn string_pointers(value: &Value, pointer: &str) -> Vec<String> {
 fn mark_internal_fields(event: Event) -> Event {
     let to_json = |event: &Event| serde_json::to_value(event).expect("an event is JSON");
     let mut pointers = string_pointers(&to_json(&event), "");
-    pointers.retain(|pointer| !PUBLIC.iter().any(|(kind, field)| *pointer == format!("/{kind}/{field}")));
+    pointers.retain(|pointer| {
+        !PUBLIC.iter().any(|(kind, field)| *pointer == format!("/{kind}/{field}"))
+    });
     pointers.iter().fold(event, |event, pointer| {
         let mut json = to_json(&event);
         if let Some(Value::String(text)) = json.pointer_mut(pointer) {
@@ -63,13 +76,18 @@ fn mark_internal_fields(event: Event) -> Event {
 
 #[test]
 fn no_internal_field_reaches_the_customer_export() {
-    let unpinned = events(0).into_iter().filter(|event| !["thing.pinned", "milestone.named"].contains(&event.kind()));
+    let unpinned = events(0)
+        .into_iter()
+        .filter(|event| !["thing.pinned", "milestone.named"].contains(&event.kind()));
     let records = chain(&unpinned.map(mark_internal_fields).collect::<Vec<_>>());
     for length in 1..=records.len() {
         let state = fold(records[..length].iter().map(decode));
         assert!(export(&state, Profile::Internal).iter().all(|text| text.contains(MARKER)));
         for text in export(&state, Profile::Customer) {
-            assert!(text.contains("Publisher batches fail") && !text.contains(MARKER), "after {length} events: {text}");
+            assert!(
+                text.contains("Publisher batches fail") && !text.contains(MARKER),
+                "after {length} events: {text}"
+            );
         }
     }
 }
@@ -77,9 +95,20 @@ fn no_internal_field_reaches_the_customer_export() {
 #[test]
 fn only_the_internal_export_lists_open_points() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "kubectl restarted 12 pods.".into() });
-    assert!(export(&fixture.state, Profile::Internal).iter().all(|text| text.contains("Appendix: open points")));
-    assert!(export(&fixture.state, Profile::Management).iter().all(|text| !text.contains("kubectl") && !text.contains("open points")));
+    fixture.execute(
+        &person("carla"),
+        Command::WriteParagraph { text: "kubectl restarted 12 pods.".into() },
+    );
+    assert!(
+        export(&fixture.state, Profile::Internal)
+            .iter()
+            .all(|text| text.contains("Appendix: open points"))
+    );
+    assert!(
+        export(&fixture.state, Profile::Management)
+            .iter()
+            .all(|text| !text.contains("kubectl") && !text.contains("open points"))
+    );
 }
 
 #[test]
@@ -95,8 +124,12 @@ fn a_markdown_renderer_finds_no_html_or_remote_image_in_the_export() {
         let mut fixture = Fixture::open();
         fixture.execute(&person("carla"), Command::WriteStand { text: text.into() });
         let [exported, _] = export(&fixture.state, Profile::Internal);
-        let markup = Parser::new_ext(&exported, Options::ENABLE_TABLES)
-            .find(|event| matches!(event, Markdown::Html(_) | Markdown::InlineHtml(_) | Markdown::Start(Tag::Image { .. })));
+        let markup = Parser::new_ext(&exported, Options::ENABLE_TABLES).find(|event| {
+            matches!(
+                event,
+                Markdown::Html(_) | Markdown::InlineHtml(_) | Markdown::Start(Tag::Image { .. })
+            )
+        });
         assert_eq!(markup, None, "{exported}");
     }
 }

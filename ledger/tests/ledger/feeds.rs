@@ -18,7 +18,11 @@ fn at(mins: i64) -> Micros {
 fn imported(evidence: EvidenceId, line: u32, mins: i64, whole: bool) -> NewMoment {
     let told = Provenance { whole, ..Provenance::default() };
     let occurred = Occurred::point(at(mins), Precision::Second);
-    NewMoment { evidence: vec![(evidence, Some(line))], told, ..NewMoment::at(occurred, format!("Line {line}")) }
+    NewMoment {
+        evidence: vec![(evidence, Some(line))],
+        told,
+        ..NewMoment::at(occurred, format!("Line {line}"))
+    }
 }
 
 fn add(fixture: &mut Fixture, moments: Vec<NewMoment>) {
@@ -27,7 +31,10 @@ fn add(fixture: &mut Fixture, moments: Vec<NewMoment>) {
 
 fn retract(fixture: &mut Fixture, moment: u32, by: EvidenceId) {
     let (claim, why) = (MomentId(moment).into(), "It was a test.".to_owned());
-    fixture.execute(&person("max"), Command::RetractClaim { claim, killed_by: vec![by], why, believed: String::new() });
+    fixture.execute(
+        &person("max"),
+        Command::RetractClaim { claim, killed_by: vec![by], why, believed: String::new() },
+    );
 }
 
 #[test]
@@ -56,7 +63,8 @@ fn partial_result_resumes_at_its_start() {
     let series = fixture.submit_query();
     let mut partial = answer(series, Outcome::Value, "1", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut partial {
-        summary.missing = vec!["not answered from 10 Sep 2026 12:30:00 to 13:00:00 UTC, 1 of 2 pieces".into()];
+        summary.missing =
+            vec!["not answered from 10 Sep 2026 12:30:00 to 13:00:00 UTC, 1 of 2 pieces".into()];
     }
     fixture.execute_system(&partial);
     add(&mut fixture, vec![imported(series, 1, 10, true)]);
@@ -67,7 +75,12 @@ fn partial_result_resumes_at_its_start() {
 fn metric_resumes_with_overlap_and_search_at_its_newest_entry() {
     let mut fixture = Fixture::open();
     let series = fixture.run_query(Outcome::Value, "1");
-    let ask = Ask::QueryString { index: "kafka-*".into(), text: "deployed".into(), time_field: "@timestamp".into(), size: 20 };
+    let ask = Ask::QueryString {
+        index: "kafka-*".into(),
+        text: "deployed".into(),
+        time_field: "@timestamp".into(),
+        size: 20,
+    };
     let query = Query { ask, window: Window { start: at(0), end: at(60) } };
     let command = Command::AskQuery {
         stream: "metrics".into(),
@@ -81,12 +94,25 @@ fn metric_resumes_with_overlap_and_search_at_its_newest_entry() {
     };
     fixture.execute(&person("max"), command);
     let search = fixture.answer_latest_query("max");
-    add(&mut fixture, vec![imported(series, 1, 10, true), imported(search, 1, 20, true), imported(search, 2, 30, true)]);
-    let from = |fixture: &Fixture| feeds(&fixture.state).into_iter().map(|feed| (feed.first, feed.from)).collect::<Vec<_>>();
+    add(
+        &mut fixture,
+        vec![
+            imported(series, 1, 10, true),
+            imported(search, 1, 20, true),
+            imported(search, 2, 30, true),
+        ],
+    );
+    let from = |fixture: &Fixture| {
+        feeds(&fixture.state).into_iter().map(|feed| (feed.first, feed.from)).collect::<Vec<_>>()
+    };
     // Five minutes before 13:00, aligned to a sample.
     assert_eq!(from(&fixture), [(series, at(55)), (search, at(30))]);
     retract(&mut fixture, 3, series);
-    assert_eq!(from(&fixture), [(series, at(55)), (search, at(30))], "retracted entries still count as imported");
+    assert_eq!(
+        from(&fixture),
+        [(series, at(55)), (search, at(30))],
+        "retracted entries still count as imported"
+    );
 }
 
 #[test]

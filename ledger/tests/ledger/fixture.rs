@@ -38,11 +38,18 @@ impl Fixture {
             NewStream { name: "War room".into(), source: None, owner: None },
         ];
         fixture.execute(&person("carla"), open_incident(streams, false));
-        fixture.execute(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
+        fixture.execute(
+            &person("max"),
+            Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) },
+        );
         fixture
     }
 
-    pub fn try_execute(&mut self, actor: &Actor, command: &Command) -> Result<CommandResult, Refusal> {
+    pub fn try_execute(
+        &mut self,
+        actor: &Actor,
+        command: &Command,
+    ) -> Result<CommandResult, Refusal> {
         let permit = may(&self.state, actor, Act::Write(command))?;
         let decision = decide(&self.state, &permit, command, self.now)?;
         self.append(&actor.id, &decision.events);
@@ -50,7 +57,8 @@ impl Fixture {
     }
 
     pub fn execute(&mut self, actor: &Actor, command: Command) -> CommandResult {
-        self.try_execute(actor, &command).unwrap_or_else(|refusal| panic!("{command:?}: {refusal}; {}", refusal.todo))
+        self.try_execute(actor, &command)
+            .unwrap_or_else(|refusal| panic!("{command:?}: {refusal}; {}", refusal.todo))
     }
 
     pub fn execute_system(&mut self, command: &SystemCommand) -> Vec<Event> {
@@ -65,8 +73,13 @@ impl Fixture {
 
     fn append(&mut self, actor: &ActorId, events: &[Event]) {
         for event in events {
-            let entry =
-                Entry { seq: self.state.seq + 1, at: self.now, wall: self.now, actor: actor.clone(), event: Content::Event(event.clone()) };
+            let entry = Entry {
+                seq: self.state.seq + 1,
+                at: self.now,
+                wall: self.now,
+                actor: actor.clone(),
+                event: Content::Event(event.clone()),
+            };
             apply(&mut self.state, &entry);
             self.entries.push(entry);
         }
@@ -87,17 +100,33 @@ impl Fixture {
     }
 
     /// Runs a query as Max over the hour starting `hours_before` hours before [`START`].
-    pub fn run_past_query(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>, outcome: Outcome) -> EvidenceId {
-        let id = self.try_submit_past_query(text, hours_before, control_of).unwrap_or_else(|refusal| panic!("{refusal}; {}", refusal.todo));
+    pub fn run_past_query(
+        &mut self,
+        text: &str,
+        hours_before: i64,
+        control_of: Option<EvidenceId>,
+        outcome: Outcome,
+    ) -> EvidenceId {
+        let id = self
+            .try_submit_past_query(text, hours_before, control_of)
+            .unwrap_or_else(|refusal| panic!("{refusal}; {}", refusal.todo));
         self.advance_secs(1);
         self.execute_system(&answer(id, outcome, "1", self.now));
         id
     }
 
-    pub fn try_submit_past_query(&mut self, text: &str, hours_before: i64, control_of: Option<EvidenceId>) -> Result<EvidenceId, Refusal> {
+    pub fn try_submit_past_query(
+        &mut self,
+        text: &str,
+        hours_before: i64,
+        control_of: Option<EvidenceId>,
+    ) -> Result<EvidenceId, Refusal> {
         let start = START.plus_secs(-3_600 * hours_before);
         let window = Window::new(start, start.plus_secs(3_600)).expect("an hour");
-        let query = Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window };
+        let query = Query {
+            ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+            window,
+        };
         let command = Command::AskQuery {
             stream: "metrics".into(),
             source: "prometheus".into(),
@@ -139,7 +168,11 @@ pub fn by_link(id: &str, role: Role) -> Actor {
 
 pub fn names() -> Names {
     let name = |name: &str| Name { name: name.into(), by_link: false, agent: false };
-    Names(BTreeMap::from([("carla".into(), name("Carla")), ("max".into(), name("Max")), ("lena".into(), name("Lena"))]))
+    Names(BTreeMap::from([
+        ("carla".into(), name("Carla")),
+        ("max".into(), name("Max")),
+        ("lena".into(), name("Lena")),
+    ]))
 }
 
 pub fn open_incident(streams: Vec<NewStream>, solo: bool) -> Command {
@@ -173,7 +206,14 @@ pub fn ask_query(rerun_of: Option<EvidenceId>) -> Command {
 }
 
 pub fn record(text: &str, evidence: Vec<EvidenceId>) -> Command {
-    Command::RecordFinding { stream: "metrics".into(), text: text.into(), evidence, question: None, severity: None, observed: None }
+    Command::RecordFinding {
+        stream: "metrics".into(),
+        text: text.into(),
+        evidence,
+        question: None,
+        severity: None,
+        observed: None,
+    }
 }
 
 pub fn summary(outcome: Outcome, text: &str) -> Summary {
@@ -197,7 +237,12 @@ pub fn summary(outcome: Outcome, text: &str) -> Summary {
     }
 }
 
-pub fn answer(evidence: EvidenceId, outcome: Outcome, text: &str, executed_at: Micros) -> SystemCommand {
+pub fn answer(
+    evidence: EvidenceId,
+    outcome: Outcome,
+    text: &str,
+    executed_at: Micros,
+) -> SystemCommand {
     SystemCommand::RecordAnswer {
         evidence,
         summary: Box::new(summary(outcome, text)),

@@ -38,7 +38,11 @@ pub fn content() -> impl Strategy<Value = Content> {
 
 /// Mostly in order, with gaps and duplicates.
 fn entries() -> impl Strategy<Value = Vec<Entry>> {
-    prop::collection::vec((content(), prop_oneof![8 => Just(1u64), 1 => Just(0), 1 => 0u64..u64::MAX]), 0..80).prop_map(|parts| {
+    prop::collection::vec(
+        (content(), prop_oneof![8 => Just(1u64), 1 => Just(0), 1 => 0u64..u64::MAX]),
+        0..80,
+    )
+    .prop_map(|parts| {
         let mut seq = 0u64;
         parts
             .into_iter()
@@ -79,17 +83,23 @@ fn sequence_gap_is_a_problem() {
 
 #[test]
 fn an_unknown_kind_is_counted() {
-    let unknown = Content::Unreadable { kind: "weather.changed".into(), version: 1, why: "unknown".into() };
+    let unknown =
+        Content::Unreadable { kind: "weather.changed".into(), version: 1, why: "unknown".into() };
     assert_eq!(fold([entry(1, unknown)]).unreadable, 1);
 }
 
 #[test]
 fn a_question_touches_questions_only() {
     let mut state = fold(in_order(events(0).into_iter().take(9)));
-    let question = events(0).into_iter().find(|event| matches!(event, Event::QuestionAsked { .. })).expect("one is asked");
+    let question = events(0)
+        .into_iter()
+        .find(|event| matches!(event, Event::QuestionAsked { .. }))
+        .expect("one is asked");
     let touched = apply(&mut state, &entry(10, Content::Event(question)));
     assert!(touched.intersects(Touched::QUESTIONS));
-    assert!(!touched.intersects(Touched::NOTE | Touched::HEADER | Touched::EVIDENCE | Touched::STREAMS));
+    assert!(
+        !touched.intersects(Touched::NOTE | Touched::HEADER | Touched::EVIDENCE | Touched::STREAMS)
+    );
 }
 
 #[test]

@@ -9,7 +9,12 @@ use std::fs;
 fn read(name: &str) -> Vec<Record> {
     let path = format!("{}/../tests/ledgers/{name}.jsonl", env!("CARGO_MANIFEST_DIR"));
     let lines = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-    lines.lines().map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{path}: {error}: {line}"))).collect()
+    lines
+        .lines()
+        .map(|line| {
+            serde_json::from_str(line).unwrap_or_else(|error| panic!("{path}: {error}: {line}"))
+        })
+        .collect()
 }
 
 fn check(name: &str, broken_at: Option<u64>) {
@@ -41,7 +46,9 @@ fn every_field_and_enum_value_of_version_1() {
 #[test]
 fn no_stored_field_is_lost_in_decoding() {
     for record in read("v1/every-field") {
-        let Content::Event(event) = decode::<Event>(&record).event else { panic!("event {} is unreadable", record.seq) };
+        let Content::Event(event) = decode::<Event>(&record).event else {
+            panic!("event {} is unreadable", record.seq)
+        };
         let stored: Value = serde_json::from_slice(&record.body.expect("a body")).expect("JSON");
         assert_eq!(json!(event), json!({ record.kind: stored }));
     }

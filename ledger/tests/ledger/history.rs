@@ -24,7 +24,10 @@ fn history(entries: &[Entry]) -> History {
 
 /// Generates consecutive entries with non-decreasing, often equal timestamps.
 fn ledgers(longest: usize) -> impl Strategy<Value = Vec<Entry>> {
-    let parts = prop::collection::vec((content(), prop_oneof![3 => Just(0_i64), 2 => 1..4_i64]), 0..longest);
+    let parts = prop::collection::vec(
+        (content(), prop_oneof![3 => Just(0_i64), 2 => 1..4_i64]),
+        0..longest,
+    );
     parts.prop_map(|parts| {
         let mut at = START;
         let entry = |((event, gap), seq)| {
@@ -87,7 +90,8 @@ fn as_of_includes_all_events_with_the_same_timestamp() {
 fn out_of_sequence_entry_is_rejected() {
     let fixture = Fixture::open();
     let mut history = history(&fixture.entries);
-    let [first, last] = [fixture.entries.first(), fixture.entries.last()].map(|entry| entry.expect("entries").clone());
+    let [first, last] = [fixture.entries.first(), fixture.entries.last()]
+        .map(|entry| entry.expect("entries").clone());
     let skipped = Entry { seq: last.seq + 2, ..last };
     assert!(!history.push(first) && !history.push(skipped));
     assert_eq!(history.at_seq(u64::MAX), fixture.state);
@@ -98,25 +102,39 @@ fn counts_redactions() {
     let mut entries = Fixture::open().entries;
     assert_eq!(redaction_count(&fold(entries.clone())), 0);
     let last = entries.last().expect("an entry").clone();
-    let event = Event::TextRedacted { rewritten: Vec::new(), bodies: Vec::new(), why: "It contained a name.".into() };
+    let event = Event::TextRedacted {
+        rewritten: Vec::new(),
+        bodies: Vec::new(),
+        why: "It contained a name.".into(),
+    };
     entries.push(Entry { seq: last.seq + 1, event: Content::Event(event), ..last });
     assert_eq!(redaction_count(&fold(entries)), 1);
 }
 
 fn retract(claim: FindingId, killed_by: ledger::id::EvidenceId) -> Command {
-    Command::RetractClaim { claim: claim.into(), killed_by: vec![killed_by], why: "It always reads zero.".into(), believed: String::new() }
+    Command::RetractClaim {
+        claim: claim.into(),
+        killed_by: vec![killed_by],
+        why: "It always reads zero.".into(),
+        believed: String::new(),
+    }
 }
 
 /// Returns the state at `seq` and the changes after it.
 fn changes_since(fixture: &Fixture, seq: u64) -> (State, Changes) {
     let history = history(&fixture.entries);
     let before = history.at_seq(seq);
-    let listed = changes(&before, history.between(seq, u64::MAX), &fixture.state, &names(), &"carla".into());
+    let listed =
+        changes(&before, history.between(seq, u64::MAX), &fixture.state, &names(), &"carla".into());
     (before, listed)
 }
 
 fn summaries(changes: &Changes) -> Vec<(String, &str)> {
-    changes.rows.iter().map(|row| (row.id.map(|id| id.to_string()).unwrap_or_default(), row.did.as_str())).collect()
+    changes
+        .rows
+        .iter()
+        .map(|row| (row.id.map(|id| id.to_string()).unwrap_or_default(), row.did.as_str()))
+        .collect()
 }
 
 #[test]
@@ -127,7 +145,10 @@ fn changes_list_a_retraction_and_its_evidence() {
     let refuting = fixture.run_query(Outcome::Value, "500");
     fixture.execute(&person("max"), retract(finding, refuting));
     let (before, listed) = changes_since(&fixture, seq);
-    assert_eq!(summaries(&listed), [("F-1".to_owned(), "retracted"), ("E-2".to_owned(), "reads 500")]);
+    assert_eq!(
+        summaries(&listed),
+        [("F-1".to_owned(), "retracted"), ("E-2".to_owned(), "reads 500")]
+    );
     assert_eq!(listed.rows[0].text.0, "R-1 It always reads zero.");
     assert_eq!(retracted_since(&before, &fixture.state), [AnyId::from(finding)]);
 }
@@ -145,35 +166,73 @@ fn retracted_since_ignores_newer_claims() {
 #[test]
 fn changes_include_derived_hypothesis_states() {
     let mut fixture = Fixture::open();
-    let refuter =
-        NewRefuter::Ask { observation: "A block while the disks idle.".into(), stream: "metrics".into(), component: None, window: None };
-    fixture
-        .execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "The disks are slow.".into(), refuters: vec![refuter] });
+    let refuter = NewRefuter::Ask {
+        observation: "A block while the disks idle.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    };
+    fixture.execute(
+        &person("carla"),
+        Command::ProposeHypothesis {
+            hunch: None,
+            text: "The disks are slow.".into(),
+            refuters: vec![refuter],
+        },
+    );
     let seq = fixture.state.seq;
     let seen = fixture.run_query(Outcome::Value, "7");
     let question = *fixture.state.questions.last_key_value().expect("the refuter is asked").0;
     fixture.execute(
         &person("max"),
-        Command::LookFor { question, observed: Observed::Yes, evidence: vec![seen], text: "It was there.".into() },
+        Command::LookFor {
+            question,
+            observed: Observed::Yes,
+            evidence: vec![seen],
+            text: "It was there.".into(),
+        },
     );
     let (_, listed) = changes_since(&fixture, seq);
     let moved: Vec<_> = listed.moved.iter().map(|one| (one.id, one.before, one.after)).collect();
-    assert_eq!(moved, [(HypothesisId(1), Some(HypothesisState::Untested), HypothesisState::Refuted)]);
+    assert_eq!(
+        moved,
+        [(HypothesisId(1), Some(HypothesisState::Untested), HypothesisState::Refuted)]
+    );
 }
 
 #[test]
 fn a_rating_counts_from_when_it_was_given() {
     let mut fixture = Fixture::open();
-    let refuter =
-        NewRefuter::Ask { observation: "A block while the disks idle.".into(), stream: "metrics".into(), component: None, window: None };
-    fixture
-        .execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "The disks are slow.".into(), refuters: vec![refuter] });
+    let refuter = NewRefuter::Ask {
+        observation: "A block while the disks idle.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    };
+    fixture.execute(
+        &person("carla"),
+        Command::ProposeHypothesis {
+            hunch: None,
+            text: "The disks are slow.".into(),
+            refuters: vec![refuter],
+        },
+    );
     let evidence = fixture.run_query(Outcome::Value, "7");
     let before = fixture.state.clone();
-    fixture.execute(&person("max"), Command::RateEvidence { hypothesis: HypothesisId(1), evidence, rating: Rating::Inconsistent });
+    fixture.execute(
+        &person("max"),
+        Command::RateEvidence {
+            hypothesis: HypothesisId(1),
+            evidence,
+            rating: Rating::Inconsistent,
+        },
+    );
     let mut ratings = Ratings::default();
     fixture.entries.iter().for_each(|entry| ratings.add(entry));
-    assert_eq!([ratings.given_by(&before), ratings.given_by(&fixture.state)], [Ratings::default(), ratings]);
+    assert_eq!(
+        [ratings.given_by(&before), ratings.given_by(&fixture.state)],
+        [Ratings::default(), ratings]
+    );
 }
 
 #[test]
@@ -181,13 +240,25 @@ fn every_kind_is_listed_or_deliberately_hidden() {
     let entries: Vec<Entry> = events(0)
         .into_iter()
         .zip(1..)
-        .map(|(event, seq)| Entry { seq, at: START, wall: START, actor: "max".into(), event: Content::Event(event) })
+        .map(|(event, seq)| Entry {
+            seq,
+            at: START,
+            wall: START,
+            actor: "max".into(),
+            event: Content::Event(event),
+        })
         .collect();
-    let listed = changes(&State::default(), &entries, &fold(entries.clone()), &names(), &"max".into());
+    let listed =
+        changes(&State::default(), &entries, &fold(entries.clone()), &names(), &"max".into());
     let quiet = entries.iter().filter(|entry| {
         matches!(
             entry.event,
-            Content::Event(Event::QuestionSeen { .. } | Event::EvidenceRated { .. } | Event::QueryAsked { .. } | Event::WatchRead { .. })
+            Content::Event(
+                Event::QuestionSeen { .. }
+                    | Event::EvidenceRated { .. }
+                    | Event::QueryAsked { .. }
+                    | Event::WatchRead { .. }
+            )
         )
     });
     assert_eq!(usize::try_from(listed.quiet).expect("small"), quiet.count());
@@ -202,7 +273,10 @@ fn a_long_list_keeps_the_newest_and_counts_the_rest() {
         fixture.execute(&person("max"), record(&format!("Number {number}."), vec![evidence]));
     }
     let (_, listed) = changes_since(&fixture, seq);
-    assert_eq!((listed.rows.len(), listed.left_out, listed.rows[0].text.0.as_str()), (200, 11, "Number 209."));
+    assert_eq!(
+        (listed.rows.len(), listed.left_out, listed.rows[0].text.0.as_str()),
+        (200, 11, "Number 209.")
+    );
 }
 
 #[test]
@@ -212,13 +286,20 @@ fn truncation_keeps_retractions() {
     let evidence = fixture.run_query(Outcome::Value, "1");
     fixture.execute(&person("max"), record("It was the neighbour.", vec![evidence]));
     let refuting = fixture.run_query(Outcome::Value, "2");
-    let retraction =
-        Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![refuting], why: "It was not.".into(), believed: String::new() };
+    let retraction = Command::RetractClaim {
+        claim: FindingId(1).into(),
+        killed_by: vec![refuting],
+        why: "It was not.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retraction);
     for number in 0..210 {
         fixture.execute(&person("max"), record(&format!("Number {number}."), vec![evidence]));
     }
     let (_, listed) = changes_since(&fixture, seq);
     let oldest = listed.rows.last().expect("rows");
-    assert_eq!((listed.rows.len(), oldest.id, oldest.did.as_str()), (201, Some(FindingId(1).into()), "retracted"));
+    assert_eq!(
+        (listed.rows.len(), oldest.id, oldest.did.as_str()),
+        (201, Some(FindingId(1).into()), "retracted")
+    );
 }

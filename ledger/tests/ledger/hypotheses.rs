@@ -16,11 +16,20 @@ const H2: HypothesisId = HypothesisId(2);
 const Q1: QuestionId = QuestionId(1);
 
 fn refuter(observation: &str) -> NewRefuter {
-    NewRefuter::Ask { observation: observation.into(), stream: "metrics".into(), component: None, window: None }
+    NewRefuter::Ask {
+        observation: observation.into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    }
 }
 
 fn propose(text: &str) -> Command {
-    Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![refuter("A block on a broker with no CPU pressure.")] }
+    Command::ProposeHypothesis {
+        hunch: None,
+        text: text.into(),
+        refuters: vec![refuter("A block on a broker with no CPU pressure.")],
+    }
 }
 
 fn test_refuter(question: QuestionId, observed: Observed, evidence: Vec<EvidenceId>) -> Command {
@@ -49,31 +58,66 @@ fn ids(result: &CommandResult) -> Vec<String> {
 #[test]
 fn a_hypothesis_without_a_refuter_is_refused() {
     let mut fixture = Fixture::open();
-    let refusal =
-        expect_refusal(&mut fixture, &Command::ProposeHypothesis { hunch: None, text: "It is the disk.".into(), refuters: Vec::new() });
-    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Invalid, "a hypothesis needs an observation that would refute it"));
+    let refusal = expect_refusal(
+        &mut fixture,
+        &Command::ProposeHypothesis {
+            hunch: None,
+            text: "It is the disk.".into(),
+            refuters: Vec::new(),
+        },
+    );
+    assert_eq!(
+        (refusal.kind, refusal.why.as_str()),
+        (RefusalKind::Invalid, "a hypothesis needs an observation that would refute it")
+    );
 }
 
 #[test]
 fn each_refuter_becomes_an_open_question_of_its_stream_at_once() {
     let mut fixture = Fixture::open();
-    let refuters = vec![refuter("A block without CPU pressure."), refuter("A peer without the workload stalls too.")];
-    let result = fixture.execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters });
+    let refuters = vec![
+        refuter("A block without CPU pressure."),
+        refuter("A peer without the workload stalls too."),
+    ];
+    let result = fixture.execute(
+        &person("carla"),
+        Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters },
+    );
     assert_eq!(ids(&result), ["H-1", "Q-1", "Q-2"]);
-    let asked: Vec<(&str, Option<HypothesisId>)> =
-        fixture.state.questions.values().map(|question| (question.stream.0.as_str(), question.refutes)).collect();
+    let asked: Vec<(&str, Option<HypothesisId>)> = fixture
+        .state
+        .questions
+        .values()
+        .map(|question| (question.stream.0.as_str(), question.refutes))
+        .collect();
     assert_eq!(asked, [("metrics", Some(H1)), ("metrics", Some(H1))]);
 }
 
 #[test]
 fn an_open_question_can_be_a_refuter_of_one_hypothesis() {
     let mut fixture = Fixture::open();
-    let ask = Command::AskQuestion { stream: "metrics".into(), text: "Is it full?".into(), window: None, component: None, metric: None };
+    let ask = Command::AskQuestion {
+        stream: "metrics".into(),
+        text: "Is it full?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    };
     fixture.execute(&person("carla"), ask);
-    let propose = |text: &str| Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![NewRefuter::Asked(Q1)] };
+    let propose = |text: &str| Command::ProposeHypothesis {
+        hunch: None,
+        text: text.into(),
+        refuters: vec![NewRefuter::Asked(Q1)],
+    };
     let result = fixture.execute(&person("carla"), propose("The queue starves it."));
-    assert_eq!((ids(&result), fixture.state.questions[&Q1].refutes), (vec!["H-1".to_owned()], Some(H1)));
-    assert_eq!(expect_refusal(&mut fixture, &propose("The threads starve it.")).why, "Q-1 is already a refuter of H-1");
+    assert_eq!(
+        (ids(&result), fixture.state.questions[&Q1].refutes),
+        (vec!["H-1".to_owned()], Some(H1))
+    );
+    assert_eq!(
+        expect_refusal(&mut fixture, &propose("The threads starve it.")).why,
+        "Q-1 is already a refuter of H-1"
+    );
 }
 
 #[test]
@@ -82,7 +126,14 @@ fn a_hunch_has_no_state_and_keeps_its_id_when_it_gets_a_refuter() {
     fixture.execute(&person("max"), Command::NoteHunch { text: "Something with the CPU.".into() });
     let hunch = state(&fixture, H1);
     let refuters = vec![refuter("A block without CPU pressure.")];
-    fixture.execute(&person("max"), Command::ProposeHypothesis { hunch: Some(H1), text: "The CPU bursts are the cause.".into(), refuters });
+    fixture.execute(
+        &person("max"),
+        Command::ProposeHypothesis {
+            hunch: Some(H1),
+            text: "The CPU bursts are the cause.".into(),
+            refuters,
+        },
+    );
     assert_eq!((hunch, state(&fixture, H1)), (HypothesisState::Hunch, HypothesisState::Untested));
     assert_eq!(fixture.state.hypotheses[&H1].text, "The CPU bursts are the cause.");
 }
@@ -91,7 +142,10 @@ fn a_hunch_has_no_state_and_keeps_its_id_when_it_gets_a_refuter() {
 fn hunch_cannot_be_demoted() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::NoteHunch { text: "Something with the CPU.".into() });
-    let refusal = expect_refusal(&mut fixture, &Command::DemoteHypothesis { hypothesis: H1, why: "No.".into() });
+    let refusal = expect_refusal(
+        &mut fixture,
+        &Command::DemoteHypothesis { hypothesis: H1, why: "No.".into() },
+    );
     assert_eq!(refusal.why, "H-1 is a hunch");
 }
 
@@ -117,8 +171,14 @@ fn failed_query_cannot_refute() {
 fn refuter_rejects_a_plain_answer() {
     let mut fixture = proposed();
     let evidence = vec![fixture.run_query(Outcome::Value, "0.21")];
-    let refusal = expect_refusal(&mut fixture, &Command::AnswerQuestion { question: Q1, evidence, text: String::new() });
-    assert_eq!(refusal.why, "Q-1 would refute H-1, so the answer must state whether that was observed");
+    let refusal = expect_refusal(
+        &mut fixture,
+        &Command::AnswerQuestion { question: Q1, evidence, text: String::new() },
+    );
+    assert_eq!(
+        refusal.why,
+        "Q-1 would refute H-1, so the answer must state whether that was observed"
+    );
 }
 
 #[test]
@@ -134,7 +194,10 @@ fn finding_can_record_a_refuter_result() {
         observed,
     };
     let hint = fixture.execute(&person("max"), finding(None)).hint;
-    assert_eq!(hint.as_deref(), Some("Q-1 would refute H-1: say on its page whether that was observed."));
+    assert_eq!(
+        hint.as_deref(),
+        Some("Q-1 would refute H-1: say on its page whether that was observed.")
+    );
     fixture.execute(&person("max"), finding(Some(Observed::Yes)));
     assert_eq!(state(&fixture, H1), HypothesisState::Refuted);
 }
@@ -154,9 +217,13 @@ fn negative_test_without_values_is_inconclusive() {
     for outcome in [Outcome::Zero, Outcome::NoData, Outcome::CouldNotAsk] {
         let mut fixture = proposed();
         let evidence = fixture.run_query(outcome, "0");
-        let result = fixture.execute(&person("max"), test_refuter(Q1, Observed::No, vec![evidence]));
+        let result =
+            fixture.execute(&person("max"), test_refuter(Q1, Observed::No, vec![evidence]));
         assert_eq!(state(&fixture, H1), HypothesisState::Inconclusive, "{outcome:?}");
-        assert!(result.hint.is_some_and(|hint| hint.contains("does not count as an attempt yet")), "{outcome:?}");
+        assert!(
+            result.hint.is_some_and(|hint| hint.contains("does not count as an attempt yet")),
+            "{outcome:?}"
+        );
     }
 }
 
@@ -166,7 +233,10 @@ fn inconclusive_test_needs_a_reason_or_evidence() {
     let bare = test_refuter(Q1, Observed::CantTell, Vec::new());
     assert_eq!(expect_refusal(&mut fixture, &bare).why, "neither evidence nor a reason was given");
     let text = "Retention does not reach back.".to_owned();
-    fixture.execute(&person("max"), Command::LookFor { question: Q1, observed: Observed::CantTell, evidence: Vec::new(), text });
+    fixture.execute(
+        &person("max"),
+        Command::LookFor { question: Q1, observed: Observed::CantTell, evidence: Vec::new(), text },
+    );
     assert_eq!(state(&fixture, H1), HypothesisState::Inconclusive);
 }
 
@@ -177,8 +247,15 @@ fn retracting_evidence_undoes_a_refutation() {
     fixture.execute(&person("max"), test_refuter(Q1, Observed::Yes, vec![evidence]));
     let refuting = fixture.run_query(Outcome::Value, "7");
     let why = "The metric counts twice.".to_owned();
-    fixture
-        .execute(&person("max"), Command::RetractClaim { claim: evidence.into(), killed_by: vec![refuting], why, believed: String::new() });
+    fixture.execute(
+        &person("max"),
+        Command::RetractClaim {
+            claim: evidence.into(),
+            killed_by: vec![refuting],
+            why,
+            believed: String::new(),
+        },
+    );
     assert_eq!(state(&fixture, H1), HypothesisState::Untested);
 }
 
@@ -195,7 +272,13 @@ fn refuter_test_requires_executed_evidence() {
 #[test]
 fn ordinary_question_cannot_be_tested_as_a_refuter() {
     let mut fixture = Fixture::open();
-    let ask = Command::AskQuestion { stream: "metrics".into(), text: "Is it full?".into(), window: None, component: None, metric: None };
+    let ask = Command::AskQuestion {
+        stream: "metrics".into(),
+        text: "Is it full?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    };
     fixture.execute(&person("carla"), ask);
     let evidence = fixture.run_query(Outcome::Value, "1");
     assert_eq!(
@@ -209,7 +292,10 @@ fn a_demoted_hypothesis_is_kept_as_a_trigger() {
     let mut fixture = proposed();
     let evidence = fixture.run_query(Outcome::Value, "0.21");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::Yes, vec![evidence]));
-    fixture.execute(&person("max"), Command::DemoteHypothesis { hypothesis: H1, why: "It times the episodes.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::DemoteHypothesis { hypothesis: H1, why: "It times the episodes.".into() },
+    );
     assert_eq!(state(&fixture, H1), HypothesisState::Demoted);
 }
 
@@ -221,12 +307,21 @@ fn cause(text: &str) -> Command {
 fn a_cause_needs_an_attempt_on_itself_and_on_its_rival() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
-    assert_eq!(expect_refusal(&mut fixture, &cause("H-1.")).why, "no failed attempt to refute H-1 is on record");
+    assert_eq!(
+        expect_refusal(&mut fixture, &cause("H-1.")).why,
+        "no failed attempt to refute H-1 is on record"
+    );
     let evidence = fixture.run_query(Outcome::Value, "0.9");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::No, vec![evidence]));
-    assert_eq!(expect_refusal(&mut fixture, &cause("H-1.")).why, "no attempt to refute the rival H-2 is on record");
+    assert_eq!(
+        expect_refusal(&mut fixture, &cause("H-1.")).why,
+        "no attempt to refute the rival H-2 is on record"
+    );
     fixture.execute(&person("max"), test_refuter(QuestionId(2), Observed::Yes, vec![evidence]));
-    assert_eq!(expect_refusal(&mut fixture, &cause("It is the CPU.")).why, "the paragraph does not cite H-1");
+    assert_eq!(
+        expect_refusal(&mut fixture, &cause("It is the CPU.")).why,
+        "the paragraph does not cite H-1"
+    );
     let result = fixture.execute(&person("carla"), cause("What stalls the broker is H-1."));
     assert_eq!(ids(&result), ["N-1"]);
 }
@@ -250,10 +345,20 @@ fn refuted_cause_is_reported_by_lint() {
 fn retracting_its_evidence_flags_a_demotion() {
     let mut fixture = proposed();
     let reason = fixture.run_query(Outcome::Value, "2 episodes");
-    fixture.execute(&person("max"), Command::DemoteHypothesis { hypothesis: H1, why: format!("It times the episodes ({reason}).") });
+    fixture.execute(
+        &person("max"),
+        Command::DemoteHypothesis {
+            hypothesis: H1,
+            why: format!("It times the episodes ({reason})."),
+        },
+    );
     let refuting = fixture.run_query(Outcome::Value, "0");
-    let retract =
-        Command::RetractClaim { claim: reason.into(), killed_by: vec![refuting], why: "Other broker.".into(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: reason.into(),
+        killed_by: vec![refuting],
+        why: "Other broker.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
     assert_eq!(chip(&fixture.state, H1.into()).expect("H-1").standing, ItemStatus::CitesFallen);
 }
@@ -261,11 +366,28 @@ fn retracting_its_evidence_flags_a_demotion() {
 #[test]
 fn retracting_a_hypothesis_flags_citing_paragraphs() {
     let mut fixture = proposed();
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "What stalls the broker is H-1.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::WriteParagraph { text: "What stalls the broker is H-1.".into() },
+    );
     let refuting = fixture.run_query(Outcome::Value, "7");
     let why = "The block has no CPU pressure.".to_owned();
-    fixture.execute(&person("max"), Command::RetractClaim { claim: H1.into(), killed_by: vec![refuting], why, believed: String::new() });
-    let page = ledger::view::note::paragraph_page(&fixture.state, &names(), &"carla".into(), ledger::id::ParagraphId(1)).expect("a page");
+    fixture.execute(
+        &person("max"),
+        Command::RetractClaim {
+            claim: H1.into(),
+            killed_by: vec![refuting],
+            why,
+            believed: String::new(),
+        },
+    );
+    let page = ledger::view::note::paragraph_page(
+        &fixture.state,
+        &names(),
+        &"carla".into(),
+        ledger::id::ParagraphId(1),
+    )
+    .expect("a page");
     assert_eq!(page.entry.marked.map(|marked| marked.falls[0].claim), Some(AnyId::from(H1)));
 }
 
@@ -273,7 +395,8 @@ fn retracting_a_hypothesis_flags_citing_paragraphs() {
 fn a_relation_is_recorded_once_and_not_to_itself() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
-    let relate = |other| Command::RelateHypothesis { hypothesis: H1, relation: Relation::RivalOf, other };
+    let relate =
+        |other| Command::RelateHypothesis { hypothesis: H1, relation: Relation::RivalOf, other };
     fixture.execute(&person("max"), relate(H2));
     let seq = fixture.state.seq;
     fixture.execute(&person("max"), relate(H2));
@@ -289,8 +412,12 @@ fn next_question_defaults_to_the_oldest_untested_refuter() {
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     let evidence = fixture.run_query(Outcome::Value, "0.9");
     fixture.execute(&person("max"), test_refuter(Q1, Observed::No, vec![evidence]));
-    let next = hypotheses_page(&fixture.state, &names(), &"carla".into()).next.expect("one is left");
-    assert_eq!((next.question, next.why), (QuestionId(2), NextQuestionReason::OldestRefuter { hypothesis: H2 }));
+    let next =
+        hypotheses_page(&fixture.state, &names(), &"carla".into()).next.expect("one is left");
+    assert_eq!(
+        (next.question, next.why),
+        (QuestionId(2), NextQuestionReason::OldestRefuter { hypothesis: H2 })
+    );
 }
 
 #[test]
@@ -298,13 +425,25 @@ fn next_question_separates_the_most_hypothesis_pairs() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     fixture.execute(&person("carla"), propose("A wide fetch holds one lock."));
-    let ask = Command::AskQuestion { stream: "metrics".into(), text: "Does it last?".into(), window: None, component: None, metric: None };
+    let ask = Command::AskQuestion {
+        stream: "metrics".into(),
+        text: "Does it last?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    };
     fixture.execute(&person("carla"), ask);
     for (hypothesis, answer) in [(1, "no"), (2, "No "), (3, "yes")] {
         let hypothesis = HypothesisId(hypothesis);
-        fixture.execute(&person("carla"), Command::ExpectAnswer { question: QuestionId(4), hypothesis, answer: answer.into() });
+        fixture.execute(
+            &person("carla"),
+            Command::ExpectAnswer { question: QuestionId(4), hypothesis, answer: answer.into() },
+        );
     }
     let next = hypotheses_page(&fixture.state, &names(), &"carla".into()).next.expect("one splits");
     // Of the three pairs, 1-3 and 2-3 differ.
-    assert_eq!((next.question, next.why), (QuestionId(4), NextQuestionReason::Splits { pairs: 2, of: 3 }));
+    assert_eq!(
+        (next.question, next.why),
+        (QuestionId(4), NextQuestionReason::Splits { pairs: 2, of: 3 })
+    );
 }

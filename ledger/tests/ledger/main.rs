@@ -1,6 +1,11 @@
 //! Integration tests for the public API of `ledger`.
 
-#![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "panicking is how a test fails")]
+#![expect(
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    reason = "panicking is how a test fails"
+)]
 
 mod absences;
 mod actions;

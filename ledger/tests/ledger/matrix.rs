@@ -14,8 +14,14 @@ use std::collections::BTreeMap;
 
 const ROWS: u32 = 5;
 const COLUMNS: u32 = 6;
-const RATINGS: [Rating; 6] =
-    [Rating::VeryInconsistent, Rating::Inconsistent, Rating::Neutral, Rating::Consistent, Rating::VeryConsistent, Rating::NotApplicable];
+const RATINGS: [Rating; 6] = [
+    Rating::VeryInconsistent,
+    Rating::Inconsistent,
+    Rating::Neutral,
+    Rating::Consistent,
+    Rating::VeryConsistent,
+    Rating::NotApplicable,
+];
 
 /// Row, column, rater and index into `RATINGS`.
 type Given = Vec<(u32, u32, u32, usize)>;
@@ -36,10 +42,21 @@ fn rated(given: &Given, retracted: &[u32]) -> (State, Ratings) {
         )
     });
     let proposed = (1..=ROWS).map(|number| {
-        ("max".to_owned(), Event::HypothesisProposed { hypothesis: HypothesisId(number), text: String::new(), cites: Vec::new() })
+        (
+            "max".to_owned(),
+            Event::HypothesisProposed {
+                hypothesis: HypothesisId(number),
+                text: String::new(),
+                cites: Vec::new(),
+            },
+        )
     });
     let given = given.iter().map(|(row, column, who, rating)| {
-        let event = Event::EvidenceRated { hypothesis: HypothesisId(*row), evidence: EvidenceId(*column), rating: Some(RATINGS[*rating]) };
+        let event = Event::EvidenceRated {
+            hypothesis: HypothesisId(*row),
+            evidence: EvidenceId(*column),
+            rating: Some(RATINGS[*rating]),
+        };
         (format!("p{who}"), event)
     });
     let retractions = retracted.iter().zip(1..).map(|(column, retraction)| {
@@ -58,7 +75,13 @@ fn rated(given: &Given, retracted: &[u32]) -> (State, Ratings) {
     let all = evidence.chain(proposed).chain(given).chain(retractions);
     let entries: Vec<Entry> = all
         .zip(1..)
-        .map(|((actor, event), seq)| Entry { seq, at: Micros(0), wall: Micros(0), actor: ActorId(actor), event: Content::Event(event) })
+        .map(|((actor, event), seq)| Entry {
+            seq,
+            at: Micros(0),
+            wall: Micros(0),
+            actor: ActorId(actor),
+            event: Content::Event(event),
+        })
         .collect();
     let mut ratings = Ratings::default();
     entries.iter().for_each(|entry| ratings.add(entry));
@@ -73,7 +96,11 @@ fn means(given: &Given) -> BTreeMap<(u32, u32), Option<f64>> {
     }
     let seen = latest.into_iter().filter(|(_, cell)| cell.contains_key(&0));
     seen.map(|(place, cell)| {
-        let values: Vec<f64> = cell.values().filter(|rating| **rating < 5).map(|rating| *rating as f64 - 2.0).collect();
+        let values: Vec<f64> = cell
+            .values()
+            .filter(|rating| **rating < 5)
+            .map(|rating| *rating as f64 - 2.0)
+            .collect();
         (place, (!values.is_empty()).then(|| values.iter().sum::<f64>() / values.len() as f64))
     })
     .collect()
@@ -151,10 +178,15 @@ fn first_row(seen: &Matrix) -> &Row {
 
 #[test]
 fn the_mean_includes_neutral_and_excludes_not_applicable() {
-    let (state, ratings) = rated(&vec![(1, 1, 0, 0), (1, 1, 1, 5), (1, 2, 0, 0), (1, 2, 1, 2)], &[]);
+    let (state, ratings) =
+        rated(&vec![(1, 1, 0, 0), (1, 1, 1, 5), (1, 2, 0, 0), (1, 2, 1, 2)], &[]);
     let seen = visible_matrix(&state, &ratings);
-    let means: BTreeMap<u32, Option<f64>> =
-        seen.columns.iter().zip(&first_row(&seen).cells).map(|(column, cell)| (column.evidence.0, cell.mean)).collect();
+    let means: BTreeMap<u32, Option<f64>> = seen
+        .columns
+        .iter()
+        .zip(&first_row(&seen).cells)
+        .map(|(column, cell)| (column.evidence.0, cell.mean))
+        .collect();
     assert_eq!(means, BTreeMap::from([(1, Some(-2.0)), (2, Some(-1.0))]));
 }
 
@@ -162,36 +194,64 @@ fn the_mean_includes_neutral_and_excludes_not_applicable() {
 fn retracted_evidence_is_excluded_from_scores() {
     let (state, ratings) = rated(&vec![(1, 1, 0, 0), (2, 1, 0, 4)], &[1]);
     let seen = visible_matrix(&state, &ratings);
-    assert_eq!((seen.rows[0].against, seen.columns[0].splits, seen.columns[0].fallen), (0.0, None, true));
+    assert_eq!(
+        (seen.rows[0].against, seen.columns[0].splits, seen.columns[0].fallen),
+        (0.0, None, true)
+    );
 }
 
 #[test]
 fn ratings_on_both_sides_of_neutral_are_a_dispute() {
-    let (state, ratings) = rated(&vec![(1, 1, 0, 1), (1, 1, 1, 3), (1, 2, 0, 3), (1, 2, 1, 4)], &[]);
+    let (state, ratings) =
+        rated(&vec![(1, 1, 0, 1), (1, 1, 1, 3), (1, 2, 0, 3), (1, 2, 1, 4)], &[]);
     let seen = visible_matrix(&state, &ratings);
-    let disputed: BTreeMap<u32, bool> =
-        seen.columns.iter().zip(&first_row(&seen).cells).map(|(column, cell)| (column.evidence.0, cell.is_disputed())).collect();
+    let disputed: BTreeMap<u32, bool> = seen
+        .columns
+        .iter()
+        .zip(&first_row(&seen).cells)
+        .map(|(column, cell)| (column.evidence.0, cell.is_disputed()))
+        .collect();
     assert_eq!(disputed, BTreeMap::from([(1, true), (2, false)]));
 }
 
 #[test]
 fn a_rating_is_withheld_on_the_wire() {
-    let event = |rating| Content::Event(Event::EvidenceRated { hypothesis: HypothesisId(1), evidence: EvidenceId(1), rating });
-    let entry = |event| Entry { seq: 1, at: Micros(0), wall: Micros(0), actor: "max".into(), event };
+    let event = |rating| {
+        Content::Event(Event::EvidenceRated {
+            hypothesis: HypothesisId(1),
+            evidence: EvidenceId(1),
+            rating,
+        })
+    };
+    let entry =
+        |event| Entry { seq: 1, at: Micros(0), wall: Micros(0), actor: "max".into(), event };
     assert_eq!(without_rating(entry(event(Some(Rating::Neutral)))), entry(event(None)));
 }
 
 #[test]
 fn a_refuter_check_suggests_a_rating() {
     let mut fixture = Fixture::open();
-    let refuters =
-        vec![NewRefuter::Ask { observation: "A block without pressure.".into(), stream: "metrics".into(), component: None, window: None }];
-    fixture.execute(&person("carla"), Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters });
+    let refuters = vec![NewRefuter::Ask {
+        observation: "A block without pressure.".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    }];
+    fixture.execute(
+        &person("carla"),
+        Command::ProposeHypothesis { hunch: None, text: "It is the CPU.".into(), refuters },
+    );
     let evidence = fixture.run_query(evidence::reading::Outcome::Value, "0.2");
     fixture.execute(
         &person("max"),
-        Command::LookFor { question: QuestionId(1), observed: Observed::Yes, evidence: vec![evidence], text: String::new() },
+        Command::LookFor {
+            question: QuestionId(1),
+            observed: Observed::Yes,
+            evidence: vec![evidence],
+            text: String::new(),
+        },
     );
-    let cell = matrix(&fixture.state, &Ratings::default(), &"carla".into()).rows[0].cells[0].clone();
+    let cell =
+        matrix(&fixture.state, &Ratings::default(), &"carla".into()).rows[0].cells[0].clone();
     assert_eq!((cell.mine, cell.suggested), (None, Some(Rating::VeryInconsistent)));
 }

@@ -5,16 +5,16 @@ use evidence::reading::Reason;
 use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{
-    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand, MomentCommand, NewMoment, NewPrediction, NewRefuter,
-    NewStream, PassEnd, WatchCommand,
+    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand,
+    MomentCommand, NewMoment, NewPrediction, NewRefuter, NewStream, PassEnd, WatchCommand,
 };
 use ledger::event::{
-    Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Precision, Profile,
-    QuestionEnd, Rating, Relation, Role, Score,
+    Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed,
+    Occurred, Part, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
 };
 use ledger::id::{
-    ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId,
-    StreamKey,
+    ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
+    ParagraphId, PredictionId, QuestionId, StreamKey,
 };
 use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
@@ -41,21 +41,46 @@ const COLUMNS: &str = "system upload reader-link investigator-link coordinator-l
 
 fn fixture() -> Fixture {
     let mut fixture = Fixture::empty();
-    let stream = |name: &str, source: Option<&str>| NewStream { name: name.into(), source: source.map(Into::into), owner: None };
-    fixture.execute(&person("carla"), open_incident(vec![stream("Metrics", Some("prometheus")), stream("War room", None)], false));
-    fixture.execute(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) });
+    let stream = |name: &str, source: Option<&str>| NewStream {
+        name: name.into(),
+        source: source.map(Into::into),
+        owner: None,
+    };
+    fixture.execute(
+        &person("carla"),
+        open_incident(vec![stream("Metrics", Some("prometheus")), stream("War room", None)], false),
+    );
+    fixture.execute(
+        &person("lena"),
+        Command::OwnStream { stream: "metrics".into(), owner: Some("lena".into()) },
+    );
     fixture.execute(&person("lena"), ask_query(None));
     fixture.execute(&person("lena"), ask("metrics"));
     fixture.execute(&person("carla"), ask("war-room"));
     fixture.execute(&person("max"), Command::WriteParagraph { text: "Here.".into() });
-    fixture.execute(&person("lena"), Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) });
-    let (ended, open) = (NewMoment { stream: Some("metrics".into()), ..new_moment() }, Occurred { open: true, ..new_moment().occurred });
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] });
+    fixture.execute(
+        &person("lena"),
+        Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) },
+    );
+    let (ended, open) = (
+        NewMoment { stream: Some("metrics".into()), ..new_moment() },
+        Occurred { open: true, ..new_moment().occurred },
+    );
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] },
+    );
     fixture
 }
 
 fn ask(stream: &str) -> Command {
-    Command::AskQuestion { stream: stream.into(), text: "Is it full?".into(), window: None, component: None, metric: None }
+    Command::AskQuestion {
+        stream: stream.into(),
+        text: "Is it full?".into(),
+        window: None,
+        component: None,
+        metric: None,
+    }
 }
 
 fn own(stream: &str, owner: &ActorId) -> Command {
@@ -63,7 +88,13 @@ fn own(stream: &str, owner: &ActorId) -> Command {
 }
 
 fn add(stream: &str, material: Material) -> Command {
-    Command::AddEvidence { stream: stream.into(), title: "Dumps".into(), material, raw: None, question: None }
+    Command::AddEvidence {
+        stream: stream.into(),
+        title: "Dumps".into(),
+        material,
+        raw: None,
+        question: None,
+    }
 }
 
 /// The table's rows for commands issued by `me`, with `y` or `n` for each column.
@@ -71,7 +102,9 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
     let file = || Material::File { name: "dumps.txt".into() };
     let someone = ActorId::from("someone");
     let [h1, h2] = [HypothesisId(1), HypothesisId(2)];
-    let stream = |owner: Option<&ActorId>| Command::OpenStream(NewStream { name: "Code".into(), source: None, owner: owner.cloned() });
+    let stream = |owner: Option<&ActorId>| {
+        Command::OpenStream(NewStream { name: "Code".into(), source: None, owner: owner.cloned() })
+    };
     let text = || "text".to_owned();
     let (q1, q2) = (QuestionId(1), QuestionId(2));
     let reason = Reason { code: text(), what: text(), detail: text(), todo: text() };
@@ -86,7 +119,10 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::ReopenIncident { why: text() }, "nnnnynnyyn"),
         (Command::StartPass { title: text() }, "nnnnynnyyn"),
         (Command::EndPass(PassEnd { believed: text(), fell: text(), next: text() }), "nnnnynnyyn"),
-        (Command::Document(DocumentCommand::SetAlias { name: text(), alias: text() }), "nnnnynnyyn"),
+        (
+            Command::Document(DocumentCommand::SetAlias { name: text(), alias: text() }),
+            "nnnnynnyyn",
+        ),
         (Command::WriteImpact { text: text() }, "nnnnynnyyn"),
         (Command::WriteStand { text: text() }, "nnnnynnyyn"),
         (Command::SetUpdateDue { at: None }, "nnnnynnyyn"),
@@ -107,11 +143,20 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         // The stream's owner, never the coordinator.
         (ask_query(None), "nnnnnnynnn"),
         (
-            Command::KeepTry { stream: "metrics".into(), source: "prometheus".into(), query: query("up("), reason, question: None },
+            Command::KeepTry {
+                stream: "metrics".into(),
+                source: "prometheus".into(),
+                query: query("up("),
+                reason,
+                question: None,
+            },
             "nnnnnnynnn",
         ),
         // The coordinator cannot start a watch but can end one.
-        (Command::Watch(WatchCommand::Pin { evidence: EvidenceId(1), every_secs: 60 }), "nnnnnnynnn"),
+        (
+            Command::Watch(WatchCommand::Pin { evidence: EvidenceId(1), every_secs: 60 }),
+            "nnnnnnynnn",
+        ),
         (Command::Watch(WatchCommand::End { why: text() }), "nnnnynnyyn"),
         // The owner or the actor who started the query.
         (Command::CancelQuery { evidence: EvidenceId(1) }, "nnnnnyynnn"),
@@ -121,55 +166,156 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::SeeQuestion { question: q2 }, "nnnyyyyyyy"),
         (Command::TakeQuestion { question: q2 }, "nnnyyyyyyy"),
         // The owner, the author or the coordinator.
-        (Command::CloseQuestion { question: q1, how: QuestionEnd::Unproven, why: text() }, "nnnnyyyyyn"),
-        (Command::CloseQuestion { question: q2, how: QuestionEnd::Unproven, why: text() }, "nnnnynnyyn"),
+        (
+            Command::CloseQuestion { question: q1, how: QuestionEnd::Unproven, why: text() },
+            "nnnnyyyyyn",
+        ),
+        (
+            Command::CloseQuestion { question: q2, how: QuestionEnd::Unproven, why: text() },
+            "nnnnynnyyn",
+        ),
         // Everyone except readers. An upload token may add files to its own stream.
         (add("metrics", file()), "nynyyyyyyy"),
         (add("war-room", file()), "nnnyyyyyyy"),
         (add("metrics", Material::Paste), "nnnyyyyyyy"),
         (ask("metrics"), "nnnyyyyyyy"),
-        (Command::AnswerQuestion { question: q1, evidence: Vec::new(), text: text() }, "nnnyyyyyyy"),
-        (record("text", Vec::new()), "nnnyyyyyyy"),
-        (Command::CompleteFinding { finding: FindingId(1), reasoning: None, ruled_out: None, could_not_check: None }, "nnnyyyyyyy"),
-        (Command::AmendFinding { finding: FindingId(1), text: text(), why: Amendment::Slip }, "nnnyyyyyyy"),
-        (Command::RetractClaim { claim: FindingId(1).into(), killed_by: Vec::new(), why: text(), believed: text() }, "nnnyyyyyyy"),
-        (Command::Mend(FixCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
-        (Command::Document(DocumentCommand::Write { part: Part::Summary, text: text() }), "nnnyyyyyyy"),
-        (Command::Document(DocumentCommand::Pin { id: ParagraphId(1).into(), pinned: true }), "nnnyyyyyyy"),
-        (Command::Document(DocumentCommand::Comment { on: ParagraphId(1).into(), text: text() }), "nnnyyyyyyy"),
         (
-            Command::FollowUp(FollowUpCommand::Record { text: text(), answers: None, owner: text(), due: None, ticket: text() }),
+            Command::AnswerQuestion { question: q1, evidence: Vec::new(), text: text() },
             "nnnyyyyyyy",
         ),
-        (Command::FollowUp(FollowUpCommand::Assign { follow_up: FollowUpId(1), owner: text(), due: None, ticket: text() }), "nnnyyyyyyy"),
-        (Command::FollowUp(FollowUpCommand::Close { follow_up: FollowUpId(1), done: true, why: text() }), "nnnyyyyyyy"),
-        // Only people publish, sign and verify fixes.
-        (Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }), "nnnyyyyyyn"),
-        (Command::Document(DocumentCommand::Sign { version: 1 }), "nnnyyyyyyn"),
-        (Command::Mend(FixCommand::Check { finding: FindingId(1), holds: true, why: text() }), "nnnyyyyyyn"),
-        // Only people reaffirm claims.
-        (Command::AffirmClaims { claims: vec![ParagraphId(1).into()], why: text() }, "nnnyyyyyyn"),
-        (Command::NoteHunch { text: text() }, "nnnyyyyyyy"),
-        (Command::ProposeHypothesis { hunch: None, text: text(), refuters: Vec::new() }, "nnnyyyyyyy"),
+        (record("text", Vec::new()), "nnnyyyyyyy"),
         (
-            Command::AddRefuters {
-                hypothesis: h1,
-                refuters: vec![NewRefuter::Ask { observation: text(), stream: "metrics".into(), component: None, window: None }],
+            Command::CompleteFinding {
+                finding: FindingId(1),
+                reasoning: None,
+                ruled_out: None,
+                could_not_check: None,
             },
             "nnnyyyyyyy",
         ),
-        (Command::LookFor { question: q1, observed: Observed::Yes, evidence: Vec::new(), text: text() }, "nnnyyyyyyy"),
-        (Command::RelateHypothesis { hypothesis: h1, relation: Relation::RivalOf, other: h2 }, "nnnyyyyyyy"),
-        (Command::RateEvidence { hypothesis: h1, evidence: EvidenceId(1), rating: Rating::Neutral }, "nnnyyyyyyy"),
+        (
+            Command::AmendFinding { finding: FindingId(1), text: text(), why: Amendment::Slip },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::RetractClaim {
+                claim: FindingId(1).into(),
+                killed_by: Vec::new(),
+                why: text(),
+                believed: text(),
+            },
+            "nnnyyyyyyy",
+        ),
+        (Command::Mend(FixCommand::Mend { finding: FindingId(1), by: text() }), "nnnyyyyyyy"),
+        (
+            Command::Document(DocumentCommand::Write { part: Part::Summary, text: text() }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Document(DocumentCommand::Pin { id: ParagraphId(1).into(), pinned: true }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Document(DocumentCommand::Comment { on: ParagraphId(1).into(), text: text() }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::FollowUp(FollowUpCommand::Record {
+                text: text(),
+                answers: None,
+                owner: text(),
+                due: None,
+                ticket: text(),
+            }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::FollowUp(FollowUpCommand::Assign {
+                follow_up: FollowUpId(1),
+                owner: text(),
+                due: None,
+                ticket: text(),
+            }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::FollowUp(FollowUpCommand::Close {
+                follow_up: FollowUpId(1),
+                done: true,
+                why: text(),
+            }),
+            "nnnyyyyyyy",
+        ),
+        // Only people publish, sign and verify fixes.
+        (
+            Command::Document(DocumentCommand::Publish { profile: Profile::Internal, why: text() }),
+            "nnnyyyyyyn",
+        ),
+        (Command::Document(DocumentCommand::Sign { version: 1 }), "nnnyyyyyyn"),
+        (
+            Command::Mend(FixCommand::Check { finding: FindingId(1), holds: true, why: text() }),
+            "nnnyyyyyyn",
+        ),
+        // Only people reaffirm claims.
+        (Command::AffirmClaims { claims: vec![ParagraphId(1).into()], why: text() }, "nnnyyyyyyn"),
+        (Command::NoteHunch { text: text() }, "nnnyyyyyyy"),
+        (
+            Command::ProposeHypothesis { hunch: None, text: text(), refuters: Vec::new() },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::AddRefuters {
+                hypothesis: h1,
+                refuters: vec![NewRefuter::Ask {
+                    observation: text(),
+                    stream: "metrics".into(),
+                    component: None,
+                    window: None,
+                }],
+            },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::LookFor {
+                question: q1,
+                observed: Observed::Yes,
+                evidence: Vec::new(),
+                text: text(),
+            },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::RelateHypothesis { hypothesis: h1, relation: Relation::RivalOf, other: h2 },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::RateEvidence {
+                hypothesis: h1,
+                evidence: EvidenceId(1),
+                rating: Rating::Neutral,
+            },
+            "nnnyyyyyyy",
+        ),
         (Command::ExpectAnswer { question: q1, hypothesis: h1, answer: text() }, "nnnyyyyyyy"),
         // Only people decide between cause and trigger.
         (Command::DemoteHypothesis { hypothesis: h1, why: text() }, "nnnyyyyyyn"),
         (Command::ProposeCause { hypothesis: h1, rival: h2, text: text() }, "nnnyyyyyyn"),
         // Only people score, waive controls and explain. Agents may predict and note
         // contradictions.
-        (Command::ScorePrediction { prediction: PredictionId(1), score: Score::Hit, evidence: Vec::new(), why: text() }, "nnnyyyyyyn"),
+        (
+            Command::ScorePrediction {
+                prediction: PredictionId(1),
+                score: Score::Hit,
+                evidence: Vec::new(),
+                why: text(),
+            },
+            "nnnyyyyyyn",
+        ),
         (Command::ExcuseAbsence { evidence: EvidenceId(1), why: text() }, "nnnyyyyyyn"),
-        (Command::ExplainContradiction { contradiction: ContradictionId(1), text: text() }, "nnnyyyyyyn"),
+        (
+            Command::ExplainContradiction { contradiction: ContradictionId(1), text: text() },
+            "nnnyyyyyyn",
+        ),
         (
             Command::SealPrediction(NewPrediction {
                 stream: "metrics".into(),
@@ -182,22 +328,77 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::NoteContradiction { text: text(), sides: Vec::new() }, "nnnyyyyyyy"),
         // Any contributor proposes and measures actions, the coordinator approves, and a person
         // records them as done.
-        (Command::Action(ActionCommand::Propose { text: text(), how: text(), effect: None }), "nnnyyyyyyy"),
-        (Command::Action(ActionCommand::Expect { action: ActionId(1), effect: effect() }), "nnnyyyyyyy"),
-        (Command::Action(ActionCommand::Decide { action: ActionId(1), approve: true, why: text() }), "nnnnynnyyn"),
-        (Command::Action(ActionCommand::Done { action: None, text: text(), by: text(), at: Micros(0), how: text() }), "nnnyyyyyyn"),
-        (Command::Action(ActionCommand::Correct { action: ActionId(1), at: Micros(0) }), "nnnyyyyyyn"),
+        (
+            Command::Action(ActionCommand::Propose { text: text(), how: text(), effect: None }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Action(ActionCommand::Expect { action: ActionId(1), effect: effect() }),
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Action(ActionCommand::Decide {
+                action: ActionId(1),
+                approve: true,
+                why: text(),
+            }),
+            "nnnnynnyyn",
+        ),
+        (
+            Command::Action(ActionCommand::Done {
+                action: None,
+                text: text(),
+                by: text(),
+                at: Micros(0),
+                how: text(),
+            }),
+            "nnnyyyyyyn",
+        ),
+        (
+            Command::Action(ActionCommand::Correct { action: ActionId(1), at: Micros(0) }),
+            "nnnyyyyyyn",
+        ),
         (Command::Action(ActionCommand::Confirm { action: ActionId(1) }), "nnnyyyyyyn"),
-        (Command::Action(ActionCommand::Measure { action: ActionId(1), before: measured(), after: measured() }), "nnnyyyyyyy"),
+        (
+            Command::Action(ActionCommand::Measure {
+                action: ActionId(1),
+                before: measured(),
+                after: measured(),
+            }),
+            "nnnyyyyyyy",
+        ),
         (Command::WriteParagraph { text: text() }, "nnnyyyyyyy"),
-        (Command::ReviseParagraph { paragraph: ParagraphId(1), bases: Vec::new(), text: text() }, "nnnyyyyyyy"),
-        (Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(new_moment()) }), "nnnyyyyyyy"),
+        (
+            Command::ReviseParagraph { paragraph: ParagraphId(1), bases: Vec::new(), text: text() },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Moment(MomentCommand::Correct {
+                moment: MomentId(1),
+                anew: Box::new(new_moment()),
+            }),
+            "nnnyyyyyyy",
+        ),
         // M-2 is ongoing and belongs to the upload token's stream.
-        (Command::Moment(MomentCommand::Correct { moment: MomentId(2), anew: Box::new(new_moment()) }), "nynyyyyyyy"),
-        (Command::Moment(MomentCommand::Name { milestone: Milestone::Onset, moment: None }), "nnnyyyyyyy"),
+        (
+            Command::Moment(MomentCommand::Correct {
+                moment: MomentId(2),
+                anew: Box::new(new_moment()),
+            }),
+            "nynyyyyyyy",
+        ),
+        (
+            Command::Moment(MomentCommand::Name { milestone: Milestone::Onset, moment: None }),
+            "nnnyyyyyyy",
+        ),
         // An upload token may add entries to its own stream.
         (Command::AddMoments { moments: vec![new_moment()] }, "nnnyyyyyyy"),
-        (Command::AddMoments { moments: vec![NewMoment { stream: Some("metrics".into()), ..new_moment() }] }, "nynyyyyyyy"),
+        (
+            Command::AddMoments {
+                moments: vec![NewMoment { stream: Some("metrics".into()), ..new_moment() }],
+            },
+            "nynyyyyyyy",
+        ),
     ]
 }
 
@@ -208,12 +409,28 @@ fn new_moment() -> NewMoment {
 fn effect() -> Effect {
     let ask = query("up").ask;
     let direction = Direction::Up;
-    Effect { stream: "metrics".into(), source: "prometheus".into(), ask, direction, before_secs: 600, settle_secs: 0, after_secs: 600 }
+    Effect {
+        stream: "metrics".into(),
+        source: "prometheus".into(),
+        ask,
+        direction,
+        before_secs: 600,
+        settle_secs: 0,
+        after_secs: 600,
+    }
 }
 
 fn measured() -> Measurement {
     let [low, median, high] = [const { String::new() }; 3];
-    Measurement { evidence: EvidenceId(1), points: 0, low, median, high, median_range: None, series: BTreeMap::new() }
+    Measurement {
+        evidence: EvidenceId(1),
+        points: 0,
+        low,
+        median,
+        high,
+        median_range: None,
+        series: BTreeMap::new(),
+    }
 }
 
 /// The table's rows for operations other than commands.
@@ -236,7 +453,10 @@ fn check(fixture: &Fixture, actor: &Actor, act: Act<'_>, expected: char, column:
         ('y', Ok(_)) => {}
         ('n', Err(refusal)) => {
             assert_eq!(refusal.kind, RefusalKind::Forbidden, "{act:?} by {column}");
-            assert!(!refusal.what.is_empty() && !refusal.why.is_empty() && !refusal.todo.is_empty(), "{act:?} by {column}");
+            assert!(
+                !refusal.what.is_empty() && !refusal.why.is_empty() && !refusal.todo.is_empty(),
+                "{act:?} by {column}"
+            );
         }
         _ => panic!("{act:?} by {column}: expected {expected}, got {answer:?}"),
     }
@@ -278,14 +498,16 @@ fn the_table_has_every_command() {
 fn refusal_explains_why_the_coordinator_cannot_query() {
     let mut fixture = fixture();
     fixture.execute(&person("max"), own("metrics", &"carla".into()));
-    let refusal = may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).expect_err("coordinates");
+    let refusal = may(&fixture.state, &person("carla"), Act::Write(&ask_query(None)))
+        .expect_err("coordinates");
     assert_eq!(refusal.why, "the coordinator evaluates evidence and cannot run queries");
 }
 
 #[test]
 fn solo_coordinator_may_query() {
     let mut fixture = Fixture::empty();
-    let metrics = NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None };
+    let metrics =
+        NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None };
     fixture.execute(&person("carla"), open_incident(vec![metrics], true));
     assert!(may(&fixture.state, &person("carla"), Act::Write(&ask_query(None))).is_ok());
 }
@@ -304,12 +526,20 @@ fn account_that_joined_as_reader_cannot_write() {
     fixture.execute(&person("lena"), Command::Join { role: Role::Reader });
     let write = Command::WriteParagraph { text: "text".into() };
     assert!(may(&fixture.state, &person("lena"), Act::Write(&write)).is_err());
-    assert!(may(&fixture.state, &person("lena"), Act::Write(&Command::Join { role: Role::Investigator })).is_ok());
+    assert!(
+        may(
+            &fixture.state,
+            &person("lena"),
+            Act::Write(&Command::Join { role: Role::Investigator })
+        )
+        .is_ok()
+    );
 }
 
 #[test]
 fn unknown_stream_is_missing_rather_than_forbidden() {
     let command = Command::OwnStream { stream: "nowhere".into(), owner: None };
-    let refusal = may(&fixture().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
+    let refusal =
+        may(&fixture().state, &person("max"), Act::Write(&command)).expect_err("no such stream");
     assert_eq!(refusal.kind, RefusalKind::Missing);
 }

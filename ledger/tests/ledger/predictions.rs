@@ -40,25 +40,51 @@ fn surviving(fixture: &mut Fixture) -> HypothesisId {
     };
     fixture.execute(
         &person("max"),
-        Command::ProposeHypothesis { hunch: None, text: "The stall follows leadership.".into(), refuters: vec![refuter] },
+        Command::ProposeHypothesis {
+            hunch: None,
+            text: "The stall follows leadership.".into(),
+            refuters: vec![refuter],
+        },
     );
     let hypothesis = *fixture.state.hypotheses.last_key_value().expect("a hypothesis").0;
     let question = *fixture.state.questions.last_key_value().expect("its question").0;
     let seen = fixture.run_query(Outcome::Value, "8");
-    fixture.execute(&person("max"), Command::LookFor { question, observed: Observed::No, evidence: vec![seen], text: String::new() });
+    fixture.execute(
+        &person("max"),
+        Command::LookFor {
+            question,
+            observed: Observed::No,
+            evidence: vec![seen],
+            text: String::new(),
+        },
+    );
     hypothesis
 }
 
 fn state(fixture: &Fixture, hypothesis: HypothesisId) -> HypothesisState {
-    state_of(&fixture.state, fixture.state.hypotheses.get(&hypothesis).expect("the hypothesis exists"))
+    state_of(
+        &fixture.state,
+        fixture.state.hypotheses.get(&hypothesis).expect("the hypothesis exists"),
+    )
 }
 
 #[test]
 fn one_command_seals_and_runs() {
     let mut fixture = Fixture::open();
-    let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else { panic!("expected a query command") };
+    let Command::AskQuery { stream, source, query, policy, .. } = ask_query(None) else {
+        panic!("expected a query command")
+    };
     let expects = Some(expecting("864 ± 5", None));
-    let both = Command::AskQuery { stream, source, query, policy, question: None, rerun_of: None, control_of: None, expects };
+    let both = Command::AskQuery {
+        stream,
+        source,
+        query,
+        policy,
+        question: None,
+        rerun_of: None,
+        control_of: None,
+        expects,
+    };
     let result = fixture.execute(&person("max"), both);
     assert_eq!(result.ids, [P1.into(), EvidenceId(1).into()], "the seal comes before the run");
     fixture.advance_secs(1);
@@ -76,16 +102,23 @@ fn evidence_that_is_older_than_the_seal_is_refused_with_both_times() {
     fixture.advance_secs(60);
     fixture.execute(&person("max"), seal("864", None));
     fixture.advance_secs(60);
-    let refusal = fixture.try_execute(&person("max"), &score(Score::Hit, vec![old])).expect_err("the evidence predates the seal");
+    let refusal = fixture
+        .try_execute(&person("max"), &score(Score::Hit, vec![old]))
+        .expect_err("the evidence predates the seal");
     assert_eq!(refusal.kind, RefusalKind::Invalid);
     let (executed, sealed) = (START.plus_secs(1), START.plus_secs(61));
-    assert!(refusal.why.contains(&executed.day_time()) && refusal.why.contains(&sealed.day_time()), "{refusal}");
+    assert!(
+        refusal.why.contains(&executed.day_time()) && refusal.why.contains(&sealed.day_time()),
+        "{refusal}"
+    );
 }
 
 #[test]
 fn known_result_is_excluded_from_the_hit_rate() {
     let mut fixture = Fixture::open();
-    let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else { panic!("expected a query command") };
+    let Command::AskQuery { stream, source, policy, .. } = ask_query(None) else {
+        panic!("expected a query command")
+    };
     let asked = |expects| Command::AskQuery {
         stream: stream.clone(),
         source: source.clone(),
@@ -125,7 +158,13 @@ fn only_a_person_scores() {
     fixture.execute(&person("max"), seal("864", None));
     let shown = fixture.run_query(Outcome::Value, "864");
     let agent = Actor { nature: ActorKind::Agent, ..person("bot") };
-    assert_eq!(fixture.try_execute(&agent, &score(Score::Hit, vec![shown])).expect_err("agents do not judge").kind, RefusalKind::Forbidden);
+    assert_eq!(
+        fixture
+            .try_execute(&agent, &score(Score::Hit, vec![shown]))
+            .expect_err("agents do not judge")
+            .kind,
+        RefusalKind::Forbidden
+    );
 }
 
 #[test]
@@ -134,8 +173,19 @@ fn undecidable_score_needs_a_reason() {
     fixture.execute(&person("max"), seal("864", None));
     assert!(fixture.try_execute(&person("max"), &score(Score::NotDecidable, Vec::new())).is_err());
     let why = "The exporter was down.".to_owned();
-    fixture.execute(&person("max"), Command::ScorePrediction { prediction: P1, score: Score::NotDecidable, evidence: Vec::new(), why });
-    assert!(fixture.try_execute(&person("max"), &score(Score::Hit, Vec::new())).is_err(), "a hit requires evidence");
+    fixture.execute(
+        &person("max"),
+        Command::ScorePrediction {
+            prediction: P1,
+            score: Score::NotDecidable,
+            evidence: Vec::new(),
+            why,
+        },
+    );
+    assert!(
+        fixture.try_execute(&person("max"), &score(Score::Hit, Vec::new())).is_err(),
+        "a hit requires evidence"
+    );
 }
 
 #[test]
@@ -147,7 +197,8 @@ fn prediction_needs_a_subject() {
         concerns: None,
         about: " ".into(),
     });
-    let refusal = fixture.try_execute(&person("max"), &nothing).expect_err("the subject is missing");
+    let refusal =
+        fixture.try_execute(&person("max"), &nothing).expect_err("the subject is missing");
     assert!(refusal.todo.contains("dump"), "{}", refusal.todo);
 }
 
@@ -161,8 +212,12 @@ fn miss_contradicts_the_hypothesis_until_its_evidence_is_retracted() {
     fixture.execute(&person("max"), score(Score::Miss, vec![shown]));
     assert_eq!(state(&fixture, hypothesis), HypothesisState::Contradicted);
     let refuting = fixture.run_query(Outcome::Value, "1");
-    let retract =
-        Command::RetractClaim { claim: shown.into(), killed_by: vec![refuting], why: "Another cluster.".into(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: shown.into(),
+        killed_by: vec![refuting],
+        why: "Another cluster.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
     assert_eq!(state(&fixture, hypothesis), HypothesisState::Surviving(1));
 }

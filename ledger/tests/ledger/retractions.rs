@@ -5,7 +5,10 @@ use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, apply, fold};
 use ledger::command::{Command, NewMoment};
-use ledger::event::{AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, MomentKind, Occurred, Precision, Provenance};
+use ledger::event::{
+    AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, MomentKind, Occurred, Precision,
+    Provenance,
+};
 use ledger::id::{AnyId, EvidenceId, FindingId, MomentId, ParagraphId, RetractionId};
 use ledger::refusal::RefusalKind;
 use ledger::state::State;
@@ -27,7 +30,12 @@ fn flags_of(state: &State, id: AnyId) -> Option<RetractionWarning> {
 }
 
 fn retract(claim: impl Into<AnyId>, killed_by: EvidenceId) -> Command {
-    Command::RetractClaim { claim: claim.into(), killed_by: vec![killed_by], why: "It always reads zero.".into(), believed: String::new() }
+    Command::RetractClaim {
+        claim: claim.into(),
+        killed_by: vec![killed_by],
+        why: "It always reads zero.".into(),
+        believed: String::new(),
+    }
 }
 
 fn affirm(claims: &[AnyId]) -> Command {
@@ -40,7 +48,8 @@ fn chain() -> (Fixture, EvidenceId) {
     fixture.record_finding("The queue is fine.");
     let other = fixture.run_query(Outcome::Value, "7");
     fixture.execute(&person("max"), record("So it is elsewhere: F-1.", vec![other]));
-    fixture.execute(&person("carla"), Command::WriteParagraph { text: "Elsewhere, says F-2.".into() });
+    fixture
+        .execute(&person("carla"), Command::WriteParagraph { text: "Elsewhere, says F-2.".into() });
     let refuting = fixture.run_query(Outcome::Value, "500");
     (fixture, refuting)
 }
@@ -49,10 +58,11 @@ fn chain() -> (Fixture, EvidenceId) {
 fn retracting_evidence_flags_transitive_dependents() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(EvidenceId(1), refuting));
-    let through: Vec<Option<AnyId>> = [FindingId(1).into(), FindingId(2).into(), ParagraphId(1).into()]
-        .into_iter()
-        .map(|id: AnyId| flags_of(&fixture.state, id).expect("marked").falls[0].through)
-        .collect();
+    let through: Vec<Option<AnyId>> =
+        [FindingId(1).into(), FindingId(2).into(), ParagraphId(1).into()]
+            .into_iter()
+            .map(|id: AnyId| flags_of(&fixture.state, id).expect("marked").falls[0].through)
+            .collect();
     assert_eq!(through, [None, Some(FindingId(1).into()), Some(FindingId(2).into())]);
 }
 
@@ -68,9 +78,15 @@ fn warning_counts_lost_and_total_supports() {
 fn page_separates_unsupported_from_partly_supported_claims() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
-    let page = retraction_page(&fixture.state, &names(), &"carla".into(), RetractionId(1)).expect("a page");
-    let ids = |dependents: &[ledger::view::finding::Dependent]| dependents.iter().map(|item| item.id).collect::<Vec<_>>();
-    assert_eq!((ids(&page.rests), ids(&page.leans)), (vec![ParagraphId(1).into()], vec![FindingId(2).into()]));
+    let page = retraction_page(&fixture.state, &names(), &"carla".into(), RetractionId(1))
+        .expect("a page");
+    let ids = |dependents: &[ledger::view::finding::Dependent]| {
+        dependents.iter().map(|item| item.id).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        (ids(&page.rests), ids(&page.leans)),
+        (vec![ParagraphId(1).into()], vec![FindingId(2).into()])
+    );
 }
 
 #[test]
@@ -78,7 +94,13 @@ fn reaffirming_clears_a_claim_and_its_dependents() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     fixture.execute(&person("max"), affirm(&[FindingId(2).into()]));
-    assert_eq!([flags_of(&fixture.state, FindingId(2).into()), flags_of(&fixture.state, ParagraphId(1).into())], [None, None]);
+    assert_eq!(
+        [
+            flags_of(&fixture.state, FindingId(2).into()),
+            flags_of(&fixture.state, ParagraphId(1).into())
+        ],
+        [None, None]
+    );
 }
 
 #[test]
@@ -88,7 +110,10 @@ fn later_retraction_flags_a_reaffirmed_claim_again() {
     fixture.execute(&person("max"), affirm(&[FindingId(2).into()]));
     fixture.execute(&person("max"), retract(EvidenceId(2), refuting));
     let dependencies = flags_of(&fixture.state, FindingId(2).into()).expect("marked").falls;
-    assert_eq!(dependencies.iter().map(|dependency| dependency.claim).collect::<Vec<_>>(), [EvidenceId(2).into()]);
+    assert_eq!(
+        dependencies.iter().map(|dependency| dependency.claim).collect::<Vec<_>>(),
+        [EvidenceId(2).into()]
+    );
 }
 
 #[test]
@@ -103,14 +128,20 @@ fn reaffirming_an_unflagged_claim_does_nothing() {
 fn retracted_claim_cannot_be_reaffirmed() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
-    let refusal = fixture.try_execute(&person("max"), &affirm(&[FindingId(1).into()])).expect_err("already retracted");
-    assert_eq!((refusal.kind, refusal.why.as_str()), (RefusalKind::Conflict, "F-1 was already retracted, see R-1"));
+    let refusal = fixture
+        .try_execute(&person("max"), &affirm(&[FindingId(1).into()]))
+        .expect_err("already retracted");
+    assert_eq!(
+        (refusal.kind, refusal.why.as_str()),
+        (RefusalKind::Conflict, "F-1 was already retracted, see R-1")
+    );
 }
 
 #[test]
 fn timeline_entry_can_be_retracted() {
     let (mut fixture, refuting) = chain();
-    let moments = vec![NewMoment::at(Occurred::point(fixture.now, Precision::Minute), "It restarted.")];
+    let moments =
+        vec![NewMoment::at(Occurred::point(fixture.now, Precision::Minute), "It restarted.")];
     fixture.execute(&person("max"), Command::AddMoments { moments });
     fixture.execute(&person("max"), retract(MomentId(1), refuting));
     let page = moment_page(&fixture.state, &names(), &"carla".into(), MomentId(1)).expect("a page");
@@ -123,15 +154,24 @@ fn paragraphs_questions_and_retractions_cannot_be_retracted() {
     fixture.execute(&person("max"), retract(FindingId(1), refuting));
     for claim in ["N-1", "Q-1", "R-1"] {
         let claim: AnyId = claim.parse().expect("an id");
-        let refusal = fixture.try_execute(&person("max"), &retract(claim, refuting)).expect_err("not a retractable claim");
-        assert_eq!((refusal.kind, refusal.why.starts_with(&claim.to_string())), (RefusalKind::Invalid, true), "{}", refusal.why);
+        let refusal = fixture
+            .try_execute(&person("max"), &retract(claim, refuting))
+            .expect_err("not a retractable claim");
+        assert_eq!(
+            (refusal.kind, refusal.why.starts_with(&claim.to_string())),
+            (RefusalKind::Invalid, true),
+            "{}",
+            refusal.why
+        );
     }
 }
 
 #[test]
 fn evidence_cannot_justify_its_own_retraction() {
     let (mut fixture, _) = chain();
-    let refusal = fixture.try_execute(&person("max"), &retract(EvidenceId(1), EvidenceId(1))).expect_err("it is the same");
+    let refusal = fixture
+        .try_execute(&person("max"), &retract(EvidenceId(1), EvidenceId(1)))
+        .expect_err("it is the same");
     assert_eq!(refusal.why, "E-1 cannot be the evidence for its own retraction");
 }
 
@@ -139,7 +179,9 @@ fn evidence_cannot_justify_its_own_retraction() {
 fn retracted_evidence_cannot_support_a_new_finding() {
     let (mut fixture, refuting) = chain();
     fixture.execute(&person("max"), retract(EvidenceId(1), refuting));
-    let refusal = fixture.try_execute(&person("max"), &record("Still fine.", vec![EvidenceId(1)])).expect_err("already retracted");
+    let refusal = fixture
+        .try_execute(&person("max"), &record("Still fine.", vec![EvidenceId(1)]))
+        .expect_err("already retracted");
     assert_eq!(refusal.why, "E-1 was retracted, see R-1");
 }
 
@@ -166,26 +208,32 @@ fn cites() -> impl Strategy<Value = Vec<Cite>> {
 /// Generates ledgers with arbitrary citations (including cycles), retractions, reaffirmations and
 /// revisions.
 fn ledgers() -> impl Strategy<Value = Vec<Event>> {
-    let written = (0..ITEMS_PER_KIND, 0..3_u32, cites()).prop_map(|(number, kind, cites)| match kind {
-        0 => Event::FindingRecorded {
-            finding: FindingId(number + 1),
-            stream: "metrics".into(),
-            text: String::new(),
-            cites,
-            severity: None,
-            pass: 0,
-        },
-        1 => Event::ParagraphWritten { paragraph: ParagraphId(number + 1), pass: 0, text: String::new(), cites },
-        _ => Event::MomentAdded {
-            moment: MomentId(number + 1),
-            occurred: Occurred::point(Micros(0), Precision::Day),
-            text: String::new(),
-            cites,
-            stream: None,
-            kind: MomentKind::Moment,
-            told: Provenance::default(),
-        },
-    });
+    let written =
+        (0..ITEMS_PER_KIND, 0..3_u32, cites()).prop_map(|(number, kind, cites)| match kind {
+            0 => Event::FindingRecorded {
+                finding: FindingId(number + 1),
+                stream: "metrics".into(),
+                text: String::new(),
+                cites,
+                severity: None,
+                pass: 0,
+            },
+            1 => Event::ParagraphWritten {
+                paragraph: ParagraphId(number + 1),
+                pass: 0,
+                text: String::new(),
+                cites,
+            },
+            _ => Event::MomentAdded {
+                moment: MomentId(number + 1),
+                occurred: Occurred::point(Micros(0), Precision::Day),
+                text: String::new(),
+                cites,
+                stream: None,
+                kind: MomentKind::Moment,
+                told: Provenance::default(),
+            },
+        });
     let amended = (0..ITEMS_PER_KIND, cites()).prop_map(|(number, cites)| Event::FindingAmended {
         finding: FindingId(number + 1),
         old: String::new(),
@@ -193,23 +241,30 @@ fn ledgers() -> impl Strategy<Value = Vec<Event>> {
         cites,
         why: Amendment::Slip,
     });
-    let revised = (0..ITEMS_PER_KIND, 0..30_u64, cites()).prop_map(|(number, base, cites)| Event::ParagraphRevised {
-        paragraph: ParagraphId(number + 1),
-        bases: vec![base],
-        text: String::new(),
-        cites,
+    let revised = (0..ITEMS_PER_KIND, 0..30_u64, cites()).prop_map(|(number, base, cites)| {
+        Event::ParagraphRevised {
+            paragraph: ParagraphId(number + 1),
+            bases: vec![base],
+            text: String::new(),
+            cites,
+        }
     });
-    let retracted = (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| Event::ClaimRetracted {
-        retraction: RetractionId(retraction),
-        claim: item_id(number),
-        killed_by: Vec::new(),
-        why: String::new(),
-        believed: String::new(),
-    });
-    let affirmed = (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| Event::ClaimsAffirmed {
-        claims: vec![AffirmedClaim { claim: item_id(number), despite: vec![RetractionId(retraction)] }],
-        why: String::new(),
-    });
+    let retracted =
+        (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| Event::ClaimRetracted {
+            retraction: RetractionId(retraction),
+            claim: item_id(number),
+            killed_by: Vec::new(),
+            why: String::new(),
+            believed: String::new(),
+        });
+    let affirmed =
+        (0..ITEMS_PER_KIND * 4, 1..9_u32).prop_map(|(number, retraction)| Event::ClaimsAffirmed {
+            claims: vec![AffirmedClaim {
+                claim: item_id(number),
+                despite: vec![RetractionId(retraction)],
+            }],
+            why: String::new(),
+        });
     let evidence = (1..=ITEMS_PER_KIND).map(|number| Event::EvidenceAdded {
         evidence: EvidenceId(number),
         stream: "metrics".into(),
@@ -219,7 +274,10 @@ fn ledgers() -> impl Strategy<Value = Vec<Event>> {
         question: None,
     });
     let evidence: Vec<Event> = evidence.collect();
-    let later = prop::collection::vec(prop_oneof![6 => written, 1 => amended, 1 => revised, 2 => retracted, 1 => affirmed], 0..60);
+    let later = prop::collection::vec(
+        prop_oneof![6 => written, 1 => amended, 1 => revised, 2 => retracted, 1 => affirmed],
+        0..60,
+    );
     later.prop_map(move |later| evidence.iter().cloned().chain(later).collect())
 }
 
@@ -227,7 +285,13 @@ fn ledgers() -> impl Strategy<Value = Vec<Event>> {
 /// not reaffirmed despite it and depends on the retracted claim or on an item it already flags.
 fn reference_flags(state: &State) -> BTreeSet<(AnyId, RetractionId)> {
     let mut depends: BTreeMap<AnyId, Vec<AnyId>> = BTreeMap::new();
-    let supporting = |cites: &[Cite]| cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).map(|cite| cite.id).collect::<Vec<_>>();
+    let supporting = |cites: &[Cite]| {
+        cites
+            .iter()
+            .filter(|cite| cite.how == CitationKind::RestsOn)
+            .map(|cite| cite.id)
+            .collect::<Vec<_>>()
+    };
     for finding in state.findings.values() {
         depends.insert(finding.id.into(), supporting(&finding.cites));
     }
@@ -235,16 +299,25 @@ fn reference_flags(state: &State) -> BTreeSet<(AnyId, RetractionId)> {
         depends.insert(moment.id.into(), supporting(&moment.cites));
     }
     for paragraph in state.paragraphs.values() {
-        let heads = paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq));
-        depends.insert(paragraph.id.into(), heads.flat_map(|version| supporting(&version.cites)).collect());
+        let heads = paragraph
+            .versions
+            .iter()
+            .filter(|version| paragraph.heads.contains(&version.stamp.seq));
+        depends.insert(
+            paragraph.id.into(),
+            heads.flat_map(|version| supporting(&version.cites)).collect(),
+        );
     }
-    let affirmed = |id: AnyId, retraction| state.affirmed.get(&id).into_iter().flatten().any(|item| item.despite.contains(&retraction));
+    let affirmed = |id: AnyId, retraction| {
+        state.affirmed.get(&id).into_iter().flatten().any(|item| item.despite.contains(&retraction))
+    };
     let mut flags = BTreeSet::new();
     loop {
         let before = flags.len();
         for (id, cited) in depends.iter().filter(|(id, _)| !state.fallen.contains_key(id)) {
             for (claim, retraction) in &state.fallen {
-                let reached = cited.iter().any(|item| item == claim || flags.contains(&(*item, *retraction)));
+                let reached =
+                    cited.iter().any(|item| item == claim || flags.contains(&(*item, *retraction)));
                 if reached && !affirmed(*id, *retraction) {
                     flags.insert((*id, *retraction));
                 }
@@ -273,9 +346,20 @@ proptest! {
 
 #[test]
 fn reaffirming_an_unknown_claim_is_a_problem() {
-    let affirmed =
-        Event::ClaimsAffirmed { claims: vec![AffirmedClaim { claim: FindingId(9).into(), despite: Vec::new() }], why: String::new() };
+    let affirmed = Event::ClaimsAffirmed {
+        claims: vec![AffirmedClaim { claim: FindingId(9).into(), despite: Vec::new() }],
+        why: String::new(),
+    };
     let mut state = State::default();
-    apply(&mut state, &Entry { seq: 1, at: Micros(0), wall: Micros(0), actor: "max".into(), event: Content::Event(affirmed) });
+    apply(
+        &mut state,
+        &Entry {
+            seq: 1,
+            at: Micros(0),
+            wall: Micros(0),
+            actor: "max".into(),
+            event: Content::Event(affirmed),
+        },
+    );
     assert_eq!(state.problems[0].what, "names F-9, which is not there");
 }

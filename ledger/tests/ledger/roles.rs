@@ -14,7 +14,8 @@ fn hand_over(to: &str) -> Command {
 /// Opens a solo incident with one metrics stream.
 fn solo_incident() -> Fixture {
     let mut fixture = Fixture::empty();
-    let streams = vec![NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None }];
+    let streams =
+        vec![NewStream { name: "Metrics".into(), source: Some("prometheus".into()), owner: None }];
     fixture.execute(&person("max"), open_incident(streams, true));
     fixture
 }
@@ -30,7 +31,9 @@ fn handover_swaps_roles_and_streams() {
     fixture.execute(&person("carla"), hand_over("max"));
     assert_eq!(fixture.state.incident.as_ref().expect("open").coordinator, "max".into());
     assert_eq!(fixture.state.members[&"carla".into()].role, Role::Investigator);
-    let refusal = fixture.try_execute(&person("max"), &crate::fixture::ask_query(None)).expect_err("the coordinator cannot query");
+    let refusal = fixture
+        .try_execute(&person("max"), &crate::fixture::ask_query(None))
+        .expect_err("the coordinator cannot query");
     assert_eq!(refusal.kind, RefusalKind::Forbidden);
     // The handover also gave Max's stream to Carla.
     fixture.execute(&person("carla"), crate::fixture::ask_query(None));
@@ -39,10 +42,25 @@ fn handover_swaps_roles_and_streams() {
 #[test]
 fn handover_requires_a_member_with_write_access() {
     let mut fixture = Fixture::open();
-    assert_eq!(fixture.try_execute(&person("carla"), &hand_over("nobody")).expect_err("not a member").kind, RefusalKind::Missing);
+    assert_eq!(
+        fixture.try_execute(&person("carla"), &hand_over("nobody")).expect_err("not a member").kind,
+        RefusalKind::Missing
+    );
     fixture.execute(&person("rita"), Command::Join { role: Role::Reader });
-    assert_eq!(fixture.try_execute(&person("carla"), &hand_over("rita")).expect_err("read-only member").kind, RefusalKind::Invalid);
-    assert_eq!(fixture.try_execute(&person("max"), &hand_over("max")).expect_err("not the coordinator").kind, RefusalKind::Forbidden);
+    assert_eq!(
+        fixture
+            .try_execute(&person("carla"), &hand_over("rita"))
+            .expect_err("read-only member")
+            .kind,
+        RefusalKind::Invalid
+    );
+    assert_eq!(
+        fixture
+            .try_execute(&person("max"), &hand_over("max"))
+            .expect_err("not the coordinator")
+            .kind,
+        RefusalKind::Forbidden
+    );
 }
 
 #[test]
@@ -60,8 +78,13 @@ fn responder_can_write_but_not_query() {
         },
     );
     assert_eq!(fixture.state.members[&"guest".into()].role, Role::Responder);
-    fixture.execute(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("guest".into()) });
-    let refusal = fixture.try_execute(&guest, &crate::fixture::ask_query(None)).expect_err("a responder cannot query");
+    fixture.execute(
+        &person("max"),
+        Command::OwnStream { stream: "metrics".into(), owner: Some("guest".into()) },
+    );
+    let refusal = fixture
+        .try_execute(&guest, &crate::fixture::ask_query(None))
+        .expect_err("a responder cannot query");
     assert!(refusal.why.contains("respond"), "{refusal}");
 }
 
@@ -76,7 +99,11 @@ fn solo_finding_needs_review_until_someone_else_reaffirms_it() {
         why: "Read the same in the group's description.".into(),
     };
     let own = affirm(&fixture);
-    assert_eq!(fixture.execute(&person("max"), own).seq, fixture.state.seq, "self-review has no effect");
+    assert_eq!(
+        fixture.execute(&person("max"), own).seq,
+        fixture.state.seq,
+        "self-review has no effect"
+    );
     assert!(needs_review(&fixture));
     let other = affirm(&fixture);
     fixture.execute(&person("lena"), other);
@@ -90,9 +117,15 @@ fn ending_solo_mode_reassigns_streams() {
     fixture.execute(&person("max"), record("Eight consumers fetch everything.", vec![evidence]));
     fixture.execute(&person("lena"), Command::Join { role: Role::Investigator });
     fixture.execute(&person("max"), Command::EndSolo { streams_to: Some("lena".into()) });
-    assert_eq!(fixture.state.stream(&"metrics".into()).expect("a stream").owner, Some("lena".into()));
     assert_eq!(
-        fixture.try_execute(&person("max"), &crate::fixture::ask_query(None)).expect_err("he coordinates").kind,
+        fixture.state.stream(&"metrics".into()).expect("a stream").owner,
+        Some("lena".into())
+    );
+    assert_eq!(
+        fixture
+            .try_execute(&person("max"), &crate::fixture::ask_query(None))
+            .expect_err("he coordinates")
+            .kind,
         RefusalKind::Forbidden
     );
     assert!(needs_review(&fixture), "earlier solo findings still need review");

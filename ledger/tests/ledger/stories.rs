@@ -9,7 +9,8 @@ use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
 use ledger::actor::{Actor, ActorKind, Name};
 use ledger::command::{
-    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand,
+    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter,
+    NewStream, SystemCommand,
 };
 use ledger::event::{Material, Observed, QuestionEnd, Role, Score};
 use ledger::refusal::Refusal;
@@ -29,7 +30,8 @@ const DAY: Micros = Micros(1_788_998_400_000_000);
 
 fn check(name: &str) {
     let folder = format!("{}/../tests/stories", env!("CARGO_MANIFEST_DIR"));
-    let script = fs::read_to_string(format!("{folder}/{name}.txt")).unwrap_or_else(|error| panic!("{folder}/{name}.txt: {error}"));
+    let script = fs::read_to_string(format!("{folder}/{name}.txt"))
+        .unwrap_or_else(|error| panic!("{folder}/{name}.txt: {error}"));
     let output = play(&script);
     insta::with_settings!({ snapshot_path => "../../../tests/stories", prepend_module_to_snapshot => false, omit_expression => true }, {
         insta::assert_snapshot!(name, output);
@@ -124,41 +126,68 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             streams: Vec::new(),
             solo: false,
         }),
-        ["opens", "stream", name] => Command::OpenStream(NewStream { name: name.into(), source: None, owner: None }),
-        ["opens", "stream", name, "on", source] => {
-            Command::OpenStream(NewStream { name: name.into(), source: Some(source.into()), owner: None })
+        ["opens", "stream", name] => {
+            Command::OpenStream(NewStream { name: name.into(), source: None, owner: None })
         }
-        ["takes", "stream", stream] => Command::OwnStream { stream: stream.into(), owner: Some(who.into()) },
+        ["opens", "stream", name, "on", source] => Command::OpenStream(NewStream {
+            name: name.into(),
+            source: Some(source.into()),
+            owner: None,
+        }),
+        ["takes", "stream", stream] => {
+            Command::OwnStream { stream: stream.into(), owner: Some(who.into()) }
+        }
         ["starts", "pass", title] => Command::StartPass { title: title.into() },
-        ["asks", stream, text] => {
-            Command::AskQuestion { stream: stream.into(), text: text.into(), window: None, component: None, metric: None }
-        }
+        ["asks", stream, text] => Command::AskQuestion {
+            stream: stream.into(),
+            text: text.into(),
+            window: None,
+            component: None,
+            metric: None,
+        },
         ["takes", question] => Command::TakeQuestion { question: id(question) },
-        ["runs", "for", question, "on", stream, text, "from", start, "to", end] => Command::AskQuery {
-            stream: stream.into(),
-            source: state.stream(&stream.into()).and_then(|stream| stream.source.clone()).unwrap_or_default(),
-            query: Query {
-                ask: match stream {
-                    "metrics" => Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
-                    _ => {
-                        Ask::QueryString { index: "broker-2026.09.10".into(), text: text.into(), time_field: "@timestamp".into(), size: 20 }
-                    }
+        ["runs", "for", question, "on", stream, text, "from", start, "to", end] => {
+            Command::AskQuery {
+                stream: stream.into(),
+                source: state
+                    .stream(&stream.into())
+                    .and_then(|stream| stream.source.clone())
+                    .unwrap_or_default(),
+                query: Query {
+                    ask: match stream {
+                        "metrics" => {
+                            Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }
+                        }
+                        _ => Ask::QueryString {
+                            index: "broker-2026.09.10".into(),
+                            text: text.into(),
+                            time_field: "@timestamp".into(),
+                            size: 20,
+                        },
+                    },
+                    window: Window::new(at(start), at(end)).expect("the earlier time first"),
                 },
-                window: Window::new(at(start), at(end)).expect("the earlier time first"),
-            },
-            policy: "timeout 20 s".into(),
-            question: Some(id(question)),
-            rerun_of: None,
-            control_of: None,
-            expects: None,
-        },
-        ["adds", "code", title, "of", repository, commit, path, "to", stream] => Command::AddEvidence {
-            stream: stream.into(),
-            title: title.into(),
-            material: Material::Code { repository: repository.into(), commit: commit.into(), path: path.into(), lines: None },
-            raw: None,
-            question: None,
-        },
+                policy: "timeout 20 s".into(),
+                question: Some(id(question)),
+                rerun_of: None,
+                control_of: None,
+                expects: None,
+            }
+        }
+        ["adds", "code", title, "of", repository, commit, path, "to", stream] => {
+            Command::AddEvidence {
+                stream: stream.into(),
+                title: title.into(),
+                material: Material::Code {
+                    repository: repository.into(),
+                    commit: commit.into(),
+                    path: path.into(),
+                    lines: None,
+                },
+                raw: None,
+                question: None,
+            }
+        }
         ["finds", "for", question, "in", stream, text] => Command::RecordFinding {
             stream: stream.into(),
             text: text.into(),
@@ -174,16 +203,30 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             killed_by: ids(&words[5..].iter().map(|word| (*word).to_owned()).collect::<Vec<_>>()),
         },
         ["notes", text] => Command::NoteHunch { text: text.into() },
-        ["proposes", text, "from", hunch] => Command::ProposeHypothesis { hunch: Some(id(hunch)), text: text.into(), refuters: Vec::new() },
+        ["proposes", text, "from", hunch] => Command::ProposeHypothesis {
+            hunch: Some(id(hunch)),
+            text: text.into(),
+            refuters: Vec::new(),
+        },
         ["proposes", text, "from", hunch, "refuted", "by", observation, "in", stream] => {
-            Command::ProposeHypothesis { hunch: Some(id(hunch)), text: text.into(), refuters: vec![refuter(observation, stream)] }
+            Command::ProposeHypothesis {
+                hunch: Some(id(hunch)),
+                text: text.into(),
+                refuters: vec![refuter(observation, stream)],
+            }
         }
         ["proposes", text, "refuted", "by", observation, "in", stream] => {
-            Command::ProposeHypothesis { hunch: None, text: text.into(), refuters: vec![refuter(observation, stream)] }
+            Command::ProposeHypothesis {
+                hunch: None,
+                text: text.into(),
+                refuters: vec![refuter(observation, stream)],
+            }
         }
-        ["proposes", "the", "cause", hypothesis, "against", rival, text] => {
-            Command::ProposeCause { hypothesis: id(hypothesis), rival: id(rival), text: text.into() }
-        }
+        ["proposes", "the", "cause", hypothesis, "against", rival, text] => Command::ProposeCause {
+            hypothesis: id(hypothesis),
+            rival: id(rival),
+            text: text.into(),
+        },
         ["tests", question, "observed", observed, "by", ..] => Command::LookFor {
             question: id(question),
             observed: if observed == "yes" { Observed::Yes } else { Observed::No },
@@ -196,33 +239,58 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
             concerns: None,
             about: about.into(),
         }),
-        ["scores", prediction, "a", "hit", "by", evidence] => {
-            Command::ScorePrediction { prediction: id(prediction), score: Score::Hit, evidence: vec![id(evidence)], why: String::new() }
+        ["scores", prediction, "a", "hit", "by", evidence] => Command::ScorePrediction {
+            prediction: id(prediction),
+            score: Score::Hit,
+            evidence: vec![id(evidence)],
+            why: String::new(),
+        },
+        ["says", text, "was", "done"] => Command::Action(ActionCommand::Done {
+            action: None,
+            text: text.into(),
+            by: String::new(),
+            at: DAY,
+            how: String::new(),
+        }),
+        ["demotes", hypothesis, why] => {
+            Command::DemoteHypothesis { hypothesis: id(hypothesis), why: why.into() }
         }
-        ["says", text, "was", "done"] => {
-            Command::Action(ActionCommand::Done { action: None, text: text.into(), by: String::new(), at: DAY, how: String::new() })
+        ["reaffirms", claim, why] => {
+            Command::AffirmClaims { claims: vec![id(claim)], why: why.into() }
         }
-        ["demotes", hypothesis, why] => Command::DemoteHypothesis { hypothesis: id(hypothesis), why: why.into() },
-        ["reaffirms", claim, why] => Command::AffirmClaims { claims: vec![id(claim)], why: why.into() },
         ["writes", text] => Command::WriteParagraph { text: text.into() },
         ["rewrites", paragraph, text] => {
             let paragraph = id(paragraph);
-            let bases = state.paragraphs.get(&paragraph).map(|known| known.heads.clone()).unwrap_or_default();
+            let bases = state
+                .paragraphs
+                .get(&paragraph)
+                .map(|known| known.heads.clone())
+                .unwrap_or_default();
             Command::ReviseParagraph { paragraph, bases, text: text.into() }
         }
         ["summarizes", text] => Command::WriteStand { text: text.into() },
-        ["completes", finding, "could", "not", "check", text] => {
-            Command::CompleteFinding { finding: id(finding), reasoning: None, ruled_out: None, could_not_check: Some(text.into()) }
-        }
-        ["closes", question, "as", "answered"] => {
-            Command::CloseQuestion { question: id(question), how: QuestionEnd::Answered, why: String::new() }
-        }
+        ["completes", finding, "could", "not", "check", text] => Command::CompleteFinding {
+            finding: id(finding),
+            reasoning: None,
+            ruled_out: None,
+            could_not_check: Some(text.into()),
+        },
+        ["closes", question, "as", "answered"] => Command::CloseQuestion {
+            question: id(question),
+            how: QuestionEnd::Answered,
+            why: String::new(),
+        },
         _ => panic!("no such command: {words:?}"),
     }
 }
 
 fn refuter(observation: &str, stream: &str) -> NewRefuter {
-    NewRefuter::Ask { observation: observation.into(), stream: stream.into(), component: None, window: None }
+    NewRefuter::Ask {
+        observation: observation.into(),
+        stream: stream.into(),
+        component: None,
+        window: None,
+    }
 }
 
 /// `E-1 says value "500" "requests"`.
@@ -271,7 +339,8 @@ fn render_views(state: &State) -> String {
     for pass in note(state, &names, &who).passes {
         writeln!(out, "Pass {}. {}", pass.number, pass.title).expect("writing to a String");
         for entry in pass.entries {
-            writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0).expect("writing to a String");
+            writeln!(out, "  {} {} {}", entry.at.clock(), entry.id, entry.text.0)
+                .expect("writing to a String");
             if let Some(retracted) = entry.fallen {
                 let minutes = retracted.stood_us / 60_000_000;
                 writeln!(
@@ -290,7 +359,8 @@ fn render_views(state: &State) -> String {
         out.push_str("\n== Hypotheses ==\n");
     }
     for row in state.hypotheses.values() {
-        writeln!(out, "{} {:?}: {}", row.id, state_of(state, row), row.text).expect("writing to a String");
+        writeln!(out, "{} {:?}: {}", row.id, state_of(state, row), row.text)
+            .expect("writing to a String");
     }
     for stream in &state.streams {
         let Some(page) = stream_page(state, &names, &who, &stream.key) else { continue };
@@ -299,24 +369,32 @@ fn render_views(state: &State) -> String {
             for row in std::iter::once(chain.latest).chain(chain.earlier) {
                 let id = row.id.map(|id| id.to_string()).unwrap_or_default();
                 let place = format!("{} of {}", row.place.number, row.place.of);
-                writeln!(out, "{id}, {place}: {} -> {}", row.title, render_outcome(&row.shown)).expect("writing to a String");
+                writeln!(out, "{id}, {place}: {} -> {}", row.title, render_outcome(&row.shown))
+                    .expect("writing to a String");
             }
         }
     }
     for person in state.members.keys() {
         let Some(header) = header(state, &names, person) else { continue };
-        writeln!(out, "\nneeds {person}: {}", header.needs_you.count()).expect("writing to a String");
+        writeln!(out, "\nneeds {person}: {}", header.needs_you.count())
+            .expect("writing to a String");
     }
-    write!(out, "\n== Copy for chat ==\n{}\n", chat_copy(state, &"lock-convoy".into(), "https://inquest.example"))
-        .expect("writing to a String");
+    write!(
+        out,
+        "\n== Copy for chat ==\n{}\n",
+        chat_copy(state, &"lock-convoy".into(), "https://inquest.example")
+    )
+    .expect("writing to a String");
     out
 }
 
 fn render_flags(marked: Option<&RetractionWarning>) -> String {
     let mut out = String::new();
     for dependency in marked.into_iter().flat_map(|marked| &marked.falls) {
-        let through = dependency.through.map(|through| format!(" through {through}")).unwrap_or_default();
-        writeln!(out, "      depends on retracted {}{through}", dependency.claim).expect("writing to a String");
+        let through =
+            dependency.through.map(|through| format!(" through {through}")).unwrap_or_default();
+        writeln!(out, "      depends on retracted {}{through}", dependency.claim)
+            .expect("writing to a String");
     }
     out
 }

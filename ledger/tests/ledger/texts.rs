@@ -20,33 +20,54 @@ fn text(text: &str) -> Inline {
 fn parses_bold_code_and_links() {
     check("a **b** c", &[text("a "), Inline::Bold(vec![text("b")]), text(" c")]);
     check("`x > 1`", &[Inline::Code("x > 1".into())]);
-    check("[notes](https://example.org/a?b=c)", &[Inline::Link { text: "notes".into(), url: "https://example.org/a?b=c".into() }]);
+    check(
+        "[notes](https://example.org/a?b=c)",
+        &[Inline::Link { text: "notes".into(), url: "https://example.org/a?b=c".into() }],
+    );
 }
 
 #[test]
 fn unclosed_markup_is_text() {
-    for source in ["**open", "`open", "[a](https://example.org", "[a]", "****", "``", "[](https://example.org)"] {
+    for source in [
+        "**open",
+        "`open",
+        "[a](https://example.org",
+        "[a]",
+        "****",
+        "``",
+        "[](https://example.org)",
+    ] {
         check(source, &[text(source)]);
     }
 }
 
 #[test]
 fn other_schemes_are_text() {
-    for source in ["[a](javascript:alert(1))", "[a](data:text/html,x)", "[a](//example.org)", "[a](https://)"] {
-        assert!(parse_inline(source).iter().all(|inline| matches!(inline, Inline::Text(_))), "{source}");
+    for source in
+        ["[a](javascript:alert(1))", "[a](data:text/html,x)", "[a](//example.org)", "[a](https://)"]
+    {
+        assert!(
+            parse_inline(source).iter().all(|inline| matches!(inline, Inline::Text(_))),
+            "{source}"
+        );
     }
 }
 
 #[test]
 fn parses_ids_with_line_numbers() {
     check("see E-28:4.", &[text("see "), Inline::Id { id: id("E-28"), line: Some(4) }, text(".")]);
-    check("**F-7** fell", &[Inline::Bold(vec![Inline::Id { id: id("F-7"), line: None }]), text(" fell")]);
+    check(
+        "**F-7** fell",
+        &[Inline::Bold(vec![Inline::Id { id: id("F-7"), line: None }]), text(" fell")],
+    );
     check("F-7:3", &[Inline::Id { id: id("F-7"), line: None }, text(":3")]);
 }
 
 #[test]
 fn words_that_only_look_like_ids_are_text() {
-    for source in ["TE-17", "E-17b", "E-017", "E-0", "E-1234567890", "K-01", "/E-17", "E-17-1", "E -17"] {
+    for source in
+        ["TE-17", "E-17b", "E-017", "E-0", "E-1234567890", "K-01", "/E-17", "E-17-1", "E -17"]
+    {
         check(source, &[text(source)]);
     }
 }
@@ -73,7 +94,11 @@ fn parses_paragraphs_and_lists() {
 fn one_line_has_no_markup_and_is_cut_between_words() {
     assert_eq!(one_line("**a** `b`\n\n- E-2:9\n- d", 100), "a b E-2:9 d");
     assert_eq!(one_line("äöü äöü", 5), "äöü…");
-    assert_eq!(one_line("A leads 864, then B 771", 22), "A leads 864, then B…", "numbers are not split");
+    assert_eq!(
+        one_line("A leads 864, then B 771", 22),
+        "A leads 864, then B…",
+        "numbers are not split"
+    );
     assert_eq!(one_line("A leads 864, then", 12), "A leads 864,…");
     assert_eq!(one_line("to äöüäöüäöüäöü", 8), "to äöüäö…", "a long word is split");
 }
@@ -82,7 +107,9 @@ fn leaves(blocks: &[Block]) -> String {
     fn write(inlines: &[Inline], out: &mut String) {
         for inline in inlines {
             match inline {
-                Inline::Text(text) | Inline::Code(text) | Inline::Link { text, .. } => out.push_str(text),
+                Inline::Text(text) | Inline::Code(text) | Inline::Link { text, .. } => {
+                    out.push_str(text)
+                }
                 Inline::Bold(inner) => write(inner, out),
                 Inline::Id { id, line } => {
                     out.push_str(&id.to_string());

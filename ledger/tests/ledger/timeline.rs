@@ -18,18 +18,28 @@ use ledger::view::timeline::{Gap, TimelineParams, entries, timeline_page};
 fn the_recorded_axis_shows_every_version_of_an_entry() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] });
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] },
+    );
     fixture.now = NOON.plus_secs(90_000);
     let anew = moment(0, "Broker D blocks.");
-    fixture.execute(&person("carla"), Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }));
+    fixture.execute(
+        &person("carla"),
+        Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }),
+    );
     let labels = |axis| {
-        let rows = entries(&fixture.state, &names(), TimelineParams { axis, ..TimelineParams::default() });
+        let rows =
+            entries(&fixture.state, &names(), TimelineParams { axis, ..TimelineParams::default() });
         rows.into_iter().map(|row| (row.recorded, row.text.0, row.said)).collect::<Vec<_>>()
     };
     let (first, second) = (NOON.plus_secs(86_400), NOON.plus_secs(90_000));
     let latest = (second, "Broker D blocks.".to_owned(), Revision::Anew);
     assert_eq!(labels(Axis::Occurred), std::slice::from_ref(&latest));
-    assert_eq!(labels(Axis::Recorded), [(first, "Broker A blocks.".to_owned(), Revision::Before), latest]);
+    assert_eq!(
+        labels(Axis::Recorded),
+        [(first, "Broker A blocks.".to_owned(), Revision::Before), latest]
+    );
 }
 
 #[test]
@@ -37,11 +47,23 @@ fn a_gap_names_the_span_that_covers_it() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
     // A span from 13:00, when the incident was opened, to 18:00, and an entry at 16:00.
-    let stall = Occurred { until: Some(NOON.plus_secs(6 * 3_600)), ..Occurred::point(NOON.plus_secs(3_600), Precision::Minute) };
-    fixture
-        .execute(&person("max"), Command::AddMoments { moments: vec![NewMoment::at(stall, "Broker A blocks."), moment(240, "A dump.")] });
-    let page = timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
-    let gap = |from, to, during: Option<u32>| Gap { window: window(from, to), during: during.map(|id| MomentId(id).into()), asked: None };
+    let stall = Occurred {
+        until: Some(NOON.plus_secs(6 * 3_600)),
+        ..Occurred::point(NOON.plus_secs(3_600), Precision::Minute)
+    };
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments {
+            moments: vec![NewMoment::at(stall, "Broker A blocks."), moment(240, "A dump.")],
+        },
+    );
+    let page =
+        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
+    let gap = |from, to, during: Option<u32>| Gap {
+        window: window(from, to),
+        during: during.map(|id| MomentId(id).into()),
+        asked: None,
+    };
     // The last gap extends to the latest event.
     assert_eq!(page.gaps, [gap(60, 240, Some(1)), gap(240, 360, Some(1)), gap(360, 1_440, None)]);
     let recorded = TimelineParams { axis: Axis::Recorded, ..TimelineParams::default() };
@@ -52,12 +74,24 @@ fn a_gap_names_the_span_that_covers_it() {
 fn a_gap_keeps_its_question_as_it_grows() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(6 * 3_600);
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(60, "Broker A blocks.")] });
-    let asked =
-        |fixture: &Fixture| timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None).gaps[0].asked;
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![moment(60, "Broker A blocks.")] },
+    );
+    let asked = |fixture: &Fixture| {
+        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
+            .gaps[0]
+            .asked
+    };
     assert_eq!(asked(&fixture), None);
     let (stream, text) = ("metrics".into(), "What happened then?".into());
-    let command = Command::AskQuestion { stream, text, window: Some(window(60, 360)), component: None, metric: None };
+    let command = Command::AskQuestion {
+        stream,
+        text,
+        window: Some(window(60, 360)),
+        component: None,
+        metric: None,
+    };
     fixture.execute(&person("carla"), command);
     fixture.advance_secs(7_200);
     fixture.execute(&person("carla"), Command::WriteParagraph { text: "Nobody knows.".into() });
@@ -69,25 +103,47 @@ fn the_window_and_gaps_start_at_the_onset() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
     let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "It began.") };
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(-6_000, "Deployed."), onset, moment(200, "The alert.")] });
-    let page = timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
-    assert_eq!(page.rows.iter().map(|row| row.text.0.as_str()).collect::<Vec<_>>(), ["The alert.", "It began."]);
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments {
+            moments: vec![moment(-6_000, "Deployed."), onset, moment(200, "The alert.")],
+        },
+    );
+    let page =
+        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
+    assert_eq!(
+        page.rows.iter().map(|row| row.text.0.as_str()).collect::<Vec<_>>(),
+        ["The alert.", "It began."]
+    );
     assert_eq!(page.gaps.first().map(|gap| gap.window), Some(window(0, 200)));
 }
 
 #[test]
 fn a_late_retraction_does_not_widen_the_default_window() {
     let mut fixture = Fixture::open();
-    let (finding, refuting) = (fixture.record_finding("It is the disk."), fixture.run_query(Outcome::Value, "0"));
+    let (finding, refuting) =
+        (fixture.record_finding("It is the disk."), fixture.run_query(Outcome::Value, "0"));
     fixture.now = NOON.plus_secs(86_400);
     let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "It began.") };
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![onset, moment(200, "The alert.")] });
-    let page = |fixture: &Fixture| timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![onset, moment(200, "The alert.")] },
+    );
+    let page = |fixture: &Fixture| {
+        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
+    };
     let before = page(&fixture).window;
     fixture.now = NOON.plus_secs(90 * 86_400);
     let why = "The disk is idle.".to_owned();
-    fixture
-        .execute(&person("max"), Command::RetractClaim { claim: finding.into(), killed_by: vec![refuting], why, believed: String::new() });
+    fixture.execute(
+        &person("max"),
+        Command::RetractClaim {
+            claim: finding.into(),
+            killed_by: vec![refuting],
+            why,
+            believed: String::new(),
+        },
+    );
     let after = page(&fixture);
     assert_eq!(after.window, before);
     assert!(after.whole.is_some_and(|whole| whole.end >= fixture.now), "it is among all entries");
@@ -98,23 +154,41 @@ fn a_finding_counts_as_a_citation_for_an_entry() {
     let mut fixture = Fixture::open();
     let finding = fixture.record_finding("Broker A waits for a lock.");
     fixture.now = NOON.plus_secs(86_400);
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(0, "Broker A blocks (F-1).")] });
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![moment(0, "Broker A blocks (F-1).")] },
+    );
     let rows = entries(&fixture.state, &names(), TimelineParams::default());
     assert_eq!(rows[0].evidence, [AnyId::from(finding)]);
-    assert!(!moment_page(&fixture.state, &names(), &"carla".into(), MomentId(1)).expect("a page").moment.uncited);
+    assert!(
+        !moment_page(&fixture.state, &names(), &"carla".into(), MomentId(1))
+            .expect("a page")
+            .moment
+            .uncited
+    );
 }
 
 #[test]
 fn an_item_without_a_stream_uses_the_lane_of_its_citation() {
     let mut fixture = Fixture::open();
-    let (finding, refuting) = (fixture.record_finding("It is the disk."), fixture.run_query(Outcome::Value, "0"));
+    let (finding, refuting) =
+        (fixture.record_finding("It is the disk."), fixture.run_query(Outcome::Value, "0"));
     let (text, at) = (format!("The consumers are stopped ({refuting})."), fixture.now);
-    let done = ActionCommand::Done { action: None, text, by: String::new(), at, how: String::new() };
+    let done =
+        ActionCommand::Done { action: None, text, by: String::new(), at, how: String::new() };
     fixture.execute(&person("max"), Command::Action(done));
     let why = "The disk is idle.".to_owned();
-    let retract = Command::RetractClaim { claim: finding.into(), killed_by: vec![refuting], why, believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: finding.into(),
+        killed_by: vec![refuting],
+        why,
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
-    let lanes: Vec<String> = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred).into_iter().map(|item| item.lane).collect();
+    let lanes: Vec<String> = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred)
+        .into_iter()
+        .map(|item| item.lane)
+        .collect();
     assert_eq!(lanes, ["Metrics", "Metrics"]);
 }
 
@@ -130,12 +204,20 @@ fn entries_are_added_atomically() {
     let result = fixture.execute(&person("max"), Command::AddMoments { moments: moments.clone() });
     assert_eq!(result.ids.len(), 2);
     let refused = fixture
-        .try_execute(&person("max"), &Command::AddMoments { moments: vec![moment(0, "One."), moment(10_000, "In a week.")] })
+        .try_execute(
+            &person("max"),
+            &Command::AddMoments { moments: vec![moment(0, "One."), moment(10_000, "In a week.")] },
+        )
         .expect_err("the time is in the future");
     assert_eq!((refused.kind, fixture.state.moments.len()), (RefusalKind::Invalid, 2));
-    let refused = fixture.try_execute(&person("max"), &Command::AddMoments { moments: Vec::new() }).expect_err("none");
+    let refused = fixture
+        .try_execute(&person("max"), &Command::AddMoments { moments: Vec::new() })
+        .expect_err("none");
     assert_eq!(refused.kind, RefusalKind::Invalid);
-    let lanes: Vec<String> = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred).into_iter().map(|item| item.lane).collect();
+    let lanes: Vec<String> = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred)
+        .into_iter()
+        .map(|item| item.lane)
+        .collect();
     assert_eq!(lanes, ["broker A", "broker B"]);
 }
 
@@ -150,8 +232,13 @@ fn between_precision_requires_both_times() {
     let refused = fixture.try_execute(&person("max"), &between(None)).expect_err("one time");
     assert_eq!(refused.kind, RefusalKind::Invalid);
     fixture.execute(&person("max"), between(Some(NOON.plus_secs(600))));
-    let page = timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
-    assert!(page.drawing.contains("between 10 Sep 12:00 and 12:10, moment M-1"), "{}", page.drawing);
+    let page =
+        timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
+    assert!(
+        page.drawing.contains("between 10 Sep 12:00 and 12:10, moment M-1"),
+        "{}",
+        page.drawing
+    );
 }
 
 #[test]
@@ -160,9 +247,17 @@ fn an_export_lists_every_entry_of_the_window_in_order() {
     fixture.now = NOON.plus_secs(86_400);
     let moments = (0..100).map(|number| moment(number, &format!("Number {number}."))).collect();
     fixture.execute(&person("max"), Command::AddMoments { moments });
-    let params = TimelineParams { from: Some(NOON.plus_secs(60)), to: Some(NOON.plus_secs(90 * 60)), ..TimelineParams::default() };
-    let texts: Vec<String> = entries(&fixture.state, &names(), params).into_iter().map(|row| row.text.0).collect();
-    assert_eq!((texts.len(), texts[0].as_str(), texts[89].as_str()), (90, "Number 1.", "Number 90."));
+    let params = TimelineParams {
+        from: Some(NOON.plus_secs(60)),
+        to: Some(NOON.plus_secs(90 * 60)),
+        ..TimelineParams::default()
+    };
+    let texts: Vec<String> =
+        entries(&fixture.state, &names(), params).into_iter().map(|row| row.text.0).collect();
+    assert_eq!(
+        (texts.len(), texts[0].as_str(), texts[89].as_str()),
+        (90, "Number 1.", "Number 90.")
+    );
 }
 
 #[test]
@@ -174,7 +269,11 @@ fn the_page_lists_the_window_newest_first() {
     let slug = Slug("x".into());
     let all = timeline_page(&fixture.state, &names(), &slug, TimelineParams::default(), None);
     assert_eq!((all.rows.len(), all.more, all.rows[0].text.0.as_str()), (60, 40, "Number 99."));
-    let params = TimelineParams { from: Some(NOON), to: Some(NOON.plus_secs(300)), ..TimelineParams::default() };
+    let params = TimelineParams {
+        from: Some(NOON),
+        to: Some(NOON.plus_secs(300)),
+        ..TimelineParams::default()
+    };
     let some = timeline_page(&fixture.state, &names(), &slug, params, None);
     assert_eq!((some.rows.len(), some.more), (6, 0));
 }
@@ -183,18 +282,35 @@ fn the_page_lists_the_window_newest_first() {
 fn a_correction_keeps_the_earlier_version() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] });
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] },
+    );
     let id = MomentId(1);
     let ended = |until: i64| NewMoment {
-        occurred: Occurred { at: NOON, until: Some(NOON.plus_secs(until)), open: false, precision: Precision::Minute },
+        occurred: Occurred {
+            at: NOON,
+            until: Some(NOON.plus_secs(until)),
+            open: false,
+            precision: Precision::Minute,
+        },
         ..moment(0, "Broker A blocks, then lets go.")
     };
-    fixture.execute(&person("carla"), Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(ended(9_060)) }));
+    fixture.execute(
+        &person("carla"),
+        Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(ended(9_060)) }),
+    );
     let page = moment_page(&fixture.state, &names(), &"carla".into(), id).expect("a page");
     assert_eq!(page.moment.occurred.until, Some(NOON.plus_secs(9_060)));
-    assert_eq!((page.earlier.len(), page.earlier[0].2.0.as_str(), page.earlier[0].1.until), (1, "Broker A blocks.", None));
+    assert_eq!(
+        (page.earlier.len(), page.earlier[0].2.0.as_str(), page.earlier[0].1.until),
+        (1, "Broker A blocks.", None)
+    );
     let refused = fixture
-        .try_execute(&person("max"), &Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(ended(-60)) }))
+        .try_execute(
+            &person("max"),
+            &Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(ended(-60)) }),
+        )
         .expect_err("it can't end before it begins");
     assert_eq!(refused.kind, RefusalKind::Invalid);
 }
@@ -203,27 +319,46 @@ fn a_correction_keeps_the_earlier_version() {
 fn a_correction_keeps_the_stream_unless_it_names_one() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(0, "Deployed 3.9.1.")] });
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![moment(0, "Deployed 3.9.1.")] },
+    );
     let mut correct = |anew: NewMoment| {
-        fixture.execute(&person("max"), Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }));
+        fixture.execute(
+            &person("max"),
+            Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }),
+        );
         let known = &fixture.state.moments[&MomentId(1)];
         (known.kind, known.stream.clone())
     };
     let change = NewMoment { kind: MomentKind::Change, ..moment(0, "Deployed 3.9.1.") };
     let known = Some("metrics".into());
-    assert_eq!(correct(NewMoment { stream: known.clone(), ..change.clone() }), (MomentKind::Change, known.clone()));
-    assert_eq!(correct(NewMoment { text: "Deployed 3.9.2.".to_owned(), ..change }), (MomentKind::Change, known));
+    assert_eq!(
+        correct(NewMoment { stream: known.clone(), ..change.clone() }),
+        (MomentKind::Change, known.clone())
+    );
+    assert_eq!(
+        correct(NewMoment { text: "Deployed 3.9.2.".to_owned(), ..change }),
+        (MomentKind::Change, known)
+    );
 }
 
 #[test]
 fn one_entry_can_mark_several_milestones_and_each_can_be_cleared() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let detected = NewMoment { milestone: Some(Milestone::Detected), ..moment(0, "The alert is seen, and somebody looks.") };
+    let detected = NewMoment {
+        milestone: Some(Milestone::Detected),
+        ..moment(0, "The alert is seen, and somebody looks.")
+    };
     fixture.execute(&person("max"), Command::AddMoments { moments: vec![detected] });
     let name = |milestone, moment| Command::Moment(MomentCommand::Name { milestone, moment });
-    let milestones =
-        |fixture: &Fixture| moment_page(&fixture.state, &names(), &"max".into(), MomentId(1)).expect("a page").moment.milestones;
+    let milestones = |fixture: &Fixture| {
+        moment_page(&fixture.state, &names(), &"max".into(), MomentId(1))
+            .expect("a page")
+            .moment
+            .milestones
+    };
     fixture.execute(&person("max"), name(Milestone::Responding, Some(MomentId(1))));
     assert_eq!(milestones(&fixture), [Milestone::Detected, Milestone::Responding]);
     fixture.execute(&person("max"), name(Milestone::Detected, None));
@@ -235,8 +370,18 @@ fn older_events_allow_one_milestone_per_entry() {
     let mut fixture = Fixture::open();
     fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(0, "It began.")] });
     for milestone in [Milestone::Onset, Milestone::Detected] {
-        let event = Content::Event(Event::MilestoneNamed { milestone, moment: Some(MomentId(1)), also: false });
-        let entry = Entry { seq: fixture.state.seq + 1, at: fixture.now, wall: fixture.now, actor: "max".into(), event };
+        let event = Content::Event(Event::MilestoneNamed {
+            milestone,
+            moment: Some(MomentId(1)),
+            also: false,
+        });
+        let entry = Entry {
+            seq: fixture.state.seq + 1,
+            at: fixture.now,
+            wall: fixture.now,
+            actor: "max".into(),
+            event,
+        };
         apply(&mut fixture.state, &entry);
     }
     assert_eq!(fixture.state.milestones.keys().collect::<Vec<_>>(), [&Milestone::Detected]);
@@ -246,18 +391,34 @@ fn older_events_allow_one_milestone_per_entry() {
 fn milestones_report_their_time_since_the_onset() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let moments = vec![moment(0, "It began."), moment(50, "The alert."), moment(200, "The consumers are stopped.")];
+    let moments = vec![
+        moment(0, "It began."),
+        moment(50, "The alert."),
+        moment(200, "The consumers are stopped."),
+    ];
     fixture.execute(&person("max"), Command::AddMoments { moments });
-    for (milestone, moment) in [(Milestone::Onset, 1), (Milestone::Detected, 2), (Milestone::Mitigated, 3)] {
-        fixture.execute(&person("max"), Command::Moment(MomentCommand::Name { milestone, moment: Some(MomentId(moment)) }));
+    for (milestone, moment) in
+        [(Milestone::Onset, 1), (Milestone::Detected, 2), (Milestone::Mitigated, 3)]
+    {
+        fixture.execute(
+            &person("max"),
+            Command::Moment(MomentCommand::Name { milestone, moment: Some(MomentId(moment)) }),
+        );
     }
     let since = milestone_times(&fixture.state).map(|turn| turn.since_onset_secs);
     assert_eq!(since, [None, Some(3_000), None, Some(12_000), None]);
     // Missing milestones become open points only after mitigation.
     assert!(missing_milestones(&fixture.state).is_empty());
-    fixture.execute(&person("carla"), Command::ChangeState { state: IncidentState::Mitigated, why: String::new() });
+    fixture.execute(
+        &person("carla"),
+        Command::ChangeState { state: IncidentState::Mitigated, why: String::new() },
+    );
     assert_eq!(missing_milestones(&fixture.state), [Milestone::Responding]);
-    assert_eq!(state_since(&fixture.state), Some(NOON.plus_secs(12_000)), "it was mitigated before anybody changed the state");
+    assert_eq!(
+        state_since(&fixture.state),
+        Some(NOON.plus_secs(12_000)),
+        "it was mitigated before anybody changed the state"
+    );
 }
 
 #[test]
@@ -265,20 +426,45 @@ fn a_span_stays_open_until_its_end_is_recorded() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
     let begun = Occurred { open: true, ..Occurred::point(NOON, Precision::Minute) };
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![NewMoment::at(begun, "Broker A blocks.")] });
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![NewMoment::at(begun, "Broker A blocks.")] },
+    );
     let list = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred);
-    assert_eq!((list[0].open, list[0].until), (true, Some(fixture.state.at)), "it extends to the latest event");
-    let drawing = svg(&layout(&list, window(-60, 60), Axis::Occurred, 600.0), &list, &Links { thing: None, window: None, zone: None });
+    assert_eq!(
+        (list[0].open, list[0].until),
+        (true, Some(fixture.state.at)),
+        "it extends to the latest event"
+    );
+    let drawing = svg(
+        &layout(&list, window(-60, 60), Axis::Occurred, 600.0),
+        &list,
+        &Links { thing: None, window: None, zone: None },
+    );
     assert!(drawing.contains("since 10 Sep 12:00, not ended"), "{drawing}");
-    let row = &timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None).rows[0];
+    let row = &timeline_page(
+        &fixture.state,
+        &names(),
+        &Slug("x".into()),
+        TimelineParams::default(),
+        None,
+    )
+    .rows[0];
     assert_eq!((row.occurred.open, row.occurred.until), (true, None));
 
-    let ended = Occurred { until: Some(NOON.plus_secs(600)), ..Occurred::point(NOON, Precision::Minute) };
+    let ended =
+        Occurred { until: Some(NOON.plus_secs(600)), ..Occurred::point(NOON, Precision::Minute) };
     let anew = NewMoment::at(ended, "Broker A blocks.");
-    fixture.execute(&person("max"), Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }));
+    fixture.execute(
+        &person("max"),
+        Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }),
+    );
     let both = Occurred { open: true, ..ended };
     let refused = fixture
-        .try_execute(&person("max"), &Command::AddMoments { moments: vec![NewMoment::at(both, "Both.")] })
+        .try_execute(
+            &person("max"),
+            &Command::AddMoments { moments: vec![NewMoment::at(both, "Both.")] },
+        )
         .expect_err("a span cannot be both open and ended");
     assert_eq!(refused.kind, RefusalKind::Invalid);
     let list = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred);
@@ -289,20 +475,41 @@ fn a_span_stays_open_until_its_end_is_recorded() {
 fn changes_have_their_own_lane_and_label() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let change =
-        NewMoment { kind: MomentKind::Change, stream: Some("metrics".into()), ..moment(0, "Deployed broker image 3.9.1 on broker A.") };
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![change, moment(0, "Broker A blocks.")] });
-    let lanes = |lanes| items(&fixture.state, &names(), lanes, Axis::Occurred).into_iter().map(|item| item.lane).collect::<Vec<_>>();
+    let change = NewMoment {
+        kind: MomentKind::Change,
+        stream: Some("metrics".into()),
+        ..moment(0, "Deployed broker image 3.9.1 on broker A.")
+    };
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![change, moment(0, "Broker A blocks.")] },
+    );
+    let lanes = |lanes| {
+        items(&fixture.state, &names(), lanes, Axis::Occurred)
+            .into_iter()
+            .map(|item| item.lane)
+            .collect::<Vec<_>>()
+    };
     assert_eq!(lanes(Lanes::Stream), ["changes", "no stream"]);
     assert_eq!(lanes(Lanes::Broker), ["broker A", "broker A"]);
     // Older records have a `change` flag instead of `kind`.
     let mut written = serde_json::to_value(&fixture.state.moments[&MomentId(1)]).expect("a moment");
     written.as_object_mut().expect("fields").remove("kind");
     written["change"] = true.into();
-    assert_eq!(serde_json::from_value::<Moment>(written).expect("an earlier one").kind, MomentKind::Change);
+    assert_eq!(
+        serde_json::from_value::<Moment>(written).expect("an earlier one").kind,
+        MomentKind::Change
+    );
     let list = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred);
-    let drawing = svg(&layout(&list, window(-60, 60), Axis::Occurred, 600.0), &list, &Links { thing: None, window: None, zone: None });
-    assert!(drawing.contains("change M-1") && drawing.contains("moment M-2"), "both at one time, one above the other: {drawing}");
+    let drawing = svg(
+        &layout(&list, window(-60, 60), Axis::Occurred, 600.0),
+        &list,
+        &Links { thing: None, window: None, zone: None },
+    );
+    assert!(
+        drawing.contains("change M-1") && drawing.contains("moment M-2"),
+        "both at one time, one above the other: {drawing}"
+    );
 }
 
 #[test]
@@ -312,11 +519,17 @@ fn a_feed_follows_the_latest_completed_rerun() {
     let other = fixture.run_query(Outcome::Value, "1");
     let first = fixture.run_query(Outcome::Value, "1");
     let told = Provenance { whole: true, ..Provenance::default() };
-    let alert =
-        NewMoment { kind: MomentKind::Alert, evidence: vec![(first, Some(1))], told, ..moment(0, "Alert KafkaHandlersBusy firing") };
+    let alert = NewMoment {
+        kind: MomentKind::Alert,
+        evidence: vec![(first, Some(1))],
+        told,
+        ..moment(0, "Alert KafkaHandlersBusy firing")
+    };
     let whole = NewMoment { evidence: vec![(other, None)], ..moment(1, "The answer as a whole") };
     fixture.execute(&person("max"), Command::AddMoments { moments: vec![alert, whole] });
-    let fed = |fixture: &Fixture| feeds(&fixture.state).into_iter().map(|feed| (feed.evidence, feed.kind)).collect::<Vec<_>>();
+    let fed = |fixture: &Fixture| {
+        feeds(&fixture.state).into_iter().map(|feed| (feed.evidence, feed.kind)).collect::<Vec<_>>()
+    };
     assert_eq!(fed(&fixture), [(first, MomentKind::Alert)]);
     fixture.execute(&person("max"), ask_query(Some(first)));
     assert_eq!(fed(&fixture), [(first, MomentKind::Alert)], "until there is an answer");

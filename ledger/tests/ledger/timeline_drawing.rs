@@ -43,10 +43,19 @@ fn nearby_entries_are_clustered() {
         item(7, 90, None, Kind::Moment, "a"),
     ];
     let placed = layout(&list, window(0, 60), Axis::Occurred, 600.0);
-    let marks: Vec<_> = placed.lanes[0].marks.iter().map(|mark| (mark.x.round(), mark.width.round(), mark.items.clone())).collect();
+    let marks: Vec<_> = placed.lanes[0]
+        .marks
+        .iter()
+        .map(|mark| (mark.x.round(), mark.width.round(), mark.items.clone()))
+        .collect();
     assert_eq!(
         marks,
-        [(400.0, 100.0, vec![5]), (0.0, 0.0, vec![0, 1, 2]), (300.0, 0.0, vec![3]), (310.0, 0.0, vec![4])],
+        [
+            (400.0, 100.0, vec![5]),
+            (0.0, 0.0, vec![0, 1, 2]),
+            (300.0, 0.0, vec![3]),
+            (310.0, 0.0, vec![4])
+        ],
         "a span, a cluster, a moment, and an action that is not hidden in it"
     );
     assert_eq!((placed.shown, placed.outside), (6, (0, 1)));
@@ -62,14 +71,19 @@ fn overlapping_spans_get_separate_rows() {
     ];
     let lane = &layout(&list, window(0, 60), Axis::Occurred, 600.0).lanes[0];
     let rows: Vec<_> = lane.marks.iter().map(|mark| (mark.items.clone(), mark.row)).collect();
-    assert_eq!(rows, [(vec![0], 0), (vec![1], 1), (vec![2], 0), (vec![3], 2)], "a point is placed below the spans");
+    assert_eq!(
+        rows,
+        [(vec![0], 0), (vec![1], 1), (vec![2], 0), (vec![3], 2)],
+        "a point is placed below the spans"
+    );
     assert_eq!(lane.rows, 3);
 }
 
 #[test]
 fn simultaneous_entries_are_stacked_up_to_a_limit() {
     let rows = |count: u32, mins: i64| {
-        let list: Vec<Item> = (1..=count).map(|number| item(number, 0, None, Kind::Moment, "a")).collect();
+        let list: Vec<Item> =
+            (1..=count).map(|number| item(number, 0, None, Kind::Moment, "a")).collect();
         let lane = layout(&list, window(-mins, mins), Axis::Occurred, 600.0).lanes.remove(0);
         lane.marks.into_iter().map(|mark| (mark.row, mark.items.len())).collect::<Vec<_>>()
     };
@@ -82,24 +96,38 @@ fn simultaneous_entries_are_stacked_up_to_a_limit() {
 
 #[test]
 fn entries_never_overlap_at_full_zoom() {
-    let mut list: Vec<Item> = (0..12).map(|number| item(number + 1, 0, None, Kind::Moment, "a")).collect();
+    let mut list: Vec<Item> =
+        (0..12).map(|number| item(number + 1, 0, None, Kind::Moment, "a")).collect();
     for (secs, item) in (0..).zip(&mut list) {
         item.at = NOON.plus_secs(2 * secs);
     }
     // 600 px over a minute: each is 20 pixels after the one before.
     let marks = layout(&list, window(0, 1), Axis::Occurred, 600.0).lanes.remove(0).marks;
     assert!(marks.iter().all(|mark| mark.items.len() == 1), "{marks:?}");
-    let close = |one: usize, other: usize| marks[one].row == marks[other].row && (marks[one].x - marks[other].x).abs() < 24.0;
+    let close = |one: usize, other: usize| {
+        marks[one].row == marks[other].row && (marks[one].x - marks[other].x).abs() < 24.0
+    };
     assert!(!(0..12).any(|one| (0..one).any(|other| close(one, other))), "{marks:?}");
 }
 
 #[test]
 fn excess_lanes_merge_into_an_overflow_lane() {
-    let list: Vec<Item> = (1..=20).map(|number| item(number, i64::from(number), None, Kind::Moment, &format!("broker {number}"))).collect();
+    let list: Vec<Item> = (1..=20)
+        .map(|number| {
+            item(number, i64::from(number), None, Kind::Moment, &format!("broker {number}"))
+        })
+        .collect();
     let lanes = layout(&list, window(0, 60), Axis::Occurred, 600.0).lanes;
     let last = lanes.last().expect("a lane");
-    assert_eq!((lanes.len(), lanes[14].name.as_str(), last.name.as_str()), (16, "broker 15", "others"));
-    assert_eq!(last.marks.iter().map(|mark| mark.items.len()).sum::<usize>(), 5, "brokers 16 to 20");
+    assert_eq!(
+        (lanes.len(), lanes[14].name.as_str(), last.name.as_str()),
+        (16, "broker 15", "others")
+    );
+    assert_eq!(
+        last.marks.iter().map(|mark| mark.items.len()).sum::<usize>(),
+        5,
+        "brokers 16 to 20"
+    );
 }
 
 #[test]
@@ -107,7 +135,8 @@ fn axis_labels_never_overlap() {
     // From a minute to thirty years.
     for days in [0, 1, 90, 500, 3_000, 10_950] {
         let ticks = layout(&[], window(0, 1 + days * 1_440), Axis::Occurred, 600.0).ticks;
-        let closest = ticks.windows(2).map(|pair| pair[1].x - pair[0].x).fold(f64::INFINITY, f64::min);
+        let closest =
+            ticks.windows(2).map(|pair| pair[1].x - pair[0].x).fold(f64::INFINITY, f64::min);
         assert!(!ticks.is_empty() && closest > 90.0, "{days} days: {closest}");
     }
 }
@@ -123,9 +152,13 @@ fn a_span_is_a_point_on_the_recorded_axis() {
 fn a_continuing_span_does_not_fill_a_gap() {
     let mut fallen = item(3, 120, None, Kind::Moment, "a");
     fallen.fallen = true;
-    let list = [item(1, 0, Some(60), Kind::Moment, "a"), fallen, item(2, 180, None, Kind::Moment, "a")];
+    let list =
+        [item(1, 0, Some(60), Kind::Moment, "a"), fallen, item(2, 180, None, Kind::Moment, "a")];
     assert_eq!(gaps(&list, window(0, 200), 3_600), [window(60, 180)]);
-    assert_eq!(gaps(&list, window(-100, 240), 3_599), [window(-100, 0), window(0, 60), window(60, 180), window(180, 240)]);
+    assert_eq!(
+        gaps(&list, window(-100, 240), 3_599),
+        [window(-100, 0), window(0, 60), window(60, 180), window(180, 240)]
+    );
     assert_eq!(gaps(&[], window(0, 30), 3_600), []);
 }
 
@@ -134,29 +167,43 @@ fn span_labels_keep_the_id_and_mark_truncation() {
     // Ten pixels per minute; a character takes seven and the padding eight.
     let span = |number: u32, minutes: i64| {
         let start = i64::from(number) * 60;
-        Item { text: "Broker A, which leads most".to_owned(), ..item(number, start, Some(start + minutes), Kind::Moment, "a") }
+        Item {
+            text: "Broker A, which leads most".to_owned(),
+            ..item(number, start, Some(start + minutes), Kind::Moment, "a")
+        }
     };
     let list = [span(1, 40), span(2, 11), span(3, 6), span(4, 2)];
     let placed = layout(&list, window(0, 300), Axis::Occurred, 3_000.0);
     let drawing = svg(&placed, &list, &Links { thing: None, window: None, zone: None });
-    let labels: Vec<&str> =
-        drawing.split("</text>").filter_map(|part| part.rsplit('>').next()).filter(|text| text.starts_with("M-")).collect();
+    let labels: Vec<&str> = drawing
+        .split("</text>")
+        .filter_map(|part| part.rsplit('>').next())
+        .filter(|text| text.starts_with("M-"))
+        .collect();
     assert_eq!(labels, ["M-1 Broker A, which leads most", "M-2 Broker A…", "M-3"]);
 }
 
 #[test]
 fn text_is_escaped_and_marks_have_a_title_and_link() {
-    let list = [item(1, 0, None, Kind::Moment, "<lane>"), item(2, 30, Some(50), Kind::Moment, "<lane>")];
+    let list =
+        [item(1, 0, None, Kind::Moment, "<lane>"), item(2, 30, Some(50), Kind::Moment, "<lane>")];
     let drawing = svg(
         &layout(&list, window(0, 60), Axis::Occurred, 600.0),
         &list,
         &Links { thing: Some("/i/x/"), window: Some("/i/x/timeline?"), zone: None },
     );
     assert!(
-        !drawing.contains("<b>") && drawing.contains("A &lt;b&gt; &amp; &quot;c&quot;") && drawing.contains("&lt;lane&gt;"),
+        !drawing.contains("<b>")
+            && drawing.contains("A &lt;b&gt; &amp; &quot;c&quot;")
+            && drawing.contains("&lt;lane&gt;"),
         "{drawing}"
     );
-    assert!(drawing.contains("<a href=\"/i/x/M-1\" data-at=\"1789041600000\"><title>10 Sep 12:00, moment M-1: A"), "{drawing}");
+    assert!(
+        drawing.contains(
+            "<a href=\"/i/x/M-1\" data-at=\"1789041600000\"><title>10 Sep 12:00, moment M-1: A"
+        ),
+        "{drawing}"
+    );
     assert!(drawing.contains("10 Sep 12:30 to 12:50"), "{drawing}");
 }
 
@@ -164,7 +211,11 @@ fn text_is_escaped_and_marks_have_a_title_and_link() {
 fn a_cluster_links_to_a_zoomed_window() {
     let list = [item(1, 0, None, Kind::Moment, "a"), item(2, 1, None, Kind::Moment, "a")];
     let drawing = |window_of| {
-        svg(&layout(&list, window(0, 600), Axis::Occurred, 600.0), &list, &Links { thing: None, window: window_of, zone: None })
+        svg(
+            &layout(&list, window(0, 600), Axis::Occurred, 600.0),
+            &list,
+            &Links { thing: None, window: window_of, zone: None },
+        )
     };
     let page = drawing(Some("/i/x/timeline?lanes=kind&"));
     assert!(page.contains("href=\"/i/x/timeline?lanes=kind&amp;from=2026-09-10T11:59:30Z&amp;to=2026-09-10T12:01:30Z\""), "{page}");
@@ -210,10 +261,15 @@ proptest! {
 fn local_times_appear_below_utc() {
     let list = [item(1, 0, None, Kind::Moment, "a")];
     // Two hours ahead until noon, one hour after it: as clocks are put back.
-    let zone = Zone { name: "X".to_owned(), offsets: vec![(NOON.plus_secs(-86_400), 120), (NOON, 60)] };
+    let zone =
+        Zone { name: "X".to_owned(), offsets: vec![(NOON.plus_secs(-86_400), 120), (NOON, 60)] };
     let placed = layout(&list, window(-60, 60), Axis::Occurred, 600.0);
     let drawing = svg(&placed, &list, &Links { thing: None, window: None, zone: Some(&zone) });
-    let own: Vec<&str> = drawing.split("y=\"32\"").skip(1).filter_map(|text| text.split(['>', '<']).nth(1)).collect();
+    let own: Vec<&str> = drawing
+        .split("y=\"32\"")
+        .skip(1)
+        .filter_map(|text| text.split(['>', '<']).nth(1))
+        .collect();
     let utc: Vec<&str> = placed.ticks.iter().map(|tick| tick.label.as_str()).collect();
     assert_eq!(utc, ["10 Sep 11:30", "12:00", "12:30", "13:00"]);
     assert_eq!(own, ["13:30 +02:00", "13:00 +01:00", "13:30", "14:00"]);
@@ -223,8 +279,11 @@ fn local_times_appear_below_utc() {
 fn the_local_date_appears_when_it_differs_from_utc() {
     let list = [item(1, 0, None, Kind::Moment, "a")];
     let zone = Zone { name: "X".to_owned(), offsets: vec![(NOON.plus_secs(-86_400), 13 * 60)] };
-    let drawing =
-        svg(&layout(&list, window(-60, 60), Axis::Occurred, 600.0), &list, &Links { thing: None, window: None, zone: Some(&zone) });
+    let drawing = svg(
+        &layout(&list, window(-60, 60), Axis::Occurred, 600.0),
+        &list,
+        &Links { thing: None, window: None, zone: Some(&zone) },
+    );
     // 11:30 UTC on 10 September.
     assert!(drawing.contains(">11 Sep 00:30 +13:00<") && drawing.contains(">01:00<"), "{drawing}");
 }

@@ -35,7 +35,10 @@ fn room_of(fixture: &Fixture) -> WarRoom {
 fn ask(fixture: &mut Fixture) {
     let text = "Is it full?".into();
     let stream = "metrics".into();
-    fixture.execute(&person("carla"), Command::AskQuestion { stream, text, window: None, component: None, metric: None });
+    fixture.execute(
+        &person("carla"),
+        Command::AskQuestion { stream, text, window: None, component: None, metric: None },
+    );
 }
 
 fn write(text: &str) -> Command {
@@ -75,7 +78,8 @@ fn outcomes_never_look_alike() {
     for (outcome, sign) in cases {
         let mut fixture = Fixture::open();
         let evidence = fixture.run_query(outcome, "0");
-        let page = evidence_page(&fixture.state, &names(), &"max".into(), evidence).expect("a page");
+        let page =
+            evidence_page(&fixture.state, &names(), &"max".into(), evidence).expect("a page");
         assert_eq!(page.shown.sign, sign);
     }
 }
@@ -103,9 +107,16 @@ fn a_partial_result_lists_the_missing_parts() {
 #[test]
 fn a_retraction_is_shown_with_its_claim() {
     let note = note(&with_retraction().state, &names(), &"carla".into());
-    let entry = note.passes[0].entries.iter().find(|entry| entry.id == id("F-1")).expect("F-1 stays in the note");
+    let entry = note.passes[0]
+        .entries
+        .iter()
+        .find(|entry| entry.id == id("F-1"))
+        .expect("F-1 stays in the note");
     let retraction = entry.fallen.as_ref().expect("it was retracted");
-    assert_eq!((retraction.stood_us, retraction.killed_by.as_slice()), (3_600_000_000, [EvidenceId(2)].as_slice()));
+    assert_eq!(
+        (retraction.stood_us, retraction.killed_by.as_slice()),
+        (3_600_000_000, [EvidenceId(2)].as_slice())
+    );
 }
 
 #[test]
@@ -113,31 +124,51 @@ fn direct_and_indirect_dependents_of_a_retraction_are_flagged() {
     let fixture = with_retraction();
     let note = note(&fixture.state, &names(), &"carla".into());
     let through = |wanted: &str| {
-        let entry = note.passes[0].entries.iter().find(|entry| entry.id == id(wanted)).expect("an entry");
+        let entry =
+            note.passes[0].entries.iter().find(|entry| entry.id == id(wanted)).expect("an entry");
         entry.marked.as_ref().map(|marked| marked.falls[0].through)
     };
-    assert_eq!([through("N-1"), through("F-2"), through("N-2")], [Some(None), Some(None), Some(Some(id("F-2")))]);
-    assert_eq!(room_of(&fixture).stand.expect("written").marked.expect("marked").falls[0].through, Some(id("F-2")));
+    assert_eq!(
+        [through("N-1"), through("F-2"), through("N-2")],
+        [Some(None), Some(None), Some(Some(id("F-2")))]
+    );
+    assert_eq!(
+        room_of(&fixture).stand.expect("written").marked.expect("marked").falls[0].through,
+        Some(id("F-2"))
+    );
 }
 
 #[test]
 fn the_chat_summary_flags_retracted_dependencies() {
-    let copy = chat_copy(&with_retraction().state, &"lock-convoy".into(), "https://inquest.example");
+    let copy =
+        chat_copy(&with_retraction().state, &"lock-convoy".into(), "https://inquest.example");
     assert!(copy.contains("Elsewhere: F-2. (depends on a retracted claim)"), "{copy}");
 }
 
 #[test]
 fn a_retraction_lists_all_dependents() {
     let fixture = with_retraction();
-    let page = retraction_page(&fixture.state, &names(), &"carla".into(), "R-1".parse().expect("an id")).expect("a page");
-    assert_eq!(page.rests.iter().map(|dependent| dependent.id).collect::<Vec<_>>(), [id("F-2"), id("N-1"), id("N-2")]);
+    let page =
+        retraction_page(&fixture.state, &names(), &"carla".into(), "R-1".parse().expect("an id"))
+            .expect("a page");
+    assert_eq!(
+        page.rests.iter().map(|dependent| dependent.id).collect::<Vec<_>>(),
+        [id("F-2"), id("N-1"), id("N-2")]
+    );
 }
 
 #[test]
 fn a_rewritten_paragraph_is_no_longer_marked() {
     let mut fixture = with_retraction();
     let bases = fixture.state.paragraphs[&ParagraphId(1)].heads.clone();
-    fixture.execute(&person("carla"), Command::ReviseParagraph { paragraph: ParagraphId(1), bases, text: "Open again: F-1 fell.".into() });
+    fixture.execute(
+        &person("carla"),
+        Command::ReviseParagraph {
+            paragraph: ParagraphId(1),
+            bases,
+            text: "Open again: F-1 fell.".into(),
+        },
+    );
     assert_eq!(chip(&fixture.state, id("N-1")).expect("a chip").standing, ItemStatus::Stands);
 }
 
@@ -145,7 +176,10 @@ fn a_rewritten_paragraph_is_no_longer_marked() {
 fn chips_show_the_item_status() {
     let fixture = with_retraction();
     let standing = |wanted: &str| chip(&fixture.state, id(wanted)).expect("a chip").standing;
-    assert_eq!([standing("F-1"), standing("F-2"), standing("E-1")], [ItemStatus::Fallen, ItemStatus::CitesFallen, ItemStatus::Stands]);
+    assert_eq!(
+        [standing("F-1"), standing("F-2"), standing("E-1")],
+        [ItemStatus::Fallen, ItemStatus::CitesFallen, ItemStatus::Stands]
+    );
     assert_eq!(chip(&fixture.state, id("F-9")), None);
 }
 
@@ -170,7 +204,11 @@ fn amending_a_finding_flags_text_that_cites_it() {
     let mut fixture = Fixture::open();
     fixture.record_finding("It is full.");
     fixture.execute(&person("carla"), write("Full, says F-1."));
-    let amend = Command::AmendFinding { finding: FindingId(1), text: "It is full on A.".into(), why: Amendment::SharperReading };
+    let amend = Command::AmendFinding {
+        finding: FindingId(1),
+        text: "It is full on A.".into(),
+        why: Amendment::SharperReading,
+    };
     fixture.execute(&person("max"), amend);
     let note = note(&fixture.state, &names(), &"carla".into());
     assert_eq!(note.passes[0].entries[1].sharpened, [FindingId(1)]);
@@ -183,10 +221,18 @@ fn both_texts_of_a_conflict_are_shown() {
     fixture.execute(&person("max"), write("one"));
     let base = fixture.state.seq;
     for (who, text) in [("max", "two"), ("carla", "three")] {
-        fixture.execute(&person(who), Command::ReviseParagraph { paragraph: ParagraphId(1), bases: vec![base], text: text.into() });
+        fixture.execute(
+            &person(who),
+            Command::ReviseParagraph {
+                paragraph: ParagraphId(1),
+                bases: vec![base],
+                text: text.into(),
+            },
+        );
     }
     let note = note(&fixture.state, &names(), &"carla".into());
-    let texts: Vec<&str> = note.passes[0].entries[0].conflict.iter().map(|version| version.text.0.as_str()).collect();
+    let texts: Vec<&str> =
+        note.passes[0].entries[0].conflict.iter().map(|version| version.text.0.as_str()).collect();
     assert_eq!(texts, ["two", "three"]);
     assert_eq!(header_of(&fixture, "max").needs_you.conflicts, [ParagraphId(1)]);
     assert_eq!(header_of(&fixture, "lena").needs_you.conflicts, []);
@@ -213,7 +259,10 @@ fn a_retraction_notifies_the_authors_of_dependents() {
 fn the_coordinator_cannot_query_an_owned_stream() {
     let mut fixture = Fixture::open();
     assert_eq!(header_of(&fixture, "max").me.asks, ["metrics".into()]);
-    fixture.execute(&person("max"), Command::OwnStream { stream: "metrics".into(), owner: Some("carla".into()) });
+    fixture.execute(
+        &person("max"),
+        Command::OwnStream { stream: "metrics".into(), owner: Some("carla".into()) },
+    );
     let me = header_of(&fixture, "carla").me;
     assert_eq!((me.owns, me.asks), (vec!["metrics".into()], vec![]));
 }
@@ -222,16 +271,31 @@ fn the_coordinator_cannot_query_an_owned_stream() {
 fn a_question_goes_through_its_states() {
     let mut fixture = Fixture::open();
     ask(&mut fixture);
-    let state = |fixture: &Fixture| question_page(&fixture.state, &names(), &"max".into(), QuestionId(1)).expect("a page").row.state;
+    let state = |fixture: &Fixture| {
+        question_page(&fixture.state, &names(), &"max".into(), QuestionId(1))
+            .expect("a page")
+            .row
+            .state
+    };
     assert_eq!(state(&fixture), QuestionState::Unseen);
     fixture.execute(&person("max"), Command::SeeQuestion { question: QuestionId(1) });
     assert_eq!(state(&fixture), QuestionState::Seen);
     fixture.execute(&person("max"), Command::TakeQuestion { question: QuestionId(1) });
     assert_eq!(state(&fixture), QuestionState::Taken);
     let evidence = vec![fixture.run_query(Outcome::Value, "500")];
-    fixture.execute(&person("max"), Command::AnswerQuestion { question: QuestionId(1), evidence, text: "Yes.".into() });
+    fixture.execute(
+        &person("max"),
+        Command::AnswerQuestion { question: QuestionId(1), evidence, text: "Yes.".into() },
+    );
     assert_eq!(state(&fixture), QuestionState::Answered { finding: None });
-    fixture.execute(&person("max"), Command::CloseQuestion { question: QuestionId(1), how: QuestionEnd::Answered, why: String::new() });
+    fixture.execute(
+        &person("max"),
+        Command::CloseQuestion {
+            question: QuestionId(1),
+            how: QuestionEnd::Answered,
+            why: String::new(),
+        },
+    );
     assert!(matches!(state(&fixture), QuestionState::Closed { how: QuestionEnd::Answered, .. }));
 }
 
@@ -241,29 +305,62 @@ fn an_answer_shows_its_query_window_timing_and_value() {
     ask(&mut fixture);
     let evidence = fixture.run_query(Outcome::Value, "500");
     let executed_at = fixture.now;
-    fixture.execute(&person("max"), Command::AnswerQuestion { question: QuestionId(1), evidence: vec![evidence], text: String::new() });
-    let page = question_page(&fixture.state, &names(), &"max".into(), QuestionId(1)).expect("a page");
+    fixture.execute(
+        &person("max"),
+        Command::AnswerQuestion {
+            question: QuestionId(1),
+            evidence: vec![evidence],
+            text: String::new(),
+        },
+    );
+    let page =
+        question_page(&fixture.state, &names(), &"max".into(), QuestionId(1)).expect("a page");
     let line = &page.answers[0].evidence[0];
-    assert_eq!((line.reads.as_str(), line.executed_at, line.took_us), ("up", Some(executed_at), Some(388_000)));
-    assert_eq!((line.window.map(|window| window.secs()), line.shown.headline.text.as_str()), (Some(3_600), "500"));
+    assert_eq!(
+        (line.reads.as_str(), line.executed_at, line.took_us),
+        ("up", Some(executed_at), Some(388_000))
+    );
+    assert_eq!(
+        (line.window.map(|window| window.secs()), line.shown.headline.text.as_str()),
+        (Some(3_600), "500")
+    );
 }
 
 #[test]
 fn attempts_for_one_question_form_a_chain() {
     let mut fixture = Fixture::open();
     ask(&mut fixture);
-    let (stream, source, question) = ("metrics".into(), "prometheus".to_owned(), Some(QuestionId(1)));
-    let reason = Reason { code: "syntax".into(), what: "it does not parse".into(), detail: String::new(), todo: "Close it.".into() };
+    let (stream, source, question) =
+        ("metrics".into(), "prometheus".to_owned(), Some(QuestionId(1)));
+    let reason = Reason {
+        code: "syntax".into(),
+        what: "it does not parse".into(),
+        detail: String::new(),
+        todo: "Close it.".into(),
+    };
     let query = crate::fixture::query("up(");
     fixture.execute(&person("max"), Command::KeepTry { stream, source, query, reason, question });
     for _ in 0..2 {
-        let Command::AskQuery { stream, source, query, policy, rerun_of, .. } = ask_query(None) else { panic!("a query") };
+        let Command::AskQuery { stream, source, query, policy, rerun_of, .. } = ask_query(None)
+        else {
+            panic!("a query")
+        };
         fixture.execute(
             &person("max"),
-            Command::AskQuery { stream, source, query, policy, question, rerun_of, control_of: None, expects: None },
+            Command::AskQuery {
+                stream,
+                source,
+                query,
+                policy,
+                question,
+                rerun_of,
+                control_of: None,
+                expects: None,
+            },
         );
     }
-    let page = stream_page(&fixture.state, &names(), &"max".into(), &"metrics".into()).expect("a page");
+    let page =
+        stream_page(&fixture.state, &names(), &"max".into(), &"metrics".into()).expect("a page");
     assert_eq!(page.tries.len(), 1);
     let latest = &page.tries[0].latest;
     assert_eq!((latest.id, latest.place.number, latest.place.of), (Some(EvidenceId(2)), 3, 3));
@@ -277,10 +374,14 @@ fn reruns_form_a_chain_with_the_original() {
     let first = fixture.submit_query();
     fixture.execute(&person("max"), ask_query(Some(first)));
     fixture.execute(&person("max"), ask_query(Some(EvidenceId(2))));
-    let page = evidence_page(&fixture.state, &names(), &"max".into(), EvidenceId(3)).expect("a page");
+    let page =
+        evidence_page(&fixture.state, &names(), &"max".into(), EvidenceId(3)).expect("a page");
     assert_eq!((page.place.number, page.place.of), (3, 3));
     assert!(matches!(page.body, EvidenceBody::Run(run) if run.rerun_of == Some(EvidenceId(2))));
-    assert_eq!(evidence_page(&fixture.state, &names(), &"max".into(), first).expect("a page").reruns, [EvidenceId(2)]);
+    assert_eq!(
+        evidence_page(&fixture.state, &names(), &"max".into(), first).expect("a page").reruns,
+        [EvidenceId(2)]
+    );
 }
 
 #[test]
@@ -300,8 +401,12 @@ fn a_chart_title_prefers_finding_then_question_then_query() {
     fixture.execute(&person("max"), record("It is full.", vec![evidence]));
     assert_eq!(title(&fixture), "F-1: It is full.");
     let refuting = fixture.run_query(Outcome::Value, "500");
-    let retract =
-        Command::RetractClaim { claim: FindingId(1).into(), killed_by: vec![refuting], why: "It is not.".into(), believed: String::new() };
+    let retract = Command::RetractClaim {
+        claim: FindingId(1).into(),
+        killed_by: vec![refuting],
+        why: "It is not.".into(),
+        believed: String::new(),
+    };
     fixture.execute(&person("max"), retract);
     assert_eq!(title(&fixture), "Q-1: Is it full?");
 }
@@ -324,7 +429,12 @@ fn the_median_of_an_even_count_averages_the_middle_values() {
         fixture.advance_secs(minutes * 60 - 1);
         fixture.execute(
             &person("max"),
-            Command::RetractClaim { claim: finding.into(), killed_by, why: "It was not.".into(), believed: String::new() },
+            Command::RetractClaim {
+                claim: finding.into(),
+                killed_by,
+                why: "It was not.".into(),
+                believed: String::new(),
+            },
         );
     }
     assert_eq!(room_of(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
@@ -344,7 +454,10 @@ fn the_war_room_shows_the_newest_part_of_a_long_note() {
 fn omitted_finding_fields_are_none() {
     let fixture = with_retraction();
     let page = finding_page(&fixture.state, &names(), &"max".into(), FindingId(1)).expect("a page");
-    assert_eq!((page.finding.reasoning, page.finding.ruled_out, page.finding.could_not_check), (None, None, None));
+    assert_eq!(
+        (page.finding.reasoning, page.finding.ruled_out, page.finding.could_not_check),
+        (None, None, None)
+    );
 }
 
 #[test]
@@ -364,10 +477,16 @@ fn the_header_flags_a_viewer_who_joined_by_link() {
 fn only_existing_ids_have_a_page() {
     let fixture = with_retraction();
     for existing in ["E-1", "F-1", "R-1", "N-1"] {
-        assert!(item_page(&fixture.state, &names(), &"max".into(), id(existing)).is_some(), "{existing}");
+        assert!(
+            item_page(&fixture.state, &names(), &"max".into(), id(existing)).is_some(),
+            "{existing}"
+        );
     }
     for missing in ["E-9", "F-9", "Q-1", "R-9", "N-9", "M-1"] {
-        assert!(item_page(&fixture.state, &names(), &"max".into(), id(missing)).is_none(), "{missing}");
+        assert!(
+            item_page(&fixture.state, &names(), &"max".into(), id(missing)).is_none(),
+            "{missing}"
+        );
     }
 }
 
@@ -387,10 +506,15 @@ fn an_incident_without_events_has_no_header() {
 #[test]
 fn authors_who_joined_by_link_are_labeled() {
     let mut fixture = Fixture::open();
-    fixture.execute(&by_link("guest", Role::Investigator), Command::WriteParagraph { text: "Here.".into() });
+    fixture.execute(
+        &by_link("guest", Role::Investigator),
+        Command::WriteParagraph { text: "Here.".into() },
+    );
     let mut names = names();
     names.0.insert("guest".into(), Name { name: "Dana".into(), by_link: true, agent: false });
-    let Author::Person(author) = note(&fixture.state, &names, &"carla".into()).passes[0].entries[0].voice.clone() else {
+    let Author::Person(author) =
+        note(&fixture.state, &names, &"carla".into()).passes[0].entries[0].voice.clone()
+    else {
         panic!("no person")
     };
     assert_eq!(author.name, "Dana (by link)");

@@ -13,7 +13,9 @@ fn pin(evidence: EvidenceId, every_secs: u32) -> Command {
 
 fn reading(fixture: &Fixture, evidence: EvidenceId, text: &str) -> SystemCommand {
     match answer(evidence, Outcome::Value, text, fixture.now) {
-        SystemCommand::RecordAnswer { summary, executed_at, .. } => SystemCommand::ReadWatch { evidence, executed_at, summary },
+        SystemCommand::RecordAnswer { summary, executed_at, .. } => {
+            SystemCommand::ReadWatch { evidence, executed_at, summary }
+        }
         other => panic!("{other:?}"),
     }
 }
@@ -29,9 +31,13 @@ fn readings_allocate_no_evidence_id() {
         assert_eq!(fixture.execute_system(&reading(&fixture, run, text)).len(), 1);
     }
     assert_eq!(fixture.state.evidence.len(), before);
-    let watch = header(&fixture.state, &names(), &"carla".into()).expect("open").watch.expect("watched");
+    let watch =
+        header(&fixture.state, &names(), &"carla".into()).expect("open").watch.expect("watched");
     let last = watch.last.expect("it was read");
-    assert_eq!((watch.evidence, last.headline.text.as_str(), last.executed_at), (run, "61", fixture.now));
+    assert_eq!(
+        (watch.evidence, last.headline.text.as_str(), last.executed_at),
+        (run, "61", fixture.now)
+    );
     assert!(watch.may_end, "the coordinator may end it");
 }
 

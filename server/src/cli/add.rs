@@ -51,27 +51,56 @@ pub(super) struct Arguments {
 }
 
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
-    let context = format!("could not add {} to stream {} of {}", arguments.display_name(), arguments.stream, arguments.slug);
+    let context = format!(
+        "could not add {} to stream {} of {}",
+        arguments.display_name(),
+        arguments.stream,
+        arguments.slug
+    );
     let url = arguments.url().ok_or_else(|| {
-        CliError::with_cause(&context, format!("{} is not a valid server URL", arguments.server), "Give http://HOST:PORT with --server.")
+        CliError::with_cause(
+            &context,
+            format!("{} is not a valid server URL", arguments.server),
+            "Give http://HOST:PORT with --server.",
+        )
     })?;
     let body = read_input(&arguments.file)?;
     if body.is_empty() {
-        return Err(CliError::with_cause(context, "it is empty", "Check the command that produces it."));
+        return Err(CliError::with_cause(
+            context,
+            "it is empty",
+            "Check the command that produces it.",
+        ));
     }
     if body.len() as u64 > DEFAULT_LIMIT_BYTES {
         let cause = format!("it has {} bytes, and the limit is 32 MiB", body.len());
-        return Err(CliError::with_cause(context, cause, "Cut out the part that matters, or compress it, and add that."));
+        return Err(CliError::with_cause(
+            context,
+            cause,
+            "Cut out the part that matters, or compress it, and add that.",
+        ));
     }
     // Fails only if a provider is already installed.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let unreachable = |error: reqwest::Error| {
         // The hint already names the URL.
-        let hint = format!("Check that {} is the server's address, and that this machine reaches it.", arguments.server);
+        let hint = format!(
+            "Check that {} is the server's address, and that this machine reaches it.",
+            arguments.server
+        );
         CliError::new(&context, &error.without_url(), hint)
     };
-    let client = Client::builder().no_proxy().connect_timeout(CONNECT_TIMEOUT).timeout(TIMEOUT).build().map_err(unreachable)?;
-    let request = client.put(url).bearer_auth(arguments.token.trim()).header(CONTENT_TYPE, "application/octet-stream").body(body);
+    let client = Client::builder()
+        .no_proxy()
+        .connect_timeout(CONNECT_TIMEOUT)
+        .timeout(TIMEOUT)
+        .build()
+        .map_err(unreachable)?;
+    let request = client
+        .put(url)
+        .bearer_auth(arguments.token.trim())
+        .header(CONTENT_TYPE, "application/octet-stream")
+        .body(body);
     let response = request.send().await.map_err(unreachable)?;
     let status = response.status();
     let response_text = response.text().await.map_err(unreachable)?;
@@ -81,8 +110,12 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     }
     let excerpt: String = response_text.trim().chars().take(500).collect();
     let hint = match status.as_u16() {
-        401 | 403 => "Copy a new token from the stream's page: a token is valid for one stream until it expires or is revoked.",
-        404 => "Check the incident and the stream; a token is valid for one stream of one incident.",
+        401 | 403 => {
+            "Copy a new token from the stream's page: a token is valid for one stream until it expires or is revoked."
+        }
+        404 => {
+            "Check the incident and the stream; a token is valid for one stream of one incident."
+        }
         _ => "Correct the problem and try again.",
     };
     Err(CliError::with_cause(context, format!("the server answered {status}: {excerpt}"), hint))
@@ -91,7 +124,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
 impl Arguments {
     fn url(&self) -> Option<Url> {
         let mut url = self.server.clone();
-        url.path_segments_mut().ok()?.pop_if_empty().extend(["i", &self.slug, "s", &self.stream, "upload"]);
+        url.path_segments_mut().ok()?.pop_if_empty().extend([
+            "i",
+            &self.slug,
+            "s",
+            &self.stream,
+            "upload",
+        ]);
         url.query_pairs_mut().append_pair("name", &self.display_name());
         if let Some(timeline) = &self.timeline {
             url.query_pairs_mut().append_pair("timeline", timeline);
@@ -103,7 +142,10 @@ impl Arguments {
         let file_name = || self.file.file_name().filter(|_| self.file.as_os_str() != "-");
         match &self.name {
             Some(name) => name.clone(),
-            None => file_name().map_or_else(|| "standard input".to_owned(), |name| name.to_string_lossy().into_owned()),
+            None => file_name().map_or_else(
+                || "standard input".to_owned(),
+                |name| name.to_string_lossy().into_owned(),
+            ),
         }
     }
 }

@@ -38,16 +38,28 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let file = &arguments.file;
     let context = format!("could not back {} up to {}", arguments.data.display(), file.display());
     if file.exists() {
-        return Err(CliError::with_cause(context, "the file already exists", "Name a new file, or move the old one away."));
+        return Err(CliError::with_cause(
+            context,
+            "the file already exists",
+            "Name a new file, or move the old one away.",
+        ));
     }
-    let folder = DataFolder::existing(&arguments.data).map_err(|error| CliError::from_store(&context, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let folder = DataFolder::existing(&arguments.data)
+        .map_err(|error| CliError::from_store(&context, &error))?;
+    let store =
+        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
     let written = back_up(&store, &folder, file).await;
     store.close().await;
     let bodies = written.map_err(|error| match &error {
         BackupError::Store(error) => CliError::from_store(context, error),
-        BackupError::Io(error) => CliError::new(context, error, "Check the permissions of that folder and the space left on its disk."),
-        BackupError::Interrupted => CliError::new(context, &error, "Try again when the redactions are done."),
+        BackupError::Io(error) => CliError::new(
+            context,
+            error,
+            "Check the permissions of that folder and the space left on its disk.",
+        ),
+        BackupError::Interrupted => {
+            CliError::new(context, &error, "Try again when the redactions are done.")
+        }
     })?;
     println!("{}: the database and {bodies} bodies", file.display());
     Ok(EXIT_SUCCESS)
@@ -65,9 +77,14 @@ enum BackupError {
 
 /// Writes the backup and returns the number of bodies in it. Only a complete archive gets the
 /// file's name.
-async fn back_up(store: &SqliteStore, folder: &DataFolder, file: &Path) -> Result<u64, BackupError> {
+async fn back_up(
+    store: &SqliteStore,
+    folder: &DataFolder,
+    file: &Path,
+) -> Result<u64, BackupError> {
     // Temporary files go next to the final one, because a rename cannot cross file systems.
-    let target_dir = file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let target_dir =
+        file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     for _ in 0..ATTEMPTS {
         let redactions = store.count_redactions().await?;
         let scratch = tempfile::Builder::new().prefix(".inquest-backup-").tempdir_in(target_dir)?;
@@ -88,21 +105,32 @@ async fn back_up(store: &SqliteStore, folder: &DataFolder, file: &Path) -> Resul
 }
 
 /// Returns the archive, synced to disk, and the number of bodies in it.
-fn write_archive(database: &Path, bodies: &Path, target_dir: &Path) -> io::Result<(NamedTempFile, u64)> {
+fn write_archive(
+    database: &Path,
+    bodies: &Path,
+    target_dir: &Path,
+) -> io::Result<(NamedTempFile, u64)> {
     let mut archive = Builder::new(NamedTempFile::new_in(target_dir)?);
     append(&mut archive, database, Path::new("inquest.db"))?;
     let mut count = 0;
     for ledger in list_folder(bodies)?.iter().filter(|ledger| ledger.is_dir()) {
         for body in list_folder(ledger)? {
             // Other extensions belong to unfinished writes, which no event references yet.
-            if !matches!(body.extension().and_then(|extension| extension.to_str()), Some("zst" | "json")) {
+            if !matches!(
+                body.extension().and_then(|extension| extension.to_str()),
+                Some("zst" | "json")
+            ) {
                 continue;
             }
-            let archive_path = Path::new("bodies").join(ledger.file_name().unwrap_or_default()).join(body.file_name().unwrap_or_default());
+            let archive_path = Path::new("bodies")
+                .join(ledger.file_name().unwrap_or_default())
+                .join(body.file_name().unwrap_or_default());
             match append(&mut archive, &body, &archive_path) {
                 // Deleted since the listing: either no event names it, or the caller sees the
                 // redaction.
-                Err(error) if error.kind() == io::ErrorKind::NotFound && !body.is_symlink() => continue,
+                Err(error) if error.kind() == io::ErrorKind::NotFound && !body.is_symlink() => {
+                    continue;
+                }
                 appended => appended?,
             }
             count += u64::from(body.extension().is_some_and(|extension| extension == "zst"));
@@ -115,7 +143,11 @@ fn write_archive(database: &Path, bodies: &Path, target_dir: &Path) -> io::Resul
 }
 
 /// Adds a file with mode 0600 and without its owner or timestamps.
-fn append(archive: &mut Builder<NamedTempFile>, from: &Path, archive_path: &Path) -> io::Result<()> {
+fn append(
+    archive: &mut Builder<NamedTempFile>,
+    from: &Path,
+    archive_path: &Path,
+) -> io::Result<()> {
     let file = File::open(from)?;
     let mut header = Header::new_gnu();
     header.set_size(file.metadata()?.len());

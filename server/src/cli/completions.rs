@@ -22,6 +22,8 @@ pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
     // `generate` panics on a write error, such as a closed pipe, so it writes to memory.
     let mut script = Vec::new();
     clap_complete::generate(arguments.shell, &mut Inquest::command(), "inquest", &mut script);
-    std::io::stdout().write_all(&script).map_err(|error| CliError::new("could not print the script", &error, "Redirect it to a file."))?;
+    std::io::stdout().write_all(&script).map_err(|error| {
+        CliError::new("could not print the script", &error, "Redirect it to a file.")
+    })?;
     Ok(EXIT_SUCCESS)
 }

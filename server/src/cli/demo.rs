@@ -38,10 +38,14 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     match data {
         Some(data) => serve(Options { listen, data, config, demo: true }, "").await,
         None => {
-            let folder = tempfile::Builder::new()
-                .prefix("inquest-demo-")
-                .tempdir()
-                .map_err(|error| CliError::new("could not create a temporary folder for the demo", &error, "Name a folder with --data."))?;
+            let folder =
+                tempfile::Builder::new().prefix("inquest-demo-").tempdir().map_err(|error| {
+                    CliError::new(
+                        "could not create a temporary folder for the demo",
+                        &error,
+                        "Name a folder with --data.",
+                    )
+                })?;
             serve(Options { listen, data: folder.path().to_owned(), config, demo: true }, "").await
         }
     }

@@ -14,7 +14,11 @@ pub(super) struct CliError {
 
 impl CliError {
     /// Collects the causes from the source chain of `error`.
-    pub(super) fn new(context: impl Into<String>, error: &dyn Error, hint: impl Into<String>) -> Self {
+    pub(super) fn new(
+        context: impl Into<String>,
+        error: &dyn Error,
+        hint: impl Into<String>,
+    ) -> Self {
         let mut causes = vec![error.to_string()];
         let mut source = error.source();
         while let Some(error) = source {
@@ -29,7 +33,11 @@ impl CliError {
     }
 
     /// For failures without an underlying error value.
-    pub(super) fn with_cause(context: impl Into<String>, cause: impl Into<String>, hint: impl Into<String>) -> Self {
+    pub(super) fn with_cause(
+        context: impl Into<String>,
+        cause: impl Into<String>,
+        hint: impl Into<String>,
+    ) -> Self {
         Self { context: context.into(), causes: vec![cause.into()], hint: hint.into() }
     }
 
@@ -37,10 +45,14 @@ impl CliError {
     pub(super) fn from_store(context: impl Into<String>, error: &StoreError) -> Self {
         let hint = match error {
             StoreError::NoData { .. } => "Check the folder given with --data.",
-            StoreError::InUse { .. } => "Stop the other server, or give another folder with --data.",
+            StoreError::InUse { .. } => {
+                "Stop the other server, or give another folder with --data."
+            }
             StoreError::Damaged { .. } => "Restore the data folder from a backup.",
             _ if is_disk_full(error) => "The disk is full. Free some space and try again.",
-            _ => "Check the folder given with --data, its permissions and the space left on its disk.",
+            _ => {
+                "Check the folder given with --data, its permissions and the space left on its disk."
+            }
         };
         Self::new(context, error, hint)
     }

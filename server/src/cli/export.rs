@@ -76,47 +76,87 @@ impl From<Audience> for Profile {
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let slug = Slug(arguments.slug);
     let context = format!("could not export {slug}");
-    let folder = DataFolder::existing(&arguments.data).map_err(|error| CliError::from_store(&context, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
-    let Some(ledger) = store.find_ledger(&slug).await.map_err(|error| CliError::from_store(&context, &error))? else {
+    let folder = DataFolder::existing(&arguments.data)
+        .map_err(|error| CliError::from_store(&context, &error))?;
+    let store =
+        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let Some(ledger) =
+        store.find_ledger(&slug).await.map_err(|error| CliError::from_store(&context, &error))?
+    else {
         let cause = format!("{} contains no such incident", arguments.data.display());
-        return Err(CliError::with_cause(context, cause, "Check the slug: it follows /i/ in the incident's URL."));
+        return Err(CliError::with_cause(
+            context,
+            cause,
+            "Check the slug: it follows /i/ in the incident's URL.",
+        ));
     };
     let mut chunks = match arguments.format {
         Format::Json => {
             let bodies = Arc::new(FileBlobStore::new(folder.bodies()));
-            let records = read_all(&store, &ledger).await.map_err(|error| CliError::from_store(&context, &error))?;
-            let open = fold(records.iter().map(decode)).incident.is_none_or(|incident| incident.closed.is_none());
+            let records = read_all(&store, &ledger)
+                .await
+                .map_err(|error| CliError::from_store(&context, &error))?;
+            let open = fold(records.iter().map(decode))
+                .incident
+                .is_none_or(|incident| incident.closed.is_none());
             let outline = load_outline(&store, bodies.as_ref(), &ledger, &slug, open).await;
             let outline = outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             // Find a damaged body before an earlier export is overwritten.
             for body in &outline.bodies {
-                bodies.read(&ledger, &body.body).await.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
+                bodies
+                    .read(&ledger, &body.body)
+                    .await
+                    .map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             }
             stream_bundle(outline, bodies).map_ok(String::into_bytes).boxed()
         }
         format => {
-            let records = read_all(&store, &ledger).await.map_err(|error| CliError::from_store(&context, &error))?;
+            let records = read_all(&store, &ledger)
+                .await
+                .map_err(|error| CliError::from_store(&context, &error))?;
             let head = records.last().map_or_else(String::new, |last| hex::encode(last.hash));
             let state = fold(records.iter().map(decode));
-            let unreadable = || CliError::with_cause(&context, "its first event cannot be read", "Run `inquest verify`.");
+            let unreadable = || {
+                CliError::with_cause(
+                    &context,
+                    "its first event cannot be read",
+                    "Run `inquest verify`.",
+                )
+            };
             let document = document(&state, arguments.profile.into()).ok_or_else(unreadable)?;
             let charts = if format.has_charts() {
-                draw_all(&ChartRenderer::default(), &FileBlobStore::new(folder.bodies()), &ledger, &state, &document).await
+                draw_all(
+                    &ChartRenderer::default(),
+                    &FileBlobStore::new(folder.bodies()),
+                    &ledger,
+                    &state,
+                    &document,
+                )
+                .await
             } else {
                 Charts::new()
             };
-            stream::iter([Ok(written(format, &document, &arguments.by, &head, &charts).ok_or_else(unreadable)?)]).boxed()
+            stream::iter([Ok(
+                written(format, &document, &arguments.by, &head, &charts).ok_or_else(unreadable)?
+            )])
+            .boxed()
         }
     };
     store.close().await;
-    let unwritable =
-        |error: std::io::Error| CliError::new(&context, &error, "Check the permissions of that file and the space left on its disk.");
+    let unwritable = |error: std::io::Error| {
+        CliError::new(
+            &context,
+            &error,
+            "Check the permissions of that file and the space left on its disk.",
+        )
+    };
     let mut out: Box<dyn Write + Send> = match &arguments.out {
         Some(file) => Box::new(File::create(file).map_err(unwritable)?),
         None => Box::new(std::io::stdout()),
     };
-    while let Some(chunk) = chunks.try_next().await.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))? {
+    while let Some(chunk) =
+        chunks.try_next().await.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?
+    {
         out.write_all(&chunk).map_err(unwritable)?;
     }
     out.flush().map_err(unwritable)?;

@@ -40,28 +40,45 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let bundle = read_bundle(&arguments.bundle, &context)?;
     let slug = arguments.slug.map_or_else(|| bundle.slug.clone(), Slug);
     if !is_valid_slug(&slug.0) {
-        let hint =
-            format!("Give one with --as: up to {MAX_SLUG_LENGTH} ASCII letters, digits, '-', '_' or '.', starting with a letter or digit.");
-        return Err(CliError::with_cause(context, format!("{:?} is not a valid slug", slug.0), hint));
+        let hint = format!(
+            "Give one with --as: up to {MAX_SLUG_LENGTH} ASCII letters, digits, '-', '_' or '.', starting with a letter or digit."
+        );
+        return Err(CliError::with_cause(
+            context,
+            format!("{:?} is not a valid slug", slug.0),
+            hint,
+        ));
     }
-    let folder = DataFolder::create(&arguments.data).map_err(|error| CliError::from_store(&context, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let folder = DataFolder::create(&arguments.data)
+        .map_err(|error| CliError::from_store(&context, &error))?;
+    let store =
+        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
     let bodies = FileBlobStore::new(folder.bodies());
     let imported = bundle::import(&store, &bodies, &bundle, &slug, Clock::system().now()).await;
     store.close().await;
     let events = imported.map_err(|error| {
         let hint = match &error {
-            BundleError::NotWhole(_) => "Fetch the bundle again; `inquest verify` names everything that is wrong with it.",
+            BundleError::NotWhole(_) => {
+                "Fetch the bundle again; `inquest verify` names everything that is wrong with it."
+            }
             BundleError::SlugTaken(_) => "Choose another slug with --as.",
-            BundleError::AlreadyHere(_) => "Keep the existing incident, or import into another data folder.",
-            BundleError::Store(_) | BundleError::Body(_) => "Check the folder given with --data and the space left on its disk.",
+            BundleError::AlreadyHere(_) => {
+                "Keep the existing incident, or import into another data folder."
+            }
+            BundleError::Store(_) | BundleError::Body(_) => {
+                "Check the folder given with --data and the space left on its disk."
+            }
         };
         CliError::new(&context, &error, hint)
     })?;
     if events == 0 {
         println!("{slug}: already up to date");
     } else {
-        println!("{slug}: {events} events, {} bodies; head {}", bundle.bodies.len(), bundle.head.hash);
+        println!(
+            "{slug}: {events} events, {} bodies; head {}",
+            bundle.bodies.len(),
+            bundle.head.hash
+        );
     }
     Ok(EXIT_SUCCESS)
 }

@@ -27,7 +27,10 @@ impl LogOptions {
     pub(super) fn start(self) {
         // A failed log write would be reported with `eprintln!`, which panics when standard error
         // is on a full disk.
-        let logs = tracing_subscriber::fmt().log_internal_errors(false).with_env_filter(self.log).with_writer(io::stderr);
+        let logs = tracing_subscriber::fmt()
+            .log_internal_errors(false)
+            .with_env_filter(self.log)
+            .with_writer(io::stderr);
         match self.log_format {
             Format::Text => logs.init(),
             Format::Json => logs.json().init(),
@@ -52,7 +55,10 @@ const MOVED_TARGETS: [(&str, &str); 10] = [
 fn parse_filter(text: &str) -> Result<EnvFilter, tracing_subscriber::filter::ParseError> {
     let mut directives = vec![text.to_owned()];
     for (old, new) in MOVED_TARGETS {
-        directives.extend(text.split(',').filter_map(|directive| Some(format!("{new}{}", directive.strip_prefix(old)?))));
+        directives.extend(
+            text.split(',')
+                .filter_map(|directive| Some(format!("{new}{}", directive.strip_prefix(old)?))),
+        );
     }
     directives.join(",").parse()
 }

@@ -9,8 +9,16 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 /// Reason codes for unparsable input. Any other code is a well-formed error from the source.
-const PARSE_FAILURE_CODES: [&str; 8] =
-    ["not_prometheus", "not_search", "malformed", "cut_off", "empty_body", "login_page", "exporter_page", "proxy_error"];
+const PARSE_FAILURE_CODES: [&str; 8] = [
+    "not_prometheus",
+    "not_search",
+    "malformed",
+    "cut_off",
+    "empty_body",
+    "login_page",
+    "exporter_page",
+    "proxy_error",
+];
 
 /// Parse and classify a saved response from a source.
 ///
@@ -42,10 +50,13 @@ pub(super) struct Arguments {
 
 pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
     let body = read_input(&arguments.file)?;
-    let reading = read_any(arguments.kind, arguments.status, arguments.content_type.as_deref(), &body);
-    writeln!(io::stdout().lock(), "{:#}", reading.to_json())
-        .map_err(|error| CliError::new("could not print the result", &error, "Check where standard output goes."))?;
-    let parsed = reading.reason.is_none_or(|reason| !PARSE_FAILURE_CODES.contains(&reason.code.as_str()));
+    let reading =
+        read_any(arguments.kind, arguments.status, arguments.content_type.as_deref(), &body);
+    writeln!(io::stdout().lock(), "{:#}", reading.to_json()).map_err(|error| {
+        CliError::new("could not print the result", &error, "Check where standard output goes.")
+    })?;
+    let parsed =
+        reading.reason.is_none_or(|reason| !PARSE_FAILURE_CODES.contains(&reason.code.as_str()));
     Ok(if parsed { EXIT_SUCCESS } else { EXIT_CHECK_FAILED })
 }
 
@@ -54,10 +65,16 @@ pub(super) fn read_input(file: &Path) -> Result<Vec<u8>, CliError> {
     if file.as_os_str() == "-" {
         let mut bytes = Vec::new();
         let read = io::stdin().lock().read_to_end(&mut bytes);
-        return read.map(|_| bytes).map_err(|error| CliError::new("could not read standard input", &error, "Name a file instead."));
+        return read.map(|_| bytes).map_err(|error| {
+            CliError::new("could not read standard input", &error, "Name a file instead.")
+        });
     }
     fs::read(file).map_err(|error| {
-        CliError::new(format!("could not read {}", file.display()), &error, "Check the path and the permissions of the file.")
+        CliError::new(
+            format!("could not read {}", file.display()),
+            &error,
+            "Check the path and the permissions of the file.",
+        )
     })
 }
 

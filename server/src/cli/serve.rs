@@ -42,17 +42,26 @@ pub(super) struct Arguments {
 pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
     let Arguments { listen, data, config, prometheus, elasticsearch, .. } = arguments;
-    let prometheus = prometheus.map(|url| toml::toml! { name = "prometheus" kind = "prometheus" url = url });
-    let elasticsearch = elasticsearch.map(|url| toml::toml! { name = "elasticsearch" kind = "search" index = "*" url = url });
-    let sources: String = prometheus.iter().chain(&elasticsearch).map(|table| format!("[[source]]\n{table}")).collect();
+    let prometheus =
+        prometheus.map(|url| toml::toml! { name = "prometheus" kind = "prometheus" url = url });
+    let elasticsearch = elasticsearch
+        .map(|url| toml::toml! { name = "elasticsearch" kind = "search" index = "*" url = url });
+    let sources: String = prometheus
+        .iter()
+        .chain(&elasticsearch)
+        .map(|table| format!("[[source]]\n{table}"))
+        .collect();
     serve(Options { listen, data, config, demo: false }, &sources).await
 }
 
 /// Serves until a shutdown signal arrives.
 pub(super) async fn serve(options: Options, default_config: &str) -> Result<u8, CliError> {
     let context = format!("could not serve {} on {}", options.data.display(), options.listen);
-    crate::serve::run_with_default_config(options, default_config).await.map(|()| EXIT_SUCCESS).map_err(|error| match &error {
-        ServeError::Store(store) => CliError::from_store(context, store),
-        _ => CliError::new(context, &error, "Correct the problem and start again."),
-    })
+    crate::serve::run_with_default_config(options, default_config)
+        .await
+        .map(|()| EXIT_SUCCESS)
+        .map_err(|error| match &error {
+            ServeError::Store(store) => CliError::from_store(context, store),
+            _ => CliError::new(context, &error, "Correct the problem and start again."),
+        })
 }

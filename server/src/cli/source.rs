@@ -69,12 +69,19 @@ fn describe(card: &SourceCard) -> String {
         HealthState::Answers { millis } => lines.push(format!("answers in {millis} ms")),
         HealthState::Fails { reason, .. } => {
             lines.push(format!("could not ask: {}", reason.what));
-            lines.extend([&reason.detail, &reason.todo].into_iter().filter(|text| !text.is_empty()).cloned());
+            lines.extend(
+                [&reason.detail, &reason.todo].into_iter().filter(|text| !text.is_empty()).cloned(),
+            );
         }
         HealthState::Unknown => lines.push("not checked".to_owned()),
     }
     lines.extend(card.health.build.iter().map(|build| format!("version: {build}")));
-    lines.extend(card.health.clock_skew_ms.iter().map(|skew_ms| format!("its clock differs by {skew_ms} ms")));
+    lines.extend(
+        card.health
+            .clock_skew_ms
+            .iter()
+            .map(|skew_ms| format!("its clock differs by {skew_ms} ms")),
+    );
     lines.push(format!("query languages: {}", card.languages.join(", ")));
     lines.extend(card.policy.iter().map(|(name, value)| format!("{name}: {value}")));
     lines.join("\n  ")

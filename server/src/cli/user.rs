@@ -24,14 +24,18 @@ pub(super) struct Arguments {
 enum Command {
     Add(Add),
     /// List the accounts with their status and type.
-    #[command(after_help = "Example:\n  inquest user list --data ./inquest-data\n\nExit codes: 0 listed, 1 failed.")]
+    #[command(
+        after_help = "Example:\n  inquest user list --data ./inquest-data\n\nExit codes: 0 listed, 1 failed."
+    )]
     List {
         /// Data folder
         #[arg(long, value_name = "DIR")]
         data: PathBuf,
     },
     /// Change an account's password and sign it out everywhere.
-    #[command(after_help = "Example:\n  inquest user passwd Ada --data ./inquest-data < password.txt\n\nExit codes: 0 changed, 1 failed.")]
+    #[command(
+        after_help = "Example:\n  inquest user passwd Ada --data ./inquest-data < password.txt\n\nExit codes: 0 changed, 1 failed."
+    )]
     Passwd {
         #[command(flatten)]
         account: Account,
@@ -43,10 +47,14 @@ enum Command {
     ///
     /// Guests who joined through those links lose access too. Everything the account recorded keeps
     /// its name.
-    #[command(after_help = "Example:\n  inquest user disable Ada --data ./inquest-data\n\nExit codes: 0 disabled, 1 failed.")]
+    #[command(
+        after_help = "Example:\n  inquest user disable Ada --data ./inquest-data\n\nExit codes: 0 disabled, 1 failed."
+    )]
     Disable(Account),
     /// Let a disabled account sign in again.
-    #[command(after_help = "Example:\n  inquest user enable Ada --data ./inquest-data\n\nExit codes: 0 enabled, 1 failed.")]
+    #[command(
+        after_help = "Example:\n  inquest user enable Ada --data ./inquest-data\n\nExit codes: 0 enabled, 1 failed."
+    )]
     Enable(Account),
 }
 
@@ -94,12 +102,19 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         Command::List { data } => list_accounts(&data).await?,
         Command::Passwd { account, password_file } => {
             let password = read_password(&password_file)?;
-            account.update(async |people, actor| Auth::new(people).set_password(&actor, &password).await).await?;
+            account
+                .update(async |people, actor| {
+                    Auth::new(people).set_password(&actor, &password).await
+                })
+                .await?;
             println!("{} has a new password and is signed out everywhere", account.name);
         }
         Command::Disable(account) => {
             account.update(async |people, actor| Ok(people.disable(&actor).await?)).await?;
-            println!("{} is disabled; their sessions, upload tokens and join links are revoked", account.name);
+            println!(
+                "{} is disabled; their sessions, upload tokens and join links are revoked",
+                account.name
+            );
         }
         Command::Enable(account) => {
             account.update(async |people, actor| Ok(people.enable(&actor).await?)).await?;
@@ -110,21 +125,34 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
 }
 
 impl Account {
-    async fn update(&self, change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>) -> Result<(), CliError> {
+    async fn update(
+        &self,
+        change: impl AsyncFnOnce(People, ActorId) -> Result<(), AuthError>,
+    ) -> Result<(), CliError> {
         let context = format!("could not change the account {}", self.name);
-        let changed = with_people(&self.data, async |people| match people.find_person_by_name(self.name.trim()).await? {
-            Some(person) => change(people, person.actor).await.map(Some),
-            None => Ok(None),
+        let changed = with_people(&self.data, async |people| {
+            match people.find_person_by_name(self.name.trim()).await? {
+                Some(person) => change(people, person.actor).await.map(Some),
+                None => Ok(None),
+            }
         });
         let changed = changed.await.map_err(|error| explain(&context, &error))?;
-        changed.ok_or_else(|| CliError::with_cause(context, "no account has this name", "`inquest user list` shows the accounts."))
+        changed.ok_or_else(|| {
+            CliError::with_cause(
+                context,
+                "no account has this name",
+                "`inquest user list` shows the accounts.",
+            )
+        })
     }
 }
 
 async fn list_accounts(data: &Path) -> Result<(), CliError> {
     let context = "could not list the accounts";
-    let table = with_people(data, format_accounts).await.map_err(|error| explain(context, &error))?;
-    writeln!(io::stdout(), "{table}").map_err(|error| CliError::new(context, &error, "Check where standard output goes."))
+    let table =
+        with_people(data, format_accounts).await.map_err(|error| explain(context, &error))?;
+    writeln!(io::stdout(), "{table}")
+        .map_err(|error| CliError::new(context, &error, "Check where standard output goes."))
 }
 
 async fn format_accounts(people: People) -> Result<String, AuthError> {
@@ -132,7 +160,11 @@ async fn format_accounts(people: People) -> Result<String, AuthError> {
     let row = |status: &str, kind: &str, name: &str| format!("{status:<10}{kind:<8}{name}");
     let mut rows = vec![row("STATUS", "TYPE", "NAME")];
     for person in people.list_people().await? {
-        let status = if people.find_enabled_person(&person.actor).await?.is_some() { "active" } else { "disabled" };
+        let status = if people.find_enabled_person(&person.actor).await?.is_some() {
+            "active"
+        } else {
+            "disabled"
+        };
         let kind = match (person.agent, person.admin) {
             (true, _) => "agent",
             (false, true) => "admin",
@@ -144,7 +176,10 @@ async fn format_accounts(people: People) -> Result<String, AuthError> {
 }
 
 /// Opens an existing data folder for the duration of `work`.
-async fn with_people<T>(data: &Path, work: impl AsyncFnOnce(People) -> Result<T, AuthError>) -> Result<T, AuthError> {
+async fn with_people<T>(
+    data: &Path,
+    work: impl AsyncFnOnce(People) -> Result<T, AuthError>,
+) -> Result<T, AuthError> {
     let store = SqliteStore::open(&DataFolder::existing(data)?).await?;
     let result = work(store.people()).await;
     store.close().await;
@@ -154,8 +189,10 @@ async fn with_people<T>(data: &Path, work: impl AsyncFnOnce(People) -> Result<T,
 async fn add_account(add: Add) -> Result<(), CliError> {
     let context = format!("could not create an account for {}", add.name.trim());
     let password = read_password(&add.password_file)?;
-    let folder = DataFolder::create(&add.data).map_err(|error| CliError::from_store(&context, &error))?;
-    let store = SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
+    let folder =
+        DataFolder::create(&add.data).map_err(|error| CliError::from_store(&context, &error))?;
+    let store =
+        SqliteStore::open(&folder).await.map_err(|error| CliError::from_store(&context, &error))?;
     let new = NewPerson { name: &add.name, admin: add.admin, agent: add.agent };
     let now = Clock::system().now();
     let added = Auth::new(store.people()).add_person(new, &password, now).await;
@@ -165,7 +202,11 @@ async fn add_account(add: Add) -> Result<(), CliError> {
     };
     store.close().await;
     logged.map_err(|error| {
-        CliError::new(&context, &error, "The account exists but is missing from the system ledger. Check the data folder.")
+        CliError::new(
+            &context,
+            &error,
+            "The account exists but is missing from the system ledger. Check the data folder.",
+        )
     })?;
     added.map_err(|error| explain(&context, &error))?;
     println!("{} can sign in now", add.name.trim());
@@ -175,16 +216,26 @@ async fn add_account(add: Add) -> Result<(), CliError> {
 fn explain(context: &str, error: &AuthError) -> CliError {
     match error {
         AuthError::Store(store) => CliError::from_store(context, store),
-        AuthError::BadPassword { .. } => CliError::new(context, error, "Give another password on standard input or with --password-file."),
+        AuthError::BadPassword { .. } => CliError::new(
+            context,
+            error,
+            "Give another password on standard input or with --password-file.",
+        ),
         _ => CliError::new(context, error, "Correct that and try again."),
     }
 }
 
 fn read_password(file: &Path) -> Result<String, CliError> {
     if file.as_os_str() == "-" && io::stdin().is_terminal() {
-        eprintln!("Type the password, Enter and Ctrl-D. It is shown as you type; with --password-file it is not.");
+        eprintln!(
+            "Type the password, Enter and Ctrl-D. It is shown as you type; with --password-file it is not."
+        );
     }
-    let text = String::from_utf8(read_input(file)?)
-        .map_err(|error| CliError::new("could not read the password", &error.utf8_error(), "Save it as UTF-8 text."))?;
-    Ok(text.strip_suffix('\n').map_or(text.as_str(), |line| line.strip_suffix('\r').unwrap_or(line)).to_owned())
+    let text = String::from_utf8(read_input(file)?).map_err(|error| {
+        CliError::new("could not read the password", &error.utf8_error(), "Save it as UTF-8 text.")
+    })?;
+    Ok(text
+        .strip_suffix('\n')
+        .map_or(text.as_str(), |line| line.strip_suffix('\r').unwrap_or(line))
+        .to_owned())
 }

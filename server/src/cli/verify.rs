@@ -56,15 +56,22 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let folder = DataFolder::existing(&data).map_err(failed)?;
     let store = SqliteStore::open(&folder).await.map_err(failed)?;
     let Some(ledger) = store.find_ledger(&slug).await.map_err(failed)? else {
-        let known: Vec<String> = store.list_ledgers().await.map_err(failed)?.into_iter().map(|row| row.slug.0).collect();
+        let known: Vec<String> =
+            store.list_ledgers().await.map_err(failed)?.into_iter().map(|row| row.slug.0).collect();
         let hint = if known.is_empty() {
             "The folder contains no incidents.".to_owned()
         } else {
             format!("Available incidents: {}.", known.join(", "))
         };
-        return Err(CliError::with_cause(context, format!("{} contains no such incident", data.display()), hint));
+        return Err(CliError::with_cause(
+            context,
+            format!("{} contains no such incident", data.display()),
+            hint,
+        ));
     };
-    let report = check_ledger(&store, &FileBlobStore::new(folder.bodies()), &ledger).await.map_err(failed)?;
+    let report = check_ledger(&store, &FileBlobStore::new(folder.bodies()), &ledger)
+        .await
+        .map_err(failed)?;
     store.close().await;
     let head = &report.chain.head;
     println!(
@@ -77,7 +84,10 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     );
     println!("head: event {}, hash {}", head.seq, hex::encode(head.hash));
     if report.unreadable > 0 {
-        println!("{} events are of kinds or versions that this program does not read; their hashes were checked", report.unreadable);
+        println!(
+            "{} events are of kinds or versions that this program does not read; their hashes were checked",
+            report.unreadable
+        );
     }
     for problem in &report.problems {
         println!("not whole: {problem}");
@@ -91,8 +101,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
 }
 
 pub(super) fn read_bundle(file: &Path, context: &str) -> Result<Bundle, CliError> {
-    let unreadable =
-        |error: &dyn std::error::Error| CliError::new(context, error, "Give the file of a bundle; to check an incident, give --data.");
+    let unreadable = |error: &dyn std::error::Error| {
+        CliError::new(
+            context,
+            error,
+            "Give the file of a bundle; to check an incident, give --data.",
+        )
+    };
     let bytes = std::fs::read(file).map_err(|error| unreadable(&error))?;
     serde_json::from_slice(&bytes).map_err(|error| unreadable(&error))
 }
@@ -100,7 +115,12 @@ pub(super) fn read_bundle(file: &Path, context: &str) -> Result<Bundle, CliError
 fn verify_bundle(file: &Path) -> Result<u8, CliError> {
     let bundle = read_bundle(file, &format!("could not check {}", file.display()))?;
     let redacted = bundle.records.iter().filter(|record| record.body.is_none()).count();
-    println!("{}: {} events, {redacted} of them without their content, {} bodies", bundle.slug, bundle.records.len(), bundle.bodies.len());
+    println!(
+        "{}: {} events, {redacted} of them without their content, {} bodies",
+        bundle.slug,
+        bundle.records.len(),
+        bundle.bodies.len()
+    );
     println!("head: event {}, hash {}", bundle.head.seq, bundle.head.hash);
     let problems = find_problems(&bundle);
     for line in &problems {
@@ -115,14 +135,23 @@ fn verify_bundle(file: &Path) -> Result<u8, CliError> {
 }
 
 /// Stops at the first break in the hash chain.
-async fn check_ledger(store: &dyn Ledgers, bodies: &dyn BlobStore, ledger: &LedgerId) -> Result<Report, StoreError> {
+async fn check_ledger(
+    store: &dyn Ledgers,
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+) -> Result<Report, StoreError> {
     let mut report = Report::default();
     loop {
         let records = store.read_after(ledger, report.chain.head.seq, BATCH_SIZE).await?;
         if records.is_empty() {
             report.problems.extend(report.chain.finish().err().map(|broken| broken.to_string()));
             let missing = std::mem::take(&mut report.missing);
-            report.problems.extend(missing.into_iter().filter(|(body, _)| !report.redacted_bodies.contains(body)).map(|(_, cause)| cause));
+            report.problems.extend(
+                missing
+                    .into_iter()
+                    .filter(|(body, _)| !report.redacted_bodies.contains(body))
+                    .map(|(_, cause)| cause),
+            );
             return Ok(report);
         }
         for record in &records {
@@ -135,7 +164,9 @@ async fn check_ledger(store: &dyn Ledgers, bodies: &dyn BlobStore, ledger: &Ledg
                 match bodies.check(ledger, &raw).await {
                     Ok(()) => {}
                     // A later event may record its redaction.
-                    Err(error @ BlobError::Missing { .. }) => report.missing.push((raw.body, format!("event {}: {error}", record.seq))),
+                    Err(error @ BlobError::Missing { .. }) => {
+                        report.missing.push((raw.body, format!("event {}: {error}", record.seq)))
+                    }
                     Err(error) => report.problems.push(format!("event {}: {error}", record.seq)),
                 }
             }

@@ -76,7 +76,12 @@ pub enum Untold {
 ///
 /// # Errors
 /// Stops at the first invalid entry.
-pub fn replay(ledger: &LedgerId, mut entries: Vec<Entry>, recording: &Recording, sources: &Sources) -> Result<Told, Untold> {
+pub fn replay(
+    ledger: &LedgerId,
+    mut entries: Vec<Entry>,
+    recording: &Recording,
+    sources: &Sources,
+) -> Result<Told, Untold> {
     entries.sort_by_key(|entry| entry.at);
     let incident = Told { records: Vec::new(), state: State::default(), bodies: Vec::new() };
     let mut replayer = Replayer { ledger, recording, sources, incident };
@@ -97,7 +102,11 @@ impl Replayer<'_> {
     fn apply_entry(&mut self, entry: Entry) -> Result<(), Untold> {
         let place = entry.place;
         let at = self.incident.state.at.max(entry.at);
-        let actor = Actor { id: entry.actor.clone(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
+        let actor = Actor {
+            id: entry.actor.clone(),
+            nature: ActorKind::Person,
+            via: AuthMethod::Account { admin: false },
+        };
         let command = self.complete(&entry)?;
         let refused = |refusal| Untold::Refused { place, refusal: Box::new(refusal) };
         let permit = may(&self.incident.state, &actor, Act::Write(&command)).map_err(refused)?;
@@ -108,7 +117,9 @@ impl Replayer<'_> {
             return Err(Untold::OtherId { place, says: entry.makes, makes });
         }
         match (command, makes) {
-            (Command::AskQuery { source, query, .. }, Some(AnyId::EvidenceId(evidence))) if !entry.unanswered => {
+            (Command::AskQuery { source, query, .. }, Some(AnyId::EvidenceId(evidence)))
+                if !entry.unanswered =>
+            {
                 self.answer(place, evidence, &source, &query, at)
             }
             _ => Ok(()),
@@ -121,26 +132,50 @@ impl Replayer<'_> {
         let mut command = entry.command.clone();
         match &mut command {
             Command::AskQuery { source, query, policy, .. } => {
-                self.sources.check(source, query).map_err(|refused| Untold::Check { place, why: refused.reason.what })?;
+                self.sources
+                    .check(source, query)
+                    .map_err(|refused| Untold::Check { place, why: refused.reason.what })?;
                 let card = self.sources.cards().into_iter().find(|card| card.name == *source);
                 let limits = card.map_or_else(Vec::new, |card| card.policy);
-                *policy = limits.into_iter().map(|(name, value)| format!("{name}: {value}")).collect::<Vec<_>>().join(", ");
+                *policy = limits
+                    .into_iter()
+                    .map(|(name, value)| format!("{name}: {value}"))
+                    .collect::<Vec<_>>()
+                    .join(", ");
             }
-            Command::KeepTry { source, query, reason, .. } => match self.sources.check(source, query) {
-                Err(refused) => *reason = refused.reason,
-                Ok(()) => return Err(Untold::Check { place, why: "this try would have been sent".to_owned() }),
-            },
+            Command::KeepTry { source, query, reason, .. } => {
+                match self.sources.check(source, query) {
+                    Err(refused) => *reason = refused.reason,
+                    Ok(()) => {
+                        return Err(Untold::Check {
+                            place,
+                            why: "this try would have been sent".to_owned(),
+                        });
+                    }
+                }
+            }
             Command::ReviseParagraph { paragraph, bases, .. } => {
-                *bases = self.incident.state.paragraphs.get(paragraph).map_or_else(Vec::new, |known| known.heads.clone());
+                *bases = self
+                    .incident
+                    .state
+                    .paragraphs
+                    .get(paragraph)
+                    .map_or_else(Vec::new, |known| known.heads.clone());
             }
             Command::AddEvidence { raw, .. } => {
-                if let (Some(attached), Some(AnyId::EvidenceId(evidence))) = (&entry.attached, entry.makes) {
+                if let (Some(attached), Some(AnyId::EvidenceId(evidence))) =
+                    (&entry.attached, entry.makes)
+                {
                     *raw = Some(self.add_blob(evidence, attached.media_type, &attached.bytes));
                 }
             }
             Command::Action(ActionCommand::Measure { before, after, .. }) => {
-                let (first, second) = (self.load_series(place, before.evidence)?, self.load_series(place, after.evidence)?);
-                (*before, *after) = compare_windows((before.evidence, &first), (after.evidence, &second));
+                let (first, second) = (
+                    self.load_series(place, before.evidence)?,
+                    self.load_series(place, after.evidence)?,
+                );
+                (*before, *after) =
+                    compare_windows((before.evidence, &first), (after.evidence, &second));
             }
             _ => {}
         }
@@ -149,23 +184,45 @@ impl Replayer<'_> {
 
     /// Parses the recorded response of a query into series.
     fn load_series(&self, place: Place, evidence: EvidenceId) -> Result<Vec<Series>, Untold> {
-        let Some(EvidenceKind::Run(run)) = self.incident.state.evidence.get(&evidence).map(|found| &found.what) else {
+        let Some(EvidenceKind::Run(run)) =
+            self.incident.state.evidence.get(&evidence).map(|found| &found.what)
+        else {
             return Ok(Vec::new());
         };
-        let recorded = self.recording.find(&run.source, &run.query).ok_or(Untold::NotRecorded { place })?;
+        let recorded =
+            self.recording.find(&run.source, &run.query).ok_or(Untold::NotRecorded { place })?;
         let max_series = sources::config::Policy::default().max_series;
-        let reading = parse_response(&run.query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
+        let reading = parse_response(
+            &run.query,
+            recorded.status,
+            &recorded.media_type,
+            recorded.body.as_bytes(),
+            max_series,
+        );
         Ok(series_of(reading.data))
     }
 
     /// Answers a query from the recording.
-    fn answer(&mut self, place: Place, evidence: EvidenceId, source: &str, query: &Query, at: Micros) -> Result<(), Untold> {
+    fn answer(
+        &mut self,
+        place: Place,
+        evidence: EvidenceId,
+        source: &str,
+        query: &Query,
+        at: Micros,
+    ) -> Result<(), Untold> {
         let recording = self.recording;
         let recorded = recording.find(source, query).ok_or(Untold::NotRecorded { place })?;
         let known = recording.sources().iter().find(|known| known.name == source);
         let source_build = known.map_or_else(String::new, |known| known.build.clone());
         let max_series = sources::config::Policy::default().max_series;
-        let reading = parse_response(query, recorded.status, &recorded.media_type, recorded.body.as_bytes(), max_series);
+        let reading = parse_response(
+            query,
+            recorded.status,
+            &recorded.media_type,
+            recorded.body.as_bytes(),
+            max_series,
+        );
         let answer = SystemCommand::RecordAnswer {
             evidence,
             summary: Box::new(reading.summary()),
@@ -177,7 +234,12 @@ impl Replayer<'_> {
             replayed: Some(Replayed { recorded_at: recorded.recorded_at, source_build }),
         };
         let events = decide_system(&self.incident.state, &answer);
-        self.write(place, &ActorId("inquest".to_owned()), Micros(at.0.saturating_add(recorded.took_us)), &events)
+        self.write(
+            place,
+            &ActorId("inquest".to_owned()),
+            Micros(at.0.saturating_add(recorded.took_us)),
+            &events,
+        )
     }
 
     /// Adds a blob and returns the reference to store in its event.
@@ -191,11 +253,22 @@ impl Replayer<'_> {
             media_type: media_type.to_owned(),
             cut: false,
         };
-        self.incident.bodies.push(ToldBody { body, salt, media_type: media_type.to_owned(), bytes: bytes.to_vec() });
+        self.incident.bodies.push(ToldBody {
+            body,
+            salt,
+            media_type: media_type.to_owned(),
+            bytes: bytes.to_vec(),
+        });
         raw
     }
 
-    fn write(&mut self, place: Place, actor: &ActorId, at: Micros, events: &[Event]) -> Result<(), Untold> {
+    fn write(
+        &mut self,
+        place: Place,
+        actor: &ActorId,
+        at: Micros,
+        events: &[Event],
+    ) -> Result<(), Untold> {
         for event in events {
             let seq = self.incident.state.seq + 1;
             let envelope = Envelope {

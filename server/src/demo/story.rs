@@ -85,13 +85,17 @@ pub fn parse(script: Script, images: ImageLookup<'_>) -> Result<Vec<Entry>, Uncl
             continue;
         };
         if line.starts_with(' ') {
-            return Err(syntax_error("this line is indented, but does not follow an entry".to_owned()));
+            return Err(syntax_error(
+                "this line is indented, but does not follow an entry".to_owned(),
+            ));
         }
         let mut body = Vec::new();
         while let Some((_, line)) = lines.next_if(|(_, line)| line.starts_with("    ")) {
             body.push(line.get(4..).unwrap_or_default().trim_end());
         }
-        entries.push(commands::parse(current_author, place, line, &body, images).map_err(syntax_error)?);
+        entries.push(
+            commands::parse(current_author, place, line, &body, images).map_err(syntax_error)?,
+        );
     }
     Ok(entries)
 }
@@ -110,12 +114,17 @@ mod tests {
 
     #[test]
     fn an_unknown_verb_is_rejected_with_its_line() {
-        assert_eq!(parse_error("metrics by m\n\n2026-09-10T13:00:00Z dance\n"), "a.story line 3: \"dance\" is not a known verb");
+        assert_eq!(
+            parse_error("metrics by m\n\n2026-09-10T13:00:00Z dance\n"),
+            "a.story line 3: \"dance\" is not a known verb"
+        );
     }
 
     #[test]
     fn a_time_that_depends_on_now_is_refused() {
-        assert!(parse_error("metrics by m\nnow-1h join\n").contains("\"now-1h\" is not a timestamp"));
+        assert!(
+            parse_error("metrics by m\nnow-1h join\n").contains("\"now-1h\" is not a timestamp")
+        );
     }
 
     #[test]
@@ -131,13 +140,15 @@ mod tests {
 
     #[test]
     fn lines_of_a_text_are_joined_and_items_stay_lines() {
-        let entry = parse_first("c by c\n2026-09-10T13:00:00Z stand\n    One\n    two.\n    - three\n");
+        let entry =
+            parse_first("c by c\n2026-09-10T13:00:00Z stand\n    One\n    two.\n    - three\n");
         assert_eq!(entry.command, Command::WriteStand { text: "One two.\n- three".to_owned() });
     }
 
     #[test]
     fn quoted_lines_are_the_bytes_of_a_paste() {
-        let entry = parse_first("w by w\n2026-09-10T13:00:00Z paste E-1\n    Title\n    | a\n    |   b\n");
+        let entry =
+            parse_first("w by w\n2026-09-10T13:00:00Z paste E-1\n    Title\n    | a\n    |   b\n");
         assert_eq!(entry.attached.unwrap().bytes, b"a\n  b\n");
     }
 }

@@ -12,7 +12,8 @@ use std::sync::Arc;
 
 /// A digest of the names and contents of all assets, as 16 hex digits.
 pub fn build_id() -> String {
-    let mut names: Vec<_> = Site::iter().filter(|name| !name.ends_with(".br") && !name.ends_with(".gz")).collect();
+    let mut names: Vec<_> =
+        Site::iter().filter(|name| !name.ends_with(".br") && !name.ends_with(".gz")).collect();
     names.sort();
     let mut digest = Sha256::new();
     for name in names {
@@ -26,20 +27,39 @@ pub fn build_id() -> String {
 
 /// The URLs of the lazily loaded wasm modules. Empty in a build without web assets.
 pub fn parts(package: &str) -> Parts {
-    let list = Site::get("parts.json").and_then(|file| serde_json::from_slice::<BTreeMap<String, Vec<String>>>(&file.data).ok());
+    let list = Site::get("parts.json")
+        .and_then(|file| serde_json::from_slice::<BTreeMap<String, Vec<String>>>(&file.data).ok());
     let to_url = |file: String| format!("/{package}/{file}.wasm");
-    let parts = list.unwrap_or_default().into_iter().map(|(part, files)| (part, files.into_iter().map(to_url).collect()));
+    let parts = list
+        .unwrap_or_default()
+        .into_iter()
+        .map(|(part, files)| (part, files.into_iter().map(to_url).collect()));
     Parts(Arc::new(parts.collect()))
 }
 
 /// Serves an asset even for another build's URL, because the page detects upgrades itself. Split
 /// wasm modules are the exception: they would corrupt the memory of another build's main module.
-pub async fn asset(State(engine): State<Engine>, Path((build, file)): Path<(String, String)>, headers: HeaderMap) -> Response {
+pub async fn asset(
+    State(engine): State<Engine>,
+    Path((build, file)): Path<(String, String)>,
+    headers: HeaderMap,
+) -> Response {
     if build != engine.build && (file.starts_with("split_") || file.starts_with("chunk_")) {
-        return (StatusCode::NOT_FOUND, "This part belongs to another build. Load the page again.\n").into_response();
+        return (
+            StatusCode::NOT_FOUND,
+            "This part belongs to another build. Load the page again.\n",
+        )
+            .into_response();
     }
-    let accepts = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let is_accepted = |coding: &str| accepts.split(',').any(|one| one.split(';').next().is_some_and(|name| name.trim() == coding));
+    let accepts = headers
+        .get(header::ACCEPT_ENCODING)
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default();
+    let is_accepted = |coding: &str| {
+        accepts
+            .split(',')
+            .any(|one| one.split(';').next().is_some_and(|name| name.trim() == coding))
+    };
     for (coding, suffix) in [("br", ".br"), ("gzip", ".gz")] {
         if is_accepted(coding)
             && let Some(found) = Site::get(&format!("{file}{suffix}"))
@@ -72,7 +92,9 @@ fn serve(name: &str, file: EmbeddedFile, coding: Option<&'static str>) -> Respon
     )
         .into_response();
     if let Some(coding) = coding {
-        response.headers_mut().insert(header::CONTENT_ENCODING, header::HeaderValue::from_static(coding));
+        response
+            .headers_mut()
+            .insert(header::CONTENT_ENCODING, header::HeaderValue::from_static(coding));
     }
     response
 }

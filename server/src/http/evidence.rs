@@ -31,7 +31,8 @@ pub async fn raw(
     let found = async {
         let (declared_type, mut chunks) = state.engine.download_raw(&session, &slug, id).await?;
         let first = chunks.try_next().await.map_err(engine::failed)?.unwrap_or_default();
-        let media_type = verify_image_type(&declared_type, &first).unwrap_or("text/plain; charset=utf-8");
+        let media_type =
+            verify_image_type(&declared_type, &first).unwrap_or("text/plain; charset=utf-8");
         Ok::<_, ApiError>((media_type, stream_download(stream::iter([Ok(first)]).chain(chunks))))
     };
     match found.await {
@@ -77,7 +78,8 @@ impl ChartParams {
 
 fn window_from_millis(from: Option<i64>, to: Option<i64>) -> Option<Window> {
     let micros = |millis: i64| Micros(millis.saturating_mul(1_000));
-    Some(Window { start: micros(from?), end: micros(to?) }).filter(|window| window.start < window.end)
+    Some(Window { start: micros(from?), end: micros(to?) })
+        .filter(|window| window.start < window.end)
 }
 
 async fn build_option(
@@ -89,12 +91,17 @@ async fn build_option(
 ) -> Result<String, ApiError> {
     let zoom = window_from_millis(params.from, params.to);
     let option = match id {
-        AnyId::ActionId(id) if !params.series.is_empty() => {
-            with_time_range(state.engine.series_chart(ledger, incident, id, &params.series).await?, zoom)
-        }
+        AnyId::ActionId(id) if !params.series.is_empty() => with_time_range(
+            state.engine.series_chart(ledger, incident, id, &params.series).await?,
+            zoom,
+        ),
         _ => state.engine.chart(ledger, incident, id, params.alone, zoom).await?,
     };
-    Ok(if params.size() == Size::SMALL { as_small(option, window_from_millis(params.noise_from, params.noise_to)) } else { option })
+    Ok(if params.size() == Size::SMALL {
+        as_small(option, window_from_millis(params.noise_from, params.noise_to))
+    } else {
+        option
+    })
 }
 
 /// Serves an item's chart as an ECharts option.
@@ -110,7 +117,14 @@ pub async fn chart(
     };
     match result.await {
         // Not cached, because annotations can be added at any time.
-        Ok(json) => ([(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "private, no-cache")], json).into_response(),
+        Ok(json) => (
+            [
+                (header::CONTENT_TYPE, "application/json"),
+                (header::CACHE_CONTROL, "private, no-cache"),
+            ],
+            json,
+        )
+            .into_response(),
         Err(error) => error_response(&error),
     }
 }
@@ -144,7 +158,11 @@ pub async fn drawing(
         let file = params.file.then(|| {
             // The title may come from a later finding, which a historical view must not show.
             let title = if params.alone { None } else { title_of(&incident, id) };
-            (title.unwrap_or_default(), format!("{id} of {slug}{}, Inquest", describe_source(&incident, id)), format!("{slug}-{id}"))
+            (
+                title.unwrap_or_default(),
+                format!("{id} of {slug}{}, Inquest", describe_source(&incident, id)),
+                format!("{slug}-{id}"),
+            )
         });
         render_response(&state, option, params.size(), file).await
     };
@@ -155,7 +173,10 @@ pub async fn drawing(
 fn title_of(incident: &ledger::state::State, id: AnyId) -> Option<String> {
     match id {
         AnyId::EvidenceId(id) => chart_title(incident, id),
-        AnyId::ActionId(id) => incident.actions.get(&id).map(|action| one_line(&effect_title(&action.text, &describe_effect(action)), 200)),
+        AnyId::ActionId(id) => incident
+            .actions
+            .get(&id)
+            .map(|action| one_line(&effect_title(&action.text, &describe_effect(action)), 200)),
         _ => None,
     }
 }
@@ -198,7 +219,14 @@ pub async fn leadership_chart(
     Query(params): Query<LeadershipParams>,
 ) -> Response {
     match leadership_option(&state, &session, &slug, &params).await {
-        Ok((json, _)) => ([(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "private, no-cache")], json).into_response(),
+        Ok((json, _)) => (
+            [
+                (header::CONTENT_TYPE, "application/json"),
+                (header::CACHE_CONTROL, "private, no-cache"),
+            ],
+            json,
+        )
+            .into_response(),
         Err(error) => error_response(&error),
     }
 }
@@ -213,7 +241,9 @@ pub async fn leadership_drawing(
     let result = async {
         let (option, (title, source)) = leadership_option(&state, &session, &slug, &params).await?;
         let size = if params.part == "broker" { Size::SMALL } else { Size::WIDE };
-        let file = params.file.then(|| (title, format!("{source} of {slug}, Inquest"), format!("{slug}-leadership")));
+        let file = params
+            .file
+            .then(|| (title, format!("{source} of {slug}, Inquest"), format!("{slug}-leadership")));
         render_response(&state, option, size, file).await
     };
     result.await.unwrap_or_else(|error| error_response(&error))
@@ -227,8 +257,12 @@ async fn leadership_option(
     params: &LeadershipParams,
 ) -> Result<(String, (String, String)), ApiError> {
     let (ledger, incident, _) = state.engine.authorize_read(session, slug).await?;
-    let view = state.engine.leadership_view(&ledger, &incident, params.seq, params.ask.clone()).await?;
-    let option = with_time_range(view.chart(&params.part, &params.broker)?, window_from_millis(params.from, params.to));
+    let view =
+        state.engine.leadership_view(&ledger, &incident, params.seq, params.ask.clone()).await?;
+    let option = with_time_range(
+        view.chart(&params.part, &params.broker)?,
+        window_from_millis(params.from, params.to),
+    );
     Ok((option, view.caption(&params.part, &params.broker)))
 }
 
@@ -241,7 +275,11 @@ pub async fn leadership_table(
 ) -> Response {
     let result = async {
         let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
-        state.engine.leadership_view(&ledger, &incident, params.seq, params.ask).await?.table(params.sheet)
+        state
+            .engine
+            .leadership_view(&ledger, &incident, params.seq, params.ask)
+            .await?
+            .table(params.sheet)
     };
     match result.await {
         Ok(file) => csv_response(&format!("{slug}-leadership"), file),
@@ -257,24 +295,38 @@ async fn render_response(
     size: Size,
     file: Option<(String, String, String)>,
 ) -> Result<Response, ApiError> {
-    let Some((title, source, name)) = file else { return Ok(svg_response(&state.engine.render_svg(option, size).await?, None)) };
+    let Some((title, source, name)) = file else {
+        return Ok(svg_response(&state.engine.render_svg(option, size).await?, None));
+    };
     // Reuse the screen reader description as the caption.
     let parsed: serde_json::Value = serde_json::from_str(&option).unwrap_or_default();
-    let description = parsed.pointer("/aria/label/description").and_then(|description| description.as_str()).unwrap_or_default();
+    let description = parsed
+        .pointer("/aria/label/description")
+        .and_then(|description| description.as_str())
+        .unwrap_or_default();
     let drawing = state.engine.render_svg(option, size).await?;
     Ok(svg_response(&add_title_and_caption(&drawing, &title, description, &source), Some(name)))
 }
 
 /// The status has been sent by the time a chunk fails, so the error is logged and the transfer is
 /// aborted.
-pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(chunks: impl Stream<Item = io::Result<Chunk>> + Send + 'static) -> Body {
+pub(super) fn stream_download<Chunk: Into<Bytes> + 'static>(
+    chunks: impl Stream<Item = io::Result<Chunk>> + Send + 'static,
+) -> Body {
     Body::from_stream(chunks.map_err(engine::failed))
 }
 
 /// Responds with the attachment `{name}.csv`.
 pub fn csv_response(name: &str, file: impl IntoResponse) -> Response {
     let disposition = format!("attachment; filename=\"{name}.csv\"");
-    ([(header::CONTENT_TYPE, "text/csv; charset=utf-8".to_owned()), (header::CONTENT_DISPOSITION, disposition)], file).into_response()
+    (
+        [
+            (header::CONTENT_TYPE, "text/csv; charset=utf-8".to_owned()),
+            (header::CONTENT_DISPOSITION, disposition),
+        ],
+        file,
+    )
+        .into_response()
 }
 
 /// Responds with an inline image, or with an attachment if `file` gives a name.
@@ -286,7 +338,10 @@ pub fn svg_response(drawing: &str, file: Option<String>) -> Response {
     let headers = [
         (header::CONTENT_TYPE, "image/svg+xml".to_owned()),
         (header::CACHE_CONTROL, "private, no-cache".to_owned()),
-        (header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'; style-src 'unsafe-inline'".to_owned()),
+        (
+            header::CONTENT_SECURITY_POLICY,
+            "sandbox; default-src 'none'; style-src 'unsafe-inline'".to_owned(),
+        ),
         (header::CONTENT_DISPOSITION, disposition),
     ];
     (headers, text).into_response()
@@ -297,7 +352,9 @@ fn verify_image_type(media_type: &str, bytes: &[u8]) -> Option<&'static str> {
     match media_type {
         "image/png" if bytes.starts_with(b"\x89PNG\r\n\x1a\n") => Some("image/png"),
         "image/jpeg" if bytes.starts_with(b"\xff\xd8\xff") => Some("image/jpeg"),
-        "image/webp" if bytes.starts_with(b"RIFF") && bytes.get(8..12) == Some(b"WEBP") => Some("image/webp"),
+        "image/webp" if bytes.starts_with(b"RIFF") && bytes.get(8..12) == Some(b"WEBP") => {
+            Some("image/webp")
+        }
         "image/gif" if bytes.starts_with(b"GIF8") => Some("image/gif"),
         _ => None,
     }

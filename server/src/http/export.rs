@@ -12,7 +12,10 @@ use axum::response::{IntoResponse, Response};
 use engine::drawing::{add_caption, to_standalone_svg};
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::{Charts, Document, ExportOptions, chart_file, drawings_of, for_profile, html, markdown, post_mortem};
+use ledger::post_mortem::{
+    Charts, Document, ExportOptions, chart_file, drawings_of, for_profile, html, markdown,
+    post_mortem,
+};
 use ledger::state::State as Incident;
 use serde::Deserialize;
 
@@ -20,7 +23,8 @@ use serde::Deserialize;
 pub use crate::compat::export::*;
 
 /// Inlined, so that the HTML export is self-contained.
-const STYLE: &str = concat!(include_str!("../../../style/tokens.css"), include_str!("../../../style/export.css"));
+const STYLE: &str =
+    concat!(include_str!("../../../style/tokens.css"), include_str!("../../../style/export.css"));
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
@@ -65,9 +69,16 @@ pub fn document(state: &Incident, profile: Profile) -> Option<Document> {
 
 /// Renders a post-mortem; `None` for [`Format::Json`]. `exporter` is named above the open issues,
 /// and `head` is the last event's hash in hex.
-pub fn render(format: Format, document: &Document, exporter: &str, head: &str, charts: &Charts) -> Option<Vec<u8>> {
+pub fn render(
+    format: Format,
+    document: &Document,
+    exporter: &str,
+    head: &str,
+    charts: &Charts,
+) -> Option<Vec<u8>> {
     let lint: Vec<String> = document.lint.iter().map(ledger::post_mortem::Lint::words).collect();
-    let imprint = ExportOptions { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
+    let imprint =
+        ExportOptions { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
     match format {
         Format::Md => Some(markdown(document, imprint).into_bytes()),
         Format::Html => Some(html(document, STYLE, imprint).into_bytes()),
@@ -90,7 +101,11 @@ fn build_archive(text: &str, document: &Document, charts: &Charts) -> Option<Vec
         add(&chart_file(*id), to_standalone_svg(drawing).as_bytes()).ok()?;
     }
     for (file, drawing) in drawings_of(document) {
-        add(&file, to_standalone_svg(&add_caption(drawing, "Times are UTC.", &document.title)).as_bytes()).ok()?;
+        add(
+            &file,
+            to_standalone_svg(&add_caption(drawing, "Times are UTC.", &document.title)).as_bytes(),
+        )
+        .ok()?;
     }
     archive.into_inner().ok()
 }
@@ -103,20 +118,39 @@ pub struct ExportParams {
     profile: Profile,
 }
 
-pub async fn as_markdown(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, params: Query<ExportParams>) -> Response {
+pub async fn as_markdown(
+    state: State<AppState>,
+    session: Extension<Session>,
+    slug: Path<Slug>,
+    params: Query<ExportParams>,
+) -> Response {
     download(Format::Md, state, session, slug, params.0).await
 }
 
 /// The post-mortem as Markdown with its charts.
-pub async fn as_archive(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, params: Query<ExportParams>) -> Response {
+pub async fn as_archive(
+    state: State<AppState>,
+    session: Extension<Session>,
+    slug: Path<Slug>,
+    params: Query<ExportParams>,
+) -> Response {
     download(Format::Tar, state, session, slug, params.0).await
 }
 
-pub async fn as_html(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>, params: Query<ExportParams>) -> Response {
+pub async fn as_html(
+    state: State<AppState>,
+    session: Extension<Session>,
+    slug: Path<Slug>,
+    params: Query<ExportParams>,
+) -> Response {
     download(Format::Html, state, session, slug, params.0).await
 }
 
-pub async fn as_bundle(state: State<AppState>, session: Extension<Session>, slug: Path<Slug>) -> Response {
+pub async fn as_bundle(
+    state: State<AppState>,
+    session: Extension<Session>,
+    slug: Path<Slug>,
+) -> Response {
     download(Format::Json, state, session, slug, ExportParams::default()).await
 }
 
@@ -135,9 +169,14 @@ async fn download(
         let exporter = session.me.as_ref().map_or_else(String::new, |me| me.name.name.clone());
         let head = state.engine.store.head(&ledger).await.map_err(engine::failed)?;
         let document = document(&incident, profile).ok_or(ApiError::Missing)?;
-        let charts =
-            if format.has_charts() { state.engine.render_document_charts(&ledger, &incident, &document).await } else { Charts::new() };
-        render(format, &document, &exporter, &hex::encode(head.hash), &charts).map(Body::from).ok_or(ApiError::Missing)
+        let charts = if format.has_charts() {
+            state.engine.render_document_charts(&ledger, &incident, &document).await
+        } else {
+            Charts::new()
+        };
+        render(format, &document, &exporter, &hex::encode(head.hash), &charts)
+            .map(Body::from)
+            .ok_or(ApiError::Missing)
     };
     match result.await {
         Ok(text) => {
@@ -146,7 +185,10 @@ async fn download(
                 (header::CONTENT_TYPE, format.media_type().to_owned()),
                 (header::CONTENT_DISPOSITION, name),
                 (header::CACHE_CONTROL, "private, no-store".to_owned()),
-                (header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'; style-src 'unsafe-inline'".to_owned()),
+                (
+                    header::CONTENT_SECURITY_POLICY,
+                    "sandbox; default-src 'none'; style-src 'unsafe-inline'".to_owned(),
+                ),
             ];
             (headers, text).into_response()
         }

@@ -14,15 +14,25 @@ const SESSION_COOKIE: &str = "inquest";
 const ZONE_COOKIE: &str = "inquest-zone";
 
 /// Attaches the session, redirects anonymous visitors to sign in, and rejects cross-site writes.
-pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, next: Next) -> Response {
+pub async fn guard(
+    State(state): State<AppState>,
+    mut request: Request<Body>,
+    next: Next,
+) -> Response {
     let writes = !matches!(*request.method(), Method::GET | Method::HEAD);
     // A browser sends cookies along for other sites' pages, but never their bearer tokens.
-    if writes && bearer_token(request.headers()).is_none() && !same_origin(request.headers(), &state.engine.public_url) {
+    if writes
+        && bearer_token(request.headers()).is_none()
+        && !same_origin(request.headers(), &state.engine.public_url)
+    {
         return (StatusCode::FORBIDDEN, "This request came from another site. Behind a proxy, set `public_url` to the URL you opened.\n")
             .into_response();
     }
     let session = match state.engine.authenticate(session_token(request.headers())).await {
-        Ok(session) => Session { zone: find_cookie(request.headers(), ZONE_COOKIE).map(str::to_owned), ..session },
+        Ok(session) => Session {
+            zone: find_cookie(request.headers(), ZONE_COOKIE).map(str::to_owned),
+            ..session
+        },
         Err(error) => return error_response(&error),
     };
     let path = request.uri().path();
@@ -33,15 +43,23 @@ pub async fn guard(State(state): State<AppState>, mut request: Request<Body>, ne
     request.extensions_mut().insert(session);
     let mut response = next.run(request).await;
     // Responses are user-specific, so proxies must not cache them.
-    response.headers_mut().entry(header::CACHE_CONTROL).or_insert(header::HeaderValue::from_static("private, no-store"));
+    response
+        .headers_mut()
+        .entry(header::CACHE_CONTROL)
+        .or_insert(header::HeaderValue::from_static("private, no-store"));
     response
 }
 
 /// Whether a path is a page that requires sign-in. Data routes return 401 instead of redirecting.
 fn is_page(path: &str) -> bool {
-    let open = path.starts_with("/sign-in") || path.starts_with("/join/") || path.starts_with("/setup/") || path.starts_with("/rpc/");
-    let data = matches!(path.split('/').collect::<Vec<_>>().as_slice(), ["", "i", _, "state" | "live" | "log"])
-        || path.ends_with("/raw")
+    let open = path.starts_with("/sign-in")
+        || path.starts_with("/join/")
+        || path.starts_with("/setup/")
+        || path.starts_with("/rpc/");
+    let data = matches!(
+        path.split('/').collect::<Vec<_>>().as_slice(),
+        ["", "i", _, "state" | "live" | "log"]
+    ) || path.ends_with("/raw")
         || path.ends_with("/chart.json")
         || path.ends_with("/chart.svg")
         || path.contains("/help/");
@@ -63,7 +81,9 @@ fn same_origin(headers: &HeaderMap, public_url: &str) -> bool {
     match (text("sec-fetch-site"), text("origin"), text("host")) {
         (Some(site), _, _) => matches!(site, "same-origin" | "none"),
         (None, Some(origin), _) if origin == public_url => true,
-        (None, Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(_, rest)| rest == host),
+        (None, Some(origin), Some(host)) => {
+            origin.split_once("://").is_some_and(|(_, rest)| rest == host)
+        }
         // Not a browser, so the cookie was sent deliberately.
         (None, None, _) => true,
         (None, Some(_), None) => false,

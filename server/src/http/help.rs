@@ -30,7 +30,9 @@ pub async fn help(
     let request = match kind.as_str() {
         "metric-names" => CompletionRequest::MetricNames,
         "label-names" => CompletionRequest::LabelNames { metric },
-        "label-values" => CompletionRequest::LabelValues { label: params.label, metric, series: String::new() },
+        "label-values" => {
+            CompletionRequest::LabelValues { label: params.label, metric, series: String::new() }
+        }
         "metadata" => CompletionRequest::Metadata,
         "fields" => CompletionRequest::Fields,
         _ => return error_response(&ApiError::Missing),
@@ -38,10 +40,14 @@ pub async fn help(
     match state.engine.list_completions(&session, &slug, &stream, request).await {
         // The editor's PromQL mode expects a map for metadata, and otherwise a list of names.
         Ok(Some(items)) if kind == "metadata" => {
-            let known = items.into_iter().map(|item| (item.name, serde_json::json!([{ "type": "", "help": item.detail }])));
+            let known = items
+                .into_iter()
+                .map(|item| (item.name, serde_json::json!([{ "type": "", "help": item.detail }])));
             Json(serde_json::Value::Object(known.collect())).into_response()
         }
-        Ok(Some(items)) => Json(items.into_iter().map(|item| item.name).collect::<Vec<_>>()).into_response(),
+        Ok(Some(items)) => {
+            Json(items.into_iter().map(|item| item.name).collect::<Vec<_>>()).into_response()
+        }
         // An unavailable source should not log an error in the browser's console.
         Ok(None) => StatusCode::NO_CONTENT.into_response(),
         Err(error) => error_response(&error),

@@ -34,7 +34,9 @@ pub(super) fn install_executor() {
 
 /// Isolates every request to `routes`.
 pub(super) fn isolate<S: Clone + Send + Sync + 'static>(routes: Router<S>) -> Router<S> {
-    routes.layer(middleware::from_fn(run_isolated)).layer(CatchPanicLayer::custom(|_: Box<dyn Any + Send>| report_panic()))
+    routes
+        .layer(middleware::from_fn(run_isolated))
+        .layer(CatchPanicLayer::custom(|_: Box<dyn Any + Send>| report_panic()))
 }
 
 async fn run_isolated(request: Request, next: Next) -> Response {
@@ -115,7 +117,8 @@ mod tests {
             std::future::pending::<()>().await;
         }
         install_executor();
-        let routes: Router = isolate(Router::new().route("/handler", get(fail)).route("/task", get(fail_in_task)));
+        let routes: Router =
+            isolate(Router::new().route("/handler", get(fail)).route("/task", get(fail_in_task)));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(axum::serve(listener, routes).into_future());

@@ -38,11 +38,19 @@ struct Snapshot<'a> {
 }
 
 /// Serves the full state to a page that has just hydrated.
-pub async fn state(State(state): State<AppState>, Extension(session): Extension<Session>, Path(slug): Path<Slug>) -> Response {
+pub async fn state(
+    State(state): State<AppState>,
+    Extension(session): Extension<Session>,
+    Path(slug): Path<Slug>,
+) -> Response {
     match state.engine.authorize_read(&session, &slug).await {
-        Ok((_, incident, names)) => {
-            Json(Snapshot { seq: incident.seq, build: &state.engine.build, state: &incident, names: &names }).into_response()
-        }
+        Ok((_, incident, names)) => Json(Snapshot {
+            seq: incident.seq,
+            build: &state.engine.build,
+            state: &incident,
+            names: &names,
+        })
+        .into_response(),
         Err(error) => error_response(&error),
     }
 }
@@ -64,24 +72,33 @@ pub async fn follow(
         Ok(subscription) => subscription,
         Err(error) => return error_response(&error),
     };
-    let resumed = headers.get("last-event-id").and_then(|value| value.to_str().ok()).and_then(|value| value.parse().ok());
+    let resumed = headers
+        .get("last-event-id")
+        .and_then(|value| value.to_str().ok())
+        .and_then(|value| value.parse().ok());
     let after = after.after.unwrap_or(0).max(resumed.unwrap_or(0));
     let (sender, receiver) = mpsc::channel(BUFFERED_MESSAGES);
     let stopped = state.stopped.clone();
     let build = state.engine.build.clone();
     tokio::spawn(async move {
-        let mut connection = Connection { subscription, after, sender, stopped, last_sent: HashMap::new() };
+        let mut connection =
+            Connection { subscription, after, sender, stopped, last_sent: HashMap::new() };
         // An error only means that the connection has ended.
         let _ = connection.follow(&build).await;
     });
     // An event rather than a comment, which scripts cannot see.
-    let heartbeat = KeepAlive::new().interval(HEARTBEAT_INTERVAL).event(Event::default().event("heartbeat").data("{}"));
+    let heartbeat = KeepAlive::new()
+        .interval(HEARTBEAT_INTERVAL)
+        .event(Event::default().event("heartbeat").data("{}"));
     // Without this header nginx holds events back until its buffer is full.
-    ([("x-accel-buffering", "no")], Sse::new(messages(receiver)).keep_alive(heartbeat)).into_response()
+    ([("x-accel-buffering", "no")], Sse::new(messages(receiver)).keep_alive(heartbeat))
+        .into_response()
 }
 
 fn messages(receiver: mpsc::Receiver<Event>) -> impl Stream<Item = Result<Event, Infallible>> {
-    futures::stream::unfold(receiver, |mut receiver| async move { receiver.recv().await.map(|event| (Ok(event), receiver)) })
+    futures::stream::unfold(receiver, |mut receiver| async move {
+        receiver.recv().await.map(|event| (Ok(event), receiver))
+    })
 }
 
 /// Completes when the server stops or the sender is dropped.
@@ -104,7 +121,12 @@ struct Disconnected;
 
 impl Connection {
     async fn follow(&mut self, build: &str) -> Result<(), Disconnected> {
-        self.send(Event::default().event("hello").data(serde_json::json!({ "build": build, "format": FORMAT }).to_string())).await?;
+        self.send(
+            Event::default()
+                .event("hello")
+                .data(serde_json::json!({ "build": build, "format": FORMAT }).to_string()),
+        )
+        .await?;
         let mut watch = self.subscription.watch();
         let mut stopped = self.stopped.clone();
         let mut ticker = tokio::time::interval(STATUS_INTERVAL);
@@ -123,7 +145,11 @@ impl Connection {
 
     async fn send_entries(&mut self) -> Result<(), Disconnected> {
         loop {
-            let entries = self.subscription.read_after(self.after).await.map_err(|end| self.end_after(end))?;
+            let entries = self
+                .subscription
+                .read_after(self.after)
+                .await
+                .map_err(|end| self.end_after(end))?;
             if entries.is_empty() {
                 return Ok(());
             }
@@ -141,7 +167,11 @@ impl Connection {
         self.send_if_changed("warning", status.warning).await
     }
 
-    async fn send_if_changed(&mut self, kind: &'static str, value: impl Serialize) -> Result<(), Disconnected> {
+    async fn send_if_changed(
+        &mut self,
+        kind: &'static str,
+        value: impl Serialize,
+    ) -> Result<(), Disconnected> {
         let data = serde_json::to_string(&value).map_err(|_| Disconnected)?;
         if self.last_sent.get(kind) != Some(&data) {
             self.send(Event::default().event(kind).data(&data)).await?;
@@ -176,7 +206,9 @@ impl Connection {
         match self.sender.send_timeout(event, SEND_TIMEOUT).await {
             Ok(()) => Ok(()),
             Err(mpsc::error::SendTimeoutError::Closed(_)) => Err(Disconnected),
-            Err(mpsc::error::SendTimeoutError::Timeout(_)) => Err(self.request_reload("this page fell behind")),
+            Err(mpsc::error::SendTimeoutError::Timeout(_)) => {
+                Err(self.request_reload("this page fell behind"))
+            }
         }
     }
 }

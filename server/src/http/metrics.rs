@@ -39,11 +39,22 @@ impl Default for Metrics {
         let mut registry = Registry::with_prefix("inquest");
         let requests = Family::default();
         let seconds = Histogram::new([0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1.0, 3.0, 10.0]);
-        let (live_readers, cached_bytes, open_runs) = (Gauge::default(), Gauge::default(), Gauge::default());
+        let (live_readers, cached_bytes, open_runs) =
+            (Gauge::default(), Gauge::default(), Gauge::default());
         registry.register("http_requests", "HTTP requests by method and status", requests.clone());
-        registry.register_with_unit("http_request_duration", "Time until the response headers", Unit::Seconds, seconds.clone());
+        registry.register_with_unit(
+            "http_request_duration",
+            "Time until the response headers",
+            Unit::Seconds,
+            seconds.clone(),
+        );
         registry.register("live_readers", "Browsers that follow an incident", live_readers.clone());
-        registry.register_with_unit("rooms", "Folded events kept in memory", Unit::Bytes, cached_bytes.clone());
+        registry.register_with_unit(
+            "rooms",
+            "Folded events kept in memory",
+            Unit::Bytes,
+            cached_bytes.clone(),
+        );
         registry.register("open_runs", "Queued and running queries", open_runs.clone());
         Self(Arc::new(Inner { registry, requests, seconds, live_readers, cached_bytes, open_runs }))
     }
@@ -56,7 +67,10 @@ pub async fn count(State(state): State<AppState>, request: Request<Body>, next: 
     let response = next.run(request).await;
     let metrics = &state.figures.0;
     metrics.seconds.observe(started.elapsed().as_secs_f64());
-    metrics.requests.get_or_create(&RequestLabels { method, status: response.status().as_u16() }).inc();
+    metrics
+        .requests
+        .get_or_create(&RequestLabels { method, status: response.status().as_u16() })
+        .inc();
     response
 }
 
@@ -69,7 +83,9 @@ pub async fn healthy() -> &'static str {
 pub async fn ready(State(state): State<AppState>) -> Response {
     match state.engine.store.check_ready().await.map_err(engine::failed) {
         Ok(()) => "ready\n".into_response(),
-        Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("not ready: {error}\n")).into_response(),
+        Err(error) => {
+            (StatusCode::SERVICE_UNAVAILABLE, format!("not ready: {error}\n")).into_response()
+        }
     }
 }
 
@@ -82,7 +98,11 @@ pub async fn metrics(State(state): State<AppState>) -> Response {
     metrics.open_runs.set(count(state.engine.open_runs()));
     let mut text = String::new();
     match encode(&mut text, &metrics.registry) {
-        Ok(()) => ([(header::CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], text).into_response(),
+        Ok(()) => (
+            [(header::CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")],
+            text,
+        )
+            .into_response(),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
 }

@@ -66,15 +66,25 @@ impl FromRef<AppState> for Engine {
 /// Builds the router without binding a socket.
 pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
     isolation::install_executor();
-    let leptos = LeptosOptions::builder().output_name("inquest").site_root(".").site_pkg_dir(format!("pkg/{}", engine.build)).build();
-    let state = AppState { engine: engine.clone(), leptos: leptos.clone(), figures: metrics::Metrics::default(), stopped };
+    let leptos = LeptosOptions::builder()
+        .output_name("inquest")
+        .site_root(".")
+        .site_pkg_dir(format!("pkg/{}", engine.build))
+        .build();
+    let state = AppState {
+        engine: engine.clone(),
+        leptos: leptos.clone(),
+        figures: metrics::Metrics::default(),
+        stopped,
+    };
     let engine_build = engine.build.clone();
     let parts = assets::parts(&leptos.site_pkg_dir);
     let context = move || {
         provide_context(Arc::new(engine.clone()) as Arc<dyn Backend>);
         provide_context(parts.clone());
     };
-    let (pages, _) = generate_route_list_with_exclusions_and_ssg_and_context(App, None, context.clone());
+    let (pages, _) =
+        generate_route_list_with_exclusions_and_ssg_and_context(App, None, context.clone());
 
     let document = {
         let (leptos, build) = (leptos.clone(), engine_build);
@@ -123,7 +133,10 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .layer(header_layer(header::X_FRAME_OPTIONS, "DENY"))
         .layer(header_layer(HeaderName::from_static("cross-origin-opener-policy"), "same-origin"))
         .layer(header_layer(HeaderName::from_static("cross-origin-resource-policy"), "same-origin"))
-        .layer(header_layer(HeaderName::from_static("permissions-policy"), "camera=(), microphone=(), geolocation=()"))
+        .layer(header_layer(
+            HeaderName::from_static("permissions-policy"),
+            "camera=(), microphone=(), geolocation=()",
+        ))
         .with_state(state)
 }
 

@@ -26,10 +26,24 @@ pub async fn as_csv(
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
-        let rows = entries(&incident, &names, TimelineParams::read(|name| query.get(name).cloned()));
-        let header =
-            ["id", "kind", "occurred", "until", "precision", "text", "evidence", "recorded", "first written by", "retracted", "corrected"];
-        write_rows(std::iter::once(header.map(str::to_owned).to_vec()).chain(rows.iter().map(format_row)))
+        let rows =
+            entries(&incident, &names, TimelineParams::read(|name| query.get(name).cloned()));
+        let header = [
+            "id",
+            "kind",
+            "occurred",
+            "until",
+            "precision",
+            "text",
+            "evidence",
+            "recorded",
+            "first written by",
+            "retracted",
+            "corrected",
+        ];
+        write_rows(
+            std::iter::once(header.map(str::to_owned).to_vec()).chain(rows.iter().map(format_row)),
+        )
     };
     match result.await {
         Ok(file) => csv_response(&format!("{slug}-timeline"), file),
@@ -39,7 +53,11 @@ pub async fn as_csv(
 
 fn format_row(row: &TimelineRow) -> Vec<String> {
     let occurred = row.occurred;
-    let until = if occurred.open { "open".to_owned() } else { occurred.until.map_or_else(String::new, |until| until.rfc3339()) };
+    let until = if occurred.open {
+        "open".to_owned()
+    } else {
+        occurred.until.map_or_else(String::new, |until| until.rfc3339())
+    };
     let evidence: Vec<String> = row.evidence.iter().map(ToString::to_string).collect();
     vec![
         row.id.to_string(),
@@ -70,10 +88,19 @@ pub async fn as_svg(
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
-        let (window, drawing) =
-            draw_standalone(&incident, &names, TimelineParams::read(|name| query.get(name).cloned())).ok_or(ApiError::Missing)?;
-        let description = format!("Times are UTC, {} to {}.", window.start.day_time(), window.end.day_time());
-        Ok::<_, ApiError>(add_caption(&drawing, &description, &format!("Timeline of {slug}, Inquest")))
+        let (window, drawing) = draw_standalone(
+            &incident,
+            &names,
+            TimelineParams::read(|name| query.get(name).cloned()),
+        )
+        .ok_or(ApiError::Missing)?;
+        let description =
+            format!("Times are UTC, {} to {}.", window.start.day_time(), window.end.day_time());
+        Ok::<_, ApiError>(add_caption(
+            &drawing,
+            &description,
+            &format!("Timeline of {slug}, Inquest"),
+        ))
     };
     match result.await {
         Ok(drawing) => svg_response(&drawing, Some(format!("{slug}-timeline"))),

@@ -60,7 +60,10 @@ pub async fn upload(
     headers: HeaderMap,
     body: Body,
 ) -> Response {
-    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or("application/octet-stream");
+    let media_type = headers
+        .get(header::CONTENT_TYPE)
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or("application/octet-stream");
     let upload = NewUpload {
         command_id: params.command_id.unwrap_or_else(engine::ids::command),
         stream,
@@ -72,14 +75,21 @@ pub async fn upload(
         import_as: params.timeline.map(ImportKind::kind),
         zone: params.zone,
     };
-    let chunks = body.into_data_stream().map_ok(Vec::<u8>::from).map_err(std::io::Error::other).boxed();
+    let chunks =
+        body.into_data_stream().map_ok(Vec::<u8>::from).map_err(std::io::Error::other).boxed();
     match state.engine.upload(&session, bearer_token(&headers), &slug, upload, chunks).await {
         Ok(UploadReceipt { evidence, import_summary }) => {
             let summary = import_summary.map_or_else(String::new, |summary| format!("{summary}\n"));
-            (StatusCode::CREATED, format!("{evidence}\n{}/i/{slug}/{evidence}\n{summary}", state.engine.public_url)).into_response()
+            (
+                StatusCode::CREATED,
+                format!("{evidence}\n{}/i/{slug}/{evidence}\n{summary}", state.engine.public_url),
+            )
+                .into_response()
         }
         Err(UploadError::Api(error)) => error_response(&error),
-        Err(error @ UploadError::TooLarge) => (StatusCode::PAYLOAD_TOO_LARGE, format!("{error}\n")).into_response(),
+        Err(error @ UploadError::TooLarge) => {
+            (StatusCode::PAYLOAD_TOO_LARGE, format!("{error}\n")).into_response()
+        }
         Err(error @ (UploadError::Interrupted | UploadError::CaptureTime(_))) => {
             (StatusCode::BAD_REQUEST, format!("{error}\n")).into_response()
         }

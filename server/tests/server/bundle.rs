@@ -24,7 +24,11 @@ impl Fixture {
     async fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = DataFolder::create(folder.path()).unwrap();
-        Self { store: SqliteStore::open(&data).await.unwrap(), bodies: FileBlobStore::new(data.bodies()), _folder: folder }
+        Self {
+            store: SqliteStore::open(&data).await.unwrap(),
+            bodies: FileBlobStore::new(data.bodies()),
+            _folder: folder,
+        }
     }
 
     async fn with_demo() -> Self {
@@ -33,12 +37,17 @@ impl Fixture {
         let ledger = incident.records[0].ledger.clone();
         for body in &incident.bodies {
             let known = BlobIdentity { body: body.body.clone(), salt: body.salt };
-            let mut writer = fixture.bodies.begin_known(&ledger, known, &body.media_type).await.unwrap();
+            let mut writer =
+                fixture.bodies.begin_known(&ledger, known, &body.media_type).await.unwrap();
             writer.write(&body.bytes).await.unwrap();
             writer.finish(false).await.unwrap();
         }
         fixture.store.create_ledger(&ledger, LedgerKind::Incident, &slug(), NOW).await.unwrap();
-        fixture.store.append(&ledger, 0, &incident.records[0].command, &incident.records).await.unwrap();
+        fixture
+            .store
+            .append(&ledger, 0, &incident.records[0].command, &incident.records)
+            .await
+            .unwrap();
         fixture
     }
 
@@ -79,14 +88,21 @@ async fn import_is_idempotent_and_rejects_records_of_another_ledger() {
     assert_eq!(import(&target.store, &target.bodies, &exported, &slug(), NOW).await.unwrap(), 0);
     let other = Bundle { ledger: "another".into(), ..exported.clone() };
     let refused = import(&target.store, &target.bodies, &other, &slug(), NOW).await;
-    assert!(matches!(refused, Err(BundleError::NotWhole(_))), "its records belong to another ledger");
+    assert!(
+        matches!(refused, Err(BundleError::NotWhole(_))),
+        "its records belong to another ledger"
+    );
 }
 
 #[tokio::test]
 async fn an_open_incident_exports_without_ratings_and_still_verifies() {
     let exported = Fixture::with_demo().await.export(true).await;
-    let ratings: Vec<_> = exported.records.iter().filter(|record| record.kind == "evidence.rated").collect();
-    assert!(!ratings.is_empty() && ratings.iter().all(|record| record.body.is_none() && record.nonce.is_none()));
+    let ratings: Vec<_> =
+        exported.records.iter().filter(|record| record.kind == "evidence.rated").collect();
+    assert!(
+        !ratings.is_empty()
+            && ratings.iter().all(|record| record.body.is_none() && record.nonce.is_none())
+    );
     assert_eq!(find_problems(&exported), Vec::<String>::new());
 }
 

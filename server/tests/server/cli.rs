@@ -45,7 +45,11 @@ fn inquest(arguments: &[&str], variables: &[(&str, &str)], input: &[u8]) -> RunR
     let _ = program.stdin.take().unwrap().write_all(input);
     let output = program.wait_with_output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
-    RunResult { code: output.status.code().unwrap(), out: text(output.stdout), err: text(output.stderr) }
+    RunResult {
+        code: output.status.code().unwrap(),
+        out: text(output.stdout),
+        err: text(output.stderr),
+    }
 }
 
 impl RunResult {
@@ -79,7 +83,11 @@ mod help {
             let result = inquest(&[command, &["--help"]].concat(), &[], b"");
             assert_eq!(result.code, 0, "{command:?}");
             let example = format!("inquest {} ", command.join(" "));
-            assert!(result.out.contains(&example) && result.out.contains("Exit codes: 0"), "{}", result.out);
+            assert!(
+                result.out.contains(&example) && result.out.contains("Exit codes: 0"),
+                "{}",
+                result.out
+            );
         }
     }
 
@@ -90,7 +98,10 @@ mod help {
 
     #[test]
     fn prints_the_version() {
-        assert_eq!(inquest(&["--version"], &[], b"").out, format!("inquest {}\n", env!("CARGO_PKG_VERSION")));
+        assert_eq!(
+            inquest(&["--version"], &[], b"").out,
+            format!("inquest {}\n", env!("CARGO_PKG_VERSION"))
+        );
     }
 }
 
@@ -126,7 +137,10 @@ mod read {
     fn a_zero_is_not_proven() {
         let zero = br#"{"took":1,"timed_out":false,"_shards":{"total":1,"successful":1,"skipped":0,"failed":0},"hits":{"total":{"value":0,"relation":"eq"},"hits":[]}}"#;
         let result = inquest(&["read", "search"], &[], zero);
-        assert_eq!((result.code, &json(&result)["outcome"], &json(&result)["proven"]), (0, &Value::from("zero"), &Value::from(false)));
+        assert_eq!(
+            (result.code, &json(&result)["outcome"], &json(&result)["proven"]),
+            (0, &Value::from("zero"), &Value::from(false))
+        );
     }
 
     #[test]
@@ -138,7 +152,11 @@ mod read {
 
     #[test]
     fn an_invalid_response_exits_with_2_and_a_reason() {
-        let ran = inquest(&["read", "prometheus"], &[], b"<html><body><form action=/login></form></body></html>");
+        let ran = inquest(
+            &["read", "prometheus"],
+            &[],
+            b"<html><body><form action=/login></form></body></html>",
+        );
         assert_eq!((ran.code, &json(&ran)["outcome"]), (2, &Value::from("could_not_ask")));
         assert!(json(&ran)["reason"]["todo"].is_string());
     }
@@ -190,7 +208,10 @@ impl Place {
         let place = Self::new();
         let store = place.open().await;
         let ledger = empty_ledger(&store, "lock-convoy").await;
-        let mut writer = FileBlobStore::new(place.data.join("bodies")).begin(&ledger, "text/plain").await.unwrap();
+        let mut writer = FileBlobStore::new(place.data.join("bodies"))
+            .begin(&ledger, "text/plain")
+            .await
+            .unwrap();
         writer.write(b"\"data-plane-kafka-request-handler-3\" BLOCKED").await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         let opened = Event::IncidentOpened {
@@ -218,8 +239,13 @@ impl Place {
     }
 
     fn body_file(&self) -> PathBuf {
-        let ledger = fs::read_dir(self.data.join("bodies")).unwrap().next().unwrap().unwrap().path();
-        fs::read_dir(ledger).unwrap().map(|file| file.unwrap().path()).find(|file| file.extension().unwrap() == "zst").unwrap()
+        let ledger =
+            fs::read_dir(self.data.join("bodies")).unwrap().next().unwrap().unwrap().path();
+        fs::read_dir(ledger)
+            .unwrap()
+            .map(|file| file.unwrap().path())
+            .find(|file| file.extension().unwrap() == "zst")
+            .unwrap()
     }
 }
 
@@ -232,14 +258,26 @@ mod user {
     use super::*;
 
     async fn signs_in(fixture: &Fixture, name: &str, password: &str) -> bool {
-        matches!(Auth::new(fixture.open().await.people()).sign_in(name, password, START).await.unwrap(), SignIn::Yes { .. })
+        matches!(
+            Auth::new(fixture.open().await.people()).sign_in(name, password, START).await.unwrap(),
+            SignIn::Yes { .. }
+        )
     }
 
     #[tokio::test]
     async fn reads_the_password_from_standard_input() {
         let fixture = Fixture::new();
-        let result = inquest(&["user", "add", "Ada", "--admin", "--data", &fixture.data()], &[], b"correct horse battery\n");
-        assert_eq!((result.code, result.out.as_str()), (0, "Ada can sign in now\n"), "{}", result.err);
+        let result = inquest(
+            &["user", "add", "Ada", "--admin", "--data", &fixture.data()],
+            &[],
+            b"correct horse battery\n",
+        );
+        assert_eq!(
+            (result.code, result.out.as_str()),
+            (0, "Ada can sign in now\n"),
+            "{}",
+            result.err
+        );
         assert!(signs_in(&fixture, "Ada", "correct horse battery").await);
     }
 
@@ -247,7 +285,19 @@ mod user {
     async fn reads_the_password_from_a_file() {
         let fixture = Fixture::new();
         fs::write(fixture.path("password"), "correct horse battery").unwrap();
-        let result = inquest(&["user", "add", "Ada", "--data", &fixture.data(), "--password-file", &fixture.path("password")], &[], b"");
+        let result = inquest(
+            &[
+                "user",
+                "add",
+                "Ada",
+                "--data",
+                &fixture.data(),
+                "--password-file",
+                &fixture.path("password"),
+            ],
+            &[],
+            b"",
+        );
         assert_eq!(result.code, 0, "{}", result.err);
         assert!(signs_in(&fixture, "Ada", "correct horse battery").await);
     }
@@ -255,13 +305,30 @@ mod user {
     #[test]
     fn rejects_a_password_argument() {
         let fixture = Fixture::new();
-        assert_eq!(inquest(&["user", "add", "Ada", "--data", &fixture.data(), "--password", "correct horse battery"], &[], b"").code, 64);
+        assert_eq!(
+            inquest(
+                &[
+                    "user",
+                    "add",
+                    "Ada",
+                    "--data",
+                    &fixture.data(),
+                    "--password",
+                    "correct horse battery"
+                ],
+                &[],
+                b""
+            )
+            .code,
+            64
+        );
     }
 
     #[test]
     fn a_short_password_is_a_failure() {
         let fixture = Fixture::new();
-        inquest(&["user", "add", "Ada", "--data", &fixture.data()], &[], b"short\n").check_failure("Ada");
+        inquest(&["user", "add", "Ada", "--data", &fixture.data()], &[], b"short\n")
+            .check_failure("Ada");
     }
 
     #[test]
@@ -301,7 +368,11 @@ mod verify {
         let fixture = Fixture::with_incident().await;
         fs::write(fixture.body_file(), b"something else").unwrap();
         let result = verify(&fixture).await;
-        assert!(result.code == 2 && result.out.contains("not whole: event 2: body "), "{}", result.out);
+        assert!(
+            result.code == 2 && result.out.contains("not whole: event 2: body "),
+            "{}",
+            result.out
+        );
     }
 
     #[tokio::test]
@@ -309,25 +380,48 @@ mod verify {
         let fixture = Fixture::with_incident().await;
         fs::remove_file(fixture.body_file()).unwrap();
         let result = verify(&fixture).await;
-        assert!(result.code == 2 && result.out.contains("not whole: event 2: body "), "{}", result.out);
+        assert!(
+            result.code == 2 && result.out.contains("not whole: event 2: body "),
+            "{}",
+            result.out
+        );
     }
 
     #[tokio::test]
     async fn an_erased_event_exits_with_2() {
         let fixture = Fixture::with_incident().await;
-        let mut connection = SqliteConnectOptions::new().filename(fixture.data.join("inquest.db")).connect().await.unwrap();
-        connection.execute("update events set body = null, nonce = null where seq = 2").await.unwrap();
+        let mut connection = SqliteConnectOptions::new()
+            .filename(fixture.data.join("inquest.db"))
+            .connect()
+            .await
+            .unwrap();
+        connection
+            .execute("update events set body = null, nonce = null where seq = 2")
+            .await
+            .unwrap();
         let result = verify(&fixture).await;
-        assert!(result.code == 2 && result.out.contains("event 2: its content was changed or erased"), "{}", result.out);
+        assert!(
+            result.code == 2 && result.out.contains("event 2: its content was changed or erased"),
+            "{}",
+            result.out
+        );
     }
 
     #[tokio::test]
     async fn an_edited_event_exits_with_2() {
         let fixture = Fixture::with_incident().await;
-        let mut connection = SqliteConnectOptions::new().filename(fixture.data.join("inquest.db")).connect().await.unwrap();
+        let mut connection = SqliteConnectOptions::new()
+            .filename(fixture.data.join("inquest.db"))
+            .connect()
+            .await
+            .unwrap();
         connection.execute("drop trigger events_are_not_edited; update events set actor_id = 'grace' where seq = 1").await.unwrap();
         let result = verify(&fixture).await;
-        assert!(result.code == 2 && result.out.contains("not whole: the chain breaks at event 1"), "{}", result.out);
+        assert!(
+            result.code == 2 && result.out.contains("not whole: the chain breaks at event 1"),
+            "{}",
+            result.out
+        );
     }
 
     #[tokio::test]
@@ -353,22 +447,63 @@ mod export {
     async fn a_bundle_verifies_imports_elsewhere_and_verifies_there() {
         let (origin, target) = (Fixture::with_incident().await, Fixture::new());
         let file = origin.path("lock-convoy.json");
-        let result = inquest(&["export", "lock-convoy", "--data", &origin.data(), "--format", "json", "--out", &file], &[], b"");
+        let result = inquest(
+            &[
+                "export",
+                "lock-convoy",
+                "--data",
+                &origin.data(),
+                "--format",
+                "json",
+                "--out",
+                &file,
+            ],
+            &[],
+            b"",
+        );
         assert_eq!(result.code, 0, "{}", result.err);
         let result = inquest(&["verify", &file], &[], b"");
-        assert!(result.code == 0 && result.out.ends_with("whole\n"), "{}{}", result.out, result.err);
-        let result = inquest(&["import", &file, "--data", &target.data(), "--as", "imported"], &[], b"");
+        assert!(
+            result.code == 0 && result.out.ends_with("whole\n"),
+            "{}{}",
+            result.out,
+            result.err
+        );
+        let result =
+            inquest(&["import", &file, "--data", &target.data(), "--as", "imported"], &[], b"");
         assert_eq!(result.code, 0, "{}", result.err);
         let result = inquest(&["verify", "imported", "--data", &target.data()], &[], b"");
-        assert!(result.code == 0 && result.out.ends_with("whole\n"), "{}{}", result.out, result.err);
+        assert!(
+            result.code == 0 && result.out.ends_with("whole\n"),
+            "{}{}",
+            result.out,
+            result.err
+        );
     }
 
     #[tokio::test]
     async fn a_corrupt_bundle_fails_verification_and_import() {
         let (origin, target) = (Fixture::with_incident().await, Fixture::new());
         let file = origin.path("lock-convoy.json");
-        inquest(&["export", "lock-convoy", "--data", &origin.data(), "--format", "json", "--out", &file], &[], b"");
-        fs::write(&file, fs::read_to_string(&file).unwrap().replace("Producers time out", "Producers time in")).unwrap();
+        inquest(
+            &[
+                "export",
+                "lock-convoy",
+                "--data",
+                &origin.data(),
+                "--format",
+                "json",
+                "--out",
+                &file,
+            ],
+            &[],
+            b"",
+        );
+        fs::write(
+            &file,
+            fs::read_to_string(&file).unwrap().replace("Producers time out", "Producers time in"),
+        )
+        .unwrap();
         let result = inquest(&["verify", &file], &[], b"");
         assert!(result.code == 2 && result.out.contains("event 1"), "{}{}", result.out, result.err);
         inquest(&["import", &file, "--data", &target.data()], &[], b"").check_failure(&file);
@@ -378,15 +513,25 @@ mod export {
     async fn the_post_mortem_goes_to_standard_output() {
         let fixture = Fixture::with_incident().await;
         for (format, begins) in [("md", "# Producers time out\n"), ("html", "<!DOCTYPE html>")] {
-            let result = inquest(&["export", "lock-convoy", "--data", &fixture.data(), "--format", format], &[], b"");
-            assert!(result.code == 0 && result.out.starts_with(begins), "{}{}", result.out, result.err);
+            let result = inquest(
+                &["export", "lock-convoy", "--data", &fixture.data(), "--format", format],
+                &[],
+                b"",
+            );
+            assert!(
+                result.code == 0 && result.out.starts_with(begins),
+                "{}{}",
+                result.out,
+                result.err
+            );
         }
     }
 
     #[tokio::test]
     async fn an_unknown_incident_is_a_failure() {
         let fixture = Fixture::with_incident().await;
-        inquest(&["export", "lock-convey", "--data", &fixture.data()], &[], b"").check_failure("lock-convey");
+        inquest(&["export", "lock-convey", "--data", &fixture.data()], &[], b"")
+            .check_failure("lock-convey");
     }
 }
 
@@ -396,15 +541,25 @@ mod backup {
     #[tokio::test]
     async fn an_unpacked_backup_is_a_complete_data_folder() {
         let fixture = Fixture::with_incident().await;
-        inquest(&["user", "add", "Ada", "--data", &fixture.data()], &[], b"correct horse battery\n");
-        let result = inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"");
+        inquest(
+            &["user", "add", "Ada", "--data", &fixture.data()],
+            &[],
+            b"correct horse battery\n",
+        );
+        let result =
+            inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"");
         assert_eq!(result.code, 0, "{}", result.err);
         let restored = Fixture::new();
-        tar::Archive::new(fs::File::open(fixture.path("inquest.tar")).unwrap()).unpack(&restored.data).unwrap();
+        tar::Archive::new(fs::File::open(fixture.path("inquest.tar")).unwrap())
+            .unpack(&restored.data)
+            .unwrap();
         let verified = inquest(&["verify", "lock-convoy", "--data", &restored.data()], &[], b"");
         assert_eq!(verified.code, 0, "{}{}", verified.out, verified.err);
         let auth = Auth::new(restored.open().await.people());
-        assert!(matches!(auth.sign_in("Ada", "correct horse battery", START).await.unwrap(), SignIn::Yes { .. }));
+        assert!(matches!(
+            auth.sign_in("Ada", "correct horse battery", START).await.unwrap(),
+            SignIn::Yes { .. }
+        ));
     }
 
     #[tokio::test]
@@ -414,10 +569,13 @@ mod backup {
         let store = fixture.open().await;
         let _lock = store.lock_writer().await.unwrap();
         let later = empty_ledger(&store, "later").await;
-        let result = inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"");
+        let result =
+            inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"");
         assert_eq!(result.code, 0, "{}", result.err);
         let restored = Fixture::new();
-        tar::Archive::new(fs::File::open(fixture.path("inquest.tar")).unwrap()).unpack(&restored.data).unwrap();
+        tar::Archive::new(fs::File::open(fixture.path("inquest.tar")).unwrap())
+            .unpack(&restored.data)
+            .unwrap();
         assert_eq!(restored.open().await.head(&later).await.unwrap().seq, 0);
     }
 
@@ -425,14 +583,16 @@ mod backup {
     async fn does_not_overwrite_an_existing_file() {
         let fixture = Fixture::with_incident().await;
         fs::write(fixture.path("inquest.tar"), b"mine").unwrap();
-        inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"").check_failure("inquest.tar");
+        inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"")
+            .check_failure("inquest.tar");
         assert_eq!(fs::read(fixture.path("inquest.tar")).unwrap(), b"mine");
     }
 
     #[tokio::test]
     async fn a_failed_backup_leaves_nothing() {
         let fixture = Fixture::new();
-        inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"").check_failure(&fixture.data());
+        inquest(&["backup", &fixture.path("inquest.tar"), "--data", &fixture.data()], &[], b"")
+            .check_failure(&fixture.data());
         assert_eq!(fs::read_dir(fixture.folder.path()).unwrap().count(), 0);
     }
 }
@@ -470,11 +630,16 @@ mod add {
     /// Runs `add` against a server that answers with `status`.
     async fn add(status: StatusCode, extra: &[&str], input: &[u8]) -> (RunResult, Requests) {
         let requests = Requests::default();
-        let address = serve(Router::new().fallback(any(capture_upload)).with_state((Arc::clone(&requests), status))).await;
+        let address = serve(
+            Router::new().fallback(any(capture_upload)).with_state((Arc::clone(&requests), status)),
+        )
+        .await;
         let server = format!("http://{address}");
-        let (extra, input): (Vec<String>, Vec<u8>) = (extra.iter().map(|extra| (*extra).to_owned()).collect(), input.to_vec());
+        let (extra, input): (Vec<String>, Vec<u8>) =
+            (extra.iter().map(|extra| (*extra).to_owned()).collect(), input.to_vec());
         let run = move || {
-            let mut arguments = vec!["add", "lock-convoy", "--stream", "broker-logs", "--server", &server];
+            let mut arguments =
+                vec!["add", "lock-convoy", "--stream", "broker-logs", "--server", &server];
             arguments.extend(extra.iter().map(String::as_str));
             inquest(&arguments, &[("INQUEST_TOKEN", "secret-token")], &input)
         };
@@ -483,10 +648,19 @@ mod add {
 
     #[tokio::test]
     async fn the_bytes_go_to_the_streams_upload_address_with_the_token() {
-        let (result, requests) = add(StatusCode::CREATED, &["--name", "broker 3.txt"], b"a dump").await;
-        assert_eq!((result.code, result.out.as_str()), (0, "E-17\nhttp://127.0.0.1/i/lock-convoy/E-17\n"), "{}", result.err);
+        let (result, requests) =
+            add(StatusCode::CREATED, &["--name", "broker 3.txt"], b"a dump").await;
+        assert_eq!(
+            (result.code, result.out.as_str()),
+            (0, "E-17\nhttp://127.0.0.1/i/lock-convoy/E-17\n"),
+            "{}",
+            result.err
+        );
         let address = "/i/lock-convoy/s/broker-logs/upload?name=broker+3.txt".to_owned();
-        assert_eq!(*requests.lock().unwrap(), [(Method::PUT, address, "Bearer secret-token".to_owned(), b"a dump".to_vec())]);
+        assert_eq!(
+            *requests.lock().unwrap(),
+            [(Method::PUT, address, "Bearer secret-token".to_owned(), b"a dump".to_vec())]
+        );
     }
 
     #[tokio::test]
@@ -498,7 +672,8 @@ mod add {
 
     #[tokio::test]
     async fn a_file_above_the_limit_is_not_sent() {
-        let (result, requests) = add(StatusCode::CREATED, &[], &vec![b'x'; 32 * 1024 * 1024 + 1]).await;
+        let (result, requests) =
+            add(StatusCode::CREATED, &[], &vec![b'x'; 32 * 1024 * 1024 + 1]).await;
         result.check_failure("32 MiB");
         assert!(requests.lock().unwrap().is_empty());
     }
@@ -525,26 +700,45 @@ mod source {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("inquest.toml");
         fs::write(&file, config).unwrap();
-        tokio::task::spawn_blocking(move || inquest(&["source", "check", "--config", &file.to_string_lossy()], &[], b"")).await.unwrap()
+        tokio::task::spawn_blocking(move || {
+            inquest(&["source", "check", "--config", &file.to_string_lossy()], &[], b"")
+        })
+        .await
+        .unwrap()
     }
 
     fn prometheus_at(address: SocketAddr) -> String {
-        format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://{address}\"\n")
+        format!(
+            "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://{address}\"\n"
+        )
     }
 
     #[tokio::test]
     async fn a_reachable_source_prints_its_version() {
-        let build =
-            r#"{"status":"success","data":{"version":"2.53.4","revision":"","branch":"","buildUser":"","buildDate":"","goVersion":""}}"#;
-        let address = serve(Router::new().route("/api/v1/status/buildinfo", get(move || async move { build }))).await;
+        let build = r#"{"status":"success","data":{"version":"2.53.4","revision":"","branch":"","buildUser":"","buildDate":"","goVersion":""}}"#;
+        let address = serve(
+            Router::new().route("/api/v1/status/buildinfo", get(move || async move { build })),
+        )
+        .await;
         let result = check(prometheus_at(address)).await;
-        assert!(result.code == 0 && result.out.contains("metrics at") && result.out.contains("2.53.4"), "{}{}", result.out, result.err);
+        assert!(
+            result.code == 0 && result.out.contains("metrics at") && result.out.contains("2.53.4"),
+            "{}{}",
+            result.out,
+            result.err
+        );
     }
 
     #[tokio::test]
     async fn an_unreachable_source_exits_with_2_and_a_reason() {
         let result = check(prometheus_at(dead_address().await)).await;
-        assert!(result.code == 2 && result.out.contains("could not ask: metrics refused the connection"), "{}{}", result.out, result.err);
+        assert!(
+            result.code == 2
+                && result.out.contains("could not ask: metrics refused the connection"),
+            "{}{}",
+            result.out,
+            result.err
+        );
     }
 
     #[tokio::test]
@@ -556,14 +750,23 @@ mod source {
     fn the_demo_rejects_a_duplicate_source_name() {
         let fixture = Fixture::new();
         let config = fixture.path("inquest.toml");
-        fs::write(&config, "[[source]]\nname = \"app-logs\"\nkind = \"search\"\nurl = \"http://127.0.0.1:9\"\n").unwrap();
-        inquest(&["demo", "--config", &config, "--data", &fixture.data(), "--listen", "127.0.0.1:0"], &[], b"")
-            .check_failure("\"app-logs\"");
+        fs::write(
+            &config,
+            "[[source]]\nname = \"app-logs\"\nkind = \"search\"\nurl = \"http://127.0.0.1:9\"\n",
+        )
+        .unwrap();
+        inquest(
+            &["demo", "--config", &config, "--data", &fixture.data(), "--listen", "127.0.0.1:0"],
+            &[],
+            b"",
+        )
+        .check_failure("\"app-logs\"");
     }
 
     #[test]
     fn a_missing_configuration_fails() {
         assert!(!Path::new("nowhere.toml").exists());
-        inquest(&["source", "check", "--config", "nowhere.toml"], &[], b"").check_failure("nowhere.toml");
+        inquest(&["source", "check", "--config", "nowhere.toml"], &[], b"")
+            .check_failure("nowhere.toml");
     }
 }

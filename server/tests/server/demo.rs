@@ -10,9 +10,13 @@ use evidence::time::{Micros, Window};
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::apply::Content;
 use ledger::event::{CitationKind, Cite, Event, QuestionEnd, Score};
-use ledger::id::{ActionId, AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, Slug, StreamKey};
+use ledger::id::{
+    ActionId, AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, Slug, StreamKey,
+};
 use ledger::record::{decode, verify};
-use ledger::rules::{Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of};
+use ledger::rules::{
+    Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of,
+};
 use ledger::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::view::action::{ActionPage, action_page};
 use server::demo::{self, Told};
@@ -40,7 +44,9 @@ fn events() -> impl Iterator<Item = (u64, Micros, Event)> {
 fn runs() -> impl Iterator<Item = (&'static Evidence, &'static Run, &'static Answered)> {
     state().evidence.values().filter_map(|evidence| match &evidence.what {
         EvidenceKind::Run(run) => match &run.progress {
-            Progress::Answered(answered) => Some((evidence.as_ref(), run.as_ref(), answered.as_ref())),
+            Progress::Answered(answered) => {
+                Some((evidence.as_ref(), run.as_ref(), answered.as_ref()))
+            }
             Progress::Pending | Progress::Ended { .. } => None,
         },
         EvidenceKind::Material { .. } => None,
@@ -49,7 +55,11 @@ fn runs() -> impl Iterator<Item = (&'static Evidence, &'static Run, &'static Ans
 
 /// The runs whose query contains all of these fragments.
 fn runs_with(fragments: &[&str]) -> Vec<(&'static Evidence, &'static Run, &'static Answered)> {
-    runs().filter(|(_, run, _)| fragments.iter().all(|fragment| run.query.ask.text().contains(fragment))).collect()
+    runs()
+        .filter(|(_, run, _)| {
+            fragments.iter().all(|fragment| run.query.ask.text().contains(fragment))
+        })
+        .collect()
 }
 
 fn headline(fragments: &[&str]) -> &'static str {
@@ -61,7 +71,11 @@ fn headline(fragments: &[&str]) -> &'static str {
 /// Parses the stored response of a run.
 fn reading(evidence: &Evidence, run: &Run, answered: &Answered) -> Reading {
     let raw = answered.raw.as_ref().unwrap();
-    let body = DEMO.bodies.iter().find(|body| body.body == raw.body).unwrap_or_else(|| panic!("{} has its body", evidence.id));
+    let body = DEMO
+        .bodies
+        .iter()
+        .find(|body| body.body == raw.body)
+        .unwrap_or_else(|| panic!("{} has its body", evidence.id));
     parse_response(&run.query, answered.status.unwrap(), &body.media_type, &body.bytes, usize::MAX)
 }
 
@@ -70,7 +84,9 @@ fn points(fragments: &[&str]) -> Vec<f64> {
     let found = runs_with(fragments);
     let (evidence, run, answered) = found[0];
     match reading(evidence, run, answered).data {
-        Data::Series { series } if series.len() == 1 => series[0].points.iter().map(|point| point.value.value()).collect(),
+        Data::Series { series } if series.len() == 1 => {
+            series[0].points.iter().map(|point| point.value.value()).collect()
+        }
         other => panic!("{other:?}"),
     }
 }
@@ -87,7 +103,10 @@ fn every_event_folds() {
 
 #[test]
 fn replay_is_deterministic() {
-    assert_eq!(demo::told().unwrap().records.last().unwrap().hash, DEMO.records.last().unwrap().hash);
+    assert_eq!(
+        demo::told().unwrap().records.last().unwrap().hash,
+        DEMO.records.last().unwrap().hash
+    );
 }
 
 #[test]
@@ -109,13 +128,23 @@ fn no_claim_cites_later_evidence() {
             | Event::MomentAdded { cites, .. } => cites,
             _ => &[],
         };
-        let refuting = if let Event::ClaimRetracted { killed_by, .. } = &event { killed_by.clone() } else { Vec::new() };
-        let cited = cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).filter_map(|cite| match cite.id {
-            AnyId::EvidenceId(id) => Some(id),
-            _ => None,
-        });
+        let refuting = if let Event::ClaimRetracted { killed_by, .. } = &event {
+            killed_by.clone()
+        } else {
+            Vec::new()
+        };
+        let cited =
+            cites.iter().filter(|cite| cite.how == CitationKind::RestsOn).filter_map(|cite| {
+                match cite.id {
+                    AnyId::EvidenceId(id) => Some(id),
+                    _ => None,
+                }
+            });
         for id in cited.chain(refuting) {
-            assert!(state().evidence[&id].executed_at().unwrap() <= at, "event {seq} rests on {id}");
+            assert!(
+                state().evidence[&id].executed_at().unwrap() <= at,
+                "event {seq} rests on {id}"
+            );
         }
     }
 }
@@ -123,7 +152,11 @@ fn no_claim_cites_later_evidence() {
 #[test]
 fn no_query_window_ends_in_the_future() {
     for (evidence, run, answered) in runs() {
-        assert!(run.query.window.end <= answered.executed_at, "{} was asked before its window ended", evidence.id);
+        assert!(
+            run.query.window.end <= answered.executed_at,
+            "{} was asked before its window ended",
+            evidence.id
+        );
     }
 }
 
@@ -131,7 +164,11 @@ fn no_query_window_ends_in_the_future() {
 fn no_timeline_entry_is_recorded_before_it_ends() {
     for moment in state().moments.values() {
         let recorded = moment.corrected.as_ref().unwrap_or(&moment.recorded);
-        assert!(moment.occurred.until.unwrap_or(moment.occurred.at) <= recorded.at, "{}", moment.id);
+        assert!(
+            moment.occurred.until.unwrap_or(moment.occurred.at) <= recorded.at,
+            "{}",
+            moment.id
+        );
     }
 }
 
@@ -141,9 +178,13 @@ fn ids_grow_with_time() {
     for (_, _, event) in events() {
         let id: AnyId = match event {
             Event::QuestionAsked { question, .. } => question.into(),
-            Event::QueryAsked { evidence, .. } | Event::EvidenceAdded { evidence, .. } => evidence.into(),
+            Event::QueryAsked { evidence, .. } | Event::EvidenceAdded { evidence, .. } => {
+                evidence.into()
+            }
             Event::FindingRecorded { finding, .. } => finding.into(),
-            Event::HunchNoted { hypothesis, .. } | Event::HypothesisProposed { hypothesis, .. } => hypothesis.into(),
+            Event::HunchNoted { hypothesis, .. } | Event::HypothesisProposed { hypothesis, .. } => {
+                hypothesis.into()
+            }
             Event::ClaimRetracted { retraction, .. } => retraction.into(),
             Event::ParagraphWritten { paragraph, .. } => paragraph.into(),
             Event::MomentAdded { moment, .. } => moment.into(),
@@ -158,12 +199,15 @@ fn ids_grow_with_time() {
 
 #[test]
 fn every_result_is_marked_as_replayed() {
-    assert!(runs().all(|(_, _, answered)| answered.replayed.as_ref().is_some_and(|replayed| !replayed.source_build.is_empty())));
+    assert!(runs().all(|(_, _, answered)| {
+        answered.replayed.as_ref().is_some_and(|replayed| !replayed.source_build.is_empty())
+    }));
 }
 
 #[test]
 fn retracted_claim_lifetimes_match_the_report() {
-    let mut lifetimes: Vec<i64> = state().retractions.values().map(|retraction| retraction.stood_us / 60_000_000).collect();
+    let mut lifetimes: Vec<i64> =
+        state().retractions.values().map(|retraction| retraction.stood_us / 60_000_000).collect();
     lifetimes.sort_unstable();
     assert_eq!(lifetimes, [5, 20, 30, 40, 60, 60, 120]);
 }
@@ -206,13 +250,25 @@ fn experiment() -> ActionPage {
 fn the_experiment_page_shows_throughput_latency_and_the_contradiction() {
     let page = experiment();
     let minutes = |index: usize| {
-        let (evidence, run, answered) = runs().find(|(evidence, ..)| evidence.id == page.beside[index].id).unwrap();
-        let Data::Series { series } = reading(evidence, run, answered).data else { panic!("no series") };
+        let (evidence, run, answered) =
+            runs().find(|(evidence, ..)| evidence.id == page.beside[index].id).unwrap();
+        let Data::Series { series } = reading(evidence, run, answered).data else {
+            panic!("no series")
+        };
         series[0].points.iter().map(|point| point.value.value()).collect::<Vec<f64>>()
     };
-    assert_eq!(minutes(0), [11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0, 33_100.0, 33_100.0]);
+    assert_eq!(
+        minutes(0),
+        [
+            11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0,
+            33_100.0, 33_100.0
+        ]
+    );
     assert_eq!(minutes(1), [354.0, 366.0, 368.0, 344.0, 299.0, 120.0, 71.0, 60.0, 81.0, 55.0]);
-    assert_eq!(page.contradictions.iter().map(|row| row.id).collect::<Vec<_>>(), [ContradictionId(2)]);
+    assert_eq!(
+        page.contradictions.iter().map(|row| row.id).collect::<Vec<_>>(),
+        [ContradictionId(2)]
+    );
 }
 
 #[test]
@@ -228,13 +284,27 @@ async fn the_experiment_page_summarizes_the_changes() {
     let root = tempfile::tempdir().unwrap();
     let engine = engine(&DataFolder::create(root.path()).unwrap()).await;
     demo::prepare(&engine).await.unwrap();
-    let actor = Actor { id: "demo-metrics".into(), nature: ActorKind::Person, via: AuthMethod::Account { admin: false } };
+    let actor = Actor {
+        id: "demo-metrics".into(),
+        nature: ActorKind::Person,
+        via: AuthMethod::Account { admin: false },
+    };
     let name = Name { name: "Metrics".into(), by_link: false, agent: false };
     let session = Session { me: Some(Me { actor, name }), only: None, zone: None };
     let page = experiment();
     let mut summaries = Vec::new();
     for line in &page.beside[..2] {
-        summaries.push(Backend::moved(&engine, &session, &Slug("lock-convoy".into()), line.id, page.windows.unwrap()).await.unwrap());
+        summaries.push(
+            Backend::moved(
+                &engine,
+                &session,
+                &Slug("lock-convoy".into()),
+                line.id,
+                page.windows.unwrap(),
+            )
+            .await
+            .unwrap(),
+        );
     }
     let expected = [
         "the median went from 11635 to 34050, +22400, 2.93 times (too few points to tell it from noise: 2 before, 4 after)",
@@ -253,7 +323,8 @@ fn all_three_predictions_count_as_hits() {
 
 #[test]
 fn one_contradiction_is_explained_and_one_stays_open() {
-    let explained: Vec<bool> = state().contradictions.values().map(|one| one.explained.is_some()).collect();
+    let explained: Vec<bool> =
+        state().contradictions.values().map(|one| one.explained.is_some()).collect();
     assert_eq!(explained, [true, false]);
 }
 
@@ -262,7 +333,9 @@ fn one_contradiction_is_explained_and_one_stays_open() {
 fn the_zero_of_the_keyword_field_had_a_control_that_failed() {
     let zeros = runs_with(&["message.keyword:*queued.max.requests*"]);
     let first = zeros[0].0;
-    assert!(matches!(absence_of(state(), first.id), Some(Absence::ControlFailed { control }) if control == zeros[1].0.id));
+    assert!(
+        matches!(absence_of(state(), first.id), Some(Absence::ControlFailed { control }) if control == zeros[1].0.id)
+    );
     assert_eq!(zeros[1].1.control_of, Some(first.id));
 }
 
@@ -309,7 +382,11 @@ fn no_active_finding_uses_the_queue_metric_of_a_combined_pod() {
         // The request path queries this metric with others and flags it as inconclusive itself.
         let is_one_of_many = text.contains("__name__=~");
         let is_zero = answered.summary.outcome == Outcome::Zero;
-        assert!(is_broker_only || is_one_of_many || is_zero, "{} reads a value on A, B or C", evidence.id);
+        assert!(
+            is_broker_only || is_one_of_many || is_zero,
+            "{} reads a value on A, B or C",
+            evidence.id
+        );
         if is_broker_only {
             continue;
         }
@@ -317,7 +394,9 @@ fn no_active_finding_uses_the_queue_metric_of_a_combined_pod() {
             .findings
             .values()
             .filter(|finding| !state().fallen.contains_key(&finding.id.into()))
-            .filter(|finding| finding.cites.iter().any(|cite| cite.id == AnyId::EvidenceId(evidence.id)))
+            .filter(|finding| {
+                finding.cites.iter().any(|cite| cite.id == AnyId::EvidenceId(evidence.id))
+            })
             .map(|finding| finding.id.into())
             .collect();
         assert_eq!(dependents, [], "an active finding depends on {}", evidence.id);
@@ -328,7 +407,9 @@ fn no_active_finding_uses_the_queue_metric_of_a_combined_pod() {
 fn leader_counts_match_the_report() {
     let found = runs_with(&["count_values(\"broker\""]);
     let (evidence, run, answered) = found[0];
-    let Data::Series { series } = reading(evidence, run, answered).data else { panic!("no series") };
+    let Data::Series { series } = reading(evidence, run, answered).data else {
+        panic!("no series")
+    };
     let counts: Vec<f64> = series.iter().map(|one| one.points[0].value.value()).collect();
     assert_eq!(counts, [864.0, 771.0, 756.0, 739.0, 674.0, 603.0, 258.0, 77.0]);
 }
@@ -350,7 +431,13 @@ fn each_group_covers_4742_partitions() {
 #[test]
 fn the_experiment_minute_by_minute_matches_the_report() {
     let requests = points(&["requests_total{request=\"Produce\"}"]);
-    assert_eq!(requests, [11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0, 33_100.0, 33_100.0]);
+    assert_eq!(
+        requests,
+        [
+            11_870.0, 11_400.0, 12_160.0, 17_059.0, 32_600.0, 35_900.0, 36_300.0, 35_000.0,
+            33_100.0, 33_100.0
+        ]
+    );
 }
 
 #[test]
@@ -361,7 +448,9 @@ fn the_latency_minute_by_minute_matches_the_report() {
             && run.rerun_of.is_none()
     });
     let (evidence, run, answered) = found.unwrap();
-    let Data::Series { series } = reading(evidence, run, answered).data else { panic!("no series") };
+    let Data::Series { series } = reading(evidence, run, answered).data else {
+        panic!("no series")
+    };
     let p99: Vec<f64> = series[0].points.iter().map(|point| point.value.value()).collect();
     assert_eq!(p99, [354.0, 366.0, 368.0, 344.0, 299.0, 120.0, 71.0, 60.0, 81.0, 55.0]);
 }
@@ -369,11 +458,20 @@ fn the_latency_minute_by_minute_matches_the_report() {
 #[test]
 fn the_tail_is_22500_failures_at_exactly_240_seconds() {
     let found = runs_with(&["batch_failed", "duration_ms"]);
-    let (evidence, run, answered) = *found.iter().find(|(_, run, _)| run.query.window.start.short() == "10 Sep 15:33").unwrap();
+    let (evidence, run, answered) =
+        *found.iter().find(|(_, run, _)| run.query.window.start.short() == "10 Sep 15:33").unwrap();
     let Data::Table(table) = reading(evidence, run, answered).data else { panic!("no table") };
-    let numbers: Vec<f64> =
-        table.rows[0].iter().filter_map(|cell| if let Cell::Number(number) = cell { Some(number.value()) } else { None }).collect();
-    assert_eq!((table.rows.len(), numbers.contains(&240_000.0), numbers.contains(&22_500.0)), (1, true, true), "{table:?}");
+    let numbers: Vec<f64> = table.rows[0]
+        .iter()
+        .filter_map(
+            |cell| if let Cell::Number(number) = cell { Some(number.value()) } else { None },
+        )
+        .collect();
+    assert_eq!(
+        (table.rows.len(), numbers.contains(&240_000.0), numbers.contains(&22_500.0)),
+        (1, true, true),
+        "{table:?}"
+    );
 }
 
 #[test]
@@ -385,9 +483,24 @@ fn all_four_outcomes_occur() {
 
 #[test]
 fn questions_end_in_every_way_and_some_stay_open() {
-    let ends = |end| state().questions.values().any(|question| question.closed.as_ref().is_some_and(|(_, how, _)| *how == end));
-    let open = state().questions.values().filter(|question| question.closed.is_none() && question.answers.is_empty()).count();
-    assert!(ends(QuestionEnd::Answered) && ends(QuestionEnd::Unproven) && ends(QuestionEnd::CouldNotLook) && open >= 3, "{open} are open");
+    let ends = |end| {
+        state()
+            .questions
+            .values()
+            .any(|question| question.closed.as_ref().is_some_and(|(_, how, _)| *how == end))
+    };
+    let open = state()
+        .questions
+        .values()
+        .filter(|question| question.closed.is_none() && question.answers.is_empty())
+        .count();
+    assert!(
+        ends(QuestionEnd::Answered)
+            && ends(QuestionEnd::Unproven)
+            && ends(QuestionEnd::CouldNotLook)
+            && open >= 3,
+        "{open} are open"
+    );
 }
 
 #[test]
@@ -409,7 +522,11 @@ fn the_recording_has_at_most_5_mib() {
 #[test]
 fn every_query_of_stories_and_extras_is_recorded() {
     let recording = demo::recording().unwrap();
-    let missing: Vec<_> = demo::queries().unwrap().into_iter().filter(|(source, query)| recording.find(source, query).is_none()).collect();
+    let missing: Vec<_> = demo::queries()
+        .unwrap()
+        .into_iter()
+        .filter(|(source, query)| recording.find(source, query).is_none())
+        .collect();
     assert!(missing.is_empty(), "record again with `cargo xtask lab record`: {missing:?}");
 }
 
@@ -429,7 +546,9 @@ async fn a_query_that_is_not_recorded_says_so_and_names_the_nearest() {
         stream: StreamKey::from("metrics"),
         who: "demo-metrics".into(),
     };
-    let asked = sources.ask(request, &FileBlobStore::new(folder.path().to_owned()), CancellationToken::new()).await;
+    let asked = sources
+        .ask(request, &FileBlobStore::new(folder.path().to_owned()), CancellationToken::new())
+        .await;
     let QueryOutcome::Answered(answer) = asked else { panic!("{asked:?}") };
     let reason = answer.summary.reason.unwrap();
     assert_eq!(

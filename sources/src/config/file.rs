@@ -3,7 +3,10 @@
 use super::{Auth, ConfigError, Connection, Live, Policy, Secret, SourceConfig};
 use crate::recording::Recording;
 use evidence::query::SourceKind;
-use reqwest::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, PROXY_AUTHORIZATION};
+use reqwest::header::{
+    AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue,
+    PROXY_AUTHORIZATION,
+};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -99,10 +102,16 @@ struct PolicyTable {
     stressed: bool,
 }
 
-pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Result<(Option<Url>, Vec<SourceConfig>), ConfigError> {
+pub(super) fn read(
+    text: &str,
+    path: &Path,
+    environment: Environment<'_>,
+) -> Result<(Option<Url>, Vec<SourceConfig>), ConfigError> {
     let file = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let tables: FileTable = toml::from_str(text)
-        .map_err(|error| ConfigError::Syntax { file: file.clone(), message: error.to_string().trim_end().replace('\n', "\n  ") })?;
+    let tables: FileTable = toml::from_str(text).map_err(|error| ConfigError::Syntax {
+        file: file.clone(),
+        message: error.to_string().trim_end().replace('\n', "\n  "),
+    })?;
     let line_of = |at: usize| text.get(..at).unwrap_or(text).matches('\n').count() + 1;
     let public_url = tables
         .server
@@ -121,9 +130,16 @@ pub(super) fn read(text: &str, path: &Path, environment: Environment<'_>) -> Res
     let mut sources: Vec<SourceConfig> = Vec::new();
     for table in tables.source {
         let (line, table) = (line_of(table.span().start), table.into_inner());
-        let location = Location { file: &file, line, name: table.name.clone(), folder: path.parent().unwrap_or(Path::new("")) };
+        let location = Location {
+            file: &file,
+            line,
+            name: table.name.clone(),
+            folder: path.parent().unwrap_or(Path::new("")),
+        };
         if sources.iter().any(|source| source.name == table.name) {
-            return Err(location.invalid("name", "is taken by an earlier source; names must be unique"));
+            return Err(
+                location.invalid("name", "is taken by an earlier source; names must be unique")
+            );
         }
         sources.push(read_source(table, &location, environment)?);
     }
@@ -151,16 +167,27 @@ impl Location<'_> {
     }
 }
 
-fn read_source(table: SourceTable, location: &Location<'_>, environment: Environment<'_>) -> Result<SourceConfig, ConfigError> {
-    let is_valid_name = (1..=64).contains(&table.name.chars().count()) && !table.name.contains(char::is_control);
+fn read_source(
+    table: SourceTable,
+    location: &Location<'_>,
+    environment: Environment<'_>,
+) -> Result<SourceConfig, ConfigError> {
+    let is_valid_name =
+        (1..=64).contains(&table.name.chars().count()) && !table.name.contains(char::is_control);
     if !is_valid_name || table.name.trim() != table.name {
-        return Err(location.invalid("name", "must have 1 to 64 characters, without control characters or surrounding spaces"));
+        return Err(location.invalid(
+            "name",
+            "must have 1 to 64 characters, without control characters or surrounding spaces",
+        ));
     }
     let ui_urls = match table.ui_url {
         OneOrMore::One(text) => vec![text],
         OneOrMore::More(texts) => texts,
     };
-    let ui_urls = ui_urls.iter().map(|text| read_url(text).map_err(|why| location.invalid("ui_url", why))).collect::<Result<_, _>>()?;
+    let ui_urls = ui_urls
+        .iter()
+        .map(|text| read_url(text).map_err(|why| location.invalid("ui_url", why)))
+        .collect::<Result<_, _>>()?;
     let policy = read_policy(&table.policy, location)?;
     if table.kind == KindName::Recording {
         let live_only_keys = [
@@ -172,40 +199,62 @@ fn read_source(table: SourceTable, location: &Location<'_>, environment: Environ
         if let Some((_, key)) = live_only_keys.into_iter().find(|(given, _)| *given) {
             return Err(location.invalid(key, "is not allowed for kind \"recording\""));
         }
-        let file =
-            table.file.ok_or_else(|| location.invalid("file", "is missing; kind \"recording\" needs a file of recorded responses"))?;
-        let recording = Recording::from_bytes(&location.read(&file)?).map_err(|source| ConfigError::Recording {
-            file: location.file.to_owned(),
-            line: location.line,
-            source_name: location.name.clone(),
-            source,
+        let file = table.file.ok_or_else(|| {
+            location.invalid(
+                "file",
+                "is missing; kind \"recording\" needs a file of recorded responses",
+            )
+        })?;
+        let recording = Recording::from_bytes(&location.read(&file)?).map_err(|source| {
+            ConfigError::Recording {
+                file: location.file.to_owned(),
+                line: location.line,
+                source_name: location.name.clone(),
+                source,
+            }
         })?;
         let recording = Arc::new(recording);
         let source = SourceConfig::recorded(&recording, &table.name).ok_or_else(|| {
-            let names: Vec<&str> = recording.sources().iter().map(|source| source.name.as_str()).collect();
-            location.invalid("name", format!("is not among the sources of the recording, which are: {}", names.join(", ")))
+            let names: Vec<&str> =
+                recording.sources().iter().map(|source| source.name.as_str()).collect();
+            location.invalid(
+                "name",
+                format!(
+                    "is not among the sources of the recording, which are: {}",
+                    names.join(", ")
+                ),
+            )
         })?;
         return Ok(SourceConfig { ui_urls, policy, ..source });
     }
     if table.file.is_some() {
         return Err(location.invalid("file", "is allowed only for kind \"recording\""));
     }
-    let kind = if table.kind == KindName::Search { SourceKind::Search } else { SourceKind::Prometheus };
+    let kind =
+        if table.kind == KindName::Search { SourceKind::Search } else { SourceKind::Prometheus };
     if kind == SourceKind::Prometheus && (!table.index.is_empty() || table.time_field.is_some()) {
-        return Err(location.invalid("index and time_field", "are allowed only for kind \"search\""));
+        return Err(
+            location.invalid("index and time_field", "are allowed only for kind \"search\"")
+        );
     }
-    let url = table.url.ok_or_else(|| location.invalid("url", "is missing; set it to the source's base URL"))?;
+    let url = table
+        .url
+        .ok_or_else(|| location.invalid("url", "is missing; set it to the source's base URL"))?;
     Ok(SourceConfig {
         kind,
         reach: Connection::Live(Live {
             url: read_url(&url).map_err(|why| location.invalid("url", why))?,
-            auth: table.auth.map_or(Ok(Auth::None), |auth| read_auth(auth, location, environment))?,
+            auth: table
+                .auth
+                .map_or(Ok(Auth::None), |auth| read_auth(auth, location, environment))?,
             ca_pem: table.ca_file.map(|file| location.read(&file)).transpose()?,
             headers: read_headers(table.headers, location)?,
         }),
         ui_urls,
         index: table.index,
-        time_field: table.time_field.unwrap_or_else(|| if kind == SourceKind::Search { "@timestamp".to_owned() } else { String::new() }),
+        time_field: table.time_field.unwrap_or_else(|| {
+            if kind == SourceKind::Search { "@timestamp".to_owned() } else { String::new() }
+        }),
         check_syntax: table.check_syntax.unwrap_or(true),
         policy,
         name: table.name,
@@ -215,7 +264,9 @@ fn read_source(table: SourceTable, location: &Location<'_>, environment: Environ
 /// Accepts HTTP and HTTPS URLs without credentials, query or fragment.
 fn read_url(text: &str) -> Result<Url, String> {
     // Errors do not quote the URL, because it may contain a password.
-    let url = Url::parse(text).map_err(|error| format!("is not a valid URL ({error}); for example, use http://127.0.0.1:9090"))?;
+    let url = Url::parse(text).map_err(|error| {
+        format!("is not a valid URL ({error}); for example, use http://127.0.0.1:9090")
+    })?;
     if !matches!(url.scheme(), "http" | "https") {
         return Err(format!("has the scheme \"{}\"; use http or https", url.scheme()));
     }
@@ -233,34 +284,60 @@ fn read_public_url(text: &str) -> Result<Url, String> {
     let url = read_url(text)?;
     match url.path().trim_end_matches('/') {
         "" => Ok(url),
-        path => Err(format!("has the path \"{path}\", but Inquest must be served at the root; give it a host name or port of its own")),
+        path => Err(format!(
+            "has the path \"{path}\", but Inquest must be served at the root; give it a host name or port of its own"
+        )),
     }
 }
 
 /// Rejects headers that look like credentials or that the client sets itself.
-fn read_headers(headers: BTreeMap<String, String>, location: &Location<'_>) -> Result<BTreeMap<String, String>, ConfigError> {
-    const RESERVED: [HeaderName; 6] = [AUTHORIZATION, PROXY_AUTHORIZATION, COOKIE, HOST, CONTENT_TYPE, CONTENT_LENGTH];
+fn read_headers(
+    headers: BTreeMap<String, String>,
+    location: &Location<'_>,
+) -> Result<BTreeMap<String, String>, ConfigError> {
+    const RESERVED: [HeaderName; 6] =
+        [AUTHORIZATION, PROXY_AUTHORIZATION, COOKIE, HOST, CONTENT_TYPE, CONTENT_LENGTH];
     // Every reader of an incident can see headers in its curl commands.
     const SECRET: [&str; 5] = ["key", "token", "secret", "password", "auth"];
     for (name, value) in &headers {
         let is_secret = SECRET.iter().any(|part| name.to_ascii_lowercase().contains(part));
-        let known = HeaderName::from_bytes(name.as_bytes()).ok().filter(|name| !RESERVED.contains(name) && !is_secret);
+        let known = HeaderName::from_bytes(name.as_bytes())
+            .ok()
+            .filter(|name| !RESERVED.contains(name) && !is_secret);
         if known.is_none() || HeaderValue::from_str(value).is_err() {
-            let why = format!("contains \"{name}\", which is invalid or not allowed; credentials belong under auth");
+            let why = format!(
+                "contains \"{name}\", which is invalid or not allowed; credentials belong under auth"
+            );
             return Err(location.invalid("headers", why));
         }
     }
     Ok(headers)
 }
 
-fn read_auth(auth: AuthTable, location: &Location<'_>, environment: Environment<'_>) -> Result<Auth, ConfigError> {
+fn read_auth(
+    auth: AuthTable,
+    location: &Location<'_>,
+    environment: Environment<'_>,
+) -> Result<Auth, ConfigError> {
     let secret = |variable: String| match environment(&variable).filter(|value| !value.is_empty()) {
-        Some(value) if value.bytes().all(|byte| (b' '..=b'~').contains(&byte)) => Ok(Secret::new(variable, value)),
-        Some(_) => Err(location.invalid("auth", format!("names ${variable}, which contains a control or non-ASCII character"))),
-        None => Err(location.invalid("auth", format!("names ${variable}, which is not set; set it in the environment of this server"))),
+        Some(value) if value.bytes().all(|byte| (b' '..=b'~').contains(&byte)) => {
+            Ok(Secret::new(variable, value))
+        }
+        Some(_) => Err(location.invalid(
+            "auth",
+            format!("names ${variable}, which contains a control or non-ASCII character"),
+        )),
+        None => Err(location.invalid(
+            "auth",
+            format!(
+                "names ${variable}, which is not set; set it in the environment of this server"
+            ),
+        )),
     };
     Ok(match auth {
-        AuthTable::Basic(basic) => Auth::Basic { user: basic.user, password: secret(basic.password_env)? },
+        AuthTable::Basic(basic) => {
+            Auth::Basic { user: basic.user, password: secret(basic.password_env)? }
+        }
         AuthTable::BearerEnv(variable) => Auth::Bearer(secret(variable)?),
         AuthTable::ApiKeyEnv(variable) => Auth::ApiKey(secret(variable)?),
     })
@@ -278,7 +355,9 @@ fn read_policy(table: &PolicyTable, location: &Location<'_>) -> Result<Policy, C
         stressed: table.stressed,
     };
     if policy.stressed && policy.permits != 1 {
-        return Err(location.invalid("policy.permits", "must be 1 for a stressed source; leave it out"));
+        return Err(
+            location.invalid("policy.permits", "must be 1 for a stressed source; leave it out")
+        );
     }
     let is_valid_window = policy.max_window_hours.is_none_or(|hours| (1..=87_600).contains(&hours));
     let ranges = [

@@ -28,29 +28,62 @@ impl SourceDriver for PrometheusDriver {
         if source.check_syntax {
             check_syntax(text)?;
         } else if text.trim().is_empty() {
-            return Err(QueryRejection::new("syntax", "the query is empty", "", "Write a query. Nothing was sent."));
+            return Err(QueryRejection::new(
+                "syntax",
+                "the query is empty",
+                "",
+                "Write a query. Nothing was sent.",
+            ));
         }
         if let Ask::PromqlRange { step_secs: 0, .. } = query.ask {
-            return Err(QueryRejection::new("step", "the step is 0 s", "", "Choose a step of at least 1 s."));
+            return Err(QueryRejection::new(
+                "step",
+                "the step is 0 s",
+                "",
+                "Choose a step of at least 1 s.",
+            ));
         }
         Ok(())
     }
 
-    fn check_result_size(&self, source: &SourceConfig, query: &Query, sent: Window) -> Result<(), QueryRejection> {
+    fn check_result_size(
+        &self,
+        source: &SourceConfig,
+        query: &Query,
+        sent: Window,
+    ) -> Result<(), QueryRejection> {
         let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return Ok(()) };
         let (window, max_points, step_secs) = (query.window, source.policy.max_points, *step_secs);
         let points = count_points(sent, step_secs);
         if points <= i64::from(max_points) {
             return Ok(());
         }
-        let what = format!("a step of {step_secs} s makes {points} points per series; {} allows at most {max_points}", source.name);
-        let mut refusal = QueryRejection::new("too_many_points", what, "", "Choose a coarser step, or split the query.");
+        let what = format!(
+            "a step of {step_secs} s makes {points} points per series; {} allows at most {max_points}",
+            source.name
+        );
+        let mut refusal = QueryRejection::new(
+            "too_many_points",
+            what,
+            "",
+            "Choose a coarser step, or split the query.",
+        );
         let coarser = default_step(window, max_points);
         if count_points(window, coarser) <= i64::from(max_points) {
             let coarser_points = u32::try_from(count_points(window, coarser)).unwrap_or(max_points);
             refusal.offers.push(Offer {
-                words: format!("the whole window with a step of {}: {coarser_points} points per series", duration_text(coarser)),
-                query: Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: coarser, piece_secs: None }, window },
+                words: format!(
+                    "the whole window with a step of {}: {coarser_points} points per series",
+                    duration_text(coarser)
+                ),
+                query: Query {
+                    ask: Ask::PromqlRange {
+                        text: text.to_owned(),
+                        step_secs: coarser,
+                        piece_secs: None,
+                    },
+                    window,
+                },
             });
         }
         refusal.offers.extend(self.suggest_split(source, query, max_window_secs(source)));
@@ -59,25 +92,36 @@ impl SourceDriver for PrometheusDriver {
 
     /// The pieces of a range query can be concatenated, so they form a single result.
     fn suggest_split(&self, source: &SourceConfig, query: &Query, max_secs: i64) -> Vec<Offer> {
-        let Ask::PromqlRange { text, step_secs, .. } = &query.ask else { return split_window(query, max_secs) };
-        let secs_by_points = i64::from(source.policy.max_points.saturating_sub(1)) * i64::from(*step_secs);
+        let Ask::PromqlRange { text, step_secs, .. } = &query.ask else {
+            return split_window(query, max_secs);
+        };
+        let secs_by_points =
+            i64::from(source.policy.max_points.saturating_sub(1)) * i64::from(*step_secs);
         let piece = u32::try_from(max_secs.min(secs_by_points)).unwrap_or(u32::MAX);
-        let ask = Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: Some(piece) };
+        let ask =
+            Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: Some(piece) };
         let query = Query { ask, window: query.window };
         let count = query.pieces().len();
-        let words = format!("the whole window in {count} pieces of {}, one after the other, as one record", duration_text(piece));
+        let words = format!(
+            "the whole window in {count} pieces of {}, one after the other, as one record",
+            duration_text(piece)
+        );
         if count > MAX_PIECES { Vec::new() } else { vec![Offer { words, query }] }
     }
 
     fn build_request(&self, query: &Query) -> Option<Request> {
-        promql::request(&query.ask, query.window).map(|(path, params)| Request::PostForm { path, params })
+        promql::request(&query.ask, query.window)
+            .map(|(path, params)| Request::PostForm { path, params })
     }
 
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
         let mut reading = match &query.ask {
-            Ask::PromqlRange { piece_secs: Some(_), .. } => {
-                prometheus::read_pieces(&query.pieces(), response.status, response.media_type, response.body)
-            }
+            Ask::PromqlRange { piece_secs: Some(_), .. } => prometheus::read_pieces(
+                &query.pieces(),
+                response.status,
+                response.media_type,
+                response.body,
+            ),
             Ask::PromqlRange { .. } => parse(Endpoint::QueryRange, response),
             _ => parse(Endpoint::Query, response),
         };
@@ -91,27 +135,45 @@ impl SourceDriver for PrometheusDriver {
 
     /// Some compatible servers have no build information endpoint.
     fn build_fallback_probe(&self) -> Option<Request> {
-        Some(Request::Get { path: "/api/v1/query".to_owned(), params: vec![("query".to_owned(), "1".to_owned())] })
+        Some(Request::Get {
+            path: "/api/v1/query".to_owned(),
+            params: vec![("query".to_owned(), "1".to_owned())],
+        })
     }
 
     fn find_probe_failure(&self, response: HttpResponse<'_>) -> Option<Reason> {
-        if self.parse_version(response.body).is_some() { None } else { parse(Endpoint::Query, response).reason }
+        if self.parse_version(response.body).is_some() {
+            None
+        } else {
+            parse(Endpoint::Query, response).reason
+        }
     }
 
     fn parse_version(&self, body: &[u8]) -> Option<String> {
         prometheus::read_version(body)
     }
 
-    fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason> {
+    fn build_completion_request(
+        &self,
+        source: &SourceConfig,
+        kind: &CompletionRequest,
+    ) -> Result<Request, Reason> {
         let (path, selector) = match kind {
             CompletionRequest::MetricNames => (label_values_path("__name__")?, None),
-            CompletionRequest::KafkaNames => (label_values_path("__name__")?, Some("{__name__=~\"(?i:.*kafka.*)\"}".to_owned())),
-            CompletionRequest::LabelNames { metric } => ("/api/v1/labels".to_owned(), build_selector(metric, "")?),
-            CompletionRequest::LabelValues { label, metric, series } => (label_values_path(label)?, build_selector(metric, series)?),
+            CompletionRequest::KafkaNames => {
+                (label_values_path("__name__")?, Some("{__name__=~\"(?i:.*kafka.*)\"}".to_owned()))
+            }
+            CompletionRequest::LabelNames { metric } => {
+                ("/api/v1/labels".to_owned(), build_selector(metric, "")?)
+            }
+            CompletionRequest::LabelValues { label, metric, series } => {
+                (label_values_path(label)?, build_selector(metric, series)?)
+            }
             CompletionRequest::Metadata => ("/api/v1/metadata".to_owned(), None),
             CompletionRequest::Fields => return Err(unsupported(&source.name)),
         };
-        let params = selector.into_iter().map(|selector| ("match[]".to_owned(), selector)).collect();
+        let params =
+            selector.into_iter().map(|selector| ("match[]".to_owned(), selector)).collect();
         Ok(Request::Get { path, params })
     }
 
@@ -131,14 +193,25 @@ fn parse(endpoint: Endpoint, response: HttpResponse<'_>) -> Reading {
 
 fn check_syntax(text: &str) -> Result<(), QueryRejection> {
     promql::check(text).map_err(|error| {
-        let position = error.position.map_or_else(String::new, |bytes| format!("position {}", characters_before(text, bytes) + 1));
-        QueryRejection::new("syntax", error.to_string(), position, "Correct the query. Nothing was sent.")
+        let position = error.position.map_or_else(String::new, |bytes| {
+            format!("position {}", characters_before(text, bytes) + 1)
+        });
+        QueryRejection::new(
+            "syntax",
+            error.to_string(),
+            position,
+            "Correct the query. Nothing was sent.",
+        )
     })
 }
 
 fn label_values_path(label: &str) -> Result<String, Reason> {
     if !is_name(label) {
-        return Err(reason("bad_name", format!("\"{label}\" is not the name of a label"), "Complete the name first."));
+        return Err(reason(
+            "bad_name",
+            format!("\"{label}\" is not the name of a label"),
+            "Complete the name first.",
+        ));
     }
     Ok(format!("/api/v1/label/{label}/values"))
 }
@@ -149,9 +222,17 @@ fn build_selector(metric: &str, matchers: &str) -> Result<Option<String>, Reason
         return Ok(None);
     }
     if !is_name(metric) {
-        return Err(reason("bad_name", format!("\"{metric}\" is not the name of a metric"), "Complete the name first."));
+        return Err(reason(
+            "bad_name",
+            format!("\"{metric}\" is not the name of a metric"),
+            "Complete the name first.",
+        ));
     }
-    Ok(Some(if matchers.is_empty() { metric.to_owned() } else { format!("{metric}{{{matchers}}}") }))
+    Ok(Some(if matchers.is_empty() {
+        metric.to_owned()
+    } else {
+        format!("{metric}{{{matchers}}}")
+    }))
 }
 
 /// Whether `text` is a valid metric or label name, and therefore safe in a URL path.

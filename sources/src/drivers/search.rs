@@ -34,11 +34,14 @@ impl SourceDriver for SearchDriver {
     }
 
     fn build_request(&self, query: &Query) -> Option<Request> {
-        dsl::build_search(&query.ask, query.window).ok().map(|(path, body)| Request::PostJson { path, body })
+        dsl::build_search(&query.ask, query.window)
+            .ok()
+            .map(|(path, body)| Request::PostJson { path, body })
     }
 
     fn parse_response(&self, query: &Query, response: HttpResponse<'_>) -> Reading {
-        let endpoint = if matches!(query.ask, Ask::Esql { .. }) { Endpoint::Esql } else { Endpoint::Search };
+        let endpoint =
+            if matches!(query.ask, Ask::Esql { .. }) { Endpoint::Esql } else { Endpoint::Search };
         parse(endpoint, response)
     }
 
@@ -54,12 +57,19 @@ impl SourceDriver for SearchDriver {
         search::read_version(body)
     }
 
-    fn build_completion_request(&self, source: &SourceConfig, kind: &CompletionRequest) -> Result<Request, Reason> {
+    fn build_completion_request(
+        &self,
+        source: &SourceConfig,
+        kind: &CompletionRequest,
+    ) -> Result<Request, Reason> {
         if *kind != CompletionRequest::Fields {
             return Err(unsupported(&source.name));
         }
         let index = if source.index.is_empty() { "_all" } else { source.index.as_str() };
-        Ok(Request::Get { path: field_caps_path(index)?, params: vec![("fields".to_owned(), "*".to_owned())] })
+        Ok(Request::Get {
+            path: field_caps_path(index)?,
+            params: vec![("fields".to_owned(), "*".to_owned())],
+        })
     }
 
     fn parse_completions(&self, _kind: &CompletionRequest, response: HttpResponse<'_>) -> Reading {
@@ -75,7 +85,9 @@ fn check_syntax(query: &Query) -> Result<(), QueryRejection> {
     dsl::build_search(&query.ask, query.window).map(drop).map_err(|error| {
         let detail = match &error {
             DslError::Syntax { line, column, .. } => format!("line {line}, column {column}"),
-            DslError::NotAnObject | DslError::Index(_) | DslError::WrongLanguage(_) => String::new(),
+            DslError::NotAnObject | DslError::Index(_) | DslError::WrongLanguage(_) => {
+                String::new()
+            }
         };
         let code = if matches!(error, DslError::Index(_)) { "index" } else { "syntax" };
         QueryRejection::new(code, error.to_string(), detail, "Correct the query. Nothing was sent.")
@@ -85,7 +97,10 @@ fn check_syntax(query: &Query) -> Result<(), QueryRejection> {
 /// A search without a time field scans all data, which a source with limits does not allow.
 fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
     let mut within = query.clone();
-    let (Ask::QueryDsl { time_field, .. } | Ask::QueryString { time_field, .. } | Ask::Esql { time_field, .. }) = &mut within.ask else {
+    let (Ask::QueryDsl { time_field, .. }
+    | Ask::QueryString { time_field, .. }
+    | Ask::Esql { time_field, .. }) = &mut within.ask
+    else {
         return Ok(());
     };
     let is_limited = source.policy.stressed || source.policy.max_window_hours.is_some();
@@ -94,15 +109,30 @@ fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), Quer
     }
     time_field.clone_from(&source.time_field);
     let what = format!("the window would not be applied; {} requires a time filter", source.name);
-    let mut refusal = QueryRejection::new("no_window", what, "", "Filter on the source's time field.");
-    refusal.offers.push(Offer { words: format!("the same search, limited to the window by {}", source.time_field), query: within });
+    let mut refusal =
+        QueryRejection::new("no_window", what, "", "Filter on the source's time field.");
+    refusal.offers.push(Offer {
+        words: format!("the same search, limited to the window by {}", source.time_field),
+        query: within,
+    });
     Err(refusal)
 }
 
 /// Reuses the search path, so that the index name is validated and encoded the same way.
 fn field_caps_path(index: &str) -> Result<String, Reason> {
-    let any = Ask::QueryString { index: index.to_owned(), text: "*".to_owned(), time_field: String::new(), size: 0 };
-    let (path, _) = dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) })
-        .map_err(|error| reason("index", error.to_string(), "Correct the index of this source in the configuration."))?;
+    let any = Ask::QueryString {
+        index: index.to_owned(),
+        text: "*".to_owned(),
+        time_field: String::new(),
+        size: 0,
+    };
+    let (path, _) =
+        dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) }).map_err(|error| {
+            reason(
+                "index",
+                error.to_string(),
+                "Correct the index of this source in the configuration.",
+            )
+        })?;
     Ok(format!("{}_field_caps", path.trim_end_matches("_search")))
 }

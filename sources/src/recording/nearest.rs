@@ -7,20 +7,36 @@ const MAX_SUGGESTIONS: usize = 3;
 
 pub(super) fn describe(candidates: &[&Query], wanted: &Query) -> String {
     let words = tokenize(wanted.ask.text());
-    let mut ranked: Vec<(usize, &Query)> = candidates.iter().map(|query| (distance(&words, &tokenize(query.ask.text())), *query)).collect();
+    let mut ranked: Vec<(usize, &Query)> = candidates
+        .iter()
+        .map(|query| (distance(&words, &tokenize(query.ask.text())), *query))
+        .collect();
     // The sort is stable, so ties keep their recording order.
     ranked.sort_by_key(|(distance, query)| (*distance, query.window != wanted.window));
-    let suggestions: Vec<String> = ranked.into_iter().take(MAX_SUGGESTIONS).map(|(_, query)| describe_one(query)).collect();
+    let suggestions: Vec<String> =
+        ranked.into_iter().take(MAX_SUGGESTIONS).map(|(_, query)| describe_one(query)).collect();
     if suggestions.is_empty() { "none".to_owned() } else { suggestions.join("; ") }
 }
 
 fn describe_one(query: &Query) -> String {
-    let text: String = query.ask.text().split_whitespace().collect::<Vec<_>>().join(" ").chars().take(200).collect();
+    let text: String = query
+        .ask
+        .text()
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
+        .chars()
+        .take(200)
+        .collect();
     let (start, end) = (query.window.start.rfc3339(), query.window.end.rfc3339());
     match &query.ask {
-        Ask::PromqlRange { step_secs, .. } => format!("{text} from {start} to {end}, step {step_secs} s"),
+        Ask::PromqlRange { step_secs, .. } => {
+            format!("{text} from {start} to {end}, step {step_secs} s")
+        }
         Ask::PromqlInstant { .. } => format!("{text} at {end}"),
-        Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } => format!("{text} in {index} from {start} to {end}"),
+        Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } => {
+            format!("{text} in {index} from {start} to {end}")
+        }
         Ask::Esql { .. } => format!("{text} from {start} to {end}"),
     }
 }
@@ -31,5 +47,8 @@ fn distance(a: &HashSet<String>, b: &HashSet<String>) -> usize {
 }
 
 fn tokenize(text: &str) -> HashSet<String> {
-    text.split(|char: char| !char.is_alphanumeric() && char != '_').filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+    text.split(|char: char| !char.is_alphanumeric() && char != '_')
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
+        .collect()
 }

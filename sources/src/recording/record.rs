@@ -36,21 +36,34 @@ pub enum RecordError {
 ///
 /// # Errors
 /// [`RecordError`] for the first failed query, in which case nothing is written.
-pub async fn record(sources: &Sources, queries: &[(String, Query)], out: &Path) -> Result<RecordingStats, RecordError> {
+pub async fn record(
+    sources: &Sources,
+    queries: &[(String, Query)],
+    out: &Path,
+) -> Result<RecordingStats, RecordError> {
     let mut described: Vec<RecordedSource> = Vec::new();
     let mut answers = Vec::new();
     for (index, (name, query)) in queries.iter().enumerate() {
         let (place, source_name) = (index + 1, name.clone());
         let answer = match sources.fetch_for_recording(name, query).await {
             Ok(answer) => answer,
-            Err(refused) => return Err(RecordError::NotSent { place, source_name, refused: Box::new(refused) }),
+            Err(refused) => {
+                return Err(RecordError::NotSent {
+                    place,
+                    source_name,
+                    refused: Box::new(refused),
+                });
+            }
         };
-        if let (Outcome::CouldNotAsk, Some(reason)) = (answer.reading.outcome, answer.reading.reason)
+        if let (Outcome::CouldNotAsk, Some(reason)) =
+            (answer.reading.outcome, answer.reading.reason)
             && reason.code != NO_SUCH_INDEX
         {
             return Err(RecordError::CouldNotAsk { place, source_name, reason: Box::new(reason) });
         }
-        let Ok(body) = String::from_utf8(answer.body) else { return Err(RecordError::NotText { place, source_name }) };
+        let Ok(body) = String::from_utf8(answer.body) else {
+            return Err(RecordError::NotText { place, source_name });
+        };
         if !described.iter().any(|source| source.name == *name) {
             described.push(answer.source);
         }
@@ -69,6 +82,7 @@ pub async fn record(sources: &Sources, queries: &[(String, Query)], out: &Path) 
         .chain(described.into_iter().map(Line::Source))
         .chain(answers.into_iter().map(Line::Answer));
     let text: String = lines.map(|line| format!("{}\n", serde_json::json!(line))).collect();
-    std::fs::write(out, &text).map_err(|source| RecordError::Write { path: out.to_owned(), source })?;
+    std::fs::write(out, &text)
+        .map_err(|source| RecordError::Write { path: out.to_owned(), source })?;
     Ok(RecordingStats { answers: count, size_bytes: text.len() })
 }

@@ -4,7 +4,8 @@ use super::fixture::{Fixture, ONE_SERIES, parse, range};
 use super::stub::Stub;
 use sources::config::{Connection, Policy};
 
-const SOURCE: &str = "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:9090\"\n";
+const SOURCE: &str =
+    "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"http://127.0.0.1:9090\"\n";
 
 fn error_of(config: &str) -> String {
     parse(config).unwrap_err().to_string()
@@ -20,7 +21,10 @@ fn limits_have_defaults() {
 #[test]
 fn a_stressed_source_takes_one_query_at_a_time() {
     let config = parse(&format!("{SOURCE}policy = {{ stressed = true }}\n")).unwrap();
-    assert_eq!(config.sources[0].policy, Policy { permits: 1, stressed: true, ..Policy::default() });
+    assert_eq!(
+        config.sources[0].policy,
+        Policy { permits: 1, stressed: true, ..Policy::default() }
+    );
 }
 
 #[test]
@@ -42,9 +46,17 @@ policy = { permits = 2, timeout_secs = 20, max_window_hours = 24, max_points = 5
     let config = parse(text).unwrap();
     let source = &config.sources[0];
     assert_eq!(config.public_url.unwrap().as_str(), "https://inquest.example/");
-    assert_eq!((source.index.as_str(), source.time_field.as_str(), source.ui_urls.len()), ("kafka-*", "ts", 2));
-    assert_eq!((source.policy.permits, source.policy.max_window_hours, source.policy.max_series), (2, Some(24), 50));
-    assert!(matches!(&source.reach, Connection::Live(live) if live.url.as_str() == "https://search.example:9200/es"));
+    assert_eq!(
+        (source.index.as_str(), source.time_field.as_str(), source.ui_urls.len()),
+        ("kafka-*", "ts", 2)
+    );
+    assert_eq!(
+        (source.policy.permits, source.policy.max_window_hours, source.policy.max_series),
+        (2, Some(24), 50)
+    );
+    assert!(
+        matches!(&source.reach, Connection::Live(live) if live.url.as_str() == "https://search.example:9200/es")
+    );
 }
 
 #[test]
@@ -56,25 +68,40 @@ fn the_time_field_defaults_to_timestamp() {
 #[test]
 fn an_unknown_key_error_has_the_line_and_valid_keys() {
     let error = error_of(&format!("{SOURCE}uri = \"x\"\n"));
-    assert!(error.contains("inquest.toml") && error.contains("line 5") && error.contains("`uri`") && error.contains("`url`"), "{error}");
+    assert!(
+        error.contains("inquest.toml")
+            && error.contains("line 5")
+            && error.contains("`uri`")
+            && error.contains("`url`"),
+        "{error}"
+    );
 }
 
 #[test]
 fn an_unknown_kind_error_lists_valid_kinds() {
     let error = error_of("[[source]]\nname = \"x\"\nkind = \"graphite\"\n");
-    assert!(error.contains("line 3") && error.contains("`prometheus`, `search`, `recording`"), "{error}");
+    assert!(
+        error.contains("line 3") && error.contains("`prometheus`, `search`, `recording`"),
+        "{error}"
+    );
 }
 
 #[test]
 fn a_source_without_a_url_is_refused() {
     let error = error_of(&format!("{SOURCE}\n[[source]]\nname = \"logs\"\nkind = \"search\"\n"));
-    assert_eq!(error, "inquest.toml line 6, source \"logs\": url is missing; set it to the source's base URL");
+    assert_eq!(
+        error,
+        "inquest.toml line 6, source \"logs\": url is missing; set it to the source's base URL"
+    );
 }
 
 #[test]
 fn a_public_url_with_a_path_prefix_is_refused() {
     let error = error_of("[server]\npublic_url = \"https://ops.example/inquest\"\n");
-    assert!(error.contains("public_url") && error.contains("\"/inquest\"") && error.contains("root"), "{error}");
+    assert!(
+        error.contains("public_url") && error.contains("\"/inquest\"") && error.contains("root"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -85,7 +112,10 @@ fn duplicate_source_names_are_refused() {
 #[test]
 fn a_limit_out_of_range_is_refused_with_the_range() {
     let error = error_of(&format!("{SOURCE}policy = {{ timeout_secs = 0 }}\n"));
-    assert_eq!(error, "inquest.toml line 1, source \"metrics\": policy.timeout_secs must be 1 to 600");
+    assert_eq!(
+        error,
+        "inquest.toml line 1, source \"metrics\": policy.timeout_secs must be 1 to 600"
+    );
 }
 
 #[test]
@@ -103,7 +133,10 @@ fn a_password_in_a_url_is_refused_and_not_echoed() {
 #[test]
 fn the_digest_is_that_of_the_file() {
     // The SHA-256 of empty input.
-    assert_eq!(parse("").unwrap().digest, "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
+    assert_eq!(
+        parse("").unwrap().digest,
+        "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+    );
 }
 
 #[tokio::test]
@@ -115,7 +148,11 @@ async fn configured_headers_are_sent() {
     );
     let fixture = Fixture::new(&own);
     fixture.answer().await;
-    assert!(stub.arrived().iter().all(|arrived| arrived.tenant == "team-a"), "{:?}", stub.arrived());
+    assert!(
+        stub.arrived().iter().all(|arrived| arrived.tenant == "team-a"),
+        "{:?}",
+        stub.arrived()
+    );
     let shown = format!("{:?}", fixture.sources.preview_request("metrics", &range("up")).unwrap());
     assert!(shown.contains("X-Scope-OrgID: team-a"), "{shown}");
 }
@@ -124,17 +161,25 @@ async fn configured_headers_are_sent() {
 fn a_credential_header_is_refused_and_not_echoed() {
     for name in ["Authorization", "Cookie", "X-Api-Key", "X-Auth-Token"] {
         let error = error_of(&format!("{SOURCE}headers = {{ {name} = \"hunter2\" }}\n"));
-        assert!(error.contains("auth") && error.contains(name) && !error.contains("hunter2"), "{error}");
+        assert!(
+            error.contains("auth") && error.contains(name) && !error.contains("hunter2"),
+            "{error}"
+        );
     }
 }
 
 fn with_auth(url: &str, auth: &str) -> String {
-    format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{url}\"\nauth = {auth}\n")
+    format!(
+        "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{url}\"\nauth = {auth}\n"
+    )
 }
 
 #[test]
 fn debug_output_omits_secrets() {
-    let text = format!("{:?}", parse(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }")).unwrap());
+    let text = format!(
+        "{:?}",
+        parse(&with_auth("http://127.0.0.1:9", "{ bearer_env = \"TOKEN\" }")).unwrap()
+    );
     assert!(text.contains("$TOKEN") && !text.contains("s3cret"), "{text}");
 }
 
@@ -180,5 +225,8 @@ async fn an_api_key_is_sent() {
 #[tokio::test]
 async fn user_and_password_are_sent() {
     // base64 of reader:s3cret
-    assert_eq!(authorization_for("{ basic = { user = \"reader\", password_env = \"TOKEN\" } }").await, "Basic cmVhZGVyOnMzY3JldA==");
+    assert_eq!(
+        authorization_for("{ basic = { user = \"reader\", password_env = \"TOKEN\" } }").await,
+        "Basic cmVhZGVyOnMzY3JldA=="
+    );
 }

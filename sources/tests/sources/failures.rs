@@ -16,7 +16,8 @@ fn reason(answer: &Answer) -> &Reason {
 
 #[tokio::test]
 async fn a_closed_port_is_reported_as_refused() {
-    let answer = Fixture::prometheus(&format!("http://{}", dead_address().await), "").answer().await;
+    let answer =
+        Fixture::prometheus(&format!("http://{}", dead_address().await), "").answer().await;
     assert_eq!(reason(&answer).what, "metrics refused the connection");
     assert_eq!((answer.raw, answer.status), (None, None));
 }
@@ -24,7 +25,8 @@ async fn a_closed_port_is_reported_as_refused() {
 #[tokio::test]
 async fn an_unresolvable_host_is_a_dns_failure() {
     // DNS labels are limited to 63 characters, so this fails without contacting a name server.
-    let answer = Fixture::prometheus(&format!("http://{}.example:9090", "a".repeat(64)), "").answer().await;
+    let answer =
+        Fixture::prometheus(&format!("http://{}.example:9090", "a".repeat(64)), "").answer().await;
     assert_eq!(reason(&answer).what, "the host name of metrics could not be resolved");
 }
 
@@ -46,8 +48,12 @@ async fn a_hanging_source_times_out() {
 #[tokio::test]
 async fn a_stalled_response_is_stored_partially() {
     let stub = Stub::start(|_| {
-        let first = futures::stream::iter([Ok::<_, std::io::Error>(Bytes::from_static(b"{\"status\":"))]);
-        json(axum::body::Body::from_stream(futures::StreamExt::chain(first, futures::stream::pending())))
+        let first =
+            futures::stream::iter([Ok::<_, std::io::Error>(Bytes::from_static(b"{\"status\":"))]);
+        json(axum::body::Body::from_stream(futures::StreamExt::chain(
+            first,
+            futures::stream::pending(),
+        )))
     })
     .await;
     let fixture = Fixture::prometheus(&stub.url, "timeout_secs = 1");
@@ -60,11 +66,17 @@ async fn a_stalled_response_is_stored_partially() {
 
 #[tokio::test]
 async fn html_with_status_200_is_a_failure() {
-    let stub = Stub::start(|_| answer(StatusCode::OK, "text/html", "<html><title>Grafana</title><p>hello</html>")).await;
+    let stub = Stub::start(|_| {
+        answer(StatusCode::OK, "text/html", "<html><title>Grafana</title><p>hello</html>")
+    })
+    .await;
     let fixture = Fixture::prometheus(&stub.url, "");
     let answer = fixture.answer().await;
     assert_eq!(reason(&answer).what, "the response is a web page, not the Prometheus API");
-    assert_eq!(fixture.body(&answer.raw.unwrap()).await, b"<html><title>Grafana</title><p>hello</html>");
+    assert_eq!(
+        fixture.body(&answer.raw.unwrap()).await,
+        b"<html><title>Grafana</title><p>hello</html>"
+    );
 }
 
 #[tokio::test]
@@ -78,7 +90,10 @@ async fn a_redirect_is_reported_and_not_followed() {
     })
     .await;
     let answer = Fixture::prometheus(&stub.url, "").answer().await;
-    assert_eq!(reason(&answer).what, "metrics redirects to localhost/login; the redirect was not followed");
+    assert_eq!(
+        reason(&answer).what,
+        "metrics redirects to localhost/login; the redirect was not followed"
+    );
     assert_eq!(elsewhere.arrived().len(), 0);
 }
 
@@ -108,7 +123,10 @@ async fn a_truncated_response_is_reported_as_closed() {
     let url = serve_bytes(b"HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: 900\r\n\r\n{\"status\":\"succ").await;
     let fixture = Fixture::prometheus(&url, "");
     let answer = fixture.answer().await;
-    assert_eq!(reason(&answer).what, "metrics closed the connection before the response was complete");
+    assert_eq!(
+        reason(&answer).what,
+        "metrics closed the connection before the response was complete"
+    );
     assert_eq!(fixture.body(&answer.raw.unwrap()).await, b"{\"status\":\"succ");
 }
 
@@ -119,7 +137,9 @@ async fn a_missing_response_is_reported_as_closed() {
 }
 
 async fn code_of_status(status: u16) -> String {
-    let stub = Stub::start(move |_| answer(StatusCode::from_u16(status).unwrap(), "text/plain", "no")).await;
+    let stub =
+        Stub::start(move |_| answer(StatusCode::from_u16(status).unwrap(), "text/plain", "no"))
+            .await;
     let answer = Fixture::prometheus(&stub.url, "").answer().await;
     assert_eq!(answer.status, Some(status));
     assert_eq!(stub.arrived().len(), 1, "the request was retried");

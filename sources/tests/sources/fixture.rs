@@ -16,8 +16,7 @@ use tokio_util::sync::CancellationToken;
 /// 10 September 2026, 13:00:00 UTC.
 pub const START: Micros = Micros(1_789_045_200_000_000);
 
-pub const ONE_SERIES: &str =
-    r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"__name__":"up"},"values":[[1789045200,"1"]]}]}}"#;
+pub const ONE_SERIES: &str = r#"{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"__name__":"up"},"values":[[1789045200,"1"]]}]}}"#;
 
 pub struct Fixture {
     pub sources: Sources,
@@ -47,12 +46,16 @@ impl Fixture {
 
     /// One Prometheus named `metrics`. `policy` is the content of its inline table.
     pub fn prometheus(url: &str, policy: &str) -> Self {
-        Self::new(&format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{url}\"\npolicy = {{ {policy} }}\n"))
+        Self::new(&format!(
+            "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{url}\"\npolicy = {{ {policy} }}\n"
+        ))
     }
 
     /// One search engine named `logs`.
     pub fn search(url: &str) -> Self {
-        Self::new(&format!("[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n"))
+        Self::new(&format!(
+            "[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{url}\"\nindex = \"kafka-*\"\n"
+        ))
     }
 
     pub async fn ask(&self, request: QueryRequest) -> QueryOutcome {
@@ -65,7 +68,10 @@ impl Fixture {
     }
 
     pub async fn answer_to(&self, source: &str, query: Query) -> Answer {
-        match self.ask(QueryRequest { source: source.to_owned(), query, ..request("E-1", "a", "up") }).await {
+        match self
+            .ask(QueryRequest { source: source.to_owned(), query, ..request("E-1", "a", "up") })
+            .await
+        {
             QueryOutcome::Answered(answer) => *answer,
             other => panic!("not answered: {other:?}"),
         }
@@ -77,13 +83,18 @@ impl Fixture {
 }
 
 pub fn parse(config: &str) -> Result<Config, sources::config::ConfigError> {
-    Config::parse(config, Path::new("inquest.toml"), &|name| (name == "TOKEN").then(|| "s3cret".to_owned()))
+    Config::parse(config, Path::new("inquest.toml"), &|name| {
+        (name == "TOKEN").then(|| "s3cret".to_owned())
+    })
 }
 
 /// A three-hour range query with a 60 s step.
 pub fn range(text: &str) -> Query {
     let window = Window::new(START, START.plus_secs(3 * 3_600)).unwrap();
-    Query { ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 60, piece_secs: None }, window }
+    Query {
+        ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 60, piece_secs: None },
+        window,
+    }
 }
 
 pub fn request(evidence: &str, stream: &str, text: &str) -> QueryRequest {

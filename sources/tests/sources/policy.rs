@@ -13,7 +13,11 @@ fn refused(fixture: &Fixture, source: &str, query: &Query) -> QueryRejection {
 }
 
 fn dsl(text: &str) -> Query {
-    let ask = Ask::QueryDsl { index: "kafka-*".into(), text: text.into(), time_field: "@timestamp".into() };
+    let ask = Ask::QueryDsl {
+        index: "kafka-*".into(),
+        text: text.into(),
+        time_field: "@timestamp".into(),
+    };
     Query { ask, window: range("").window }
 }
 
@@ -24,41 +28,68 @@ fn with_step(hours: i64, step_secs: u32) -> Query {
 
 #[test]
 fn a_query_within_all_limits_passes() {
-    assert_eq!(Fixture::prometheus(UNUSED_URL, "").sources.check("metrics", &range("sum(up) by (job)")), Ok(()));
+    assert_eq!(
+        Fixture::prometheus(UNUSED_URL, "").sources.check("metrics", &range("sum(up) by (job)")),
+        Ok(())
+    );
 }
 
 #[test]
 fn a_syntax_error_of_promql_names_its_position_in_characters() {
-    let refusal = refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &range("x{a=\"é\"} + sum(up"));
-    assert_eq!((refusal.reason.code.as_str(), refusal.reason.detail.as_str()), ("syntax", "position 15"));
+    let refusal =
+        refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &range("x{a=\"é\"} + sum(up"));
+    assert_eq!(
+        (refusal.reason.code.as_str(), refusal.reason.detail.as_str()),
+        ("syntax", "position 15")
+    );
 }
 
 #[test]
 fn the_syntax_check_can_be_disabled() {
-    let config = format!("[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{UNUSED_URL}\"\ncheck_syntax = false\n");
+    let config = format!(
+        "[[source]]\nname = \"metrics\"\nkind = \"prometheus\"\nurl = \"{UNUSED_URL}\"\ncheck_syntax = false\n"
+    );
     assert_eq!(Fixture::new(&config).sources.check("metrics", &range("WITH (x = up) x")), Ok(()));
 }
 
 #[test]
 fn a_syntax_error_of_the_query_dsl_names_line_and_column() {
     let refusal = refused(&Fixture::search(UNUSED_URL), "logs", &dsl("{\n  \"size\": ,\n}"));
-    assert_eq!((refusal.reason.code.as_str(), refusal.reason.detail.as_str()), ("syntax", "line 2, column 11"));
+    assert_eq!(
+        (refusal.reason.code.as_str(), refusal.reason.detail.as_str()),
+        ("syntax", "line 2, column 11")
+    );
 }
 
 #[test]
 fn a_search_without_a_window_does_not_go_to_a_source_with_limits() {
-    let ask = |time_field: &str| Ask::QueryDsl { index: "kafka-*".into(), text: "{}".into(), time_field: time_field.into() };
+    let ask = |time_field: &str| Ask::QueryDsl {
+        index: "kafka-*".into(),
+        text: "{}".into(),
+        time_field: time_field.into(),
+    };
     let query = |time_field| Query { ask: ask(time_field), window: range("").window };
-    let limited = format!("[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{UNUSED_URL}\"\npolicy = {{ max_window_hours = 24 }}\n");
+    let limited = format!(
+        "[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{UNUSED_URL}\"\npolicy = {{ max_window_hours = 24 }}\n"
+    );
     let refusal = refused(&Fixture::new(&limited), "logs", &query(""));
-    assert_eq!((refusal.reason.code.as_str(), refusal.offers[0].query.ask.clone()), ("no_window", ask("@timestamp")));
+    assert_eq!(
+        (refusal.reason.code.as_str(), refusal.offers[0].query.ask.clone()),
+        ("no_window", ask("@timestamp"))
+    );
     assert_eq!(Fixture::search(UNUSED_URL).sources.check("logs", &query("")), Ok(()));
 }
 
 #[test]
 fn an_api_path_is_not_a_valid_index() {
-    let ask = Ask::QueryString { index: "_cluster".into(), text: "*".into(), time_field: String::new(), size: 0 };
-    let refusal = refused(&Fixture::search(UNUSED_URL), "logs", &Query { ask, window: range("").window });
+    let ask = Ask::QueryString {
+        index: "_cluster".into(),
+        text: "*".into(),
+        time_field: String::new(),
+        size: 0,
+    };
+    let refusal =
+        refused(&Fixture::search(UNUSED_URL), "logs", &Query { ask, window: range("").window });
     assert_eq!(refusal.reason.code, "index");
 }
 
@@ -71,12 +102,16 @@ fn a_language_of_another_kind_is_refused() {
 #[test]
 fn an_unknown_source_error_lists_configured_sources() {
     let refusal = refused(&Fixture::search(UNUSED_URL), "metrics", &range("up"));
-    assert_eq!((refusal.reason.code.as_str(), refusal.reason.detail.as_str()), ("unknown_source", "configured: logs"));
+    assert_eq!(
+        (refusal.reason.code.as_str(), refusal.reason.detail.as_str()),
+        ("unknown_source", "configured: logs")
+    );
 }
 
 #[test]
 fn a_text_above_64_kib_is_refused() {
-    let refusal = refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &range(&"a".repeat(65_537)));
+    let refusal =
+        refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &range(&"a".repeat(65_537)));
     assert_eq!(refusal.reason.code, "text_too_long");
 }
 
@@ -84,22 +119,37 @@ fn a_text_above_64_kib_is_refused() {
 fn a_window_that_ends_before_it_starts_is_refused() {
     let mut query = range("up");
     query.window.end = Micros(0);
-    assert_eq!(refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &query).reason.code, "window");
+    assert_eq!(
+        refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &query).reason.code,
+        "window"
+    );
 }
 
 #[test]
 fn a_query_at_the_point_limit_passes() {
     // 3 h at 60 s are 180 steps, and 181 points with both ends.
-    assert_eq!(Fixture::prometheus(UNUSED_URL, "max_points = 181").sources.check("metrics", &with_step(3, 60)), Ok(()));
+    assert_eq!(
+        Fixture::prometheus(UNUSED_URL, "max_points = 181")
+            .sources
+            .check("metrics", &with_step(3, 60)),
+        Ok(())
+    );
 }
 
 #[test]
 fn the_first_suggestion_for_too_many_points_is_a_coarser_step() {
-    let refusal = refused(&Fixture::prometheus(UNUSED_URL, "max_points = 180"), "metrics", &with_step(3, 60));
-    assert_eq!(refusal.reason.what, "a step of 60 s makes 181 points per series; metrics allows at most 180");
+    let refusal =
+        refused(&Fixture::prometheus(UNUSED_URL, "max_points = 180"), "metrics", &with_step(3, 60));
+    assert_eq!(
+        refusal.reason.what,
+        "a step of 60 s makes 181 points per series; metrics allows at most 180"
+    );
     assert_eq!(
         refusal.offers[0],
-        Offer { words: "the whole window with a step of 2m: 91 points per series".into(), query: with_step(3, 120) }
+        Offer {
+            words: "the whole window with a step of 2m: 91 points per series".into(),
+            query: with_step(3, 120)
+        }
     );
 }
 
@@ -112,17 +162,29 @@ fn the_second_suggestion_for_too_many_points_is_a_split_query() {
         .query
         .pieces()
         .iter()
-        .map(|piece| (piece.window.start.secs() - START.secs(), piece.window.end.secs() - START.secs()))
+        .map(|piece| {
+            (piece.window.start.secs() - START.secs(), piece.window.end.secs() - START.secs())
+        })
         .collect();
-    assert_eq!(offer.words, "the whole window in 2 pieces of 1h39m, one after the other, as one record");
-    assert_eq!((offer.query.window, windows), (with_step(3, 60).window, vec![(0, 99 * 60), (100 * 60, 180 * 60)]));
+    assert_eq!(
+        offer.words,
+        "the whole window in 2 pieces of 1h39m, one after the other, as one record"
+    );
+    assert_eq!(
+        (offer.query.window, windows),
+        (with_step(3, 60).window, vec![(0, 99 * 60), (100 * 60, 180 * 60)])
+    );
 }
 
 #[test]
 fn every_offer_passes() {
     let fixture = Fixture::prometheus(UNUSED_URL, "max_points = 100, max_window_hours = 1");
     let refusal = refused(&fixture, "metrics", &with_step(3, 60));
-    let verdicts: Vec<bool> = refusal.offers.iter().map(|offer| fixture.sources.check("metrics", &offer.query).is_ok()).collect();
+    let verdicts: Vec<bool> = refusal
+        .offers
+        .iter()
+        .map(|offer| fixture.sources.check("metrics", &offer.query).is_ok())
+        .collect();
     assert_eq!(verdicts, [true]);
 }
 
@@ -130,32 +192,46 @@ fn every_offer_passes() {
 fn more_than_twelve_pieces_are_refused() {
     let mut query = with_step(3, 60);
     query.ask = Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: Some(600) };
-    assert_eq!(refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &query).reason.code, "too_many_pieces");
+    assert_eq!(
+        refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &query).reason.code,
+        "too_many_pieces"
+    );
 }
 
 #[test]
 fn hundreds_of_pieces_are_not_offered() {
-    let refusal = refused(&Fixture::prometheus(UNUSED_URL, "max_points = 2"), "metrics", &with_step(3, 60));
+    let refusal =
+        refused(&Fixture::prometheus(UNUSED_URL, "max_points = 2"), "metrics", &with_step(3, 60));
     assert_eq!(refusal.offers.len(), 1);
 }
 
 #[test]
 fn without_a_limit_any_window_passes() {
-    assert_eq!(Fixture::prometheus(UNUSED_URL, "").sources.check("metrics", &with_step(24 * 365, 3_600)), Ok(()));
+    assert_eq!(
+        Fixture::prometheus(UNUSED_URL, "").sources.check("metrics", &with_step(24 * 365, 3_600)),
+        Ok(())
+    );
 }
 
 #[test]
 fn a_window_above_the_limit_is_offered_in_pieces() {
-    let refusal = refused(&Fixture::prometheus(UNUSED_URL, "max_window_hours = 2"), "metrics", &with_step(3, 60));
+    let refusal = refused(
+        &Fixture::prometheus(UNUSED_URL, "max_window_hours = 2"),
+        "metrics",
+        &with_step(3, 60),
+    );
     assert_eq!(refusal.reason.what, "the window is 3h long; metrics allows at most 2 h");
     assert_eq!(refusal.offers[0].query.pieces().len(), 2);
 }
 
 #[test]
 fn a_long_search_is_split_into_separate_queries() {
-    let config = format!("[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{UNUSED_URL}\"\npolicy = {{ max_window_hours = 2 }}\n");
+    let config = format!(
+        "[[source]]\nname = \"logs\"\nkind = \"search\"\nurl = \"{UNUSED_URL}\"\npolicy = {{ max_window_hours = 2 }}\n"
+    );
     let refusal = refused(&Fixture::new(&config), "logs", &dsl("{}"));
-    let hours: Vec<i64> = refusal.offers.iter().map(|offer| offer.query.window.secs() / 3_600).collect();
+    let hours: Vec<i64> =
+        refusal.offers.iter().map(|offer| offer.query.window.secs() / 3_600).collect();
     assert_eq!(hours, [2, 1]);
 }
 

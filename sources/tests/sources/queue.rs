@@ -15,8 +15,12 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 /// Spawns a query and waits until it is queued.
-async fn enqueue(fixture: &Fixture, request: QueryRequest) -> (JoinHandle<QueryOutcome>, CancellationToken) {
-    let (sources, bodies, cancel) = (fixture.sources.clone(), fixture.bodies.clone(), CancellationToken::new());
+async fn enqueue(
+    fixture: &Fixture,
+    request: QueryRequest,
+) -> (JoinHandle<QueryOutcome>, CancellationToken) {
+    let (sources, bodies, cancel) =
+        (fixture.sources.clone(), fixture.bodies.clone(), CancellationToken::new());
     let before = fixture.sources.list_queue("metrics").len();
     let token = cancel.clone();
     let task = tokio::spawn(async move { sources.ask(request, bodies.as_ref(), token).await });
@@ -25,7 +29,12 @@ async fn enqueue(fixture: &Fixture, request: QueryRequest) -> (JoinHandle<QueryO
 }
 
 fn places(fixture: &Fixture) -> Vec<(String, u32)> {
-    fixture.sources.list_queue("metrics").into_iter().map(|waiting| (waiting.evidence, waiting.place)).collect()
+    fixture
+        .sources
+        .list_queue("metrics")
+        .into_iter()
+        .map(|waiting| (waiting.evidence, waiting.place))
+        .collect()
 }
 
 #[tokio::test]
@@ -33,7 +42,8 @@ async fn the_queue_is_round_robin_across_streams_and_fifo_within_one() {
     let mut gate = Gate::start(ONE_SERIES).await;
     let fixture = Fixture::prometheus(&gate.url, "permits = 1");
     let mut task = Vec::new();
-    for (evidence, stream) in [("E-1", "a"), ("E-2", "a"), ("E-3", "a"), ("E-4", "b"), ("E-5", "b")] {
+    for (evidence, stream) in [("E-1", "a"), ("E-2", "a"), ("E-3", "a"), ("E-4", "b"), ("E-5", "b")]
+    {
         task.push(enqueue(&fixture, request(evidence, stream, &evidence.replace('-', ""))).await.0);
     }
     let mut order = Vec::new();
@@ -100,7 +110,9 @@ async fn the_queue_is_full_at_64() {
     for number in 0..65 {
         enqueue(&fixture, request(&format!("E-{number}"), "a", "up")).await;
     }
-    let QueryOutcome::Refused(reason) = fixture.ask(request("E-65", "b", "up")).await else { panic!("the query was accepted") };
+    let QueryOutcome::Refused(reason) = fixture.ask(request("E-65", "b", "up")).await else {
+        panic!("the query was accepted")
+    };
     assert_eq!(reason.what, "64 queries are already queued for metrics");
 }
 
@@ -112,7 +124,12 @@ impl BlobStore for Broken {
     async fn begin(&self, _: &LedgerId, _: &str) -> Result<BlobWriter, BlobError> {
         panic!("the disk is on fire")
     }
-    async fn begin_known(&self, _: &LedgerId, _: BlobIdentity, _: &str) -> Result<BlobWriter, BlobError> {
+    async fn begin_known(
+        &self,
+        _: &LedgerId,
+        _: BlobIdentity,
+        _: &str,
+    ) -> Result<BlobWriter, BlobError> {
         panic!("the disk is on fire")
     }
     async fn read(&self, _: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
@@ -137,7 +154,9 @@ async fn a_run_that_panics_gives_its_permit_back() {
     let stub = Stub::with_json(ONE_SERIES).await;
     let fixture = Fixture::prometheus(&stub.url, "permits = 1");
     let sources = fixture.sources.clone();
-    let broken = tokio::spawn(async move { sources.ask(request("E-1", "a", "up"), &Broken, CancellationToken::new()).await });
+    let broken = tokio::spawn(async move {
+        sources.ask(request("E-1", "a", "up"), &Broken, CancellationToken::new()).await
+    });
     assert!(broken.await.unwrap_err().is_panic());
     assert_eq!(fixture.answer().await.summary.outcome, Outcome::Value);
 }
@@ -147,7 +166,9 @@ async fn a_storage_error_fails_the_query() {
     let stub = Stub::with_json(ONE_SERIES).await;
     let fixture = Fixture::prometheus(&stub.url, "");
     let nowhere = LedgerId("../elsewhere".to_owned());
-    let QueryOutcome::Answered(answer) = fixture.ask(QueryRequest { ledger: nowhere, ..request("E-1", "a", "up") }).await else {
+    let QueryOutcome::Answered(answer) =
+        fixture.ask(QueryRequest { ledger: nowhere, ..request("E-1", "a", "up") }).await
+    else {
         panic!("no answer")
     };
     assert_eq!(answer.summary.reason.unwrap().code, "not_kept");
@@ -170,7 +191,8 @@ async fn shutdown_waits_for_running_queries() {
     let (running, _) = enqueue(&fixture, request("E-1", "a", "up")).await;
     gate.next_query().await;
     let stopping = fixture.clone();
-    let drained = tokio::spawn(async move { stopping.sources.drain(Duration::from_secs(60)).await });
+    let drained =
+        tokio::spawn(async move { stopping.sources.drain(Duration::from_secs(60)).await });
     gate.release_one();
     assert!(matches!(running.await.unwrap(), QueryOutcome::Answered(_)));
     drained.await.unwrap();

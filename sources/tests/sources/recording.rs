@@ -13,7 +13,11 @@ use std::sync::Arc;
 async fn replay_fixture() -> Fixture {
     let stub = Stub::start(|arrived| {
         let is_build = arrived.target.contains("buildinfo");
-        json(if is_build { r#"{"status":"success","data":{"version":"3.5.0","goVersion":"go1.24"}}"# } else { ONE_SERIES })
+        json(if is_build {
+            r#"{"status":"success","data":{"version":"3.5.0","goVersion":"go1.24"}}"#
+        } else {
+            ONE_SERIES
+        })
     })
     .await;
     let live = Fixture::prometheus(&stub.url, "");
@@ -50,11 +54,11 @@ async fn surrounding_whitespace_is_ignored() {
 
 #[tokio::test]
 async fn an_unrecorded_query_fails_with_suggestions() {
-    let answer = replay_fixture().await.answer_to("metrics", range("sum(rate(kafka_lag[5m]))")).await;
+    let answer =
+        replay_fixture().await.answer_to("metrics", range("sum(rate(kafka_lag[5m]))")).await;
     let reason = answer.summary.reason.unwrap();
     assert_eq!(reason.code, "not_recorded");
-    let nearest =
-        "metrics is a recording of 2 queries. The nearest: max(kafka_lag) from 2026-09-10T13:00:00Z to 2026-09-10T16:00:00Z, step 60 s";
+    let nearest = "metrics is a recording of 2 queries. The nearest: max(kafka_lag) from 2026-09-10T13:00:00Z to 2026-09-10T16:00:00Z, step 60 s";
     assert!(reason.detail.starts_with(nearest), "{}", reason.detail);
 }
 
@@ -68,16 +72,29 @@ async fn a_different_window_does_not_match() {
 
 #[tokio::test]
 async fn completion_knows_the_metrics_of_the_recorded_queries() {
-    let items = replay_fixture().await.sources.complete("metrics", CompletionRequest::MetricNames).await.unwrap();
-    assert_eq!(items.iter().map(|item| item.name.as_str()).collect::<Vec<_>>(), ["kafka_lag", "up"]);
+    let items = replay_fixture()
+        .await
+        .sources
+        .complete("metrics", CompletionRequest::MetricNames)
+        .await
+        .unwrap();
+    assert_eq!(
+        items.iter().map(|item| item.name.as_str()).collect::<Vec<_>>(),
+        ["kafka_lag", "up"]
+    );
 }
 
 #[tokio::test]
 async fn a_failed_query_is_not_recorded() {
     let live = Fixture::prometheus("http://127.0.0.1:9", "");
     let file = tempfile::NamedTempFile::new().unwrap();
-    let error = record(&live.sources, &[("metrics".to_owned(), range("up"))], file.path()).await.unwrap_err();
-    assert!(error.to_string().starts_with("query 1 of metrics failed: metrics refused the connection"), "{error}");
+    let error = record(&live.sources, &[("metrics".to_owned(), range("up"))], file.path())
+        .await
+        .unwrap_err();
+    assert!(
+        error.to_string().starts_with("query 1 of metrics failed: metrics refused the connection"),
+        "{error}"
+    );
     assert_eq!(std::fs::read(file.path()).unwrap(), b"");
 }
 
@@ -93,6 +110,8 @@ fn a_file_without_the_format_line_is_refused() {
 
 #[test]
 fn a_damaged_line_is_named() {
-    let error = Recording::from_bytes(b"{\"is\":\"recording\",\"format\":1}\n{\"is\":\"answer\"}\n").unwrap_err();
+    let error =
+        Recording::from_bytes(b"{\"is\":\"recording\",\"format\":1}\n{\"is\":\"answer\"}\n")
+            .unwrap_err();
     assert!(matches!(error, RecordingError::Line { line: 2, .. }), "{error}");
 }

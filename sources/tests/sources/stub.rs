@@ -29,7 +29,9 @@ pub struct Stub {
 }
 
 impl Stub {
-    pub async fn start(answer: impl Fn(&ReceivedRequest) -> Response + Send + Sync + 'static) -> Self {
+    pub async fn start(
+        answer: impl Fn(&ReceivedRequest) -> Response + Send + Sync + 'static,
+    ) -> Self {
         let arrived: Arc<Mutex<Vec<ReceivedRequest>>> = Arc::default();
         let (seen, answer) = (arrived.clone(), Arc::new(answer));
         let handler = move |request: Request| {
@@ -82,17 +84,28 @@ impl Gate {
     /// The text of the next query that arrives.
     pub async fn next_query(&mut self) -> String {
         let arrived = self.arrivals.recv().await.unwrap();
-        url::form_urlencoded::parse(arrived.body.as_bytes()).find(|(key, _)| key == "query").unwrap().1.into_owned()
+        url::form_urlencoded::parse(arrived.body.as_bytes())
+            .find(|(key, _)| key == "query")
+            .unwrap()
+            .1
+            .into_owned()
     }
 }
 
 async fn take(request: Request) -> ReceivedRequest {
     let (parts, body) = request.into_parts();
     let body = axum::body::to_bytes(body, 1 << 20).await.unwrap();
-    let header = |name: &str| parts.headers.get(name).map_or("", |value| value.to_str().unwrap()).to_owned();
+    let header =
+        |name: &str| parts.headers.get(name).map_or("", |value| value.to_str().unwrap()).to_owned();
     let (authorization, tenant) = (header("authorization"), header("x-scope-orgid"));
     let target = parts.uri.path_and_query().unwrap().to_string();
-    ReceivedRequest { method: parts.method, target, authorization, tenant, body: String::from_utf8(body.to_vec()).unwrap() }
+    ReceivedRequest {
+        method: parts.method,
+        target,
+        authorization,
+        tenant,
+        body: String::from_utf8(body.to_vec()).unwrap(),
+    }
 }
 
 /// Serves a router on a free port until the test ends.
@@ -113,7 +126,10 @@ pub async fn serve_bytes(answer: &'static [u8]) -> String {
         // of ending it.
         let mut request = Vec::new();
         while !request.ends_with(b"step=60") {
-            assert!(connection.read_buf(&mut request).await.unwrap() > 0, "the request ended early");
+            assert!(
+                connection.read_buf(&mut request).await.unwrap() > 0,
+                "the request ended early"
+            );
         }
         connection.write_all(answer).await.unwrap();
         connection.shutdown().await.unwrap();
@@ -131,7 +147,11 @@ pub fn json(body: impl Into<Body>) -> Response {
 }
 
 pub fn answer(status: StatusCode, media_type: &str, body: impl Into<Body>) -> Response {
-    Response::builder().status(status).header(header::CONTENT_TYPE, media_type).body(body.into()).unwrap()
+    Response::builder()
+        .status(status)
+        .header(header::CONTENT_TYPE, media_type)
+        .body(body.into())
+        .unwrap()
 }
 
 /// A body whose chunks are generated on demand.

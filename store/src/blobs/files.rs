@@ -74,16 +74,30 @@ impl BlobStore for FileBlobStore {
         Ok(BlobWriter::start(self.ledger_path(ledger)?, new_id(), media_type.to_owned(), salt))
     }
 
-    async fn begin_known(&self, ledger: &LedgerId, known: BlobIdentity, media_type: &str) -> Result<BlobWriter, BlobError> {
+    async fn begin_known(
+        &self,
+        ledger: &LedgerId,
+        known: BlobIdentity,
+        media_type: &str,
+    ) -> Result<BlobWriter, BlobError> {
         path_part(&known.body.0)?;
-        Ok(BlobWriter::start(self.ledger_path(ledger)?, known.body, media_type.to_owned(), known.salt))
+        Ok(BlobWriter::start(
+            self.ledger_path(ledger)?,
+            known.body,
+            media_type.to_owned(),
+            known.salt,
+        ))
     }
 
     async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
         self.work(ledger, body, |stored| Ok(stored.read()?.1)).await
     }
 
-    async fn stream(&self, ledger: &LedgerId, body: &BodyId) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
+    async fn stream(
+        &self,
+        ledger: &LedgerId,
+        body: &BodyId,
+    ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
         let mut reader = self.work(ledger, body, BlobLocation::open).await?;
         Ok(stream_blocking(move || reader.next_chunk().map_err(io::Error::other)))
     }
@@ -105,7 +119,9 @@ impl BlobStore for FileBlobStore {
 
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
         let (folder, first, known) = (self.folder.clone(), self.first.clone(), known.clone());
-        tokio::task::spawn_blocking(move || sweep_folder(&folder, &first, &known)).await.unwrap_or(Err(BlobError::GivenUp))
+        tokio::task::spawn_blocking(move || sweep_folder(&folder, &first, &known))
+            .await
+            .unwrap_or(Err(BlobError::GivenUp))
     }
 }
 
@@ -121,7 +137,8 @@ struct BlobReader {
 impl BlobReader {
     /// Returns an empty chunk at the end.
     fn next_chunk(&mut self) -> Result<Vec<u8>, BlobError> {
-        let chunk = read_chunk(&mut self.decoder).map_err(|error| self.stored.damaged(format!("it cannot be unpacked ({error})")))?;
+        let chunk = read_chunk(&mut self.decoder)
+            .map_err(|error| self.stored.damaged(format!("it cannot be unpacked ({error})")))?;
         self.digest.update(&chunk);
         self.bytes_read += chunk.len() as u64;
         if chunk.len() < CHUNK_BYTES || self.bytes_read >= self.sidecar.size_bytes {
@@ -132,7 +149,10 @@ impl BlobReader {
 
     fn verify(&self) -> Result<(), BlobError> {
         if self.bytes_read != self.sidecar.size_bytes {
-            return Err(self.stored.damaged(format!("{} bytes were written, {} can be read", self.sidecar.size_bytes, self.bytes_read)));
+            return Err(self.stored.damaged(format!(
+                "{} bytes were written, {} can be read",
+                self.sidecar.size_bytes, self.bytes_read
+            )));
         }
         if hex::encode(self.digest.clone().finalize()) != self.sidecar.sha256 {
             return Err(self.stored.damaged("its SHA-256 does not match".to_owned()));
@@ -151,7 +171,8 @@ impl BlobLocation {
     fn sidecar(&self) -> Result<Sidecar, BlobError> {
         let path = self.folder.join(format!("{}.json", self.body));
         let bytes = fs::read(&path).map_err(|error| self.unreadable(&path, error))?;
-        serde_json::from_slice(&bytes).map_err(|error| self.damaged(format!("its metadata cannot be read ({error})")))
+        serde_json::from_slice(&bytes)
+            .map_err(|error| self.damaged(format!("its metadata cannot be read ({error})")))
     }
 
     fn open(&self) -> Result<BlobReader, BlobError> {
@@ -161,12 +182,20 @@ impl BlobLocation {
         let decoder = Decoder::new(file).map_err(io_error("read", &path))?;
         // A corrupt or replaced file could decompress to any size.
         let decoder = decoder.take(sidecar.size_bytes.saturating_add(1));
-        Ok(BlobReader { stored: self.clone(), sidecar, decoder, digest: Sha256::new(), bytes_read: 0 })
+        Ok(BlobReader {
+            stored: self.clone(),
+            sidecar,
+            decoder,
+            digest: Sha256::new(),
+            bytes_read: 0,
+        })
     }
 
     fn read(&self) -> Result<(Sidecar, Vec<u8>), BlobError> {
         let mut reader = self.open()?;
-        let mut bytes = Vec::with_capacity(usize::try_from(reader.sidecar.size_bytes.min(DEFAULT_LIMIT_BYTES)).unwrap_or_default());
+        let mut bytes = Vec::with_capacity(
+            usize::try_from(reader.sidecar.size_bytes.min(DEFAULT_LIMIT_BYTES)).unwrap_or_default(),
+        );
         loop {
             let chunk = reader.next_chunk()?;
             if chunk.is_empty() {
@@ -181,7 +210,9 @@ impl BlobLocation {
         for extension in ["zst", "json"] {
             let path = self.folder.join(format!("{}.{extension}", self.body));
             match fs::remove_file(&path) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(io_error("remove", &path)(error)),
+                Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                    return Err(io_error("remove", &path)(error));
+                }
                 _ => {}
             }
         }
@@ -190,9 +221,13 @@ impl BlobLocation {
 
     fn check(&self, digest: &str, size_bytes: u64) -> Result<(), BlobError> {
         let (sidecar, bytes) = self.read()?;
-        let salt = hex::decode(&sidecar.salt).map_err(|error| self.damaged(format!("its salt cannot be read ({error})")))?;
+        let salt = hex::decode(&sidecar.salt)
+            .map_err(|error| self.damaged(format!("its salt cannot be read ({error})")))?;
         if bytes.len() as u64 != size_bytes {
-            return Err(self.damaged(format!("the ledger records {size_bytes} bytes, but {} are stored", bytes.len())));
+            return Err(self.damaged(format!(
+                "the ledger records {size_bytes} bytes, but {} are stored",
+                bytes.len()
+            )));
         }
         if hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize()) != digest {
             return Err(self.damaged("its digest does not match the ledger".to_owned()));
@@ -214,8 +249,10 @@ impl BlobLocation {
 
 /// Validates an ID for use in a path. IDs can come from untrusted URLs.
 fn path_part(id: &str) -> Result<&str, BlobError> {
-    let is_valid =
-        (1..=64).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
+    let is_valid = (1..=64).contains(&id.len())
+        && id
+            .bytes()
+            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
     if is_valid { Ok(id) } else { Err(BlobError::NotAnId(id.chars().take(64).collect())) }
 }
 
@@ -223,7 +260,11 @@ fn new_id() -> BodyId {
     BodyId(Uuid::now_v7().to_string())
 }
 
-fn sweep_folder(folder: &Path, first: &BodyId, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+fn sweep_folder(
+    folder: &Path,
+    first: &BodyId,
+    known: &HashSet<(LedgerId, BodyId)>,
+) -> Result<u64, BlobError> {
     let mut removed = 0;
     for ledger_folder in list_entries(folder)? {
         let ledger = LedgerId(ledger_folder.file_name().to_string_lossy().into_owned());

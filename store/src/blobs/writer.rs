@@ -31,7 +31,9 @@ enum Message {
 impl BlobWriter {
     pub(super) fn start(folder: PathBuf, body: BodyId, media_type: String, salt: [u8; 32]) -> Self {
         let (sender, receiver) = mpsc::channel(CHANNEL_CAPACITY);
-        let outcome = tokio::task::spawn_blocking(move || write_blob(&folder, body, media_type, salt, receiver));
+        let outcome = tokio::task::spawn_blocking(move || {
+            write_blob(&folder, body, media_type, salt, receiver)
+        });
         Self { sender, outcome: Some(outcome) }
     }
 
@@ -76,7 +78,8 @@ fn write_blob(
 ) -> Result<(BodyRef, String), BlobError> {
     create_durably(folder)?;
     let unfinished = create_temp_file(&body, folder)?;
-    let mut encoder = Encoder::new(unfinished, ZSTD_LEVEL).map_err(io_error("compress into", folder))?;
+    let mut encoder =
+        Encoder::new(unfinished, ZSTD_LEVEL).map_err(io_error("compress into", folder))?;
     let mut plain = Sha256::new();
     let mut salted = Sha256::new_with_prefix(salt);
     let mut size_bytes: u64 = 0;
@@ -95,7 +98,13 @@ fn write_blob(
     };
     let finished = encoder.finish().map_err(io_error("write a body into", folder))?;
     let sha256 = hex::encode(plain.finalize());
-    let sidecar = Sidecar { salt: hex::encode(salt), sha256: sha256.clone(), size_bytes, media_type: media_type.clone(), cut };
+    let sidecar = Sidecar {
+        salt: hex::encode(salt),
+        sha256: sha256.clone(),
+        size_bytes,
+        media_type: media_type.clone(),
+        cut,
+    };
     let mut sidecar_file = create_temp_file(&body, folder)?;
     sidecar_file.write_all(&sidecar.to_bytes()).map_err(io_error("write metadata in", folder))?;
     // Rename the sidecar first, so that a visible blob is always readable.
@@ -108,7 +117,11 @@ fn write_blob(
 
 /// The name starts with the blob's ID, which the sweep relies on.
 fn create_temp_file(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BlobError> {
-    tempfile::Builder::new().prefix(&format!("{body}.")).suffix(".tmp").tempfile_in(folder).map_err(io_error("create a file in", folder))
+    tempfile::Builder::new()
+        .prefix(&format!("{body}."))
+        .suffix(".tmp")
+        .tempfile_in(folder)
+        .map_err(io_error("create a file in", folder))
 }
 
 fn persist_file(file: NamedTempFile, path: &Path) -> Result<(), BlobError> {
@@ -129,6 +142,9 @@ fn sync_directory(folder: &Path) -> Result<(), BlobError> {
     File::open(folder).and_then(|opened| opened.sync_all()).map_err(io_error("sync", folder))
 }
 
-pub(super) fn io_error(attempted: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BlobError {
+pub(super) fn io_error(
+    attempted: &'static str,
+    path: &Path,
+) -> impl FnOnce(io::Error) -> BlobError {
     move |source| BlobError::Io { attempted, path: path.to_owned(), source }
 }

@@ -17,16 +17,19 @@ type JsonStream = BoxStream<'static, io::Result<String>>;
 /// reader reaches it.
 pub fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn BlobStore>) -> JsonStream {
     let ledger = outline.ledger.clone();
-    let items = stream::iter(std::mem::take(&mut outline.bodies)).enumerate().flat_map(move |(index, body)| {
-        let separator = (index > 0).then(|| Ok(",".to_owned()));
-        stream::iter(separator).chain(stream_body(bodies.clone(), ledger.clone(), &body))
-    });
+    let items = stream::iter(std::mem::take(&mut outline.bodies)).enumerate().flat_map(
+        move |(index, body)| {
+            let separator = (index > 0).then(|| Ok(",".to_owned()));
+            stream::iter(separator).chain(stream_body(bodies.clone(), ledger.clone(), &body))
+        },
+    );
     fill_last_field(&outline, items.boxed(), "]}")
 }
 
 fn stream_body(bodies: Arc<dyn BlobStore>, ledger: LedgerId, body: &BundledBody) -> JsonStream {
     let id = body.body.clone();
-    let chunks = async move { bodies.stream(&ledger, &id).await.map_err(io::Error::other) }.try_flatten_stream();
+    let chunks = async move { bodies.stream(&ledger, &id).await.map_err(io::Error::other) }
+        .try_flatten_stream();
     fill_last_field(body, chunks.map_ok(|chunk| STANDARD.encode(chunk)).boxed(), "\"}")
 }
 
@@ -34,7 +37,9 @@ fn stream_body(bodies: Arc<dyn BlobStore>, ledger: LedgerId, body: &BundledBody)
 /// the `closing` characters.
 fn fill_last_field(object: &impl Serialize, content: JsonStream, closing: &str) -> JsonStream {
     let opening = serde_json::to_string(object).map_err(io::Error::from).and_then(|json| {
-        json.strip_suffix(closing).map(str::to_owned).ok_or_else(|| io::Error::other("the streamed field is not the last one"))
+        json.strip_suffix(closing)
+            .map(str::to_owned)
+            .ok_or_else(|| io::Error::other("the streamed field is not the last one"))
     });
     stream::iter([opening]).chain(content).chain(stream::iter([Ok(closing.to_owned())])).boxed()
 }

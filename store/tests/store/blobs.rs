@@ -43,14 +43,18 @@ impl Fixture {
     }
 
     fn files(&self) -> Vec<String> {
-        let mut files: Vec<String> =
-            fs::read_dir(self.folder()).into_iter().flatten().map(|file| file.unwrap().file_name().into_string().unwrap()).collect();
+        let mut files: Vec<String> = fs::read_dir(self.folder())
+            .into_iter()
+            .flatten()
+            .map(|file| file.unwrap().file_name().into_string().unwrap())
+            .collect();
         files.sort();
         files
     }
 
     fn sidecar(&self, raw: &BodyRef) -> serde_json::Value {
-        serde_json::from_slice(&fs::read(self.folder().join(format!("{}.json", raw.body))).unwrap()).unwrap()
+        serde_json::from_slice(&fs::read(self.folder().join(format!("{}.json", raw.body))).unwrap())
+            .unwrap()
     }
 }
 
@@ -68,7 +72,10 @@ async fn until(condition: impl Fn() -> bool) {
 async fn written_chunks_are_concatenated() {
     let fixture = Fixture::new();
     let (raw, _) = fixture.write_blob(&[b"{\"status\":", b"", b"\"success\"}"], false).await;
-    assert_eq!(fixture.bodies.read(&fixture.ledger, &raw.body).await.unwrap(), b"{\"status\":\"success\"}");
+    assert_eq!(
+        fixture.bodies.read(&fixture.ledger, &raw.body).await.unwrap(),
+        b"{\"status\":\"success\"}"
+    );
 }
 
 #[tokio::test]
@@ -85,7 +92,10 @@ async fn a_large_blob_round_trips_and_is_compressed() {
     let (raw, _) = fixture.write_blob(&[line.as_slice(); 200], false).await;
     assert_eq!(raw.size_bytes, 200 * line.len() as u64);
     assert_eq!(fixture.bodies.read(&fixture.ledger, &raw.body).await.unwrap(), line.repeat(200));
-    assert!(fs::metadata(fixture.folder().join(format!("{}.zst", raw.body))).unwrap().len() < raw.size_bytes / 100);
+    assert!(
+        fs::metadata(fixture.folder().join(format!("{}.zst", raw.body))).unwrap().len()
+            < raw.size_bytes / 100
+    );
 }
 
 #[tokio::test]
@@ -109,7 +119,10 @@ async fn the_digest_in_the_ledger_covers_salt_and_bytes() {
 #[tokio::test]
 async fn identical_blobs_have_different_salted_digests() {
     let fixture = Fixture::new();
-    assert_ne!(fixture.write_blob(&[b"abc"], false).await.0.digest, fixture.write_blob(&[b"abc"], false).await.0.digest);
+    assert_ne!(
+        fixture.write_blob(&[b"abc"], false).await.0.digest,
+        fixture.write_blob(&[b"abc"], false).await.0.digest
+    );
 }
 
 #[tokio::test]
@@ -117,7 +130,10 @@ async fn metadata_round_trips() {
     let fixture = Fixture::new();
     let (raw, _) = fixture.write_blob(&[b"abc"], true).await;
     let facts = fixture.bodies.facts(&fixture.ledger, &raw.body).await.unwrap();
-    assert_eq!((facts.size_bytes, facts.media_type.as_str(), facts.cut), (3, "application/json", true));
+    assert_eq!(
+        (facts.size_bytes, facts.media_type.as_str(), facts.cut),
+        (3, "application/json", true)
+    );
     assert_eq!((raw.size_bytes, raw.media_type.as_str(), raw.cut), (3, "application/json", true));
 }
 
@@ -169,7 +185,10 @@ async fn a_sweep_without_a_folder_finds_nothing() {
 #[tokio::test]
 async fn an_unknown_blob_is_missing() {
     let fixture = Fixture::new();
-    let read = fixture.bodies.read(&fixture.ledger, &BodyId::from("00000000-0000-7000-8000-00000000000f")).await;
+    let read = fixture
+        .bodies
+        .read(&fixture.ledger, &BodyId::from("00000000-0000-7000-8000-00000000000f"))
+        .await;
     assert!(matches!(read, Err(BlobError::Missing { .. })), "{read:?}");
 }
 
@@ -177,7 +196,10 @@ async fn an_unknown_blob_is_missing() {
 async fn another_ledgers_body_is_missing() {
     let fixture = Fixture::new();
     let (raw, _) = fixture.write_blob(&[b"abc"], false).await;
-    let read = fixture.bodies.read(&LedgerId::from("00000000-0000-7000-8000-000000000002"), &raw.body).await;
+    let read = fixture
+        .bodies
+        .read(&LedgerId::from("00000000-0000-7000-8000-000000000002"), &raw.body)
+        .await;
     assert!(matches!(read, Err(BlobError::Missing { .. })), "{read:?}");
 }
 
@@ -197,7 +219,9 @@ async fn a_blob_is_verified_against_its_reference() {
     let fixture = Fixture::new();
     let (raw, _) = fixture.write_blob(&[b"abc"], false).await;
     fixture.bodies.check(&fixture.ledger, &raw).await.unwrap();
-    for wrong in [BodyRef { digest: "00".repeat(32), ..raw.clone() }, BodyRef { size_bytes: 4, ..raw }] {
+    for wrong in
+        [BodyRef { digest: "00".repeat(32), ..raw.clone() }, BodyRef { size_bytes: 4, ..raw }]
+    {
         let checked = fixture.bodies.check(&fixture.ledger, &wrong).await;
         assert!(matches!(checked, Err(BlobError::Damaged { .. })), "{checked:?}");
     }
@@ -223,12 +247,19 @@ async fn a_body_cut_short_on_disk_is_damaged() {
 
 #[tokio::test]
 async fn a_body_replaced_on_disk_is_damaged() {
-    check_damage(|path| fs::write(path, zstd::encode_all(b"2026-09-11 ".repeat(500).as_slice(), 3).unwrap()).unwrap()).await;
+    check_damage(|path| {
+        fs::write(path, zstd::encode_all(b"2026-09-11 ".repeat(500).as_slice(), 3).unwrap())
+            .unwrap()
+    })
+    .await;
 }
 
 #[tokio::test]
 async fn a_body_that_unpacks_to_more_than_was_written_is_damaged() {
-    check_damage(|path| fs::write(path, zstd::encode_all(vec![0; 50_000_000].as_slice(), 3).unwrap()).unwrap()).await;
+    check_damage(|path| {
+        fs::write(path, zstd::encode_all(vec![0; 50_000_000].as_slice(), 3).unwrap()).unwrap()
+    })
+    .await;
 }
 
 #[tokio::test]

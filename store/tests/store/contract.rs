@@ -13,7 +13,10 @@ use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Executor};
 use std::sync::Arc;
 use std::time::Duration;
-use store::{Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore, SqliteStore, StoreError};
+use store::{
+    Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, PostgresStore,
+    SqliteStore, StoreError,
+};
 use tempfile::TempDir;
 
 enum Fixture {
@@ -25,8 +28,12 @@ impl Fixture {
     /// Opens an independent store, as another process would.
     async fn open(&self) -> Arc<dyn Ledgers> {
         match self {
-            Self::Sqlite(folder) => Arc::new(SqliteStore::open(&DataFolder::create(folder.path()).unwrap()).await.unwrap()),
-            Self::Postgres(options) => Arc::new(PostgresStore::open((**options).clone()).await.unwrap()),
+            Self::Sqlite(folder) => Arc::new(
+                SqliteStore::open(&DataFolder::create(folder.path()).unwrap()).await.unwrap(),
+            ),
+            Self::Postgres(options) => {
+                Arc::new(PostgresStore::open((**options).clone()).await.unwrap())
+            }
         }
     }
 
@@ -55,12 +62,24 @@ impl Fixture {
     async fn execute(&self, statement: &'static str) -> Result<u64, String> {
         match self {
             Self::Sqlite(folder) => {
-                let mut connection = SqliteConnectOptions::new().filename(folder.path().join("inquest.db")).connect().await.unwrap();
-                connection.execute(statement).await.map(|done| done.rows_affected()).map_err(|error| error.to_string())
+                let mut connection = SqliteConnectOptions::new()
+                    .filename(folder.path().join("inquest.db"))
+                    .connect()
+                    .await
+                    .unwrap();
+                connection
+                    .execute(statement)
+                    .await
+                    .map(|done| done.rows_affected())
+                    .map_err(|error| error.to_string())
             }
             Self::Postgres(options) => {
                 let mut connection = options.connect().await.unwrap();
-                connection.execute(statement).await.map(|done| done.rows_affected()).map_err(|error| error.to_string())
+                connection
+                    .execute(statement)
+                    .await
+                    .map(|done| done.rows_affected())
+                    .map_err(|error| error.to_string())
             }
         }
     }
@@ -120,7 +139,8 @@ const EMPTY: Head = Head { seq: 0, at: evidence::time::Micros(0), hash: GENESIS 
 async fn append(store: &dyn Ledgers, ledger: &LedgerId, command: &str, count: u64) -> Vec<Record> {
     let head = store.head(ledger).await.unwrap();
     let records = records_after(head, ledger, command, count);
-    let appended = store.append(ledger, head.seq, &CommandId::from(command), &records).await.unwrap();
+    let appended =
+        store.append(ledger, head.seq, &CommandId::from(command), &records).await.unwrap();
     assert_eq!(appended, Appended::Written);
     records
 }
@@ -135,7 +155,8 @@ async fn a_ledger_is_found_and_listed(fixture: Fixture) {
     append(&*store, &ledger, "first", 3).await;
     let slug = Slug::from("lock-convoy");
     assert_eq!(store.find_ledger(&slug).await.unwrap(), Some(ledger.clone()));
-    let row = LedgerRow { ledger, kind: LedgerKind::Incident, slug, created_at: START, last_seq: 3 };
+    let row =
+        LedgerRow { ledger, kind: LedgerKind::Incident, slug, created_at: START, last_seq: 3 };
     assert_eq!(store.list_ledgers().await.unwrap(), [row]);
 }
 
@@ -144,7 +165,10 @@ async fn a_duplicate_slug_is_reported(fixture: Fixture) {
     let first = empty_ledger(&*store, "lock-convoy").await;
     let second = LedgerId::from("00000000-0000-7000-8000-ffffffffffff");
     let slug = Slug::from("lock-convoy");
-    assert_eq!(store.create_ledger(&second, LedgerKind::House, &slug, START).await.unwrap(), Created::SlugTaken);
+    assert_eq!(
+        store.create_ledger(&second, LedgerKind::House, &slug, START).await.unwrap(),
+        Created::SlugTaken
+    );
     assert_eq!(store.find_ledger(&slug).await.unwrap(), Some(first));
 }
 
@@ -202,7 +226,10 @@ async fn a_repeated_command_writes_nothing(fixture: Fixture) {
     let again = records_after(store.head(&ledger).await.unwrap(), &ledger, "second", 1);
     let appended = store.append(&ledger, 4, &CommandId::from("second"), &again).await.unwrap();
     assert_eq!(appended, Appended::Repeated { first_seq: 2, last_seq: 3 });
-    assert_eq!(store.find_command(&ledger, &CommandId::from("second")).await.unwrap(), Some((2, 3)));
+    assert_eq!(
+        store.find_command(&ledger, &CommandId::from("second")).await.unwrap(),
+        Some((2, 3))
+    );
     assert_eq!(store.head(&ledger).await.unwrap().seq, 4);
 }
 
@@ -220,10 +247,19 @@ async fn exactly_one_concurrent_append_succeeds(fixture: Fixture) {
                 store.append(&ledger, head.seq, &CommandId(command), &records).await.unwrap()
             })
         });
-        let outcomes: Vec<Appended> = join_all(writers).await.into_iter().map(Result::unwrap).collect();
+        let outcomes: Vec<Appended> =
+            join_all(writers).await.into_iter().map(Result::unwrap).collect();
         let conflict = Appended::Conflict { last_seq: head.seq + 1 };
-        assert_eq!(outcomes.iter().filter(|outcome| **outcome == Appended::Written).count(), 1, "{outcomes:?}");
-        assert_eq!(outcomes.iter().filter(|outcome| **outcome == conflict).count(), 7, "{outcomes:?}");
+        assert_eq!(
+            outcomes.iter().filter(|outcome| **outcome == Appended::Written).count(),
+            1,
+            "{outcomes:?}"
+        );
+        assert_eq!(
+            outcomes.iter().filter(|outcome| **outcome == conflict).count(),
+            7,
+            "{outcomes:?}"
+        );
     }
     assert_eq!(verify(stores[1].read_after(&ledger, 0, 100).await.unwrap()).unwrap().seq, 10);
 }
@@ -305,7 +341,9 @@ async fn one_server_at_a_time(fixture: Fixture) {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(10), freed).await.expect("the lock is free once its holder is gone");
+    tokio::time::timeout(Duration::from_secs(10), freed)
+        .await
+        .expect("the lock is free once its holder is gone");
 }
 
 async fn data_survives_reopening(fixture: Fixture) {
@@ -328,21 +366,35 @@ async fn events_are_immutable_except_for_redaction(fixture: Fixture) {
         "update events set at_us = at_us + 1",
         "update events set body = body, nonce = nonce",
     ] {
-        assert!(fixture.execute(forbidden).await.unwrap_err().contains("events are never"), "{forbidden}");
+        assert!(
+            fixture.execute(forbidden).await.unwrap_err().contains("events are never"),
+            "{forbidden}"
+        );
     }
-    assert_eq!(fixture.execute("update events set body = null, nonce = null where seq = 1").await, Ok(1));
+    assert_eq!(
+        fixture.execute("update events set body = null, nonce = null where seq = 1").await,
+        Ok(1)
+    );
     let records = store.read_after(&ledger, 0, 10).await.unwrap();
     assert_eq!((&records[0].body, verify(&records).unwrap_err().seq), (&None, 1));
 }
 
 fn paragraph(number: u32, text: &str) -> Event {
-    Event::ParagraphWritten { paragraph: ParagraphId(number), pass: 0, text: text.into(), cites: Vec::new() }
+    Event::ParagraphWritten {
+        paragraph: ParagraphId(number),
+        pass: 0,
+        text: text.into(),
+        cites: Vec::new(),
+    }
 }
 
 /// Writes two paragraphs, the first of which contains a secret.
 async fn write_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
     let ledger = empty_ledger(store, "lock-convoy").await;
-    let events = [paragraph(1, "The password is hunter2-hunter2."), paragraph(2, "Broker kafka-17.example stalls.")];
+    let events = [
+        paragraph(1, "The password is hunter2-hunter2."),
+        paragraph(2, "Broker kafka-17.example stalls."),
+    ];
     let records = seal_events(EMPTY, &ledger, "first", &events);
     store.append(&ledger, 0, &CommandId::from("first"), &records).await.unwrap();
     (ledger, records)
@@ -352,7 +404,11 @@ async fn write_secret(store: &dyn Ledgers) -> (LedgerId, Vec<Record>) {
 fn redaction(head: Head, ledger: &LedgerId, records: &[Record]) -> (Vec<Record>, Record) {
     let rewritten = redact(&records[0], "hunter2-hunter2").unwrap().unwrap();
     let announced = RewrittenEvent { seq: 1, digest: body_sha256(&rewritten) };
-    let event = Event::TextRedacted { rewritten: vec![announced], bodies: Vec::new(), why: "It contained a password.".into() };
+    let event = Event::TextRedacted {
+        rewritten: vec![announced],
+        bodies: Vec::new(),
+        why: "It contained a password.".into(),
+    };
     (seal_events(head, ledger, "redaction", &[event]), rewritten)
 }
 
@@ -360,8 +416,18 @@ async fn redaction_erases_the_text_and_keeps_the_chain_valid(fixture: Fixture) {
     let store = fixture.open().await;
     let (ledger, records) = write_secret(&*store).await;
     assert!(fixture.contains_text("hunter2-hunter2").await);
-    let (announcement, rewritten) = redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
-    let written = store.redact(&ledger, 2, &CommandId::from("redaction"), &announcement, std::slice::from_ref(&rewritten)).await.unwrap();
+    let (announcement, rewritten) =
+        redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
+    let written = store
+        .redact(
+            &ledger,
+            2,
+            &CommandId::from("redaction"),
+            &announcement,
+            std::slice::from_ref(&rewritten),
+        )
+        .await
+        .unwrap();
     assert_eq!(written, Appended::Written);
     assert!(!fixture.contains_text("hunter2-hunter2").await);
     let read = store.read_after(&ledger, 0, 10).await.unwrap();
@@ -374,8 +440,12 @@ async fn redaction_erases_the_text_and_keeps_the_chain_valid(fixture: Fixture) {
 async fn a_conflicting_redaction_writes_nothing(fixture: Fixture) {
     let store = fixture.open().await;
     let (ledger, records) = write_secret(&*store).await;
-    let (announcement, rewritten) = redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
-    let late = store.redact(&ledger, 1, &CommandId::from("redaction"), &announcement, &[rewritten]).await.unwrap();
+    let (announcement, rewritten) =
+        redaction(store.head(&ledger).await.unwrap(), &ledger, &records);
+    let late = store
+        .redact(&ledger, 1, &CommandId::from("redaction"), &announcement, &[rewritten])
+        .await
+        .unwrap();
     assert_eq!(late, Appended::Conflict { last_seq: 2 });
     assert_eq!(store.read_after(&ledger, 0, 10).await.unwrap(), records);
 }
@@ -387,7 +457,10 @@ async fn search_matches_substrings_ignoring_case(fixture: Fixture) {
         let words: Vec<String> = words.into_iter().map(str::to_owned).collect();
         let found = store.search(&words, 10).await.unwrap();
         assert_eq!(found.len(), 1, "{words:?}");
-        assert_eq!((&found[0].ledger, found[0].seq, found[0].thing), (&ledger, 2, Some(ParagraphId(2).into())));
+        assert_eq!(
+            (&found[0].ledger, found[0].seq, found[0].thing),
+            (&ledger, 2, Some(ParagraphId(2).into()))
+        );
     }
     for words in ["kafka-18", "\"kafka", "stalls password", "%", "kafka_17"] {
         assert!(store.search(&[words.to_owned()], 10).await.unwrap().is_empty(), "{words}");
@@ -410,7 +483,15 @@ fn seal_events(head: Head, ledger: &LedgerId, command: &str, events: &[Event]) -
     let seal_next = |(event, seq): (&Event, u64)| {
         let at = Micros(START.0 + i64::try_from(seq).unwrap());
         let (ledger, command) = (ledger.clone(), CommandId::from(command));
-        let envelope = Envelope { prev_hash, ledger, seq, at, wall: at, actor: ActorId::from("actor"), command };
+        let envelope = Envelope {
+            prev_hash,
+            ledger,
+            seq,
+            at,
+            wall: at,
+            actor: ActorId::from("actor"),
+            command,
+        };
         let record = seal(envelope, event, [u8::try_from(seq % 251).unwrap(); 32]).unwrap();
         prev_hash = record.hash;
         record

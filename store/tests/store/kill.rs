@@ -29,7 +29,10 @@ async fn acknowledged_writes_survive_a_kill() {
         let wanted = random(40);
         acknowledged = write_and_kill(folder.path(), wanted, acknowledged);
         let kept = check(folder.path()).await;
-        assert!(kept >= acknowledged, "round {round}: event {acknowledged} was acknowledged, {kept} are kept");
+        assert!(
+            kept >= acknowledged,
+            "round {round}: event {acknowledged} was acknowledged, {kept} are kept"
+        );
     }
     assert!(acknowledged > 0);
 }
@@ -49,7 +52,10 @@ async fn write_until_killed() {
         // The command ID doubles as the reference to the blob.
         let command = CommandId(raw.body.0);
         let records = records_after(head, &ledger, &command.0, 1 + random(3));
-        assert_eq!(store.append(&ledger, head.seq, &command, &records).await.unwrap(), Appended::Written);
+        assert_eq!(
+            store.append(&ledger, head.seq, &command, &records).await.unwrap(),
+            Appended::Written
+        );
         let mut out = std::io::stdout().lock();
         writeln!(out, "acknowledged {}", records.last().unwrap().seq).unwrap();
         out.flush().unwrap();
@@ -89,7 +95,10 @@ fn write_and_kill(folder: &Path, wanted: u64, mut acknowledged: u64) -> u64 {
     writer.kill().unwrap();
     writer.wait().unwrap();
     // Include acknowledgements printed just before the kill.
-    lines.filter_map(|line| line.strip_prefix("acknowledged ")?.parse().ok()).last().unwrap_or(acknowledged)
+    lines
+        .filter_map(|line| line.strip_prefix("acknowledged ")?.parse().ok())
+        .last()
+        .unwrap_or(acknowledged)
 }
 
 /// Reopens and verifies the store, and returns its event count.
@@ -98,13 +107,15 @@ async fn check(folder: &Path) -> u64 {
     let ledger = store.find_ledger(&Slug::from(SLUG)).await.unwrap().unwrap();
     let records = store.read_after(&ledger, 0, u32::MAX).await.unwrap();
     let head = verify(&records).unwrap();
-    let referenced: HashSet<_> = records.iter().map(|record| (ledger.clone(), record.command.0.as_str().into())).collect();
+    let referenced: HashSet<_> =
+        records.iter().map(|record| (ledger.clone(), record.command.0.as_str().into())).collect();
     bodies.sweep(&referenced).await.unwrap();
     for (ledger, body) in &referenced {
         assert_eq!(bodies.read(ledger, body).await.unwrap().len(), 4096);
     }
     for record in &records {
-        let (first_seq, last_seq) = store.find_command(&ledger, &record.command).await.unwrap().unwrap();
+        let (first_seq, last_seq) =
+            store.find_command(&ledger, &record.command).await.unwrap().unwrap();
         assert!((first_seq..=last_seq).contains(&record.seq));
         assert!(last_seq <= head.seq, "commands are atomic");
     }

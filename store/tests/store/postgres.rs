@@ -24,17 +24,49 @@ impl Postgres {
         }
         let postgres = Self { programs: programs(), folder, user };
         let data = postgres.folder.path().join("data");
-        postgres.run("initdb", &["--auth=trust", "--username=inquest", "--encoding=UTF8", "--locale=C", "--no-sync", "-D"], &data);
-        let options = format!("-c listen_addresses='' -c unix_socket_directories='{}' -c fsync=off", postgres.folder.path().display());
+        postgres.run(
+            "initdb",
+            &[
+                "--auth=trust",
+                "--username=inquest",
+                "--encoding=UTF8",
+                "--locale=C",
+                "--no-sync",
+                "-D",
+            ],
+            &data,
+        );
+        let options = format!(
+            "-c listen_addresses='' -c unix_socket_directories='{}' -c fsync=off",
+            postgres.folder.path().display()
+        );
         let log = postgres.folder.path().join("log");
-        postgres.run("pg_ctl", &["start", "--wait", "--silent", "--options", &options, "--log", &log.to_string_lossy(), "-D"], &data);
+        postgres.run(
+            "pg_ctl",
+            &[
+                "start",
+                "--wait",
+                "--silent",
+                "--options",
+                &options,
+                "--log",
+                &log.to_string_lossy(),
+                "-D",
+            ],
+            &data,
+        );
         postgres
     }
 
     pub async fn create_database(&self, name: &str) -> PgConnectOptions {
-        let options = PgConnectOptions::new_without_pgpass().socket(self.folder.path()).username("inquest");
-        let mut connection: PgConnection = options.clone().database("postgres").connect().await.unwrap();
-        sqlx::raw_sql(AssertSqlSafe(format!("create database \"{name}\""))).execute(&mut connection).await.unwrap();
+        let options =
+            PgConnectOptions::new_without_pgpass().socket(self.folder.path()).username("inquest");
+        let mut connection: PgConnection =
+            options.clone().database("postgres").connect().await.unwrap();
+        sqlx::raw_sql(AssertSqlSafe(format!("create database \"{name}\"")))
+            .execute(&mut connection)
+            .await
+            .unwrap();
         connection.close().await.unwrap();
         options.database(name)
     }
@@ -55,20 +87,33 @@ impl Postgres {
 
 impl Drop for Postgres {
     fn drop(&mut self) {
-        self.run("pg_ctl", &["stop", "--wait", "--silent", "--mode=immediate", "-D"], &self.folder.path().join("data"));
+        self.run(
+            "pg_ctl",
+            &["stop", "--wait", "--silent", "--mode=immediate", "-D"],
+            &self.folder.path().join("data"),
+        );
     }
 }
 
 /// The `bin` directory of the newest installed Postgres.
 fn programs() -> PathBuf {
-    let installed = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().map(|version| version.unwrap().path().join("bin"));
-    let newest = installed
-        .filter(|bin| bin.join("initdb").is_file())
-        .max_by_key(|bin| bin.parent().and_then(Path::file_name).and_then(|version| version.to_str()?.parse::<u32>().ok()));
+    let installed = std::fs::read_dir("/usr/lib/postgresql")
+        .into_iter()
+        .flatten()
+        .map(|version| version.unwrap().path().join("bin"));
+    let newest = installed.filter(|bin| bin.join("initdb").is_file()).max_by_key(|bin| {
+        bin.parent()
+            .and_then(Path::file_name)
+            .and_then(|version| version.to_str()?.parse::<u32>().ok())
+    });
     newest.expect("this test needs a Postgres server in /usr/lib/postgresql; on Debian: apt-get install postgresql")
 }
 
 fn id(which: &str) -> u32 {
     let output = Command::new("id").args([which, "postgres"]).output().unwrap();
-    String::from_utf8(output.stdout).unwrap().trim().parse().expect("as root this test needs the user `postgres` of the Debian package")
+    String::from_utf8(output.stdout)
+        .unwrap()
+        .trim()
+        .parse()
+        .expect("as root this test needs the user `postgres` of the Debian package")
 }

@@ -9,7 +9,8 @@ pub const START: Micros = Micros(1_789_041_300_000_000);
 
 pub async fn empty_ledger(store: &dyn Ledgers, slug: &str) -> LedgerId {
     let ledger = LedgerId(format!("00000000-0000-7000-8000-{:0>12}", slug.len()));
-    let created = store.create_ledger(&ledger, LedgerKind::Incident, &Slug::from(slug), START).await.unwrap();
+    let created =
+        store.create_ledger(&ledger, LedgerKind::Incident, &Slug::from(slug), START).await.unwrap();
     assert_eq!(created, Created::Yes);
     ledger
 }

@@ -19,7 +19,9 @@ fn main() -> ExitCode {
         return ExitCode::from(2);
     };
     let main_module = compiled.with_extension("main.wasm");
-    match split(compiled, &main_module, folder).and_then(|()| generate_bindings(&main_module, folder)) {
+    match split(compiled, &main_module, folder)
+        .and_then(|()| generate_bindings(&main_module, folder))
+    {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("could not link {}: {error:#}", compiled.display());
@@ -37,7 +39,8 @@ fn split(compiled: &Path, main_module: &Path, folder: &Path) -> Result<(), Box<d
     options.main_out_path = main_module;
     options.link_name = "./parts.js";
     options.main_module = "./inquest.js";
-    let files_by_page: BTreeMap<_, _> = wasm_split_cli_support::transform(options)?.prefetch_map.into_iter().collect();
+    let files_by_page: BTreeMap<_, _> =
+        wasm_split_cli_support::transform(options)?.prefetch_map.into_iter().collect();
     fs::write(folder.join("parts.json"), serde_json::to_vec(&files_by_page)?)?;
     Ok(())
 }

@@ -14,16 +14,22 @@ use leptos::prelude::*;
 
 /// The questions, with what every explanation expects of their answers.
 pub(super) fn checks_view(page: &QueueMapPage, separating: &Separating, desk: Desk) -> AnyView {
-    let explanations = separating.explanations.iter().map(|explanation| format!("If {explanation}"));
-    let heads = std::iter::once("Ask".to_owned()).chain(explanations).chain([String::from("File it")]);
+    let explanations =
+        separating.explanations.iter().map(|explanation| format!("If {explanation}"));
+    let heads =
+        std::iter::once("Ask".to_owned()).chain(explanations).chain([String::from("File it")]);
     let heads = heads.map(|head| view! { <th scope="col">{head}</th> }).collect_view();
-    let sends: Vec<Sending<CommandResult>> = separating.checks.iter().map(|_| Sending::to::<AskQuestion>()).collect();
-    let is_open = |check: &Check| page.asked(&check.ask).is_none() && page.on_record(&check.ask).is_empty();
-    let open = separating.checks.iter().zip(&sends).enumerate().filter(|(_, (check, _))| is_open(check));
+    let sends: Vec<Sending<CommandResult>> =
+        separating.checks.iter().map(|_| Sending::to::<AskQuestion>()).collect();
+    let is_open =
+        |check: &Check| page.asked(&check.ask).is_none() && page.on_record(&check.ask).is_empty();
+    let open =
+        separating.checks.iter().zip(&sends).enumerate().filter(|(_, (check, _))| is_open(check));
     let open: Vec<_> = open.map(|(place, (_, send))| (place, send.value)).collect();
     // The key goes to the next question once one was filed.
     let next = Memo::new(move |_| {
-        let open = open.iter().find(|(_, answer)| !answer.with(|answer| matches!(answer, Some(Ok(_)))));
+        let open =
+            open.iter().find(|(_, answer)| !answer.with(|answer| matches!(answer, Some(Ok(_)))));
         open.map(|(place, _)| *place)
     });
     let rows = separating
@@ -38,14 +44,24 @@ pub(super) fn checks_view(page: &QueueMapPage, separating: &Separating, desk: De
                     let chips = chip_list(on_record.iter().copied(), desk.chips);
                     view! { <span class="meta">"on record: "</span> {chips} }.into_any()
                 }
-                Some(id) => view! { <span class="meta">"filed, "</span> <Chip id=id chips=desk.chips/> }.into_any(),
+                Some(id) => {
+                    view! { <span class="meta">"filed, "</span> <Chip id=id chips=desk.chips/> }
+                        .into_any()
+                }
                 None => {
                     let people = page.people.clone().filter(|_| check.by_hand);
-                    let stream = people.or_else(|| page.stream.clone()).unwrap_or_else(|| desk.stream.get_value());
+                    let stream = people
+                        .or_else(|| page.stream.clone())
+                        .unwrap_or_else(|| desk.stream.get_value());
                     view! { <FileIt ask=check.ask.clone() stream send next place desk/> }.into_any()
                 }
             };
-            let expects = check.expects.iter().cloned().map(|expected| view! { <td>{expected}</td> }).collect_view();
+            let expects = check
+                .expects
+                .iter()
+                .cloned()
+                .map(|expected| view! { <td>{expected}</td> })
+                .collect_view();
             view! {
                 <tr>
                     <th scope="row" class="said">

@@ -4,7 +4,10 @@ use super::{Led, Origin, parse_count};
 use crate::kafka::brokers::by_name;
 use crate::kafka::context::CLUSTER;
 use crate::kafka::roles::Role;
-use crate::kafka::{Broker, Coverage, Distribution, KnownBrokers, Leadership, Out, ReplicaHealth, Samples, Shortfall};
+use crate::kafka::{
+    Broker, Coverage, Distribution, KnownBrokers, Leadership, Out, ReplicaHealth, Samples,
+    Shortfall,
+};
 use crate::time::Micros;
 use std::collections::BTreeSet;
 
@@ -40,14 +43,20 @@ impl Check<'_> {
     /// One scrape of the exporter describes every partition, so a broker that it omits leads none.
     fn verify_exporter(&self, mut counts: Leadership) -> Distribution {
         let lists_members = self.known.ids().any(|id| self.known.was_there(id, self.at));
-        let omitted = counts.brokers.iter_mut().filter_map(|broker| broker.out.take().map(|_| broker.id.clone()));
+        let omitted = counts
+            .brokers
+            .iter_mut()
+            .filter_map(|broker| broker.out.take().map(|_| broker.id.clone()));
         let departed = omitted.filter(|_| lists_members).collect();
         let matches = self.controller_total().map(|total| total == sum(&counts.brokers));
-        let samples = Samples { age_secs: self.age_secs(CLUSTER), count: self.count(Role::Samples, CLUSTER) };
+        let samples =
+            Samples { age_secs: self.age_secs(CLUSTER), count: self.count(Role::Samples, CLUSTER) };
         let coverage = Coverage {
             samples: counts.brokers.iter().map(|broker| (broker.id.clone(), samples)).collect(),
             matches_controller: matches == Some(true),
-            shortfall: self.find_defect().or((matches == Some(false)).then_some(Shortfall::ControllerMismatch)),
+            shortfall: self
+                .find_defect()
+                .or((matches == Some(false)).then_some(Shortfall::ControllerMismatch)),
             ..Coverage::default()
         };
         let replicas = self.replica_health(self.cluster_count(Role::UnderReplicated));
@@ -68,7 +77,9 @@ impl Check<'_> {
         }
         let samples = |broker: &Broker| Samples {
             age_secs: broker.led.and(self.age_secs(&broker.id)),
-            count: self.count(Role::Samples, &broker.id).or(self.count(Role::Expected, &broker.id).map(|_| 0)),
+            count: self
+                .count(Role::Samples, &broker.id)
+                .or(self.count(Role::Expected, &broker.id).map(|_| 0)),
         };
         let coverage = Coverage {
             reporting: Some(brokers.iter().filter(|broker| broker.out.is_none()).count()),
@@ -78,15 +89,24 @@ impl Check<'_> {
             ..Coverage::default()
         };
         let counted = brokers.iter().filter(|broker| broker.led.is_some());
-        let under_replicated: Option<u64> = counted.map(|broker| self.count(Role::UnderReplicated, &broker.id)).sum();
-        Distribution::new(counts, coverage, self.replica_health(under_replicated.filter(|_| shortfall.is_none())))
+        let under_replicated: Option<u64> =
+            counted.map(|broker| self.count(Role::UnderReplicated, &broker.id)).sum();
+        Distribution::new(
+            counts,
+            coverage,
+            self.replica_health(under_replicated.filter(|_| shortfall.is_none())),
+        )
     }
 
     /// Bridges a failed scrape with the broker's last value, and drops samples from before the window.
     fn select_samples(&self, brokers: &mut [Broker]) {
         for broker in brokers {
             broker.led = broker.led.or(self.count(Role::LastValue, &broker.id));
-            if self.sample_time(broker).zip(self.response.window_start).is_some_and(|(time, start)| time < start) {
+            if self
+                .sample_time(broker)
+                .zip(self.response.window_start)
+                .is_some_and(|(time, start)| time < start)
+            {
                 discard_sample(broker);
             }
         }
@@ -98,16 +118,29 @@ impl Check<'_> {
             return None;
         }
         let is_since = |broker: &Broker, cutoff| self.sample_time(broker) >= Some(cutoff);
-        let sum_since = |cutoff| brokers.iter().filter(|broker| is_since(broker, cutoff)).filter_map(|broker| broker.led).sum::<u64>();
-        if let Some(cutoff) = self.sample_times(brokers).into_iter().find(|cutoff| sum_since(*cutoff) == total) {
+        let sum_since = |cutoff| {
+            brokers
+                .iter()
+                .filter(|broker| is_since(broker, cutoff))
+                .filter_map(|broker| broker.led)
+                .sum::<u64>()
+        };
+        if let Some(cutoff) =
+            self.sample_times(brokers).into_iter().find(|cutoff| sum_since(*cutoff) == total)
+        {
             brokers.iter_mut().filter(|broker| !is_since(broker, cutoff)).for_each(discard_sample);
             return None;
         }
-        Some(if brokers.iter().any(|broker| broker.led.is_none()) { Shortfall::MissingBrokers } else { Shortfall::ControllerMismatch })
+        Some(if brokers.iter().any(|broker| broker.led.is_none()) {
+            Shortfall::MissingBrokers
+        } else {
+            Shortfall::ControllerMismatch
+        })
     }
 
     fn check_without_controller(&self, brokers: &[Broker]) -> Option<Shortfall> {
-        let has_members = self.response.lists_all_brokers || brokers.iter().any(|broker| self.known.id(&broker.id).is_some());
+        let has_members = self.response.lists_all_brokers
+            || brokers.iter().any(|broker| self.known.id(&broker.id).is_some());
         if brokers.iter().any(|broker| broker.led.is_none()) {
             Some(Shortfall::MissingBrokers)
         } else if !has_members {
@@ -121,21 +154,37 @@ impl Check<'_> {
     fn straddles_change(&self, brokers: &[Broker]) -> bool {
         let times = self.sample_times(brokers);
         let Some(oldest) = times.first() else { return self.is_outlier(sum(brokers)) };
-        let role = if oldest.plus_secs(60) > self.at { Role::NetChange1m } else { Role::NetChange5m };
-        times.len() > 1 && self.response.context.get(role, CLUSTER, self.at).is_some_and(|change| !change.is_zero())
+        let role =
+            if oldest.plus_secs(60) > self.at { Role::NetChange1m } else { Role::NetChange5m };
+        times.len() > 1
+            && self
+                .response
+                .context
+                .get(role, CLUSTER, self.at)
+                .is_some_and(|change| !change.is_zero())
     }
 
     /// For responses without sample times: whether both neighbouring points agree on another sum.
     fn is_outlier(&self, total: u64) -> bool {
-        let sum_at = |at: &Micros| self.response.at(*at, self.known).brokers.iter().map(|broker| broker.led).sum::<Option<u64>>();
+        let sum_at = |at: &Micros| {
+            self.response
+                .at(*at, self.known)
+                .brokers
+                .iter()
+                .map(|broker| broker.led)
+                .sum::<Option<u64>>()
+        };
         let before = self.response.times.range(..self.at).next_back().and_then(sum_at);
         let after = self.response.times.range(self.at..).nth(1).and_then(sum_at);
         before == after && before.is_some_and(|other| other != total)
     }
 
     fn find_defect(&self) -> Option<Shortfall> {
-        let has_conflicts = self.response.doubled_at.contains(&self.at) || self.count(Role::Conflicts, CLUSTER) > Some(0);
-        has_conflicts.then_some(Shortfall::ConflictingSeries).or(self.response.is_partial.then_some(Shortfall::PartialResponse))
+        let has_conflicts = self.response.doubled_at.contains(&self.at)
+            || self.count(Role::Conflicts, CLUSTER) > Some(0);
+        has_conflicts
+            .then_some(Shortfall::ConflictingSeries)
+            .or(self.response.is_partial.then_some(Shortfall::PartialResponse))
     }
 
     /// Partitions that have a leader, according to the controller. With ZooKeeper, standby controllers report zero partitions.
@@ -145,12 +194,18 @@ impl Check<'_> {
     }
 
     fn replica_health(&self, under_replicated: Option<u64>) -> ReplicaHealth {
-        ReplicaHealth { under_replicated, non_preferred: self.cluster_count(Role::NonPreferred), most_preferred: None }
+        ReplicaHealth {
+            under_replicated,
+            non_preferred: self.cluster_count(Role::NonPreferred),
+            most_preferred: None,
+        }
     }
 
     /// A cluster-wide count. It does not apply to a selection of topics, nor when only standby controllers answered.
     fn cluster_count(&self, role: Role) -> Option<u64> {
-        self.count(role, CLUSTER).filter(|_| !self.response.omits_topics && self.count(Role::Partitions, CLUSTER) != Some(0))
+        self.count(role, CLUSTER).filter(|_| {
+            !self.response.omits_topics && self.count(Role::Partitions, CLUSTER) != Some(0)
+        })
     }
 
     fn count(&self, role: Role, broker: &str) -> Option<u64> {
@@ -166,7 +221,14 @@ impl Check<'_> {
     }
 
     fn age_secs(&self, broker: &str) -> Option<u64> {
-        Some(self.response.context.sample_time(broker, self.at)?.0.abs_diff(self.at.0).div_ceil(1_000_000))
+        Some(
+            self.response
+                .context
+                .sample_time(broker, self.at)?
+                .0
+                .abs_diff(self.at.0)
+                .div_ceil(1_000_000),
+        )
     }
 }
 

@@ -65,12 +65,26 @@ impl<'a> Assessment<'a> {
     pub(super) fn new(comparison: Comparison<'a>) -> Self {
         let (rows, states) = (comparison.build_rows(), comparison.compare_states());
         let first = find_first(&comparison.list_slow_stages(&rows));
-        let neighbours = first.as_ref().map(|first| comparison.check_neighbours(first.stage, &rows, &states)).unwrap_or_default();
+        let neighbours = first
+            .as_ref()
+            .map(|first| comparison.check_neighbours(first.stage, &rows, &states))
+            .unwrap_or_default();
         // The idle gauge of a network thread starts at zero.
-        let busy_network = comparison.find_restart().is_none() && states.network.moved() && comparison.has_busy_network_threads();
-        let is_saturated = busy_network || comparison.find_busy_handlers().is_some_and(|episode| episode.is_sustained);
+        let busy_network = comparison.find_restart().is_none()
+            && states.network.moved()
+            && comparison.has_busy_network_threads();
+        let is_saturated = busy_network
+            || comparison.find_busy_handlers().is_some_and(|episode| episode.is_sustained);
         let delay_ms = comparison.measure_delay(&rows);
-        let mut assessment = Self { comparison, conclusion: Conclusion::NoBaseline, rows, states, neighbours, delay_ms, is_saturated };
+        let mut assessment = Self {
+            comparison,
+            conclusion: Conclusion::NoBaseline,
+            rows,
+            states,
+            neighbours,
+            delay_ms,
+            is_saturated,
+        };
         if comparison.cluster.healthy.window.is_some() {
             assessment.conclusion = assessment.conclude(first);
             assessment.withdraw_unsupported_verdicts();
@@ -82,7 +96,9 @@ impl<'a> Assessment<'a> {
         let withhold = |shortfall| Conclusion::NotEnoughData { shortfall, nearest: None };
         let (comparison, window) = (self.comparison, self.comparison.cluster.window);
         let is_overloaded = self.is_saturated && first.is_some();
-        if let Some(shortfall) = self.check_samples().filter(|shortfall| !is_overloaded || *shortfall != SampleShortfall::StoppedReporting)
+        if let Some(shortfall) = self
+            .check_samples()
+            .filter(|shortfall| !is_overloaded || *shortfall != SampleShortfall::StoppedReporting)
         {
             return withhold(shortfall);
         }
@@ -90,18 +106,24 @@ impl<'a> Assessment<'a> {
             return Conclusion::NoTimers;
         }
         if !is_overloaded {
-            if let Some(at) = comparison.find_restart().filter(|at| at.plus_secs(WARM_UP_SECS) > window.start.plus_secs(window.secs() / 4))
+            if let Some(at) = comparison
+                .find_restart()
+                .filter(|at| at.plus_secs(WARM_UP_SECS) > window.start.plus_secs(window.secs() / 4))
             {
                 return Conclusion::Restarted { at };
             }
             let brief = comparison.find_busy_handlers().filter(|episode| !episode.is_sustained);
-            if let Some(episode) = brief.or_else(|| comparison.find_spike(&self.rows, self.delay_ms)) {
+            if let Some(episode) =
+                brief.or_else(|| comparison.find_spike(&self.rows, self.delay_ms))
+            {
                 return withhold(SampleShortfall::BriefEpisode(episode.period));
             }
         }
         match first {
             None => Conclusion::NoSlowStage,
-            Some(slow) if !is_overloaded && comparison.is_left_over(&slow, &self.states) => Conclusion::LeftOver(slow),
+            Some(slow) if !is_overloaded && comparison.is_left_over(&slow, &self.states) => {
+                Conclusion::LeftOver(slow)
+            }
             Some(slow) if are_confirming(&self.neighbours) => Conclusion::Confirmed(slow),
             Some(slow) => Conclusion::Unconfirmed(slow),
         }
@@ -109,8 +131,10 @@ impl<'a> Assessment<'a> {
 
     fn check_samples(&self) -> Option<SampleShortfall> {
         let Comparison { cluster, healthy, incident, .. } = self.comparison;
-        let baseline = (healthy.scrapes.len() < MIN_SAMPLES).then_some(SampleShortfall::TooFewHealthySamples);
-        baseline.or_else(|| find_shortfall(&incident.scrapes, cluster.window, cluster.interval_secs))
+        let baseline =
+            (healthy.scrapes.len() < MIN_SAMPLES).then_some(SampleShortfall::TooFewHealthySamples);
+        baseline
+            .or_else(|| find_shortfall(&incident.scrapes, cluster.window, cluster.interval_secs))
     }
 
     /// Keeps the table from claiming what the conclusion withholds. The figures stay.
@@ -123,7 +147,11 @@ impl<'a> Assessment<'a> {
         };
         let withdraws_all = qualifier != Qualifier::LeftOver;
         self.neighbours.clear();
-        for cell in self.rows.iter_mut().flat_map(|row| row.cells.iter_mut().chain([&mut row.total, &mut row.throttle])) {
+        for cell in self
+            .rows
+            .iter_mut()
+            .flat_map(|row| row.cells.iter_mut().chain([&mut row.total, &mut row.throttle]))
+        {
             if cell.verdict.moved() || withdraws_all && cell.verdict == Verdict::Still {
                 (cell.verdict, cell.qualifier) = (verdict, Some(qualifier));
             }
@@ -134,7 +162,11 @@ impl<'a> Assessment<'a> {
     }
 
     pub(super) fn shortfall(&self) -> Option<SampleShortfall> {
-        if let Conclusion::NotEnoughData { shortfall, .. } = self.conclusion { Some(shortfall) } else { None }
+        if let Conclusion::NotEnoughData { shortfall, .. } = self.conclusion {
+            Some(shortfall)
+        } else {
+            None
+        }
     }
 
     pub(super) fn first_stage(&self) -> Option<Stage> {
@@ -144,13 +176,20 @@ impl<'a> Assessment<'a> {
     /// Whether requests were slow, or stopped completing, during the window.
     pub(super) fn is_affected(&self) -> bool {
         let has_other_symptom = self.delay_ms > 0.0 || self.comparison.has_stopped_producing();
-        self.first_stage().is_some() || self.conclusion == Conclusion::NoSlowStage && has_other_symptom
+        self.first_stage().is_some()
+            || self.conclusion == Conclusion::NoSlowStage && has_other_symptom
     }
 
     pub(super) fn count_samples(&self) -> BrokerSamples {
         let Comparison { broker, cluster, healthy, incident } = self.comparison;
-        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a small positive count")]
-        let expected = cluster.interval_secs.map(|secs| (cluster.window.secs() as f64 / secs).round() as usize);
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "a small positive count"
+        )]
+        let expected = cluster
+            .interval_secs
+            .map(|secs| (cluster.window.secs() as f64 / secs).round() as usize);
         BrokerSamples {
             broker: broker.to_owned(),
             incident: incident.scrapes.len(),
@@ -170,15 +209,28 @@ impl<'a> Assessment<'a> {
             Some(shortfall @ SampleShortfall::BriefEpisode(period)) => (shortfall, period),
             Some(shortfall) => (shortfall, cluster.window),
         };
-        let nearest = ScrapeTimes::known_to(cluster.incident).find_nearest_window(broker, target, cluster.interval_secs);
-        Conclusion::NotEnoughData { shortfall, nearest: nearest.filter(|nearest| *nearest != cluster.window) }
+        let nearest = ScrapeTimes::known_to(cluster.incident).find_nearest_window(
+            broker,
+            target,
+            cluster.interval_secs,
+        );
+        Conclusion::NotEnoughData {
+            shortfall,
+            nearest: nearest.filter(|nearest| *nearest != cluster.window),
+        }
     }
 
     fn priority(&self) -> Priority {
         match self.conclusion {
-            Conclusion::Confirmed(_) | Conclusion::Unconfirmed(_) if self.is_saturated => Priority::Overloaded,
-            Conclusion::NotEnoughData { .. } if self.comparison.find_busy_handlers().is_some() => Priority::UnknownAndBusy,
-            Conclusion::NotEnoughData { shortfall: SampleShortfall::NoSamples, .. } => Priority::Silent,
+            Conclusion::Confirmed(_) | Conclusion::Unconfirmed(_) if self.is_saturated => {
+                Priority::Overloaded
+            }
+            Conclusion::NotEnoughData { .. } if self.comparison.find_busy_handlers().is_some() => {
+                Priority::UnknownAndBusy
+            }
+            Conclusion::NotEnoughData { shortfall: SampleShortfall::NoSamples, .. } => {
+                Priority::Silent
+            }
             Conclusion::NotEnoughData { .. } => Priority::Unknown,
             Conclusion::Confirmed(_) => Priority::Confirmed,
             Conclusion::LeftOver(_) => Priority::Elevated,
@@ -204,9 +256,16 @@ enum Priority {
 }
 
 /// Ties go to the longer delay, then to more changed signals, then to the first name.
-pub(super) fn find_worst<'a, 'b: 'a>(brokers: impl DoubleEndedIterator<Item = &'a Assessment<'b>>) -> Option<&'a Assessment<'b>> {
-    let changed = |broker: &Assessment<'_>| broker.states.list().into_iter().filter(|(_, state)| state.moved()).count();
+pub(super) fn find_worst<'a, 'b: 'a>(
+    brokers: impl DoubleEndedIterator<Item = &'a Assessment<'b>>,
+) -> Option<&'a Assessment<'b>> {
+    let changed = |broker: &Assessment<'_>| {
+        broker.states.list().into_iter().filter(|(_, state)| state.moved()).count()
+    };
     brokers.rev().max_by(|one, other| {
-        one.priority().cmp(&other.priority()).then(one.delay_ms.total_cmp(&other.delay_ms)).then(changed(one).cmp(&changed(other)))
+        one.priority()
+            .cmp(&other.priority())
+            .then(one.delay_ms.total_cmp(&other.delay_ms))
+            .then(changed(one).cmp(&changed(other)))
     })
 }

@@ -49,13 +49,18 @@ impl ClientLatency {
             "ms" => format_duration(spread.middle),
             _ => spread.middle.to_string(),
         };
-        let Some((healthy, incident)) = self.series.iter().max_by(|one, other| one.1.middle.total_cmp(&other.1.middle)) else {
+        let Some((healthy, incident)) =
+            self.series.iter().max_by(|one, other| one.1.middle.total_cmp(&other.1.middle))
+        else {
             return "not in both windows".to_owned();
         };
         let figures = format!("{} \u{2192} {}", text(healthy), text(incident));
         match self.series.len() {
             1 => figures,
-            all => format!("{figures} in the slowest of {all} series, {} of which moved", self.how_many_moved()),
+            all => format!(
+                "{figures} in the slowest of {all} series, {} of which moved",
+                self.how_many_moved()
+            ),
         }
     }
 }

@@ -76,13 +76,22 @@ impl ScrapeTimes {
 
     pub(super) fn known_to(metrics: &RequestMetrics) -> Self {
         metrics.nearby_scrapes.clone().unwrap_or_else(|| Self {
-            by_broker: metrics.by_broker.iter().map(|(name, broker)| (name.clone(), broker.scrapes.clone())).collect(),
+            by_broker: metrics
+                .by_broker
+                .iter()
+                .map(|(name, broker)| (name.clone(), broker.scrapes.clone()))
+                .collect(),
             step_secs: metrics.step_secs,
         })
     }
 
     /// The window closest to `target` with enough samples of `broker`, and of as many other brokers as possible.
-    pub(super) fn find_nearest_window(&self, broker: &str, target: Window, interval_secs: Option<f64>) -> Option<Window> {
+    pub(super) fn find_nearest_window(
+        &self,
+        broker: &str,
+        target: Window,
+        interval_secs: Option<f64>,
+    ) -> Option<Window> {
         let scrapes = self.by_broker.get(broker)?;
         let nearest_to = |edge: Micros| {
             let mut times = scrapes.clone();
@@ -91,44 +100,83 @@ impl ScrapeTimes {
             times
         };
         let ends = nearest_to(target.end);
-        let starts = nearest_to(target.start).into_iter().map(|at| at.plus_secs(-i64::from(self.step_secs.max(1))));
-        let candidates = starts.flat_map(|start| ends.iter().filter_map(move |end| Window::new(start, *end))).map(round_to_step);
+        let starts = nearest_to(target.start)
+            .into_iter()
+            .map(|at| at.plus_secs(-i64::from(self.step_secs.max(1))));
+        let candidates = starts
+            .flat_map(|start| ends.iter().filter_map(move |end| Window::new(start, *end)))
+            .map(round_to_step);
         // One extra sample, because a counter yields one rate fewer than it has samples.
-        candidates.filter(|window| select(scrapes, *window).len() > MIN_SAMPLES).min_by_key(|window| {
-            let lacking = self.by_broker.values().filter_map(|times| find_shortfall(select(times, *window), *window, interval_secs));
-            (!window.overlaps(target), lacking.count(), window.start.0.abs_diff(target.start.0) + window.end.0.abs_diff(target.end.0))
-        })
+        candidates.filter(|window| select(scrapes, *window).len() > MIN_SAMPLES).min_by_key(
+            |window| {
+                let lacking = self.by_broker.values().filter_map(|times| {
+                    find_shortfall(select(times, *window), *window, interval_secs)
+                });
+                (
+                    !window.overlaps(target),
+                    lacking.count(),
+                    window.start.0.abs_diff(target.start.0) + window.end.0.abs_diff(target.end.0),
+                )
+            },
+        )
     }
 }
 
 fn select(times: &[Micros], window: Window) -> &[Micros] {
-    times.get(times.partition_point(|at| *at <= window.start)..times.partition_point(|at| *at <= window.end)).unwrap_or_default()
+    times
+        .get(
+            times.partition_point(|at| *at <= window.start)
+                ..times.partition_point(|at| *at <= window.end),
+        )
+        .unwrap_or_default()
 }
 
 /// Extends a window to a whole number of steps, so that a reading includes its last sample.
 fn round_to_step(window: Window) -> Window {
     let step = i64::from(default_step(window, MAX_POINTS));
-    Window { start: window.start, end: window.start.plus_secs((window.secs() + step - 1) / step * step) }
+    Window {
+        start: window.start,
+        end: window.start.plus_secs((window.secs() + step - 1) / step * step),
+    }
 }
 
 /// Estimates the seconds between samples of the incident window when no scrape fails.
-pub(super) fn estimate_interval(healthy: &RequestMetrics, incident: &RequestMetrics) -> Option<f64> {
+pub(super) fn estimate_interval(
+    healthy: &RequestMetrics,
+    incident: &RequestMetrics,
+) -> Option<f64> {
     let mean_gap = |metrics: &RequestMetrics| {
-        let scrapes = metrics.by_broker.values().map(|broker| &broker.scrapes).max_by_key(|scrapes| scrapes.len())?;
+        let scrapes = metrics
+            .by_broker
+            .values()
+            .map(|broker| &broker.scrapes)
+            .max_by_key(|scrapes| scrapes.len())?;
         let span = secs_between(*scrapes.first()?, *scrapes.last()?);
         (scrapes.len() >= MIN_SAMPLES).then(|| span / (scrapes.len() - 1) as f64)
     };
-    [healthy, incident].into_iter().filter_map(mean_gap).reduce(f64::min).map(|secs| secs.max(incident.step_secs.into()))
+    [healthy, incident]
+        .into_iter()
+        .filter_map(mean_gap)
+        .reduce(f64::min)
+        .map(|secs| secs.max(incident.step_secs.into()))
 }
 
-pub(super) fn find_shortfall(scrapes: &[Micros], window: Window, interval_secs: Option<f64>) -> Option<SampleShortfall> {
-    let (Some(first), Some(last)) = (scrapes.first(), scrapes.last()) else { return Some(SampleShortfall::NoSamples) };
-    let (length, interval) = (secs_between(window.start, window.end), interval_secs.unwrap_or_default());
+pub(super) fn find_shortfall(
+    scrapes: &[Micros],
+    window: Window,
+    interval_secs: Option<f64>,
+) -> Option<SampleShortfall> {
+    let (Some(first), Some(last)) = (scrapes.first(), scrapes.last()) else {
+        return Some(SampleShortfall::NoSamples);
+    };
+    let (length, interval) =
+        (secs_between(window.start, window.end), interval_secs.unwrap_or_default());
     if scrapes.len() < MIN_SAMPLES {
         Some(SampleShortfall::TooFewSamples)
     } else if secs_between(*first, *last) + interval < length / 2.0 {
         Some(SampleShortfall::ShortSpan)
     } else {
-        (secs_between(*last, window.end) > (MAX_MISSED_SCRAPES * interval).max(length / 10.0)).then_some(SampleShortfall::StoppedReporting)
+        (secs_between(*last, window.end) > (MAX_MISSED_SCRAPES * interval).max(length / 10.0))
+            .then_some(SampleShortfall::StoppedReporting)
     }
 }

@@ -54,16 +54,29 @@ impl Comparison<'_> {
         if self.incident.scrapes.len() < MIN_SAMPLES || self.cluster.incident.is_subset {
             return Vec::new();
         }
-        let lacks = |state: &State| matches!(state.tag, None | Some(Tag::Unproven)) && state.qualifier.is_none();
-        let mut timers = rows.iter().flat_map(|row| row.cells.iter().chain([&row.total, &row.throttle]));
+        let lacks = |state: &State| {
+            matches!(state.tag, None | Some(Tag::Unproven)) && state.qualifier.is_none()
+        };
+        let mut timers =
+            rows.iter().flat_map(|row| row.cells.iter().chain([&row.total, &row.throttle]));
         let rules = [
-            (TIMERS, rows.is_empty() || timers.any(|cell| cell.verdict == Verdict::NotExported && cell.qualifier.is_none())),
+            (
+                TIMERS,
+                rows.is_empty()
+                    || timers.any(|cell| {
+                        cell.verdict == Verdict::NotExported && cell.qualifier.is_none()
+                    }),
+            ),
             (REQUESTS, self.incident.requests.is_empty()),
             (PROCESSORS, lacks(&states.network)),
             (QUEUES, states.request_queue.tag.is_none() || states.response_queue.tag.is_none()),
             (HANDLERS, lacks(&states.handlers)),
             (PURGATORY, states.purgatory.tag.is_none()),
         ];
-        rules.into_iter().filter(|(_, is_missing)| *is_missing).map(|(rule, _)| rule.to_owned()).collect()
+        rules
+            .into_iter()
+            .filter(|(_, is_missing)| *is_missing)
+            .map(|(rule, _)| rule.to_owned())
+            .collect()
     }
 }

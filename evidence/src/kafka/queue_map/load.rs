@@ -35,19 +35,25 @@ pub(super) struct Episode {
 
 impl Comparison<'_> {
     pub(super) fn find_busy_handlers(&self) -> Option<Episode> {
-        let (healthy, incident) = (self.healthy.handler_idle.as_ref()?, self.incident.handler_idle.as_ref()?);
+        let (healthy, incident) =
+            (self.healthy.handler_idle.as_ref()?, self.incident.handler_idle.as_ref()?);
         let lag_minutes = match incident.kind {
             IdleKind::Nanoseconds => None,
             IdleKind::MovingAverage { minutes } => Some(minutes),
             IdleKind::UnknownAverage => Some(1),
         };
-        let baseline = healthy.trace.spread.low * self.handler_unit(healthy) / self.handler_unit(incident);
+        let baseline =
+            healthy.trace.spread.low * self.handler_unit(healthy) / self.handler_unit(incident);
         self.build_episode(&select_busy(&incident.trace, baseline, lag_minutes))
     }
 
     pub(super) fn has_busy_network_threads(&self) -> bool {
         let episodes = self.incident.network_idle.iter().filter_map(|(listener, idle)| {
-            self.build_episode(&select_busy(idle, self.healthy.network_idle.get(listener)?.spread.low, Some(1)))
+            self.build_episode(&select_busy(
+                idle,
+                self.healthy.network_idle.get(listener)?.spread.low,
+                Some(1),
+            ))
         });
         episodes.into_iter().any(|episode| episode.is_sustained)
     }
@@ -58,15 +64,24 @@ impl Comparison<'_> {
         cells.filter(|(_, cell)| cell.verdict == Verdict::Still).find_map(|(row, cell)| {
             let (healthy, incident) = self.percentiles(&row.request, Timer::On(cell.stage?));
             let (permille, _) = find_change(healthy?, incident?)?;
-            let limit = above_ms.max(SPIKE_FACTOR * healthy?.get(&permille)?.spread.high.max(ROUNDING_MS));
-            let spikes: Vec<&Sample> = incident?.get(&permille)?.samples.iter().filter(|sample| sample.value > limit).collect();
+            let limit =
+                above_ms.max(SPIKE_FACTOR * healthy?.get(&permille)?.spread.high.max(ROUNDING_MS));
+            let spikes: Vec<&Sample> = incident?
+                .get(&permille)?
+                .samples
+                .iter()
+                .filter(|sample| sample.value > limit)
+                .collect();
             self.build_episode(&spikes)
         })
     }
 
     fn build_episode(&self, samples: &[&Sample]) -> Option<Episode> {
         let window = self.cluster.window;
-        let fraction = |period: Window| secs_between(period.start.max(window.start), period.end) / secs_between(window.start, window.end);
+        let fraction = |period: Window| {
+            secs_between(period.start.max(window.start), period.end)
+                / secs_between(window.start, window.end)
+        };
         let (start, end) = (samples.first()?.period.start, samples.last()?.period.end);
         let period = Window { start: start.max(window.start), end };
         let filled: f64 = samples.iter().map(|sample| fraction(sample.period)).sum();
@@ -83,10 +98,13 @@ impl Comparison<'_> {
             Stage::Remote => (&states.purgatory, &states.purgatory),
             Stage::ResponseQueue | Stage::Send => (&states.network, &states.response_queue),
         };
-        let decays = trace.values().last().is_some_and(|last| last < DECAYED_FRACTION * trace.peak());
+        let decays =
+            trace.values().last().is_some_and(|last| last < DECAYED_FRACTION * trace.peak());
         // A few requests that time out in the purgatory hold the tail at a constant value without filling it.
         let may_be_timeouts = slow.stage == Stage::Remote && slow.tail_only;
-        never_rises(trace) && !queue.moved() && (decays || idle.tag == Some(Tag::Still) && !may_be_timeouts)
+        never_rises(trace)
+            && !queue.moved()
+            && (decays || idle.tag == Some(Tag::Still) && !may_be_timeouts)
     }
 
     pub(super) fn trace_of(&self, slow: &SlowStage) -> Option<&Trace> {
@@ -96,7 +114,11 @@ impl Comparison<'_> {
     /// A counter reset inside the window, or one shortly before it, dated by how long the counters took to reach their values.
     pub(super) fn find_restart(&self) -> Option<Micros> {
         self.incident.counter_reset.or_else(|| {
-            let first_scrape = self.incident.scrapes.first().filter(|at| self.healthy.scrapes.last() < Some(*at))?;
+            let first_scrape = self
+                .incident
+                .scrapes
+                .first()
+                .filter(|at| self.healthy.scrapes.last() < Some(*at))?;
             let uptimes = self.incident.requests.iter().filter_map(|(request, counter)| {
                 let was_reset = counter.first < self.healthy.requests.get(request)?.last;
                 was_reset.then(|| counter.first / counter.per_sec.max(f64::EPSILON))
@@ -111,17 +133,27 @@ impl Comparison<'_> {
 fn select_busy(idle: &Trace, baseline: f64, lag_minutes: Option<u8>) -> Vec<&Sample> {
     let is_recovering = |index: usize| {
         // The first sample has no predecessor, so it shares the trend of the second.
-        let (before, after) = (idle.samples.get(index.saturating_sub(1))?, idle.samples.get(index.max(1))?);
+        let (before, after) =
+            (idle.samples.get(index.saturating_sub(1))?, idle.samples.get(index.max(1))?);
         let minutes = secs_between(after.period.start, after.period.end) / 60.0;
-        Some(baseline - after.value < (baseline - before.value) * (-0.5 * minutes / f64::from(lag_minutes?)).exp())
+        Some(
+            baseline - after.value
+                < (baseline - before.value) * (-0.5 * minutes / f64::from(lag_minutes?)).exp(),
+        )
     };
-    let low = idle.samples.iter().enumerate().filter(|(_, sample)| sample.value < BUSY_FRACTION * baseline);
+    let low = idle
+        .samples
+        .iter()
+        .enumerate()
+        .filter(|(_, sample)| sample.value < BUSY_FRACTION * baseline);
     low.filter(|(index, _)| is_recovering(*index) != Some(true)).map(|(_, sample)| sample).collect()
 }
 
 pub(super) fn never_rises(trace: &Trace) -> bool {
     trace
         .values()
-        .try_fold(f64::INFINITY, |lowest, value| (value <= lowest + ROUNDING_MS.max(JITTER * value)).then_some(lowest.min(value)))
+        .try_fold(f64::INFINITY, |lowest, value| {
+            (value <= lowest + ROUNDING_MS.max(JITTER * value)).then_some(lowest.min(value))
+        })
         .is_some()
 }

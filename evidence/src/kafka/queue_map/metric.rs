@@ -54,18 +54,32 @@ impl Metric {
         let name = normalize_name(series);
         let has = |part: &str| name.contains(part);
         Some(match name.split_once("requestmetrics_") {
-            Some((_, suffix)) => series.label("request").and(classify_request_metric(suffix, series))?,
+            Some((_, suffix)) => {
+                series.label("request").and(classify_request_metric(suffix, series))?
+            }
             _ if has("requesthandler") && has("idle") && !has("controllerrequesthandler") => {
-                Self::HandlerIdle { kind: classify_idle(&name, series), broker_pool_only: has("brokerrequesthandler") }
+                Self::HandlerIdle {
+                    kind: classify_idle(&name, series),
+                    broker_pool_only: has("brokerrequesthandler"),
+                }
             }
             _ if has("processor") && has("idle") => {
-                let thread = || find_label(series, "networkprocessor").map(|number| format!("{NUMBERED}{number}"));
-                Self::NetworkIdle(series.label("listener").map(str::to_owned).or_else(thread).unwrap_or_default())
+                let thread = || {
+                    find_label(series, "networkprocessor")
+                        .map(|number| format!("{NUMBERED}{number}"))
+                };
+                Self::NetworkIdle(
+                    series.label("listener").map(str::to_owned).or_else(thread).unwrap_or_default(),
+                )
             }
             _ if has("requestqueuesize") => Self::RequestQueue,
             _ if has("responsequeuesize") => Self::ResponseQueue,
             _ if has("purgatorysize_produce") => Self::ProducePurgatory,
-            _ if has("purgatorysize") && find_label(series, "delayedoperation") == Some("Produce") => Self::ProducePurgatory,
+            _ if has("purgatorysize")
+                && find_label(series, "delayedoperation") == Some("Produce") =>
+            {
+                Self::ProducePurgatory
+            }
             _ if has("kafkacontroller_topicstodeletecount") => Self::ZooKeeperController,
             _ if has("kafka_controller_kafkacontroller") => Self::Controller,
             _ => return None,
@@ -77,13 +91,22 @@ impl Metric {
     }
 
     pub(super) fn is_counter(&self) -> bool {
-        matches!(self, Self::RequestCount | Self::Bucket { .. } | Self::HandlerIdle { kind: IdleKind::Nanoseconds, .. })
+        matches!(
+            self,
+            Self::RequestCount
+                | Self::Bucket { .. }
+                | Self::HandlerIdle { kind: IdleKind::Nanoseconds, .. }
+        )
     }
 }
 
 /// Looks a label up ignoring case and underscores.
 fn find_label<'a>(series: &'a Series, wanted: &str) -> Option<&'a str> {
-    series.labels.iter().find(|(label, _)| label.replace('_', "").eq_ignore_ascii_case(wanted)).map(|(_, value)| value.as_str())
+    series
+        .labels
+        .iter()
+        .find(|(label, _)| label.replace('_', "").eq_ignore_ascii_case(wanted))
+        .map(|(_, value)| value.as_str())
 }
 
 /// The lower-case metric name, with the bean from the `name` label folded in. A `histogram_quantile` result has only that label.
@@ -93,7 +116,11 @@ fn normalize_name(series: &Series) -> String {
     match name.rsplit_once('_') {
         None if name.is_empty() => format!("requestmetrics_{bean}"),
         Some((prefix, "value")) => format!("{prefix}_{bean}"),
-        Some((prefix, attribute)) if attribute == "count" || attribute.ends_with("rate") || attribute.ends_with("thpercentile") => {
+        Some((prefix, attribute))
+            if attribute == "count"
+                || attribute.ends_with("rate")
+                || attribute.ends_with("thpercentile") =>
+        {
             format!("{prefix}_{bean}_{attribute}")
         }
         _ => name,
@@ -101,24 +128,47 @@ fn normalize_name(series: &Series) -> String {
 }
 
 fn classify_request_metric(suffix: &str, series: &Series) -> Option<Metric> {
-    if ["requests_total", "requestspersec", "requestspersec_total", "requestspersec_count", "totaltimems_count"].contains(&suffix) {
+    if [
+        "requests_total",
+        "requestspersec",
+        "requestspersec_total",
+        "requestspersec_count",
+        "totaltimems_count",
+    ]
+    .contains(&suffix)
+    {
         return Some(Metric::RequestCount);
     }
-    if let Some((timer, digits)) = suffix.strip_suffix("thpercentile").and_then(|rest| rest.rsplit_once('_')) {
-        return Some(Metric::Percentile { timer: Timer::parse(timer)?, permille: parse_permille(&format!("0.{digits}"))?, unit_ms: 1.0 });
+    if let Some((timer, digits)) =
+        suffix.strip_suffix("thpercentile").and_then(|rest| rest.rsplit_once('_'))
+    {
+        return Some(Metric::Percentile {
+            timer: Timer::parse(timer)?,
+            permille: parse_permille(&format!("0.{digits}"))?,
+            unit_ms: 1.0,
+        });
     }
     let name = suffix.trim_end_matches("_bucket");
-    let (timer, unit_ms) = name.strip_suffix("_seconds").map_or((name, 1.0), |timer| (timer, 1000.0));
+    let (timer, unit_ms) =
+        name.strip_suffix("_seconds").map_or((name, 1.0), |timer| (timer, 1000.0));
     let timer = Timer::parse(timer)?;
     Some(match series.label("le") {
         Some(upper) => Metric::Bucket { timer, upper_ms: upper.parse::<f64>().ok()? * unit_ms },
-        None => Metric::Percentile { timer, permille: parse_permille(series.label("quantile")?)?, unit_ms },
+        None => Metric::Percentile {
+            timer,
+            permille: parse_permille(series.label("quantile")?)?,
+            unit_ms,
+        },
     })
 }
 
 fn parse_permille(quantile: &str) -> Option<u16> {
     let thousandths = (quantile.parse::<f64>().ok()? * 1000.0).round();
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "between 1 and 999")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "between 1 and 999"
+    )]
     (1.0..1000.0).contains(&thousandths).then_some(thousandths as u16)
 }
 
@@ -127,7 +177,12 @@ fn classify_idle(name: &str, series: &Series) -> IdleKind {
     if series.points.iter().any(|point| point.value.value() > MAX_IDLE_GAUGE) {
         return IdleKind::Nanoseconds;
     }
-    let averages = [("oneminuterate", 1), ("fiveminuterate", 5), ("fifteenminuterate", 15), ("percent_total", 1)];
+    let averages = [
+        ("oneminuterate", 1),
+        ("fiveminuterate", 5),
+        ("fifteenminuterate", 15),
+        ("percent_total", 1),
+    ];
     let average = averages.into_iter().find(|(part, _)| name.contains(part));
     average.map_or(IdleKind::UnknownAverage, |(_, minutes)| IdleKind::MovingAverage { minutes })
 }

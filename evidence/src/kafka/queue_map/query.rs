@@ -8,7 +8,11 @@ use crate::query::{Ask, Query};
 use crate::reading::Series;
 use crate::time::{Window, default_step};
 
-const QUEUES: [&str; 3] = ["requestchannel_requestqueuesize", "requestchannel_responsequeuesize", "purgatory_purgatorysize"];
+const QUEUES: [&str; 3] = [
+    "requestchannel_requestqueuesize",
+    "requestchannel_responsequeuesize",
+    "purgatory_purgatorysize",
+];
 /// Idle times and queues in the JMX exporter's default format, which puts the bean in the `name` label.
 const DEFAULT_FORMAT: [&str; 6] = [
     "network_processor_value",
@@ -47,22 +51,35 @@ pub struct RequestSelection {
 impl RequestSelection {
     /// Selects from a source's metric names. `matchers` narrows every series and may be empty. `None` if there is nothing to analyse.
     pub fn new(available: &[String], requests: &[&str], matchers: &str) -> Option<Self> {
-        let lowercase: Vec<String> = available.iter().map(|name| name.to_ascii_lowercase()).collect();
+        let lowercase: Vec<String> =
+            available.iter().map(|name| name.to_ascii_lowercase()).collect();
         let is_timed = |name: &str| match name.strip_suffix("_bucket") {
             Some(timer) => is_timer(timer) && !lowercase.iter().any(|other| other == timer),
             None => is_timer(name),
         };
         let select = |wanted: &dyn Fn(&str) -> bool| -> Vec<String> {
-            available.iter().zip(&lowercase).filter(|(_, lowercase)| wanted(lowercase)).map(|(name, _)| name.clone()).collect()
+            available
+                .iter()
+                .zip(&lowercase)
+                .filter(|(_, lowercase)| wanted(lowercase))
+                .map(|(name, _)| name.clone())
+                .collect()
         };
         let main_metric = select(&is_timed).pop().or_else(|| select(&is_state).pop())?;
-        let names = select(&|name| is_timed(name) || is_state(name) || contains_any(name, &CONTEXT));
-        let has_beans = lowercase.iter().any(|name| name.ends_with("thpercentile") || contains_any(name, &DEFAULT_FORMAT));
+        let names =
+            select(&|name| is_timed(name) || is_state(name) || contains_any(name, &CONTEXT));
+        let has_beans = lowercase
+            .iter()
+            .any(|name| name.ends_with("thpercentile") || contains_any(name, &DEFAULT_FORMAT));
         let beans = if has_beans { format!("name=~\"{BEANS}\",") } else { String::new() };
         // A JSON string is also a valid PromQL string.
         let requests = serde_json::Value::from(format!("{}|", requests.join("|")));
         let separator = if matchers.is_empty() { "" } else { "," };
-        Some(Self { names, matchers: format!("{beans}request=~{requests}{separator}{matchers}"), main_metric })
+        Some(Self {
+            names,
+            matchers: format!("{beans}request=~{requests}{separator}{matchers}"),
+            main_metric,
+        })
     }
 
     /// A metric that every broker exports.
@@ -76,19 +93,33 @@ impl RequestSelection {
         let step_secs = default_step(window, max_points.min(MAX_POINTS));
         // `or` ignores metric names, and VictoriaMetrics does so even with `on (__name__)`, so a label keeps the operands apart.
         let select = |(index, name): (usize, &String)| {
-            format!(r#"label_replace(last_over_time({name}{{{}}}[{step_secs}s]), "part", "{index}", "", "")"#, self.matchers)
+            format!(
+                r#"label_replace(last_over_time({name}{{{}}}[{step_secs}s]), "part", "{index}", "", "")"#,
+                self.matchers
+            )
         };
         let parts: Vec<String> = self.names.iter().enumerate().map(select).collect();
-        Query { ask: Ask::PromqlRange { text: parts.join(" or "), step_secs, piece_secs: None }, window }
+        Query {
+            ask: Ask::PromqlRange { text: parts.join(" or "), step_secs, piece_secs: None },
+            window,
+        }
     }
 
     /// Lists the successful scrapes in and around `window`, as one series per broker.
     pub fn build_scrapes_query(&self, window: Window, max_points: u32) -> Query {
-        let window = Window { start: window.start.plus_secs(-NEARBY_SECS), end: window.end.plus_secs(NEARBY_SECS) };
+        let window = Window {
+            start: window.start.plus_secs(-NEARBY_SECS),
+            end: window.end.plus_secs(NEARBY_SECS),
+        };
         let step_secs = default_step(window, max_points.min(MAX_SCRAPE_POINTS));
         // Prometheus 2 includes both ends of a range, and would list a scrape on a step boundary twice.
         let range_ms = u64::from(step_secs) * 1000 - 1;
-        let text = format!("{}{}{{{}}}[{range_ms}ms]))", scrapes_prefix(), self.main_metric, self.matchers);
+        let text = format!(
+            "{}{}{{{}}}[{range_ms}ms]))",
+            scrapes_prefix(),
+            self.main_metric,
+            self.matchers
+        );
         Query { ask: Ask::PromqlRange { text, step_secs, piece_secs: None }, window }
     }
 }
@@ -112,7 +143,9 @@ impl RequestQueryKind {
         let requests = text.split_once("request=~\"").and_then(|(_, rest)| rest.split('"').next());
         if text.starts_with(&scrapes_prefix()) {
             Some(Self::Scrapes)
-        } else if text.contains("kafka_") && requests.is_some_and(|requests| requests.ends_with('|')) {
+        } else if text.contains("kafka_")
+            && requests.is_some_and(|requests| requests.ends_with('|'))
+        {
             Some(Self::Complete)
         } else {
             text.contains("requestmetrics_").then_some(Self::Subset)
@@ -123,8 +156,10 @@ impl RequestQueryKind {
 impl RequestMetrics {
     /// Reads the response to a query, which supplies the window, the step and the selected request types.
     pub fn read_response(query: &Query, series: &[Series]) -> Self {
-        let step_secs = if let Ask::PromqlRange { step_secs, .. } = query.ask { step_secs } else { 0 };
-        let mut metrics = Self::read_window(series, query.window, step_secs).asked_for(promql::listed(query.ask.text(), "request"));
+        let step_secs =
+            if let Ask::PromqlRange { step_secs, .. } = query.ask { step_secs } else { 0 };
+        let mut metrics = Self::read_window(series, query.window, step_secs)
+            .asked_for(promql::listed(query.ask.text(), "request"));
         metrics.is_subset = RequestQueryKind::classify(query) != Some(RequestQueryKind::Complete);
         metrics
     }
@@ -139,13 +174,27 @@ fn contains_any(name: &str, parts: &[&str]) -> bool {
 }
 
 fn is_timer(name: &str) -> bool {
-    let aggregates = ["_bucket", "_sum", "_created", "_count", "_count_total", "_max", "_min", "_mean", "_stddev"];
-    let is_time = contains_any(name, &["timems", "time_seconds"]) && !aggregates.iter().any(|suffix| name.ends_with(suffix));
+    let aggregates = [
+        "_bucket",
+        "_sum",
+        "_created",
+        "_count",
+        "_count_total",
+        "_max",
+        "_min",
+        "_mean",
+        "_stddev",
+    ];
+    let is_time = contains_any(name, &["timems", "time_seconds"])
+        && !aggregates.iter().any(|suffix| name.ends_with(suffix));
     name.contains("requestmetrics_") && (is_time || name.ends_with("thpercentile"))
 }
 
 fn is_state(name: &str) -> bool {
     let has = |part: &str| name.contains(part);
-    let is_thread_pool = has("network") && has("processor") || has("requesthandler") && !has("controllerrequesthandler");
-    is_thread_pool && has("idle") || contains_any(name, &QUEUES) || contains_any(name, &DEFAULT_FORMAT)
+    let is_thread_pool = has("network") && has("processor")
+        || has("requesthandler") && !has("controllerrequesthandler");
+    is_thread_pool && has("idle")
+        || contains_any(name, &QUEUES)
+        || contains_any(name, &DEFAULT_FORMAT)
 }

@@ -36,9 +36,21 @@ const HANDLERS: Table = (
             "Three thread dumps of {broker}, ten seconds apart: what are the handlers waiting for?",
             &["one lock, most of them", "file reads and writes", "at work, spread"],
         ),
-        (BY_METRICS, "Disk wait of {broker} in the incident's window against the healthy one?", &["as before", "up", "up, or as before"]),
-        (BY_METRICS, "CPU of {broker}'s handler threads in the incident's window against the healthy one?", &["down", "down", "up"]),
-        (BY_METRICS, "Was a reassignment, a replay or a burst of requests under way on {broker}?", &["no need", "no need", "yes"]),
+        (
+            BY_METRICS,
+            "Disk wait of {broker} in the incident's window against the healthy one?",
+            &["as before", "up", "up, or as before"],
+        ),
+        (
+            BY_METRICS,
+            "CPU of {broker}'s handler threads in the incident's window against the healthy one?",
+            &["down", "down", "up"],
+        ),
+        (
+            BY_METRICS,
+            "Was a reassignment, a replay or a burst of requests under way on {broker}?",
+            &["no need", "no need", "yes"],
+        ),
     ],
 );
 
@@ -50,13 +62,25 @@ const PURGATORY: Table = (
             "Which followers of {broker}'s partitions fall behind, and are they on one broker or one rack?",
             &["one broker", "one rack", "none"],
         ),
-        (BY_METRICS, "Disk, GC and CPU of the followers in the same window?", &["up on one", "as before", "as before"]),
-        (BY_HAND, "Did acks or min.insync.replicas of the topics change before the window?", &["no need", "no need", "yes"]),
+        (
+            BY_METRICS,
+            "Disk, GC and CPU of the followers in the same window?",
+            &["up on one", "as before", "as before"],
+        ),
+        (
+            BY_HAND,
+            "Did acks or min.insync.replicas of the topics change before the window?",
+            &["no need", "no need", "yes"],
+        ),
     ],
 );
 
 const PROCESSORS: Table = (
-    &["too few network threads", "they are blocked on a full request queue", "encryption or large answers keep them at work"],
+    &[
+        "too few network threads",
+        "they are blocked on a full request queue",
+        "encryption or large answers keep them at work",
+    ],
     &[
         (
             BY_HAND,
@@ -68,7 +92,11 @@ const PROCESSORS: Table = (
             "io-ratio and io-wait-ratio of {broker}'s network threads, by listener?",
             &["io-ratio near 1", "both near 0", "io-ratio near 1"],
         ),
-        (BY_METRICS, "Bytes out and new connections of {broker} in both windows?", &["up", "down", "up, or as before"]),
+        (
+            BY_METRICS,
+            "Bytes out and new connections of {broker} in both windows?",
+            &["up", "down", "up, or as before"],
+        ),
     ],
 );
 
@@ -80,9 +108,21 @@ const OUTSIDE: Table = (
             "How long do batches wait in the client before they are sent (record-queue-time, buffer-available-bytes)?",
             &["long", "as before", "as before"],
         ),
-        (BY_HAND, "Receive queues of the client listener's sockets on {broker} (ss -tn, Recv-Q)?", &["empty", "full", "empty"]),
-        (BY_METRICS, "Idle share of {broker}'s network processors, by listener?", &["as before", "one listener at 0", "as before"]),
-        (BY_METRICS, "Retransmissions and round trips between the clients and {broker}?", &["as before", "as before", "up"]),
+        (
+            BY_HAND,
+            "Receive queues of the client listener's sockets on {broker} (ss -tn, Recv-Q)?",
+            &["empty", "full", "empty"],
+        ),
+        (
+            BY_METRICS,
+            "Idle share of {broker}'s network processors, by listener?",
+            &["as before", "one listener at 0", "as before"],
+        ),
+        (
+            BY_METRICS,
+            "Retransmissions and round trips between the clients and {broker}?",
+            &["as before", "as before", "up"],
+        ),
     ],
 );
 
@@ -116,7 +156,8 @@ pub(super) fn separating(left: Left, broker: &str) -> Separating {
         Left::Clients => CLIENTS,
         Left::Outside => OUTSIDE,
     };
-    let texts = |texts: &[&str]| -> Vec<String> { texts.iter().map(|text| (*text).to_owned()).collect() };
+    let texts =
+        |texts: &[&str]| -> Vec<String> { texts.iter().map(|text| (*text).to_owned()).collect() };
     let check = |(by_hand, ask, expects): &(bool, &str, &[&str])| Check {
         ask: ask.replace("{broker}", broker),
         by_hand: *by_hand,
@@ -138,7 +179,11 @@ mod tests {
             for left in 0..explanations.len() {
                 for right in left + 1..explanations.len() {
                     let apart = rows.iter().any(|(_, _, expects)| expects[left] != expects[right]);
-                    assert!(apart, "nothing separates {} from {}", explanations[left], explanations[right]);
+                    assert!(
+                        apart,
+                        "nothing separates {} from {}",
+                        explanations[left], explanations[right]
+                    );
                 }
             }
         }

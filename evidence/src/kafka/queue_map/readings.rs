@@ -77,7 +77,8 @@ impl RequestMetrics {
     /// Reads raw samples; the window is the time they span. `None` if they hold no timer, idle time or queue length.
     pub fn read(series: &[Series]) -> Option<Self> {
         let times = || series.iter().flat_map(|one| &one.points).map(|point| point.at);
-        let metrics = Self::read_window(series, Window { start: times().min()?, end: times().max()? }, 0);
+        let metrics =
+            Self::read_window(series, Window { start: times().min()?, end: times().max()? }, 0);
         (!metrics.by_broker.is_empty()).then_some(metrics)
     }
 
@@ -85,8 +86,11 @@ impl RequestMetrics {
     pub fn read_window(series: &[Series], window: Window, step_secs: u32) -> Self {
         let mut inputs: BTreeMap<&str, Vec<Input<'_>>> = BTreeMap::new();
         for series in series {
-            let Some((broker, metric)) = find_broker(series).zip(Metric::classify(series)) else { continue };
-            let points = series.points.iter().map(|point| (point.at, point.value.value())).collect();
+            let Some((broker, metric)) = find_broker(series).zip(Metric::classify(series)) else {
+                continue;
+            };
+            let points =
+                series.points.iter().map(|point| (point.at, point.value.value())).collect();
             inputs.entry(broker).or_default().push(Input { series, metric, points });
         }
         let has_timers = inputs.values().flatten().any(|input| input.metric.is_timer());
@@ -98,8 +102,14 @@ impl RequestMetrics {
         let by_broker = inputs.into_iter().filter_map(|(broker, mut inputs)| {
             keep_real_samples(&mut inputs, window, step_secs);
             let marking = inputs.iter().filter(|input| marks_scrape(&input.metric));
-            let scrapes: BTreeSet<Micros> = marking.flat_map(|input| input.points.keys().copied()).collect();
-            (!scrapes.is_empty()).then(|| (broker.to_owned(), BrokerMetrics::new(inputs, scrapes.into_iter().collect(), step_secs)))
+            let scrapes: BTreeSet<Micros> =
+                marking.flat_map(|input| input.points.keys().copied()).collect();
+            (!scrapes.is_empty()).then(|| {
+                (
+                    broker.to_owned(),
+                    BrokerMetrics::new(inputs, scrapes.into_iter().collect(), step_secs),
+                )
+            })
         });
         Self { by_broker: by_broker.collect(), window: Some(window), step_secs, ..Self::default() }
     }
@@ -126,13 +136,18 @@ impl RequestMetrics {
 
     /// The request types that were queried or have a timer on any broker.
     pub(super) fn requests(&self) -> BTreeSet<&str> {
-        let timed = self.by_broker.values().flat_map(|broker| broker.timers.keys()).map(|(request, _)| request);
+        let timed = self
+            .by_broker
+            .values()
+            .flat_map(|broker| broker.timers.keys())
+            .map(|(request, _)| request);
         timed.chain(&self.queried_requests).map(String::as_str).collect()
     }
 
     /// Whether the query would have returned every timer of this request type.
     pub(super) fn covers(&self, request: &str) -> bool {
-        !self.is_subset && (self.queried_requests.is_empty() || self.queried_requests.contains(request))
+        !self.is_subset
+            && (self.queried_requests.is_empty() || self.queried_requests.contains(request))
     }
 }
 
@@ -146,10 +161,13 @@ impl BrokerMetrics {
             Metric::NetworkIdle(listener) => Some(listener),
             _ => None,
         });
-        let network_idle = network_idle
-            .collect::<BTreeSet<_>>()
-            .into_iter()
-            .filter_map(|listener| Some((listener.clone(), read_gauge(&inputs, &Metric::NetworkIdle(listener.clone()), f64::min)?)));
+        let network_idle =
+            network_idle.collect::<BTreeSet<_>>().into_iter().filter_map(|listener| {
+                Some((
+                    listener.clone(),
+                    read_gauge(&inputs, &Metric::NetworkIdle(listener.clone()), f64::min)?,
+                ))
+            });
         Self {
             scrapes,
             timers: read_timers(&inputs),
@@ -160,7 +178,11 @@ impl BrokerMetrics {
             response_queue: read_gauge(&inputs, &Metric::ResponseQueue, f64::max),
             produce_purgatory: read_gauge(&inputs, &Metric::ProducePurgatory, f64::max),
             is_controller: has(Metric::Controller) && !has(Metric::ZooKeeperController),
-            counter_reset: inputs.iter().filter(|input| input.metric.is_counter()).filter_map(|input| find_reset(&input.points)).max(),
+            counter_reset: inputs
+                .iter()
+                .filter(|input| input.metric.is_counter())
+                .filter_map(|input| find_reset(&input.points))
+                .max(),
         }
     }
 
@@ -181,10 +203,13 @@ pub(super) fn find_broker(series: &Series) -> Option<&str> {
 fn keep_real_samples(inputs: &mut [Input<'_>], window: Window, step_secs: u32) {
     // Gauges alone can be equal in two real scrapes; the counters of a running broker cannot.
     let can_detect_repeats = step_secs > 0 && inputs.iter().any(|input| input.metric.is_counter());
-    let changes = can_detect_repeats.then(|| find_changes(inputs.iter().map(|input| &input.points)));
+    let changes =
+        can_detect_repeats.then(|| find_changes(inputs.iter().map(|input| &input.points)));
     let inside = window.start.plus_secs(step_secs.into())..=window.end;
     for input in inputs {
-        input.points.retain(|at, _| inside.contains(at) && changes.as_ref().is_none_or(|changes| changes.contains(at)));
+        input.points.retain(|at, _| {
+            inside.contains(at) && changes.as_ref().is_none_or(|changes| changes.contains(at))
+        });
     }
 }
 
@@ -202,13 +227,20 @@ fn scale(points: &Points, factor: f64) -> Points {
 
 fn read_timers(inputs: &[Input<'_>]) -> BTreeMap<(String, Timer), Percentiles> {
     let mut timers: BTreeMap<(String, Timer), BTreeMap<u16, Points>> = BTreeMap::new();
-    let mut add = |key, permille, points| merge(timers.entry(key).or_default().entry(permille).or_default(), &points, f64::max);
+    let mut add = |key, permille, points| {
+        merge(timers.entry(key).or_default().entry(permille).or_default(), &points, f64::max)
+    };
     let mut histograms: BTreeMap<_, Vec<(f64, Points)>> = BTreeMap::new();
     for input in inputs {
         match input.metric {
-            Metric::Percentile { timer, permille, unit_ms } => add((input.request(), timer), permille, scale(&input.points, unit_ms)),
+            Metric::Percentile { timer, permille, unit_ms } => {
+                add((input.request(), timer), permille, scale(&input.points, unit_ms))
+            }
             Metric::Bucket { timer, upper_ms } => {
-                histograms.entry((input.request(), timer, input.labels_without("le"))).or_default().push((upper_ms, input.points.clone()));
+                histograms
+                    .entry((input.request(), timer, input.labels_without("le")))
+                    .or_default()
+                    .push((upper_ms, input.points.clone()));
             }
             _ => {}
         }
@@ -216,35 +248,55 @@ fn read_timers(inputs: &[Input<'_>]) -> BTreeMap<(String, Timer), Percentiles> {
     for ((request, timer, _), mut buckets) in histograms {
         buckets.sort_by(|one, other| one.0.total_cmp(&other.0));
         for permille in BUCKET_PERMILLES {
-            add((request.clone(), timer), permille, estimate_quantile(&buckets, f64::from(permille) / 1000.0));
+            add(
+                (request.clone(), timer),
+                permille,
+                estimate_quantile(&buckets, f64::from(permille) / 1000.0),
+            );
         }
     }
     let trace = |(permille, points): (u16, Points)| Some((permille, Trace::from_gauge(&points)?));
-    timers.into_iter().map(|(key, percentiles)| (key, percentiles.into_iter().filter_map(trace).collect())).collect()
+    timers
+        .into_iter()
+        .map(|(key, percentiles)| (key, percentiles.into_iter().filter_map(trace).collect()))
+        .collect()
 }
 
 /// Kafka creates a counter per API version on first use. Summing the versions first counts a series that appears mid-window from zero.
 fn read_request_counts(inputs: &[Input<'_>]) -> BTreeMap<String, Counter> {
     let mut sums: BTreeMap<_, Points> = BTreeMap::new();
     for input in inputs.iter().filter(|input| input.metric == Metric::RequestCount) {
-        merge(sums.entry((input.request(), input.labels_without("version"))).or_default(), &input.points, |sum, count| sum + count);
+        merge(
+            sums.entry((input.request(), input.labels_without("version"))).or_default(),
+            &input.points,
+            |sum, count| sum + count,
+        );
     }
     // Two metrics or two scrape jobs count the same requests: the one with the most samples is inserted last and wins.
     let mut sums: Vec<_> = sums.into_iter().collect();
     sums.sort_by_key(|(_, points)| points.len());
-    sums.into_iter().filter_map(|((request, _), points)| Some((request, Counter::new(&points)?))).collect()
+    sums.into_iter()
+        .filter_map(|((request, _), points)| Some((request, Counter::new(&points)?)))
+        .collect()
 }
 
 fn read_handler_idle(inputs: &[Input<'_>], step_secs: u32) -> Option<HandlerIdle> {
     let candidates = inputs.iter().filter_map(|input| {
         let Metric::HandlerIdle { kind, broker_pool_only } = input.metric else { return None };
         let trace = match kind {
-            IdleKind::Nanoseconds => Trace::from_counter(&input.points.iter().map(|(at, nanos)| (*at, nanos / 1e9)).collect(), step_secs),
-            IdleKind::MovingAverage { .. } | IdleKind::UnknownAverage => Trace::from_gauge(&input.points),
+            IdleKind::Nanoseconds => Trace::from_counter(
+                &input.points.iter().map(|(at, nanos)| (*at, nanos / 1e9)).collect(),
+                step_secs,
+            ),
+            IdleKind::MovingAverage { .. } | IdleKind::UnknownAverage => {
+                Trace::from_gauge(&input.points)
+            }
         };
         Some(HandlerIdle { kind, broker_pool_only, trace: trace? })
     });
-    candidates.min_by_key(|idle| (idle.kind == IdleKind::UnknownAverage, !idle.broker_pool_only, idle.kind))
+    candidates.min_by_key(|idle| {
+        (idle.kind == IdleKind::UnknownAverage, !idle.broker_pool_only, idle.kind)
+    })
 }
 
 #[cfg(test)]
@@ -256,7 +308,10 @@ mod tests {
     const LOCAL: &str = "kafka_network_requestmetrics_localtimems";
 
     fn metric(name: &str, labels: &[(&str, &str)], values: &[f64]) -> Series {
-        series(&[&[("__name__", name), ("pod", "a"), ("request", "Produce")], labels].concat(), values)
+        series(
+            &[&[("__name__", name), ("pod", "a"), ("request", "Produce")], labels].concat(),
+            values,
+        )
     }
 
     fn read(series: &[Series]) -> BrokerMetrics {
@@ -264,28 +319,55 @@ mod tests {
     }
 
     fn local_ms(broker: &BrokerMetrics, permille: u16) -> Vec<f64> {
-        broker.percentiles("Produce", Timer::On(Stage::Local)).unwrap()[&permille].values().collect()
+        broker.percentiles("Produce", Timer::On(Stage::Local)).unwrap()[&permille]
+            .values()
+            .collect()
     }
 
     #[test]
     fn timers_are_read_in_every_format() {
         for (series, permille) in [
             (metric(LOCAL, &[("quantile", "0.999")], &[4.0]), 999),
-            (metric("kafka_network_RequestMetrics_75thPercentile", &[("name", "LocalTimeMs")], &[4.0]), 750),
-            (metric("kafka_network_RequestMetrics_999thPercentile", &[("name", "LocalTimeMs")], &[4.0]), 999),
-            (metric("kafka_network_requestmetrics_localtime_seconds", &[("quantile", "0.75")], &[0.004, f64::NAN]), 750),
+            (
+                metric(
+                    "kafka_network_RequestMetrics_75thPercentile",
+                    &[("name", "LocalTimeMs")],
+                    &[4.0],
+                ),
+                750,
+            ),
+            (
+                metric(
+                    "kafka_network_RequestMetrics_999thPercentile",
+                    &[("name", "LocalTimeMs")],
+                    &[4.0],
+                ),
+                999,
+            ),
+            (
+                metric(
+                    "kafka_network_requestmetrics_localtime_seconds",
+                    &[("quantile", "0.75")],
+                    &[0.004, f64::NAN],
+                ),
+                750,
+            ),
             (metric("", &[("name", "localtimems"), ("quantile", "0.75")], &[4.0]), 750),
             (metric("", &[("name", "localtime_seconds"), ("quantile", "0.75")], &[0.004]), 750),
         ] {
             assert_eq!(local_ms(&read(&[series]), permille), [4.0]);
         }
-        let buckets = ["+Inf", "8"].map(|upper| metric(&format!("{LOCAL}_bucket"), &[("le", upper)], &[100.0, 200.0]));
+        let buckets = ["+Inf", "8"]
+            .map(|upper| metric(&format!("{LOCAL}_bucket"), &[("le", upper)], &[100.0, 200.0]));
         assert_eq!(local_ms(&read(&buckets), 500), [4.0]);
     }
 
     #[test]
     fn of_two_spellings_of_a_quantile_the_higher_value_counts() {
-        let broker = read(&[metric(LOCAL, &[("quantile", "0.50")], &[1.0, 2.0]), metric(LOCAL, &[("quantile", "0.5")], &[9.0])]);
+        let broker = read(&[
+            metric(LOCAL, &[("quantile", "0.50")], &[1.0, 2.0]),
+            metric(LOCAL, &[("quantile", "0.5")], &[9.0]),
+        ]);
         assert_eq!(local_ms(&broker, 500), [9.0, 2.0]);
     }
 
@@ -297,23 +379,39 @@ mod tests {
     #[test]
     fn a_step_grid_yields_each_scrape_once_and_none_from_before_the_window() {
         let timer = metric(LOCAL, &[("quantile", "0.75")], &[1.0, 1.0, 90.0, 90.0, 90.0]);
-        let count = metric("kafka_network_requestmetrics_requests_total", &[], &[5.0, 5.0, 100.0, 100.0, 700.0]);
-        let metrics = RequestMetrics::read_window(&[timer, count], Window { start: Micros(0), end: Micros::from_secs(240) }, 60);
+        let count = metric(
+            "kafka_network_requestmetrics_requests_total",
+            &[],
+            &[5.0, 5.0, 100.0, 100.0, 700.0],
+        );
+        let metrics = RequestMetrics::read_window(
+            &[timer, count],
+            Window { start: Micros(0), end: Micros::from_secs(240) },
+            60,
+        );
         assert_eq!(metrics.by_broker["a"].scrapes, [120, 240].map(Micros::from_secs));
         assert_eq!(metrics.by_broker["a"].rate("Produce"), Some(5.0));
     }
 
     #[test]
     fn load_in_a_series_that_appears_mid_window_is_counted() {
-        let count = |version, values: &[f64]| metric("kafka_network_requestmetrics_requests_total", &[("version", version)], values);
+        let count = |version, values: &[f64]| {
+            metric("kafka_network_requestmetrics_requests_total", &[("version", version)], values)
+        };
         let mut new = count("7", &[0.0, 0.0, 120_000.0]);
         new.points.drain(..2);
-        let broker = read(&[metric(LOCAL, &[("quantile", "0.75")], &[1.0]), count("11", &[0.0, 300.0, 600.0]), new]);
+        let broker = read(&[
+            metric(LOCAL, &[("quantile", "0.75")], &[1.0]),
+            count("11", &[0.0, 300.0, 600.0]),
+            new,
+        ]);
         assert_eq!(broker.rate("Produce"), Some(1005.0));
     }
 
     fn handler_idle(exported: &[(&str, &[f64])]) -> (IdleKind, f64) {
-        let series = exported.iter().map(|(name, values)| metric(&format!("kafka_server_kafkarequesthandlerpool_{name}"), &[], values));
+        let series = exported.iter().map(|(name, values)| {
+            metric(&format!("kafka_server_kafkarequesthandlerpool_{name}"), &[], values)
+        });
         let idle = read(&series.collect::<Vec<_>>()).handler_idle.unwrap();
         (idle.kind, idle.trace.spread.middle)
     }
@@ -322,8 +420,15 @@ mod tests {
     fn magnitude_tells_an_idle_counter_from_a_gauge_of_the_same_name() {
         let name = "requesthandleravgidlepercent_total";
         assert_eq!(handler_idle(&[(name, &[5e9, 35e9])]), (IdleKind::Nanoseconds, 0.5));
-        assert_eq!(handler_idle(&[(name, &[0.9, 0.9])]), (IdleKind::MovingAverage { minutes: 1 }, 0.9));
-        for name in ["requesthandleravgidle_percent", "requesthandleravgidlepercent_meanrate", "requesthandleravgidlepercent"] {
+        assert_eq!(
+            handler_idle(&[(name, &[0.9, 0.9])]),
+            (IdleKind::MovingAverage { minutes: 1 }, 0.9)
+        );
+        for name in [
+            "requesthandleravgidle_percent",
+            "requesthandleravgidlepercent_meanrate",
+            "requesthandleravgidlepercent",
+        ] {
             assert_eq!(handler_idle(&[(name, &[0.93])]).0, IdleKind::UnknownAverage);
         }
     }
@@ -345,31 +450,70 @@ mod tests {
 
     #[test]
     fn the_default_format_has_queues_idle_times_and_requests_too() {
-        let bean = |kind: &str, name, label, values: &[f64]| metric(&format!("kafka_{kind}"), &[("name", name), label], values);
+        let bean = |kind: &str, name, label, values: &[f64]| {
+            metric(&format!("kafka_{kind}"), &[("name", name), label], values)
+        };
         let broker = read(&[
             bean("network_RequestChannel_Value", "RequestQueueSize", ("", ""), &[500.0]),
             bean("network_Processor_Value", "IdlePercent", ("networkProcessor", "3"), &[0.02]),
             bean("network_SocketServer_Value", "NetworkProcessorAvgIdlePercent", ("", ""), &[0.7]),
-            bean("server_KafkaRequestHandlerPool_OneMinuteRate", "RequestHandlerAvgIdlePercent", ("", ""), &[0.1]),
-            bean("server_KafkaRequestHandlerPool_MeanRate", "RequestHandlerAvgIdlePercent", ("", ""), &[0.9]),
-            bean("server_DelayedOperationPurgatory_Value", "PurgatorySize", ("delayedOperation", "Produce"), &[40.0]),
+            bean(
+                "server_KafkaRequestHandlerPool_OneMinuteRate",
+                "RequestHandlerAvgIdlePercent",
+                ("", ""),
+                &[0.1],
+            ),
+            bean(
+                "server_KafkaRequestHandlerPool_MeanRate",
+                "RequestHandlerAvgIdlePercent",
+                ("", ""),
+                &[0.9],
+            ),
+            bean(
+                "server_DelayedOperationPurgatory_Value",
+                "PurgatorySize",
+                ("delayedOperation", "Produce"),
+                &[40.0],
+            ),
             bean("network_RequestMetrics_Count", "RequestsPerSec", ("", ""), &[0.0, 600.0]),
             bean("network_RequestMetrics_Count", "TotalTimeMs", ("", ""), &[0.0, 600.0]),
             bean("controller_KafkaController_Value", "ActiveControllerCount", ("", ""), &[0.0]),
         ]);
         assert_eq!((broker.rate("Produce"), broker.is_controller), (Some(10.0), true));
-        assert_eq!((broker.network_idle[""].peak(), broker.network_idle["processor 3"].peak()), (0.7, 0.02));
-        assert_eq!((broker.request_queue.unwrap().peak(), broker.produce_purgatory.unwrap().peak()), (500.0, 40.0));
+        assert_eq!(
+            (broker.network_idle[""].peak(), broker.network_idle["processor 3"].peak()),
+            (0.7, 0.02)
+        );
+        assert_eq!(
+            (broker.request_queue.unwrap().peak(), broker.produce_purgatory.unwrap().peak()),
+            (500.0, 40.0)
+        );
         assert_eq!(broker.handler_idle.unwrap().trace.peak(), 0.1);
     }
 
     #[test]
     fn bitnami_names_are_recognised() {
         let broker = read(&[
-            metric("kafka_server_delayedoperationpurgatory_purgatorysize_produce_value", &[], &[40.0]),
-            metric("kafka_server_delayedoperationpurgatory_purgatorysize_fetch_value", &[], &[900.0]),
-            metric("kafka_network_processor_idlepercent_value", &[("network_processor", "0")], &[0.9]),
-            metric("kafka_network_processor_idlepercent_value", &[("network_processor", "1")], &[0.0]),
+            metric(
+                "kafka_server_delayedoperationpurgatory_purgatorysize_produce_value",
+                &[],
+                &[40.0],
+            ),
+            metric(
+                "kafka_server_delayedoperationpurgatory_purgatorysize_fetch_value",
+                &[],
+                &[900.0],
+            ),
+            metric(
+                "kafka_network_processor_idlepercent_value",
+                &[("network_processor", "0")],
+                &[0.9],
+            ),
+            metric(
+                "kafka_network_processor_idlepercent_value",
+                &[("network_processor", "1")],
+                &[0.0],
+            ),
         ]);
         assert_eq!(broker.produce_purgatory.unwrap().peak(), 40.0);
         assert_eq!(broker.network_idle.keys().collect::<Vec<_>>(), ["processor 0", "processor 1"]);

@@ -26,15 +26,27 @@ pub(super) struct Trace {
 
 impl Trace {
     fn new(samples: Vec<Sample>) -> Option<Self> {
-        let spread = Spread::weighted(samples.iter().map(|sample| (sample.value, sample.period.end.0 - sample.period.start.0)))?;
+        let spread = Spread::weighted(
+            samples
+                .iter()
+                .map(|sample| (sample.value, sample.period.end.0 - sample.period.start.0)),
+        )?;
         Some(Self { samples, spread })
     }
 
     pub(super) fn from_gauge(points: &Points) -> Option<Self> {
-        let shortest_gap = pairs(points).map(|(period, _, _)| period.end.0 - period.start.0).min().unwrap_or(1);
+        let shortest_gap =
+            pairs(points).map(|(period, _, _)| period.end.0 - period.start.0).min().unwrap_or(1);
         let (&end, &value) = points.first_key_value()?;
-        let first = Sample { period: Window { start: Micros(end.0.saturating_sub(shortest_gap)), end }, value };
-        Self::new(std::iter::once(first).chain(pairs(points).map(|(period, _, value)| Sample { period, value })).collect())
+        let first = Sample {
+            period: Window { start: Micros(end.0.saturating_sub(shortest_gap)), end },
+            value,
+        };
+        Self::new(
+            std::iter::once(first)
+                .chain(pairs(points).map(|(period, _, value)| Sample { period, value }))
+                .collect(),
+        )
     }
 
     /// The per-second rates of a counter, over periods long enough for the step not to distort them. No period spans a reset.
@@ -48,7 +60,10 @@ impl Trace {
                 let secs = secs_between(from.0, to.0);
                 let is_complete = secs >= shortest && secs_between(to.0, last.0) >= shortest;
                 if is_complete || to.0 == last.0 && secs >= shortest / 2.0 {
-                    samples.push(Sample { period: Window { start: from.0, end: to.0 }, value: (to.1 - from.1) / secs });
+                    samples.push(Sample {
+                        period: Window { start: from.0, end: to.0 },
+                        value: (to.1 - from.1) / secs,
+                    });
                     from = to;
                 }
             }
@@ -71,7 +86,10 @@ pub(super) fn secs_between(start: Micros, end: Micros) -> f64 {
 
 /// Each period between two consecutive points, with the values at its start and end.
 fn pairs(points: &Points) -> impl Iterator<Item = (Window, f64, f64)> {
-    points.iter().zip(points.iter().skip(1)).map(|((&start, &before), (&end, &after))| (Window { start, end }, before, after))
+    points
+        .iter()
+        .zip(points.iter().skip(1))
+        .map(|((&start, &before), (&end, &after))| (Window { start, end }, before, after))
 }
 
 /// The times at which at least one series has a new value. At any other time the source repeated an earlier scrape.
@@ -79,7 +97,11 @@ pub(super) fn find_changes<'a>(series: impl Iterator<Item = &'a Points>) -> BTre
     let mut times = BTreeSet::new();
     for points in series {
         times.extend(points.keys().next());
-        times.extend(pairs(points).filter(|(_, before, after)| before.to_bits() != after.to_bits()).map(|(period, _, _)| period.end));
+        times.extend(
+            pairs(points)
+                .filter(|(_, before, after)| before.to_bits() != after.to_bits())
+                .map(|(period, _, _)| period.end),
+        );
     }
     times
 }
@@ -93,7 +115,10 @@ pub(super) fn merge(into: &mut Points, points: &Points, combine: fn(f64, f64) ->
 
 /// The time of the first sample after the counter's last reset.
 pub(super) fn find_reset(points: &Points) -> Option<Micros> {
-    pairs(points).filter(|(_, before, after)| after < before).map(|(period, _, _)| period.end).last()
+    pairs(points)
+        .filter(|(_, before, after)| after < before)
+        .map(|(period, _, _)| period.end)
+        .last()
 }
 
 /// A counter over a whole window.
@@ -107,8 +132,11 @@ pub(super) struct Counter {
 impl Counter {
     /// `None` for fewer than two points. After a reset the counter is taken to have started from zero.
     pub(super) fn new(points: &Points) -> Option<Self> {
-        let ((&start, &first), (&end, &last)) = (points.first_key_value()?, points.last_key_value()?);
-        let increase: f64 = pairs(points).map(|(_, before, after)| if after >= before { after - before } else { after }).sum();
+        let ((&start, &first), (&end, &last)) =
+            (points.first_key_value()?, points.last_key_value()?);
+        let increase: f64 = pairs(points)
+            .map(|(_, before, after)| if after >= before { after - before } else { after })
+            .sum();
         (end > start).then(|| Self { first, last, per_sec: increase / secs_between(start, end) })
     }
 }
@@ -121,14 +149,22 @@ pub(super) fn estimate_quantile(buckets: &[(f64, Points)], quantile: f64) -> Poi
         for (upper, counts) in buckets {
             let count = counts.get(&period.end)? - counts.get(&period.start)?;
             if count >= rank {
-                return Some(if upper.is_finite() { lower + (upper - lower) * (rank - below) / (count - below) } else { lower });
+                return Some(if upper.is_finite() {
+                    lower + (upper - lower) * (rank - below) / (count - below)
+                } else {
+                    lower
+                });
             }
             (lower, below) = (*upper, count);
         }
         None
     };
     let active = pairs(totals).filter(|(_, before, after)| after > before);
-    active.filter_map(|(period, before, after)| Some((period.end, estimate(period, quantile * (after - before))?))).collect()
+    active
+        .filter_map(|(period, before, after)| {
+            Some((period.end, estimate(period, quantile * (after - before))?))
+        })
+        .collect()
 }
 
 #[cfg(test)]

@@ -37,7 +37,8 @@ impl Spread {
 
     /// Weights each value by its duration. Scrapes fail under load, so an unweighted median would favour the healthy part of a window.
     pub(super) fn weighted(values: impl Iterator<Item = (f64, i64)>) -> Option<Self> {
-        let mut values: Vec<(f64, i128)> = values.map(|(value, weight)| (value, weight.into())).collect();
+        let mut values: Vec<(f64, i128)> =
+            values.map(|(value, weight)| (value, weight.into())).collect();
         values.sort_by(|one, other| one.0.total_cmp(&other.0));
         let total: i128 = values.iter().map(|(_, weight)| weight).sum();
         let mut seen = 0;
@@ -51,7 +52,12 @@ impl Spread {
     }
 
     pub(super) fn scale(self, factor: f64) -> Self {
-        Self { middle: self.middle * factor, low: self.low * factor, high: self.high * factor, readings: self.readings }
+        Self {
+            middle: self.middle * factor,
+            low: self.low * factor,
+            high: self.high * factor,
+            readings: self.readings,
+        }
     }
 
     /// Whether the other median exceeds this range by both [`RISE_FACTOR`] and `step`.
@@ -75,18 +81,28 @@ pub(super) enum Change {
 
 /// Compares p75 (or the nearest percentile that both windows have), then the tail. Returns the deciding percentile and its change.
 pub(super) fn find_change(healthy: &Percentiles, incident: &Percentiles) -> Option<(u16, Change)> {
-    let shared = healthy.iter().filter_map(|(permille, before)| Some((*permille, before.spread, incident.get(permille)?.spread)));
+    let shared = healthy.iter().filter_map(|(permille, before)| {
+        Some((*permille, before.spread, incident.get(permille)?.spread))
+    });
     let shared: Vec<(u16, Spread, Spread)> = shared.collect();
-    let (body, before, after) = *shared.iter().find(|(permille, ..)| *permille >= P75).or(shared.last())?;
+    let (body, before, after) =
+        *shared.iter().find(|(permille, ..)| *permille >= P75).or(shared.last())?;
     if before.is_below(&after, ROUNDING_MS) {
         return Some((body, Change::Rose));
     }
-    let tails = [(shared.iter().rfind(|(permille, ..)| *permille <= P99), TAIL_FACTOR), (shared.last(), EXTREME_TAIL_FACTOR)];
+    let tails = [
+        (shared.iter().rfind(|(permille, ..)| *permille <= P99), TAIL_FACTOR),
+        (shared.last(), EXTREME_TAIL_FACTOR),
+    ];
     let risen_tail = tails.into_iter().find_map(|(tail, factor)| {
         let (permille, before, after) = *tail?;
-        (permille > body && after.middle > factor * before.high.max(ROUNDING_MS)).then_some((permille, Change::TailRose))
+        (permille > body && after.middle > factor * before.high.max(ROUNDING_MS))
+            .then_some((permille, Change::TailRose))
     });
-    risen_tail.or(Some((body, if after.is_below(&before, ROUNDING_MS) { Change::Fell } else { Change::Unchanged })))
+    risen_tail.or(Some((
+        body,
+        if after.is_below(&before, ROUNDING_MS) { Change::Fell } else { Change::Unchanged },
+    )))
 }
 
 #[cfg(test)]
@@ -101,7 +117,10 @@ mod tests {
 
     #[test]
     fn the_median_is_a_sampled_value() {
-        assert_eq!(spread(&[4.0, 1.0, 9.0, 2.0]), Spread { middle: 2.0, low: 1.0, high: 9.0, readings: 4 });
+        assert_eq!(
+            spread(&[4.0, 1.0, 9.0, 2.0]),
+            Spread { middle: 2.0, low: 1.0, high: 9.0, readings: 4 }
+        );
         assert_eq!(Spread::of(std::iter::empty()), None);
     }
 
@@ -118,9 +137,13 @@ mod tests {
 
     #[test]
     fn a_spike_in_the_healthy_window_does_not_hide_a_stall() {
-        let healthy = |outliers: usize| spread(&[vec![1.0; 16 - outliers], vec![900.0; outliers]].concat());
+        let healthy =
+            |outliers: usize| spread(&[vec![1.0; 16 - outliers], vec![900.0; outliers]].concat());
         let stalled = spread(&[800.0; 16]);
-        assert!(healthy(1).is_below(&stalled, ROUNDING_MS) && healthy(3).is_below(&stalled, ROUNDING_MS));
+        assert!(
+            healthy(1).is_below(&stalled, ROUNDING_MS)
+                && healthy(3).is_below(&stalled, ROUNDING_MS)
+        );
         // A quarter of the window is no longer an outlier.
         assert!(!healthy(4).is_below(&stalled, ROUNDING_MS));
         assert!(spread(&[vec![0.9; 15], vec![0.0]].concat()).is_above(&spread(&[0.02; 16]), 0.1));
@@ -133,14 +156,25 @@ mod tests {
     }
 
     fn percentiles(steps: &[(u16, f64)]) -> Percentiles {
-        steps.iter().map(|(permille, value)| (*permille, Trace { samples: Vec::new(), spread: spread(&[*value]) })).collect()
+        steps
+            .iter()
+            .map(|(permille, value)| {
+                (*permille, Trace { samples: Vec::new(), spread: spread(&[*value]) })
+            })
+            .collect()
     }
 
     #[test]
     fn p75_decides_or_else_the_nearest_shared_percentile() {
         let healthy = percentiles(&[(500, 1.0), (750, 2.0), (990, 8.0)]);
-        assert_eq!(find_change(&healthy, &percentiles(&[(500, 1.0), (750, 60.0), (990, 9.0)])), Some((750, Change::Rose)));
-        assert_eq!(find_change(&healthy, &percentiles(&[(500, 90.0), (990, 90.0)])), Some((990, Change::Rose)));
+        assert_eq!(
+            find_change(&healthy, &percentiles(&[(500, 1.0), (750, 60.0), (990, 9.0)])),
+            Some((750, Change::Rose))
+        );
+        assert_eq!(
+            find_change(&healthy, &percentiles(&[(500, 90.0), (990, 90.0)])),
+            Some((990, Change::Rose))
+        );
         assert_eq!(find_change(&healthy, &percentiles(&[(500, 90.0)])), Some((500, Change::Rose)));
         assert_eq!(find_change(&healthy, &percentiles(&[(950, 90.0)])), None);
     }
@@ -148,8 +182,14 @@ mod tests {
     #[test]
     fn a_tail_alone_counts_from_twice_as_much() {
         let healthy = percentiles(&[(750, 2.0), (990, 8.0)]);
-        assert_eq!(find_change(&healthy, &percentiles(&[(750, 2.0), (990, 15.0)])), Some((750, Change::Unchanged)));
-        assert_eq!(find_change(&healthy, &percentiles(&[(750, 2.0), (990, 17.0)])), Some((990, Change::TailRose)));
+        assert_eq!(
+            find_change(&healthy, &percentiles(&[(750, 2.0), (990, 15.0)])),
+            Some((750, Change::Unchanged))
+        );
+        assert_eq!(
+            find_change(&healthy, &percentiles(&[(750, 2.0), (990, 17.0)])),
+            Some((990, Change::TailRose))
+        );
     }
 
     #[test]

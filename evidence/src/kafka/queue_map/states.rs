@@ -37,7 +37,11 @@ impl State {
     }
 
     pub(super) fn format_figures(&self) -> String {
-        self.figures.iter().map(|(value, label)| format!("{value} {label}")).collect::<Vec<_>>().join(", ")
+        self.figures
+            .iter()
+            .map(|(value, label)| format!("{value} {label}"))
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     fn mark_unproven(self, why: &str) -> Self {
@@ -81,12 +85,19 @@ impl States {
 
     /// One state per column of the map, where the network threads appear at both ends.
     pub(super) fn to_columns(&self) -> Vec<State> {
-        let sending = State { why: "The same threads as on the left.".to_owned(), ..self.network.clone() };
+        let sending =
+            State { why: "The same threads as on the left.".to_owned(), ..self.network.clone() };
         self.list().into_iter().map(|(_, state)| state.clone()).chain([sending]).collect()
     }
 
     pub(super) fn withdraw(&mut self, qualifier: Qualifier) {
-        for state in [&mut self.network, &mut self.request_queue, &mut self.handlers, &mut self.purgatory, &mut self.response_queue] {
+        for state in [
+            &mut self.network,
+            &mut self.request_queue,
+            &mut self.handlers,
+            &mut self.purgatory,
+            &mut self.response_queue,
+        ] {
             if matches!(state.tag, Some(Tag::Moved | Tag::Still)) {
                 (state.tag, state.qualifier) = (Some(Tag::Unproven), Some(qualifier));
             }
@@ -99,10 +110,16 @@ impl Comparison<'_> {
         let (healthy, incident) = (self.healthy, self.incident);
         States {
             network: self.compare_network(),
-            request_queue: self.compare_queue(healthy.request_queue.as_ref(), incident.request_queue.as_ref()),
+            request_queue: self
+                .compare_queue(healthy.request_queue.as_ref(), incident.request_queue.as_ref()),
             handlers: self.compare_handlers(),
-            purgatory: compare_lengths(healthy.produce_purgatory.as_ref(), incident.produce_purgatory.as_ref(), "Produce waiting"),
-            response_queue: self.compare_queue(healthy.response_queue.as_ref(), incident.response_queue.as_ref()),
+            purgatory: compare_lengths(
+                healthy.produce_purgatory.as_ref(),
+                incident.produce_purgatory.as_ref(),
+                "Produce waiting",
+            ),
+            response_queue: self
+                .compare_queue(healthy.response_queue.as_ref(), incident.response_queue.as_ref()),
         }
     }
 
@@ -116,19 +133,30 @@ impl Comparison<'_> {
     }
 
     fn compare_network(&self) -> State {
-        let highs = self.all_brokers().flat_map(|broker| broker.network_idle.values()).map(|idle| idle.spread.high);
+        let highs = self
+            .all_brokers()
+            .flat_map(|broker| broker.network_idle.values())
+            .map(|idle| idle.spread.high);
         let unit = share_unit(highs, MAX_PROCESSOR_IDLE);
-        let listeners: BTreeSet<&String> = self.healthy.network_idle.keys().chain(self.incident.network_idle.keys()).collect();
-        let mut states: Vec<State> = listeners.into_iter().map(|listener| self.compare_listener(listener, unit)).collect();
+        let listeners: BTreeSet<&String> =
+            self.healthy.network_idle.keys().chain(self.incident.network_idle.keys()).collect();
+        let mut states: Vec<State> =
+            listeners.into_iter().map(|listener| self.compare_listener(listener, unit)).collect();
         states.sort_by_key(|state| (!state.moved(), state.tag == Some(Tag::Unproven)));
-        let figures = states.iter().take(MAX_LISTENERS).flat_map(|state| state.figures.clone()).collect();
+        let figures =
+            states.iter().take(MAX_LISTENERS).flat_map(|state| state.figures.clone()).collect();
         State { figures, ..states.into_iter().next().unwrap_or_default() }
     }
 
     fn compare_listener(&self, listener: &str, unit: f64) -> State {
-        let idle = [self.healthy, self.incident].map(|broker| broker.network_idle.get(listener).map(|idle| idle.spread.scale(unit)));
+        let idle = [self.healthy, self.incident]
+            .map(|broker| broker.network_idle.get(listener).map(|idle| idle.spread.scale(unit)));
         let is_average = listener.is_empty();
-        let state = compare_idle(idle, IDLE_STEP, &format!("idle, {}", if is_average { "all listeners" } else { listener }));
+        let state = compare_idle(
+            idle,
+            IDLE_STEP,
+            &format!("idle, {}", if is_average { "all listeners" } else { listener }),
+        );
         let is_unchanged = state.tag == Some(Tag::Still);
         if self.is_controller() && (is_average || is_unchanged && listener.starts_with(NUMBERED)) {
             state.mark_unproven("This node is also a controller, so these may be the controller's threads. Export idle time by listener.")
@@ -141,9 +169,15 @@ impl Comparison<'_> {
 
     fn compare_queue(&self, healthy: Option<&Trace>, incident: Option<&Trace>) -> State {
         let state = compare_lengths(healthy, incident, "length");
-        if self.is_controller() && state.tag.is_some() && [healthy, incident].into_iter().flatten().all(|queue| queue.spread.high == 0.0) {
-            let unverified = State { figures: vec![("0?".to_owned(), "length".to_owned())], ..state };
-            return unverified.mark_unproven("This node is also a controller, so this may be the controller's empty queue.");
+        if self.is_controller()
+            && state.tag.is_some()
+            && [healthy, incident].into_iter().flatten().all(|queue| queue.spread.high == 0.0)
+        {
+            let unverified =
+                State { figures: vec![("0?".to_owned(), "length".to_owned())], ..state };
+            return unverified.mark_unproven(
+                "This node is also a controller, so this may be the controller's empty queue.",
+            );
         }
         state
     }
@@ -154,16 +188,24 @@ impl Comparison<'_> {
             return 1.0;
         }
         let all = self.all_brokers().filter_map(|broker| broker.handler_idle.as_ref());
-        share_unit(all.filter(|other| other.kind == idle.kind).map(|other| other.trace.spread.high), MAX_HANDLER_IDLE)
+        share_unit(
+            all.filter(|other| other.kind == idle.kind).map(|other| other.trace.spread.high),
+            MAX_HANDLER_IDLE,
+        )
     }
 
     fn compare_handlers(&self) -> State {
         let both = [self.healthy, self.incident].map(|broker| broker.handler_idle.as_ref());
-        let ratios = both.map(|idle| idle.map(|idle| idle.trace.spread.scale(self.handler_unit(idle))));
+        let ratios =
+            both.map(|idle| idle.map(|idle| idle.trace.spread.scale(self.handler_unit(idle))));
         let has_two_pools = ratios.iter().flatten().any(|ratio| ratio.middle > TWO_POOLS);
-        let state = compare_idle(ratios, if has_two_pools { 2.0 * IDLE_STEP } else { IDLE_STEP }, "idle");
-        if !state.moved() && both.iter().flatten().any(|idle| idle.kind == IdleKind::UnknownAverage) {
-            state.mark_unproven("This may be an average since the process started. Export the one-minute rate.")
+        let state =
+            compare_idle(ratios, if has_two_pools { 2.0 * IDLE_STEP } else { IDLE_STEP }, "idle");
+        if !state.moved() && both.iter().flatten().any(|idle| idle.kind == IdleKind::UnknownAverage)
+        {
+            state.mark_unproven(
+                "This may be an average since the process started. Export the one-minute rate.",
+            )
         } else if has_two_pools {
             State { why: "Sum of the broker's and the controller's pool: 2 is idle, and 1 can be saturated.".to_owned(), ..state }
         } else {
@@ -176,10 +218,17 @@ fn compare_idle([healthy, incident]: [Option<Spread>; 2], step: f64, label: &str
     let (tag, qualifier) = match (healthy, incident) {
         (None, None) => return State::default(),
         (Some(healthy), Some(incident)) if healthy.is_above(&incident, step) => (Tag::Moved, None),
-        (Some(healthy), Some(incident)) => (Tag::Still, incident.is_above(&healthy, step).then_some(Qualifier::MoreIdle)),
+        (Some(healthy), Some(incident)) => {
+            (Tag::Still, incident.is_above(&healthy, step).then_some(Qualifier::MoreIdle))
+        }
         _ => (Tag::OneWindow, None),
     };
-    State { figures: vec![(format_medians([healthy, incident], 2), label.to_owned())], tag: Some(tag), qualifier, why: String::new() }
+    State {
+        figures: vec![(format_medians([healthy, incident], 2), label.to_owned())],
+        tag: Some(tag),
+        qualifier,
+        why: String::new(),
+    }
 }
 
 fn compare_lengths(healthy: Option<&Trace>, incident: Option<&Trace>, label: &str) -> State {
@@ -187,7 +236,9 @@ fn compare_lengths(healthy: Option<&Trace>, incident: Option<&Trace>, label: &st
     let (tag, qualifier) = match spreads {
         [None, None] => return State::default(),
         [Some(healthy), Some(incident)] if healthy.is_below(&incident, 1.0) => (Tag::Moved, None),
-        [Some(healthy), Some(incident)] => (Tag::Still, incident.is_below(&healthy, 1.0).then_some(Qualifier::Fell)),
+        [Some(healthy), Some(incident)] => {
+            (Tag::Still, incident.is_below(&healthy, 1.0).then_some(Qualifier::Fell))
+        }
         _ => (Tag::OneWindow, None),
     };
     let mut figures = vec![(format_medians(spreads, 0), label.to_owned())];
@@ -196,5 +247,12 @@ fn compare_lengths(healthy: Option<&Trace>, incident: Option<&Trace>, label: &st
 }
 
 fn format_medians(spreads: [Option<Spread>; 2], decimals: usize) -> String {
-    spreads.map(|spread| spread.map_or_else(|| "no data".to_owned(), |spread| format!("{:.decimals$}", spread.middle))).join(" \u{2192} ")
+    spreads
+        .map(|spread| {
+            spread.map_or_else(
+                || "no data".to_owned(),
+                |spread| format!("{:.decimals$}", spread.middle),
+            )
+        })
+        .join(" \u{2192} ")
 }

@@ -50,12 +50,19 @@ impl BrokerSamples {
     /// The incident window's sample count: `6 of about 19`.
     pub fn format_count(&self) -> String {
         let expected = self.expected.filter(|expected| *expected > self.incident);
-        expected.map_or_else(|| self.incident.to_string(), |expected| format!("{} of about {expected}", self.incident))
+        expected.map_or_else(
+            || self.incident.to_string(),
+            |expected| format!("{} of about {expected}", self.incident),
+        )
     }
 }
 
 /// Summarizes the shown broker. `other` is the worst affected among the rest. `None` if there is nothing to report about any broker.
-pub(super) fn summarize(shown: &Assessment<'_>, conclusion: &Conclusion, other: Option<&Assessment<'_>>) -> Option<Summary> {
+pub(super) fn summarize(
+    shown: &Assessment<'_>,
+    conclusion: &Conclusion,
+    other: Option<&Assessment<'_>>,
+) -> Option<Summary> {
     Some(match conclusion {
         Conclusion::NoBaseline => Summary::new(
             "There is no healthy window to compare with.",
@@ -67,45 +74,76 @@ pub(super) fn summarize(shown: &Assessment<'_>, conclusion: &Conclusion, other: 
                 (None, SampleShortfall::TooFewHealthySamples) => "Choose a longer or different healthy window.".to_owned(),
                 (None, _) => "No better window was found nearby. Choose another window, or select a broker to see its result.".to_owned(),
             };
-            Summary::new("Not enough data.", format!("{} {next}", describe_shortfall(&shown.count_samples(), *shortfall)))
+            Summary::new(
+                "Not enough data.",
+                format!("{} {next}", describe_shortfall(&shown.count_samples(), *shortfall)),
+            )
         }
-        Conclusion::NoTimers => Summary::new("The reading has no request timers, so no stage can be named.", list_measurements(shown)),
+        Conclusion::NoTimers => Summary::new(
+            "The reading has no request timers, so no stage can be named.",
+            list_measurements(shown),
+        ),
         Conclusion::Restarted { at } => Summary::new(
             format!("Restarted at about {} UTC.", at.day_time()),
             "A broker that is starting up is not compared with its healthy window.",
         ),
         Conclusion::LeftOver(slow) => Summary::new(
             "Percentiles are still high, but show no new slow requests in this window.",
-            format!("{} Kafka's percentiles stay high for minutes after load ends. Read an earlier window.", describe_stage(slow)),
+            format!(
+                "{} Kafka's percentiles stay high for minutes after load ends. Read an earlier window.",
+                describe_stage(slow)
+            ),
         ),
-        Conclusion::Confirmed(slow) => Summary::new(describe_bottleneck(slow.stage, &shown.rows), list_measurements(shown)),
+        Conclusion::Confirmed(slow) => {
+            Summary::new(describe_bottleneck(slow.stage, &shown.rows), list_measurements(shown))
+        }
         Conclusion::Unconfirmed(slow) => summarize_unconfirmed(shown, slow.stage),
-        Conclusion::NoSlowStage => return summarize_uncompared(&shown.rows).or_else(|| other.map(summarize_other)),
+        Conclusion::NoSlowStage => {
+            return summarize_uncompared(&shown.rows).or_else(|| other.map(summarize_other));
+        }
     })
 }
 
 fn describe_shortfall(samples: &BrokerSamples, shortfall: SampleShortfall) -> String {
     let (broker, count) = (&samples.broker, samples.format_count());
     match shortfall {
-        SampleShortfall::NoSamples => format!("{broker} has no samples in the incident window: it was down, or its scrapes failed."),
+        SampleShortfall::NoSamples => format!(
+            "{broker} has no samples in the incident window: it was down, or its scrapes failed."
+        ),
         SampleShortfall::TooFewSamples => {
-            format!("Samples of {broker} in the incident window: {count}; at least {MIN_SAMPLES} are needed.")
+            format!(
+                "Samples of {broker} in the incident window: {count}; at least {MIN_SAMPLES} are needed."
+            )
         }
         SampleShortfall::TooFewHealthySamples => {
-            format!("Samples of {broker} in the healthy window: {}; at least {MIN_SAMPLES} are needed.", samples.healthy)
+            format!(
+                "Samples of {broker} in the healthy window: {}; at least {MIN_SAMPLES} are needed.",
+                samples.healthy
+            )
         }
-        SampleShortfall::ShortSpan => format!("The samples of {broker} ({count}) span less than half of the incident window."),
+        SampleShortfall::ShortSpan => {
+            format!("The samples of {broker} ({count}) span less than half of the incident window.")
+        }
         SampleShortfall::StoppedReporting => {
-            format!("{broker} has no samples in the last {} s of the incident window.", samples.age_secs.unwrap_or_default())
+            format!(
+                "{broker} has no samples in the last {} s of the incident window.",
+                samples.age_secs.unwrap_or_default()
+            )
         }
-        SampleShortfall::BriefEpisode(period) => format!("{broker} was busy or slow in too few of its samples, during {}.", period.text()),
+        SampleShortfall::BriefEpisode(period) => format!(
+            "{broker} was busy or slow in too few of its samples, during {}.",
+            period.text()
+        ),
     }
 }
 
 fn describe_bottleneck(stage: Stage, rows: &[RequestRow]) -> &'static str {
-    let has_slow_handlers = rows.iter().filter_map(|row| row.cell(Stage::Local)).any(|cell| cell.verdict.moved());
+    let has_slow_handlers =
+        rows.iter().filter_map(|row| row.cell(Stage::Local)).any(|cell| cell.verdict.moved());
     match stage {
-        Stage::RequestQueue if has_slow_handlers => "Requests get stuck before the handlers, and the handlers are slow too.",
+        Stage::RequestQueue if has_slow_handlers => {
+            "Requests get stuck before the handlers, and the handlers are slow too."
+        }
         Stage::RequestQueue => "Requests wait for a free handler.",
         Stage::Local => "The handlers themselves take longer.",
         Stage::Remote => "Requests wait in the purgatory.",
@@ -116,62 +154,116 @@ fn describe_bottleneck(stage: Stage, rows: &[RequestRow]) -> &'static str {
 
 fn describe_stage(slow: &SlowStage) -> String {
     let (before, after) = (format_duration(slow.healthy_ms), format_duration(slow.incident_ms));
-    format!("{} {} {}: {before} \u{2192} {after}.", slow.request, name_stage(slow.stage), format_percentile(slow.permille))
+    format!(
+        "{} {} {}: {before} \u{2192} {after}.",
+        slow.request,
+        name_stage(slow.stage),
+        format_percentile(slow.permille)
+    )
 }
 
 /// The first slow stage of each request type, handler time where it rose too, every state that got worse, and the sample counts.
 fn list_measurements(shown: &Assessment<'_>) -> String {
     let mut stages = shown.comparison.list_slow_stages(&shown.rows);
-    let slow_handlers = shown.rows.iter().find(|row| row.cell(Stage::Local).is_some_and(|cell| cell.verdict == Verdict::Agrees));
-    stages.extend(slow_handlers.and_then(|row| shown.comparison.measure(&row.request, Stage::Local)));
+    let slow_handlers = shown
+        .rows
+        .iter()
+        .find(|row| row.cell(Stage::Local).is_some_and(|cell| cell.verdict == Verdict::Agrees));
+    stages
+        .extend(slow_handlers.and_then(|row| shown.comparison.measure(&row.request, Stage::Local)));
     let worse = shown.states.list().into_iter().filter(|(_, state)| state.moved());
-    let states = worse.filter_map(|(name, state)| state.figures.first().map(|(value, label)| format!("{name} ({label}): {value}.")));
+    let states = worse.filter_map(|(name, state)| {
+        state.figures.first().map(|(value, label)| format!("{name} ({label}): {value}."))
+    });
     let samples = shown.count_samples();
-    let samples = format!("Samples: {} in the incident window, {} in the healthy window.", samples.format_count(), samples.healthy);
+    let samples = format!(
+        "Samples: {} in the incident window, {} in the healthy window.",
+        samples.format_count(),
+        samples.healthy
+    );
     stages.iter().map(describe_stage).chain(states).chain([samples]).collect::<Vec<_>>().join(" ")
 }
 
 fn summarize_unconfirmed(shown: &Assessment<'_>, stage: Stage) -> Summary {
-    let against = shown.neighbours.iter().filter(|signal| signal.verdict == Agreement::DoesNotAgree);
+    let against =
+        shown.neighbours.iter().filter(|signal| signal.verdict == Agreement::DoesNotAgree);
     let against = against.map(|signal| signal.signal.as_str()).collect::<Vec<_>>().join("; ");
     let (stage, measurements) = (name_stage(stage), list_measurements(shown));
     if against.is_empty() {
-        return Summary::new(format!("Unconfirmed: {stage} rose, but no second metric supports it."), measurements);
+        return Summary::new(
+            format!("Unconfirmed: {stage} rose, but no second metric supports it."),
+            measurements,
+        );
     }
-    Summary::new(format!("Metrics disagree about the rise in {stage}."), format!("Contradicted by: {against}. {measurements}"))
+    Summary::new(
+        format!("Metrics disagree about the rise in {stage}."),
+        format!("Contradicted by: {against}. {measurements}"),
+    )
 }
 
 fn summarize_other(other: &Assessment<'_>) -> Summary {
     let broker = other.comparison.broker;
-    let symptom =
-        if other.delay_ms > 0.0 { format!("requests take longer on {broker}") } else { format!("{broker} completed no Produce requests") };
-    Summary::new(format!("No stage is slower here, but {symptom}."), format!("Select {broker} to see its stages."))
+    let symptom = if other.delay_ms > 0.0 {
+        format!("requests take longer on {broker}")
+    } else {
+        format!("{broker} completed no Produce requests")
+    };
+    Summary::new(
+        format!("No stage is slower here, but {symptom}."),
+        format!("Select {broker} to see its stages."),
+    )
 }
 
 /// Covers the cases in which "no stage is slower" would mislead, because timers did not run or could not be compared.
 fn summarize_uncompared(rows: &[RequestRow]) -> Option<Summary> {
-    let is_continuous = |row: &RequestRow| row.request == "Produce" || row.request.starts_with("Fetch");
-    let any_compared = rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_compared() || cell.verdict == Verdict::ByDesign);
-    let is_stopped =
-        |row: &&RequestRow| (is_continuous(row) || !any_compared) && row.cells.iter().any(|cell| cell.verdict == Verdict::Stale);
-    let stopped = rows.iter().filter(is_stopped).map(|row| row.request.as_str()).collect::<Vec<_>>().join(" or ");
+    let is_continuous =
+        |row: &RequestRow| row.request == "Produce" || row.request.starts_with("Fetch");
+    let any_compared = rows
+        .iter()
+        .flat_map(|row| &row.cells)
+        .any(|cell| cell.is_compared() || cell.verdict == Verdict::ByDesign);
+    let is_stopped = |row: &&RequestRow| {
+        (is_continuous(row) || !any_compared)
+            && row.cells.iter().any(|cell| cell.verdict == Verdict::Stale)
+    };
+    let stopped = rows
+        .iter()
+        .filter(is_stopped)
+        .map(|row| row.request.as_str())
+        .collect::<Vec<_>>()
+        .join(" or ");
     if !stopped.is_empty() {
         let headline = format!("In one of the windows no {stopped} request was answered.");
-        return Some(Summary::new(headline, "Kafka updates its timers only when a request completes."));
+        return Some(Summary::new(
+            headline,
+            "Kafka updates its timers only when a request completes.",
+        ));
     }
-    (!any_compared)
-        .then(|| Summary::new("Nothing could be compared.", "No timer of this broker is in both windows. Read both windows again."))
+    (!any_compared).then(|| {
+        Summary::new(
+            "Nothing could be compared.",
+            "No timer of this broker is in both windows. Read both windows again.",
+        )
+    })
 }
 
 /// With no slow stage, compares what clients measured with the broker's total time.
-pub(super) fn summarize_unchanged(shown: &Assessment<'_>, client: Option<&ClientLatency>) -> Summary {
+pub(super) fn summarize_unchanged(
+    shown: &Assessment<'_>,
+    client: Option<&ClientLatency>,
+) -> Summary {
     let totals = shown.rows.iter().filter(|row| row.total.is_compared());
-    let totals: Vec<String> = totals.filter_map(|row| Some(format!("{} {}", row.request, row.total.figures.first()?))).collect();
-    let totals = if totals.is_empty() { "not in both windows".to_owned() } else { totals.join(", ") };
+    let totals: Vec<String> = totals
+        .filter_map(|row| Some(format!("{} {}", row.request, row.total.figures.first()?)))
+        .collect();
+    let totals =
+        if totals.is_empty() { "not in both windows".to_owned() } else { totals.join(", ") };
     let measurements = format!("TotalTimeMs: {totals}. {}", list_measurements(shown));
     let Some(client) = client else { return Summary::new(NO_CHANGE, measurements) };
     let headline = match (client.moved(), has_slower_total(&shown.rows)) {
-        (Some(true), Some(false)) if client.few_moved() => "A few clients wait longer, outside the broker's timers.",
+        (Some(true), Some(false)) if client.few_moved() => {
+            "A few clients wait longer, outside the broker's timers."
+        }
         (Some(true), Some(false)) => "Clients wait longer, outside the broker's timers.",
         _ => NO_CHANGE,
     };
@@ -181,23 +273,44 @@ pub(super) fn summarize_unchanged(shown: &Assessment<'_>, client: Option<&Client
 /// Caveats about the other brokers, then about the shown one.
 pub(super) fn list_remarks(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> Vec<String> {
     let comparison = shown.comparison;
-    let mut remarks: Vec<String> =
-        brokers.iter().filter(|other| other.comparison.broker != comparison.broker).filter_map(describe_caveat).collect();
+    let mut remarks: Vec<String> = brokers
+        .iter()
+        .filter(|other| other.comparison.broker != comparison.broker)
+        .filter_map(describe_caveat)
+        .collect();
     if let Some(at) = comparison.healthy.counter_reset {
-        remarks.push(format!("{} restarted in the healthy window, at about {} UTC.", comparison.broker, at.day_time()));
+        remarks.push(format!(
+            "{} restarted in the healthy window, at about {} UTC.",
+            comparison.broker,
+            at.day_time()
+        ));
     }
-    if shown.conclusion.slow_stage().and_then(|slow| comparison.trace_of(slow)).is_some_and(never_rises) && !shown.states.handlers.moved() {
+    if shown
+        .conclusion
+        .slow_stage()
+        .and_then(|slow| comparison.trace_of(slow))
+        .is_some_and(never_rises)
+        && !shown.states.handlers.moved()
+    {
         remarks.push("The slow percentile never rose during this window, so it may be left over from earlier load.".to_owned());
     }
     for row in &shown.rows {
-        if let (Some(healthy), Some(incident)) = (comparison.healthy.rate(&row.request), comparison.incident.rate(&row.request))
+        if let (Some(healthy), Some(incident)) =
+            (comparison.healthy.rate(&row.request), comparison.incident.rate(&row.request))
             && healthy.min(incident) > 0.0
             && healthy.max(incident) > SIMILAR_LOAD * healthy.min(incident)
         {
-            remarks.push(format!("The load differs: {} went from {healthy:.0} to {incident:.0} requests a second.", row.request));
+            remarks.push(format!(
+                "The load differs: {} went from {healthy:.0} to {incident:.0} requests a second.",
+                row.request
+            ));
         }
         if row.throttle.verdict.moved() {
-            remarks.push(format!("A quota delays {}: {}.", row.request, row.throttle.figures.join(", ")));
+            remarks.push(format!(
+                "A quota delays {}: {}.",
+                row.request,
+                row.throttle.figures.join(", ")
+            ));
         }
     }
     if shown.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.verdict == Verdict::Small) {
@@ -209,10 +322,18 @@ pub(super) fn list_remarks(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -
 fn describe_caveat(other: &Assessment<'_>) -> Option<String> {
     let broker = other.comparison.broker;
     match &other.conclusion {
-        Conclusion::NotEnoughData { shortfall, .. } => Some(describe_shortfall(&other.count_samples(), *shortfall)),
-        Conclusion::Restarted { at } => Some(format!("{broker} restarted at about {} UTC and is not ranked.", at.day_time())),
-        Conclusion::LeftOver(_) => Some(format!("The high percentiles of {broker} are left over from earlier load.")),
-        Conclusion::Confirmed(slow) => Some(format!("{broker} has a slow stage. {}", describe_stage(slow))),
+        Conclusion::NotEnoughData { shortfall, .. } => {
+            Some(describe_shortfall(&other.count_samples(), *shortfall))
+        }
+        Conclusion::Restarted { at } => {
+            Some(format!("{broker} restarted at about {} UTC and is not ranked.", at.day_time()))
+        }
+        Conclusion::LeftOver(_) => {
+            Some(format!("The high percentiles of {broker} are left over from earlier load."))
+        }
+        Conclusion::Confirmed(slow) => {
+            Some(format!("{broker} has a slow stage. {}", describe_stage(slow)))
+        }
         _ => None,
     }
 }

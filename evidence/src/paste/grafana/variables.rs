@@ -4,7 +4,11 @@ use crate::paste::Result;
 use crate::time::duration_text;
 
 /// Replaces the built-in variables, given as names and seconds. Any other variable is an error.
-pub(super) fn substitute(text: &str, durations: &[(&str, u32)], notes: &mut Vec<String>) -> Result<String> {
+pub(super) fn substitute(
+    text: &str,
+    durations: &[(&str, u32)],
+    notes: &mut Vec<String>,
+) -> Result<String> {
     let mut parts = text.split('$');
     let mut result = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -18,7 +22,10 @@ pub(super) fn substitute(text: &str, durations: &[(&str, u32)], notes: &mut Vec<
         } else if is_regex_syntax(name, text) {
             result.extend(["$", part]);
         } else {
-            return Err(format!("the URL does not contain a value for the variable ${name}: {text:.500}").into());
+            return Err(format!(
+                "the URL does not contain a value for the variable ${name}: {text:.500}"
+            )
+            .into());
         }
     }
     Ok(result)
@@ -26,7 +33,11 @@ pub(super) fn substitute(text: &str, durations: &[(&str, u32)], notes: &mut Vec<
 
 fn split_name(text: &str) -> (&str, &str) {
     let braced = text.strip_prefix('{').and_then(|text| text.split_once('}'));
-    braced.unwrap_or_else(|| text.split_at(text.find(|char: char| !char.is_alphanumeric() && char != '_').unwrap_or(text.len())))
+    braced.unwrap_or_else(|| {
+        text.split_at(
+            text.find(|char: char| !char.is_alphanumeric() && char != '_').unwrap_or(text.len()),
+        )
+    })
 }
 
 fn format_value(name: &str, durations: &[(&str, u32)]) -> Option<String> {
@@ -40,5 +51,6 @@ fn format_value(name: &str, durations: &[(&str, u32)]) -> Option<String> {
 
 /// Whether `$name` is an end anchor or refers to a capture group, as in `label_replace`.
 fn is_regex_syntax(name: &str, text: &str) -> bool {
-    name.chars().next().is_none_or(|first| first.is_ascii_digit()) || text.contains(&format!("<{name}>"))
+    name.chars().next().is_none_or(|first| first.is_ascii_digit())
+        || text.contains(&format!("<{name}>"))
 }

@@ -12,7 +12,9 @@ pub(super) fn translate_all(filters: &[Value]) -> Result<Vec<Value>> {
 fn translate(filter: &Value) -> Result<Value> {
     let text = |key| meta(filter, key).and_then(Value::as_str);
     let clause = if text("type") == Some("combined") {
-        let clauses = translate_all(meta(filter, "params").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
+        let clauses = translate_all(
+            meta(filter, "params").and_then(Value::as_array).map_or(&[], Vec::as_slice),
+        )?;
         match text("relation").filter(|_| !clauses.is_empty()) {
             Some("AND") => Some(all_of(clauses)),
             Some("OR") => Some(any_of(clauses)),
@@ -21,7 +23,12 @@ fn translate(filter: &Value) -> Result<Value> {
     } else {
         extract_query(filter)
     };
-    let clause = clause.ok_or_else(|| format!("the filter on {} has an unsupported format", text("key").unwrap_or("an unnamed field")))?;
+    let clause = clause.ok_or_else(|| {
+        format!(
+            "the filter on {} has an unsupported format",
+            text("key").unwrap_or("an unnamed field")
+        )
+    })?;
     Ok(if is_set(filter, "negate") { negate(clause) } else { clause })
 }
 

@@ -65,10 +65,17 @@ struct Parser<'a> {
 
 impl Parser<'_> {
     fn parse_or(&mut self, field: Option<&Literal>) -> Result<Expr> {
-        self.parse_chain("or", Expr::Or, |parser| parser.parse_chain("and", Expr::And, |parser| parser.parse_not(field)))
+        self.parse_chain("or", Expr::Or, |parser| {
+            parser.parse_chain("and", Expr::And, |parser| parser.parse_not(field))
+        })
     }
 
-    fn parse_chain(&mut self, keyword: &str, join: fn(Vec<Expr>) -> Expr, operand: impl Fn(&mut Self) -> Result<Expr>) -> Result<Expr> {
+    fn parse_chain(
+        &mut self,
+        keyword: &str,
+        join: fn(Vec<Expr>) -> Expr,
+        operand: impl Fn(&mut Self) -> Result<Expr>,
+    ) -> Result<Expr> {
         let mut operands = vec![operand(self)?];
         while self.take_keyword(keyword) {
             operands.push(operand(self)?);
@@ -94,7 +101,9 @@ impl Parser<'_> {
             Ok(Expr::Match { field: field.cloned(), value: literal })
         } else if self.take(":") {
             self.parse_field_query(literal)
-        } else if let Some((_, operator)) = COMPARISONS.into_iter().find(|(symbol, _)| self.take(symbol)) {
+        } else if let Some((_, operator)) =
+            COMPARISONS.into_iter().find(|(symbol, _)| self.take(symbol))
+        {
             Ok(Expr::Range { field: literal, operator, value: self.parse_literal()? })
         } else {
             Ok(Expr::Match { field: None, value: literal })
@@ -126,7 +135,8 @@ impl Parser<'_> {
             return self.parse_quoted();
         }
         // A keyword on its own is a value, as in `state:OR`.
-        let starts_with_operator = strip_any_keyword(self.rest).is_some_and(|after| !ends_literal(after));
+        let starts_with_operator =
+            strip_any_keyword(self.rest).is_some_and(|after| !ends_literal(after));
         if starts_with_operator || ends_literal(self.rest) {
             return Err(self.expected("a value"));
         }
@@ -156,7 +166,9 @@ impl Parser<'_> {
     }
 
     fn parse_unquoted_escape(&mut self) -> Result<char> {
-        let comes_next = |keyword: &&str| self.rest.get(..keyword.len()).is_some_and(|word| word.eq_ignore_ascii_case(keyword));
+        let comes_next = |keyword: &&str| {
+            self.rest.get(..keyword.len()).is_some_and(|word| word.eq_ignore_ascii_case(keyword))
+        };
         let is_verbatim = self.rest.starts_with('*') || KEYWORDS.iter().any(comes_next);
         let escaped = if is_verbatim { self.next_char() } else { self.take_escape(&DELIMITERS) };
         escaped.ok_or_else(|| self.expected("a special character after the backslash"))
@@ -204,7 +216,9 @@ impl Parser<'_> {
 /// An unquoted literal may contain spaces. It ends at a delimiter, or at a space followed by a keyword.
 fn ends_literal(rest: &str) -> bool {
     let next = rest.trim_start();
-    next.is_empty() || next.starts_with(DELIMITERS) || (next.len() < rest.len() && strip_any_keyword(next).is_some())
+    next.is_empty()
+        || next.starts_with(DELIMITERS)
+        || (next.len() < rest.len() && strip_any_keyword(next).is_some())
 }
 
 fn strip_any_keyword(text: &str) -> Option<&str> {
@@ -213,6 +227,7 @@ fn strip_any_keyword(text: &str) -> Option<&str> {
 
 fn strip_keyword<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
     let (word, rest) = text.split_at_checked(keyword.len())?;
-    let is_whole_word = rest.chars().next().is_none_or(|next| next.is_whitespace() || matches!(next, '(' | ')'));
+    let is_whole_word =
+        rest.chars().next().is_none_or(|next| next.is_whitespace() || matches!(next, '(' | ')'));
     (is_whole_word && word.eq_ignore_ascii_case(keyword)).then_some(rest)
 }

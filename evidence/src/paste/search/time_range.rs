@@ -15,8 +15,13 @@ pub(super) fn list_required_clauses(query: &Value) -> Vec<&Value> {
         return list_required_clauses(filter);
     }
     let Some(parts) = query.get("bool").and_then(Value::as_object) else { return vec![query] };
-    let (required, other): (Vec<_>, Vec<_>) = parts.iter().partition(|(key, _)| matches!(key.as_str(), "must" | "filter"));
-    let mut clauses: Vec<_> = required.into_iter().flat_map(|(_, part)| as_list(part)).flat_map(list_required_clauses).collect();
+    let (required, other): (Vec<_>, Vec<_>) =
+        parts.iter().partition(|(key, _)| matches!(key.as_str(), "must" | "filter"));
+    let mut clauses: Vec<_> = required
+        .into_iter()
+        .flat_map(|(_, part)| as_list(part))
+        .flat_map(list_required_clauses)
+        .collect();
     if other.iter().any(|(_, part)| !as_list(part).is_empty()) {
         clauses.push(query);
     }
@@ -35,14 +40,23 @@ pub(super) struct TimeRange<'a> {
 
 impl<'a> TimeRange<'a> {
     pub fn find(clauses: &[&'a Value], context: &Context<'_>) -> Option<Self> {
-        let mut ranges: Vec<_> = clauses.iter().filter_map(|clause| parse_range(clause, context)).collect();
-        let field = ranges.iter().find(|(field, _)| is_time_field(field, context)).or(ranges.first())?.0;
+        let mut ranges: Vec<_> =
+            clauses.iter().filter_map(|clause| parse_range(clause, context)).collect();
+        let field =
+            ranges.iter().find(|(field, _)| is_time_field(field, context)).or(ranges.first())?.0;
         ranges.retain(|(other, _)| *other == field);
         let intersect = |time: fn(&Bound) -> Micros| {
-            let side = |is_lower| ranges.iter().flat_map(|(_, bounds)| bounds).filter(move |bound| bound.is_lower == is_lower).map(time);
+            let side = |is_lower| {
+                ranges
+                    .iter()
+                    .flat_map(|(_, bounds)| bounds)
+                    .filter(move |bound| bound.is_lower == is_lower)
+                    .map(time)
+            };
             Window::new(side(true).max()?, side(false).min().unwrap_or(context.now))
         };
-        let (window, inclusive) = (intersect(|bound| bound.written)?, intersect(|bound| bound.inclusive)?);
+        let (window, inclusive) =
+            (intersect(|bound| bound.written)?, intersect(|bound| bound.inclusive)?);
         Some(Self { field, window, inclusive, clause_count: ranges.len() })
     }
 }
@@ -54,7 +68,8 @@ struct Bound {
 }
 
 fn is_time_field(field: &str, context: &Context<'_>) -> bool {
-    field.ends_with("timestamp") || context.search_defaults.values().any(|defaults| defaults.time_field == field)
+    field.ends_with("timestamp")
+        || context.search_defaults.values().any(|defaults| defaults.time_field == field)
 }
 
 /// Returns the field and bounds of a `range` clause, if all its bounds are times.
@@ -71,13 +86,26 @@ fn parse_range<'a>(clause: &'a Value, context: &Context<'_>) -> Option<(&'a str,
             "lt" | "lte" | "to" => (false, key == "lt" || is_off("include_upper")),
             _ => continue,
         };
-        let text = Some(times::to_text(Some(value))).filter(|text| numbers_are_times || text.parse::<f64>().is_err())?;
+        let text = Some(times::to_text(Some(value)))
+            .filter(|text| numbers_are_times || text.parse::<f64>().is_err())?;
         let rounding = if is_lower == is_exclusive { Rounding::Up } else { Rounding::Down };
         let is_date_only = text.parse::<chrono::NaiveDate>().is_ok();
-        let text = if is_date_only && rounding == Rounding::Up { format!("{text}T23:59:59.999") } else { text };
+        let text = if is_date_only && rounding == Rounding::Up {
+            format!("{text}T23:59:59.999")
+        } else {
+            text
+        };
         let written = times::resolve(&text, rounding, &zone, context.now).ok()?;
         let inward = if is_lower { MILLISECOND } else { -MILLISECOND };
-        bounds.push(Bound { is_lower, written, inclusive: if is_exclusive { Micros(written.0.saturating_add(inward)) } else { written } });
+        bounds.push(Bound {
+            is_lower,
+            written,
+            inclusive: if is_exclusive {
+                Micros(written.0.saturating_add(inward))
+            } else {
+                written
+            },
+        });
     }
     Some((field, bounds))
 }

@@ -12,7 +12,8 @@ fn min_step_is_a_lower_bound_and_replaces_the_scrape_interval() {
         ("now-5m", "", "rate(x[${__interval}]) * $__interval_ms", "rate(x[15s]) * 15000", 15),
         ("now-7d", "15s", "increase(x[$__range]) / $__range_s", "increase(x[7d]) / 604800", 3_600),
     ] {
-        let (_, query, _) = query(&build_url(from, json!([{ "expr": expr, "interval": min_step }])));
+        let (_, query, _) =
+            query(&build_url(from, json!([{ "expr": expr, "interval": min_step }])));
         assert_eq!(query.ask, Ask::PromqlRange { text: text.into(), step_secs, piece_secs: None });
     }
 }
@@ -25,7 +26,10 @@ fn capture_groups_are_not_variables() {
 
 #[test]
 fn the_first_visible_query_keeps_its_type() {
-    let url = build_url("now-1h", json!([{ "expr": "hidden", "hide": true }, { "expr": "up", "instant": true, "range": false }]));
+    let url = build_url(
+        "now-1h",
+        json!([{ "expr": "hidden", "hide": true }, { "expr": "up", "instant": true, "range": false }]),
+    );
     assert_eq!(query(&url).1.ask, Ask::PromqlInstant { text: "up".into() });
     assert_refused(&build_url("now-1h", json!([{ "expr": "hidden", "hide": true }])), "no visible");
 }
@@ -35,18 +39,34 @@ fn the_data_source_selects_among_sources_that_share_a_grafana() {
     let mut sources = sources();
     sources[1].base_urls.push("https://grafana.example".into());
     for (uid, expected) in [("prom-b", Some("prom-b")), ("P1809F7", None)] {
-        let url = build_url("now-1h", json!([{ "expr": "up", "datasource": { "type": "prometheus", "uid": uid } }]));
-        let Pasted::Query { source, .. } = read(&url, &sources, NOW) else { panic!("expected a query") };
+        let url = build_url(
+            "now-1h",
+            json!([{ "expr": "up", "datasource": { "type": "prometheus", "uid": uid } }]),
+        );
+        let Pasted::Query { source, .. } = read(&url, &sources, NOW) else {
+            panic!("expected a query")
+        };
         assert_eq!(source.as_deref(), expected);
     }
 }
 
 #[test]
 fn the_data_source_type_selects_the_language() {
-    assert_refused(&build_url("now-1h", json!([{ "expr": "{job=\"a\"}", "datasource": { "type": "loki" } }])), "\"loki\"");
-    let url = build_url("now-1h", json!([{ "query": "level:error", "timeField": "ts", "datasource": { "type": "elasticsearch" } }]));
+    assert_refused(
+        &build_url("now-1h", json!([{ "expr": "{job=\"a\"}", "datasource": { "type": "loki" } }])),
+        "\"loki\"",
+    );
+    let url = build_url(
+        "now-1h",
+        json!([{ "query": "level:error", "timeField": "ts", "datasource": { "type": "elasticsearch" } }]),
+    );
     assert_eq!(
         query(&url).1.ask,
-        Ask::QueryString { index: String::new(), text: "level:error".into(), time_field: "ts".into(), size: 500 }
+        Ask::QueryString {
+            index: String::new(),
+            text: "level:error".into(),
+            time_field: "ts".into(),
+            size: 500
+        }
     );
 }

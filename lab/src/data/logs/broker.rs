@@ -4,7 +4,9 @@
 use serde_json::json;
 
 use super::{LogLine, line, sort_by_time};
-use crate::data::cluster::{BROKERS, Broker, CONCENTRATED_AT, HOT_TOPIC, Layout, NODE_BACK_AT, NODE_LOST_AT, REBALANCED_AT};
+use crate::data::cluster::{
+    BROKERS, Broker, CONCENTRATED_AT, HOT_TOPIC, Layout, NODE_BACK_AT, NODE_LOST_AT, REBALANCED_AT,
+};
 use crate::data::convoy::{BLOCKED_AT, CONSUMERS_STOP_AT};
 use crate::data::noise::{mix, noise};
 use crate::data::time::sep;
@@ -78,8 +80,18 @@ fn leadership() -> impl Iterator<Item = LogLine> {
     [CONCENTRATED_AT, NODE_LOST_AT, REBALANCED_AT].into_iter().flat_map(|at| {
         let layout = Layout::at(at);
         BROKERS.iter().filter(move |broker| broker.leads.under(layout) > 0).map(move |broker| {
-            let message = format!("[Broker id={}] Transitioning {} partition(s) to local leaders.", broker.id, broker.leads.under(layout));
-            broker_line(broker, (at + 2) * 1_000 + i64::from(broker.id) * 37, "INFO", "state.change.logger", &message)
+            let message = format!(
+                "[Broker id={}] Transitioning {} partition(s) to local leaders.",
+                broker.id,
+                broker.leads.under(layout)
+            );
+            broker_line(
+                broker,
+                (at + 2) * 1_000 + i64::from(broker.id) * 37,
+                "INFO",
+                "state.change.logger",
+                &message,
+            )
         })
     })
 }
@@ -104,13 +116,20 @@ fn node_lost() -> Vec<LogLine> {
         .collect();
     for at in (NODE_LOST_AT..NODE_BACK_AT).step_by(60) {
         for broker in BROKERS.iter().filter(|broker| broker.is_up(at)) {
-            let partition = format!("{HOT_TOPIC}-{}", mix(broker.key(301) ^ at.cast_unsigned()) % 105);
+            let partition =
+                format!("{HOT_TOPIC}-{}", mix(broker.key(301) ^ at.cast_unsigned()) % 105);
             let message = format!(
                 "[ReplicaManager broker={}] Error processing append operation on partition {partition}: NotEnoughReplicasException, \
                  the in-sync replicas of {partition} are fewer than min.insync.replicas",
                 broker.id
             );
-            let mut line = broker_line(broker, at * 1_000 + i64::from(broker.id) * 611, "ERROR", "kafka.server.ReplicaManager", &message);
+            let mut line = broker_line(
+                broker,
+                at * 1_000 + i64::from(broker.id) * 611,
+                "ERROR",
+                "kafka.server.ReplicaManager",
+                &message,
+            );
             if let Some(count) = line.document.get_mut("count") {
                 *count = (55 * 60).into();
             }
@@ -170,5 +189,11 @@ fn configuration() -> Option<LogLine> {
                    fetch.max.bytes -> 57671680, replica.fetch.max.bytes -> 10485760, leader.imbalance.check.interval.seconds -> 300, \
                    auto.leader.rebalance.enable -> false, unclean.leader.election.enable -> false";
     let broker = BROKERS.first()?;
-    Some(broker_line(broker, sep(2, 17, 30) * 1_000 + 118, "INFO", "kafka.server.metadata.DynamicConfigPublisher", message))
+    Some(broker_line(
+        broker,
+        sep(2, 17, 30) * 1_000 + 118,
+        "INFO",
+        "kafka.server.metadata.DynamicConfigPublisher",
+        message,
+    ))
 }

@@ -48,7 +48,8 @@ const FAILURE_PERIODS: [FailurePeriod; 13] = [
 const TAIL: FailurePeriod = failing(sep(10, 15, 33), sep(10, 16, 48), 22_500, 100);
 
 pub fn lines() -> Vec<LogLine> {
-    let mut lines: Vec<LogLine> = FAILURE_PERIODS.iter().chain([&TAIL]).flat_map(failures).collect();
+    let mut lines: Vec<LogLine> =
+        FAILURE_PERIODS.iter().chain([&TAIL]).flat_map(failures).collect();
     lines.extend(published());
     lines.extend(days().take(9).map(reconciliation));
     lines.extend(events());

@@ -2,7 +2,8 @@
 
 use super::schedule;
 use crate::data::cluster::{
-    BROKERS, Broker, CONCENTRATED_AT, Layout, NODE_BACK_AT, NODE_LOST_AT, OFFLINE_PARTITIONS, REBALANCED_AT, UNDER_MIN_ISR,
+    BROKERS, Broker, CONCENTRATED_AT, Layout, NODE_BACK_AT, NODE_LOST_AT, OFFLINE_PARTITIONS,
+    REBALANCED_AT, UNDER_MIN_ISR,
 };
 use crate::data::convoy::{BLOCKED_AT, CONSUMERS_STOPPED_AT, Grip, grip, request_queue};
 use crate::data::drills::{self, Fault};
@@ -14,7 +15,12 @@ pub fn write(text: &mut OpenMetrics) {
     text.family("up", "gauge", "1 when the scrape of a target worked, 0 when it did not.");
     for at in schedule::days().iter() {
         for broker in &BROKERS {
-            text.sample("up", &[("job", "kafka"), ("pod", broker.pod)], if broker.is_up(at) { 1.0 } else { 0.0 }, at);
+            text.sample(
+                "up",
+                &[("job", "kafka"), ("pod", broker.pod)],
+                if broker.is_up(at) { 1.0 } else { 0.0 },
+                at,
+            );
         }
     }
 
@@ -25,33 +31,72 @@ pub fn write(text: &mut OpenMetrics) {
     });
 
     let queue = "kafka_network_requestchannel_requestqueuesize";
-    text.family(queue, "gauge", "Requests in the queue; zero on a pod that is a controller too, whatever its length.");
-    for_each_running_broker(text, &schedule::main_fine().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
-        let length = if broker.combined { 0.0 } else { request_queue(broker, at) };
-        text.sample(queue, &[("pod", broker.pod)], length, at);
-    });
+    text.family(
+        queue,
+        "gauge",
+        "Requests in the queue; zero on a pod that is a controller too, whatever its length.",
+    );
+    for_each_running_broker(
+        text,
+        &schedule::main_fine().with(schedule::compared()).with(schedule::drills()),
+        |text, broker, at| {
+            let length = if broker.combined { 0.0 } else { request_queue(broker, at) };
+            text.sample(queue, &[("pod", broker.pod)], length, at);
+        },
+    );
 
     let purgatory = "kafka_server_delayedoperationpurgatory_purgatorysize";
     text.family(purgatory, "gauge", "Entries of the purgatory's watchers; one operation has an entry for each of its partitions.");
-    for_each_running_broker(text, &schedule::main().with(schedule::compared()).with(schedule::drills()), |text, broker, at| {
-        // One parked fetch of each of eight groups, registered under every partition that it
-        // covers.
-        let wide_fetches = 8.0 * f64::from(broker.leads_replicated.under(Layout::at(at)));
-        let other_fetches = wobble(260.0, 0.2, broker.key(11), at / 60).round();
-        let fetch = if at < CONSUMERS_STOPPED_AT { wide_fetches + other_fetches } else { other_fetches };
-        text.sample(purgatory, &[("delayedOperation", "Fetch"), ("pod", broker.pod)], fetch, at);
-        text.sample(purgatory, &[("delayedOperation", "Produce"), ("pod", broker.pod)], produce_purgatory(broker, at), at);
-    });
+    for_each_running_broker(
+        text,
+        &schedule::main().with(schedule::compared()).with(schedule::drills()),
+        |text, broker, at| {
+            // One parked fetch of each of eight groups, registered under every partition that it
+            // covers.
+            let wide_fetches = 8.0 * f64::from(broker.leads_replicated.under(Layout::at(at)));
+            let other_fetches = wobble(260.0, 0.2, broker.key(11), at / 60).round();
+            let fetch = if at < CONSUMERS_STOPPED_AT {
+                wide_fetches + other_fetches
+            } else {
+                other_fetches
+            };
+            text.sample(
+                purgatory,
+                &[("delayedOperation", "Fetch"), ("pod", broker.pod)],
+                fetch,
+                at,
+            );
+            text.sample(
+                purgatory,
+                &[("delayedOperation", "Produce"), ("pod", broker.pod)],
+                produce_purgatory(broker, at),
+                at,
+            );
+        },
+    );
 
     let idle = "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent";
     text.family(idle, "gauge", "Mean since the process started, not of the moment; a pod that is a controller too adds both pools up.");
-    for_each_running_broker(text, &schedule::main_coarse().and(sep(2, 13, 30), sep(2, 14, 0), 300), |text, broker, at| {
-        let pools = if broker.combined { 1.62 } else { 0.71 };
-        text.sample(idle, &[("pod", broker.pod)], wobble(pools, 0.01, broker.key(12), at / 600), at);
-    });
+    for_each_running_broker(
+        text,
+        &schedule::main_coarse().and(sep(2, 13, 30), sep(2, 14, 0), 300),
+        |text, broker, at| {
+            let pools = if broker.combined { 1.62 } else { 0.71 };
+            text.sample(
+                idle,
+                &[("pod", broker.pod)],
+                wobble(pools, 0.01, broker.key(12), at / 600),
+                at,
+            );
+        },
+    );
 
     let under = "kafka_server_replicamanager_underminisrpartitioncount";
-    text.family(under, "gauge", "Partitions that the broker leads and that have fewer in-sync replicas than their minimum.");
+    text.family(
+        under,
+        "gauge",
+        "Partitions that the broker leads and that have fewer in-sync replicas than their minimum.",
+    );
     for_each_running_broker(text, &schedule::main(), |text, broker, at| {
         // 140 over eight brokers: 17 or 18 each.
         let share = f64::from(UNDER_MIN_ISR / 8 + u32::from(broker.id <= UNDER_MIN_ISR % 8));
@@ -62,7 +107,11 @@ pub fn write(text: &mut OpenMetrics) {
 }
 
 /// Calls `write_broker` for every scrape of every running broker.
-pub fn for_each_running_broker(text: &mut OpenMetrics, scrapes: &Scrapes, mut write_broker: impl FnMut(&mut OpenMetrics, &Broker, i64)) {
+pub fn for_each_running_broker(
+    text: &mut OpenMetrics,
+    scrapes: &Scrapes,
+    mut write_broker: impl FnMut(&mut OpenMetrics, &Broker, i64),
+) {
     for at in scrapes.iter() {
         for broker in BROKERS.iter().filter(|broker| broker.is_up(at)) {
             write_broker(text, broker, at);
@@ -100,7 +149,11 @@ fn leader_count(broker: &Broker, at: i64) -> f64 {
     let layout = Layout::at(at);
     // The partitions of a broker that left go to the other nine in equal parts.
     let absent: u32 = match layout {
-        Layout::Concentrated => BROKERS.iter().filter(|other| !other.is_up(at)).map(|other| other.leads.under(layout)).sum(),
+        Layout::Concentrated => BROKERS
+            .iter()
+            .filter(|other| !other.is_up(at))
+            .map(|other| other.leads.under(layout))
+            .sum(),
         Layout::Balanced | Layout::Degraded | Layout::Rebalanced => 0,
     };
     f64::from(broker.leads.under(layout) + absent / 9)
@@ -110,10 +163,16 @@ fn produce_purgatory(broker: &Broker, at: i64) -> f64 {
     let key = broker.key(13);
     let slot = at / 60;
     match grip(broker, at) {
-        _ if drills::fault(broker, at) == Some(Fault::SlowFollower) => wobble(420.0, 0.1, key, slot).round(),
+        _ if drills::fault(broker, at) == Some(Fault::SlowFollower) => {
+            wobble(420.0, 0.1, key, slot).round()
+        }
         // Grows towards a ceiling within minutes of the block.
-        Grip::Blocked => (wobble(60.0, 0.1, key, slot) + 1_100.0 * (1.0 - (-(at - BLOCKED_AT) as f64 / 600.0).exp())).round(),
-        Grip::Elevated => (110.0 + 5.0 * broker.stalled_p75_ms * (0.8 + 0.2 * noise(key, slot))).round().min(380.0),
+        Grip::Blocked => (wobble(60.0, 0.1, key, slot)
+            + 1_100.0 * (1.0 - (-(at - BLOCKED_AT) as f64 / 600.0).exp()))
+        .round(),
+        Grip::Elevated => (110.0 + 5.0 * broker.stalled_p75_ms * (0.8 + 0.2 * noise(key, slot)))
+            .round()
+            .min(380.0),
         Grip::Signature => wobble(210.0, 0.1, key, slot).round(),
         Grip::Clean => wobble(35.0, 0.3, key, slot).round(),
     }

@@ -20,7 +20,8 @@ pub fn write(text: &mut OpenMetrics) {
         "Processor time; the series without a container name is the pod's sum of the others.",
     );
     let node = "node_cpu_seconds_total";
-    let nodes: std::collections::BTreeSet<&str> = BROKERS.iter().map(|broker| broker.node).collect();
+    let nodes: std::collections::BTreeSet<&str> =
+        BROKERS.iter().map(|broker| broker.node).collect();
     let mut containers = [Counter::starting_at(2.0e6); BROKERS.len()];
     let mut batch = Counter::starting_at(3.0e5);
     let mut idle: Vec<Counter> = nodes.iter().map(|_| Counter::starting_at(8.0e6)).collect();
@@ -34,17 +35,45 @@ pub fn write(text: &mut OpenMetrics) {
                 continue;
             }
             let seconds = counter.advance(at, broker_cores(broker, at));
-            text.sample(container, &[("node", broker.node), ("pod", broker.pod), ("container", "kafka")], seconds, at);
-            text.sample(container, &[("node", broker.node), ("pod", broker.pod), ("container", "")], seconds, at);
+            text.sample(
+                container,
+                &[("node", broker.node), ("pod", broker.pod), ("container", "kafka")],
+                seconds,
+                at,
+            );
+            text.sample(
+                container,
+                &[("node", broker.node), ("pod", broker.pod), ("container", "")],
+                seconds,
+                at,
+            );
         }
         let seconds = batch.advance(at, batch_cores(at));
-        text.sample(container, &[("node", SHARED_NODE), ("pod", "batch-analytics-0"), ("container", "analytics")], seconds, at);
-        text.sample(container, &[("node", SHARED_NODE), ("pod", "batch-analytics-0"), ("container", "")], seconds, at);
+        text.sample(
+            container,
+            &[("node", SHARED_NODE), ("pod", "batch-analytics-0"), ("container", "analytics")],
+            seconds,
+            at,
+        );
+        text.sample(
+            container,
+            &[("node", SHARED_NODE), ("pod", "batch-analytics-0"), ("container", "")],
+            seconds,
+            at,
+        );
         for ((name, idle), user) in nodes.iter().zip(&mut idle).zip(&mut user) {
-            let brokers: f64 =
-                BROKERS.iter().filter(|broker| broker.node == *name && broker.is_up(at)).map(|broker| broker_cores(broker, at)).sum();
+            let brokers: f64 = BROKERS
+                .iter()
+                .filter(|broker| broker.node == *name && broker.is_up(at))
+                .map(|broker| broker_cores(broker, at))
+                .sum();
             let busy = brokers + if *name == SHARED_NODE { batch_cores(at) } else { 0.0 };
-            text.sample(node, &[("instance", name), ("mode", "idle")], idle.advance(at, CORES - busy), at);
+            text.sample(
+                node,
+                &[("instance", name), ("mode", "idle")],
+                idle.advance(at, CORES - busy),
+                at,
+            );
             text.sample(node, &[("instance", name), ("mode", "user")], user.advance(at, busy), at);
         }
     }

@@ -21,30 +21,51 @@ pub fn write(text: &mut OpenMetrics) {
     text.family(idle, "gauge", "Part of its time, 0 to 1, that a network thread is idle.");
     for (listener, processors) in LISTENERS {
         let scrapes = match listener {
-            "client" => schedule::main_two_minutes().with(schedule::compared()).with(schedule::drills()),
+            "client" => {
+                schedule::main_two_minutes().with(schedule::compared()).with(schedule::drills())
+            }
             _ => schedule::main_coarse().and(sep(2, 13, 30), sep(2, 14, 0), 300),
         };
         for_each_running_broker(text, &scrapes, |text, broker, at| {
             for (processor, number) in processors.iter().zip(0..) {
                 let jitter = noise(broker.key(20 + number), at / 60);
                 let part = match grip(broker, at) {
-                    _ if listener == "client" && drills::fault(broker, at) == Some(Fault::StarvedProcessors) => 0.01 + 0.03 * jitter,
+                    _ if listener == "client"
+                        && drills::fault(broker, at) == Some(Fault::StarvedProcessors) =>
+                    {
+                        0.01 + 0.03 * jitter
+                    }
                     Grip::Blocked if listener == "client" => 0.0,
                     Grip::Signature if listener == "client" => 0.04 + 0.08 * jitter,
-                    Grip::Blocked | Grip::Signature | Grip::Elevated | Grip::Clean => 0.88 + 0.1 * jitter,
+                    Grip::Blocked | Grip::Signature | Grip::Elevated | Grip::Clean => {
+                        0.88 + 0.1 * jitter
+                    }
                 };
-                text.sample(idle, &[("pod", broker.pod), ("listener", listener), ("networkProcessor", processor)], part, at);
+                text.sample(
+                    idle,
+                    &[("pod", broker.pod), ("listener", listener), ("networkProcessor", processor)],
+                    part,
+                    at,
+                );
             }
         });
     }
 
     for (name, help) in [
-        ("kafka_server_socket_server_metrics_io_ratio", "Part of its time that a client-listener thread reads and writes."),
-        ("kafka_server_socket_server_metrics_io_wait_ratio", "Part of its time that a client-listener thread waits for its sockets."),
+        (
+            "kafka_server_socket_server_metrics_io_ratio",
+            "Part of its time that a client-listener thread reads and writes.",
+        ),
+        (
+            "kafka_server_socket_server_metrics_io_wait_ratio",
+            "Part of its time that a client-listener thread waits for its sockets.",
+        ),
     ] {
         text.family(name, "gauge", help);
         for_each_running_broker(text, &schedule::main_coarse(), |text, broker, at| {
-            for (processor, number) in LISTENERS.iter().flat_map(|(_, processors)| processors).zip(0..).skip(16) {
+            for (processor, number) in
+                LISTENERS.iter().flat_map(|(_, processors)| processors).zip(0..).skip(16)
+            {
                 let busy = 0.05 + 0.01 * noise(broker.key(40 + number), at / 300);
                 // A blocked thread neither works nor waits for sockets: the two do not add up to
                 // one.
@@ -54,7 +75,12 @@ pub fn write(text: &mut OpenMetrics) {
                     Grip::Elevated | Grip::Clean => 0.99 - busy,
                 };
                 let value = if name.ends_with("io_ratio") { busy } else { waits };
-                text.sample(name, &[("pod", broker.pod), ("listener", "client"), ("networkProcessor", processor)], value, at);
+                text.sample(
+                    name,
+                    &[("pod", broker.pod), ("listener", "client"), ("networkProcessor", processor)],
+                    value,
+                    at,
+                );
             }
         });
     }

@@ -40,7 +40,11 @@ pub fn main_coarse() -> Scrapes {
 
 /// Half an hour of the convoy and the same time of day before the onset, every minute.
 pub fn compared() -> Scrapes {
-    Scrapes::default().and(sep(2, 13, 30), sep(2, 14, 0), 60).and(sep(10, 13, 30), sep(10, 14, 0), 60)
+    Scrapes::default().and(sep(2, 13, 30), sep(2, 14, 0), 60).and(
+        sep(10, 13, 30),
+        sep(10, 14, 0),
+        60,
+    )
 }
 
 /// The drills of 1 September, every two minutes.

@@ -20,7 +20,11 @@ pub(super) fn join_lines(lines: &[&str]) -> String {
 pub(super) fn find_field(lines: &[&str], names: &[&str], name: &str) -> Option<String> {
     let begins = |line: &str, name: &str| line.split_whitespace().next() == Some(name);
     let start = lines.iter().position(|line| begins(line, name))?;
-    let length = lines.iter().skip(start + 1).take_while(|line| !names.iter().any(|name| begins(line, name))).count();
+    let length = lines
+        .iter()
+        .skip(start + 1)
+        .take_while(|line| !names.iter().any(|name| begins(line, name)))
+        .count();
     let mut value: Vec<&str> = lines.iter().skip(start).take(length + 1).copied().collect();
     if let Some(first) = value.first_mut() {
         *first = first.get(name.len()..).unwrap_or_default().trim();
@@ -38,7 +42,8 @@ const QUERY_FIELDS: [&str; 8] = ["at", "from", "step", "promql", "index", "lines
 
 pub(super) fn parse_query(lines: &[&str]) -> Result<Query, String> {
     let value = |name: &str| find_field(lines, &QUERY_FIELDS, name);
-    let required = |name: &str| value(name).ok_or_else(|| format!("the query has no line \"{name}\""));
+    let required =
+        |name: &str| value(name).ok_or_else(|| format!("the query has no line \"{name}\""));
     let window = match value("at") {
         Some(at) => {
             let at = parse_time(&at)?;
@@ -47,21 +52,25 @@ pub(super) fn parse_query(lines: &[&str]) -> Result<Query, String> {
         None => {
             let span = required("from")?;
             let (from, to) = span.split_once(" to ").ok_or("the window has no \"to\"")?;
-            Window::new(parse_time(from)?, parse_time(to)?).ok_or("the window ends before it begins")?
+            Window::new(parse_time(from)?, parse_time(to)?)
+                .ok_or("the window ends before it begins")?
         }
     };
     let time_field = || "@timestamp".to_owned();
     let ask = match (value("promql"), value("lucene"), value("dsl")) {
         (Some(text), None, None) if value("at").is_some() => Ask::PromqlInstant { text },
         (Some(text), None, None) => {
-            let step_secs = parse_duration(&required("step")?).map_err(|error| error.to_string())?;
+            let step_secs =
+                parse_duration(&required("step")?).map_err(|error| error.to_string())?;
             Ask::PromqlRange { text, step_secs, piece_secs: None }
         }
         (None, Some(text), None) => {
             let size = required("lines")?.parse().map_err(|_| "the line count is not a number")?;
             Ask::QueryString { index: required("index")?, text, time_field: time_field(), size }
         }
-        (None, None, Some(text)) => Ask::QueryDsl { index: required("index")?, text, time_field: time_field() },
+        (None, None, Some(text)) => {
+            Ask::QueryDsl { index: required("index")?, text, time_field: time_field() }
+        }
         _ => return Err("the query needs one of the lines promql, lucene and dsl".to_owned()),
     };
     Ok(Query { ask, window })

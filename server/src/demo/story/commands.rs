@@ -8,9 +8,13 @@ use evidence::query::Ask;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;
 use ledger::command::{
-    ActionCommand, Command, Expectation, FollowUpCommand, MomentCommand, NewIncident, NewMoment, NewPrediction, NewRefuter, NewStream,
+    ActionCommand, Command, Expectation, FollowUpCommand, MomentCommand, NewIncident, NewMoment,
+    NewPrediction, NewRefuter, NewStream,
 };
-use ledger::event::{Amendment, Direction, Effect, IncidentState, Material, MomentKind, Occurred, Precision, QuestionEnd, Role};
+use ledger::event::{
+    Amendment, Direction, Effect, IncidentState, Material, MomentKind, Occurred, Precision,
+    QuestionEnd, Role,
+};
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
 use std::collections::BTreeMap;
 
@@ -63,20 +67,36 @@ struct EntryParser<'a> {
     body: &'a [&'a str],
 }
 
-pub(super) fn parse(author: &Author, place: Place, line: &str, body: &[&str], images: ImageLookup<'_>) -> Result<Entry, String> {
+pub(super) fn parse(
+    author: &Author,
+    place: Place,
+    line: &str,
+    body: &[&str],
+    images: ImageLookup<'_>,
+) -> Result<Entry, String> {
     let mut words = line.split_whitespace();
     let at = parse_time(words.next().unwrap_or_default())?;
     let verb = words.next().ok_or("the entry has no verb")?;
-    let parser = EntryParser { author, options: Options::read(words.collect(), &OPTION_NAMES)?, body };
+    let parser =
+        EntryParser { author, options: Options::read(words.collect(), &OPTION_NAMES)?, body };
     let command = match verb {
-        "statement" | "code" | "link" | "paste" | "file" | "picture" => parser.parse_material(verb)?,
-        "open" | "join" | "pass" | "state" | "severity" | "due" | "nothing-due" => parser.parse_incident(verb)?,
-        "question" | "see" | "take" | "reassign" | "answer" | "close" => parser.parse_question(verb)?,
+        "statement" | "code" | "link" | "paste" | "file" | "picture" => {
+            parser.parse_material(verb)?
+        }
+        "open" | "join" | "pass" | "state" | "severity" | "due" | "nothing-due" => {
+            parser.parse_incident(verb)?
+        }
+        "question" | "see" | "take" | "reassign" | "answer" | "close" => {
+            parser.parse_question(verb)?
+        }
         "run" | "try" | "cancel" => parser.parse_query_command(verb)?,
-        "action" | "approve" | "decline" | "done" | "confirm" | "measure" => parser.parse_action(verb)?,
+        "action" | "approve" | "decline" | "done" | "confirm" | "measure" => {
+            parser.parse_action(verb)?
+        }
         "predict" | "score" | "contradiction" | "explain" => parser.parse_proof(verb)?,
         "finding" | "complete" | "amend" | "retract" => parser.parse_claim(verb)?,
-        "hunch" | "hypothesis" | "refuter" | "look" | "rate" | "relate" | "demote" | "cause" | "expect" => parser.parse_hypothesis(verb)?,
+        "hunch" | "hypothesis" | "refuter" | "look" | "rate" | "relate" | "demote" | "cause"
+        | "expect" => parser.parse_hypothesis(verb)?,
         "end-pass" | "part" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
         _ => parser.parse_note(verb)?,
     };
@@ -104,7 +124,10 @@ pub(super) fn parse(author: &Author, place: Place, line: &str, body: &[&str], im
 
 impl EntryParser<'_> {
     fn stream(&self) -> Result<StreamKey, String> {
-        self.author.stream.clone().ok_or_else(|| "this verb needs a stream, and the coordinator has none".to_owned())
+        self.author
+            .stream
+            .clone()
+            .ok_or_else(|| "this verb needs a stream, and the coordinator has none".to_owned())
     }
 
     fn parse_incident(&self, verb: &str) -> Result<Command, String> {
@@ -113,7 +136,10 @@ impl EntryParser<'_> {
             "open" => self.parse_open()?,
             "join" => Command::Join { role: Role::Investigator },
             "pass" => Command::StartPass { title: why },
-            "state" => Command::ChangeState { state: parse_variant::<IncidentState>(self.options.word("")?)?, why },
+            "state" => Command::ChangeState {
+                state: parse_variant::<IncidentState>(self.options.word("")?)?,
+                why,
+            },
             "severity" => Command::ChangeSeverity { severity: self.options.value("")?, why },
             "due" => Command::SetUpdateDue { at: Some(self.options.time("")?) },
             _ => Command::SetUpdateDue { at: None },
@@ -138,7 +164,8 @@ impl EntryParser<'_> {
             }
         }
         Ok(Command::OpenIncident(NewIncident {
-            title: find_field(self.body, &names, "title").ok_or("the incident has no line \"title\"")?,
+            title: find_field(self.body, &names, "title")
+                .ok_or("the incident has no line \"title\"")?,
             severity: self.options.value("severity")?,
             onset: Some(self.options.time("onset")?),
             description: find_field(self.body, &names, "text").unwrap_or_default(),
@@ -161,9 +188,20 @@ impl EntryParser<'_> {
             },
             "see" => Command::SeeQuestion { question: id()? },
             "take" => Command::TakeQuestion { question: id()? },
-            "reassign" => Command::ReassignQuestion { question: id()?, stream: StreamKey(self.options.value("to")?) },
-            "answer" => Command::AnswerQuestion { question: id()?, evidence: self.options.evidence("on")?, text },
-            _ => Command::CloseQuestion { question: id()?, how: parse_variant::<QuestionEnd>(self.options.word("as")?)?, why: text },
+            "reassign" => Command::ReassignQuestion {
+                question: id()?,
+                stream: StreamKey(self.options.value("to")?),
+            },
+            "answer" => Command::AnswerQuestion {
+                question: id()?,
+                evidence: self.options.evidence("on")?,
+                text,
+            },
+            _ => Command::CloseQuestion {
+                question: id()?,
+                how: parse_variant::<QuestionEnd>(self.options.word("as")?)?,
+                why: text,
+            },
         })
     }
 
@@ -187,14 +225,22 @@ impl EntryParser<'_> {
                 expects: None,
             }
         } else {
-            let reason = Reason { code: String::new(), what: String::new(), detail: String::new(), todo: String::new() };
+            let reason = Reason {
+                code: String::new(),
+                what: String::new(),
+                detail: String::new(),
+                todo: String::new(),
+            };
             Command::KeepTry { stream, source, query, reason, question }
         })
     }
 
     fn parse_material(&self, verb: &str) -> Result<Command, String> {
         let word = |name| self.options.word(name).map(str::to_owned);
-        let required = |name: &str| find_field(self.body, &EVIDENCE_FIELDS, name).ok_or_else(|| format!("there is no line \"{name}\""));
+        let required = |name: &str| {
+            find_field(self.body, &EVIDENCE_FIELDS, name)
+                .ok_or_else(|| format!("there is no line \"{name}\""))
+        };
         let material = match verb {
             "statement" => Material::Statement {
                 who: self.options.words("by").join(" "),
@@ -205,23 +251,43 @@ impl EntryParser<'_> {
                     _ => return Err("a statement is either first-hand or relayed".to_owned()),
                 },
             },
-            "code" => Material::Code { repository: word("repository")?, commit: word("commit")?, path: word("path")?, lines: None },
+            "code" => Material::Code {
+                repository: word("repository")?,
+                commit: word("commit")?,
+                path: word("path")?,
+                lines: None,
+            },
             "link" => Material::Link { url: word("url")?, why: required("why")? },
             "file" => Material::File { name: word("named")? },
             "picture" => Material::Picture { shows: required("shows")? },
             _ => Material::Paste,
         };
-        let is_title =
-            |line: &&str| !line.starts_with('|') && !EVIDENCE_FIELDS.iter().any(|name| line.split_whitespace().next() == Some(name));
+        let is_title = |line: &&str| {
+            !line.starts_with('|')
+                && !EVIDENCE_FIELDS.iter().any(|name| line.split_whitespace().next() == Some(name))
+        };
         let title = join_lines(&self.body.iter().copied().take_while(is_title).collect::<Vec<_>>());
-        Ok(Command::AddEvidence { stream: self.stream()?, title, material, raw: None, question: self.options.optional("for")? })
+        Ok(Command::AddEvidence {
+            stream: self.stream()?,
+            title,
+            material,
+            raw: None,
+            question: self.options.optional("for")?,
+        })
     }
 
     /// Returns the content of a file, paste or image entry.
-    fn parse_attached(&self, command: &Command, images: ImageLookup<'_>) -> Result<Option<Attached>, String> {
+    fn parse_attached(
+        &self,
+        command: &Command,
+        images: ImageLookup<'_>,
+    ) -> Result<Option<Attached>, String> {
         match command {
             Command::AddEvidence { material: Material::File { .. } | Material::Paste, .. } => {
-                Ok(Some(Attached { media_type: "text/plain", bytes: extract_quoted(self.body).into_bytes() }))
+                Ok(Some(Attached {
+                    media_type: "text/plain",
+                    bytes: extract_quoted(self.body).into_bytes(),
+                }))
             }
             Command::AddEvidence { material: Material::Picture { .. }, .. } => {
                 let name = self.options.word("named")?;
@@ -241,16 +307,28 @@ impl EntryParser<'_> {
                 evidence: self.options.evidence("on")?,
                 question: self.options.optional("answers")?,
                 severity: self.options.optional("rank")?,
-                observed: self.options.has("observed").then(|| parse_variant(self.options.word("observed")?)).transpose()?,
+                observed: self
+                    .options
+                    .has("observed")
+                    .then(|| parse_variant(self.options.word("observed")?))
+                    .transpose()?,
             },
             "complete" => {
                 let names = ["reasoning", "ruled-out", "could-not-check"];
-                let [reasoning, ruled_out, could_not_check] = names.map(|name| find_field(self.body, &names, name));
-                Command::CompleteFinding { finding: self.options.value("")?, reasoning, ruled_out, could_not_check }
+                let [reasoning, ruled_out, could_not_check] =
+                    names.map(|name| find_field(self.body, &names, name));
+                Command::CompleteFinding {
+                    finding: self.options.value("")?,
+                    reasoning,
+                    ruled_out,
+                    could_not_check,
+                }
             }
-            "amend" => {
-                Command::AmendFinding { finding: self.options.value("")?, text, why: parse_variant::<Amendment>(self.options.word("as")?)? }
-            }
+            "amend" => Command::AmendFinding {
+                finding: self.options.value("")?,
+                text,
+                why: parse_variant::<Amendment>(self.options.word("as")?)?,
+            },
             _ => Command::RetractClaim {
                 claim: self.options.value("of")?,
                 killed_by: self.options.evidence("by")?,
@@ -263,7 +341,8 @@ impl EntryParser<'_> {
     fn parse_hypothesis(&self, verb: &str) -> Result<Command, String> {
         let text = join_lines(self.body);
         let named = |name| self.options.value::<HypothesisId>(name);
-        let refuters = || Ok::<_, String>(vec![NewRefuter::Asked(self.options.value("refuted-by")?)]);
+        let refuters =
+            || Ok::<_, String>(vec![NewRefuter::Asked(self.options.value("refuted-by")?)]);
         Ok(match verb {
             "hunch" => Command::NoteHunch { text },
             "hypothesis" => Command::ProposeHypothesis { hunch: None, text, refuters: refuters()? },
@@ -285,22 +364,32 @@ impl EntryParser<'_> {
                 other: named("of")?,
             },
             "demote" => Command::DemoteHypothesis { hypothesis: named("")?, why: text },
-            "cause" => Command::ProposeCause { hypothesis: named("of")?, rival: named("against")?, text },
-            _ => Command::ExpectAnswer { question: self.options.value("")?, hypothesis: named("of")?, answer: text },
+            "cause" => {
+                Command::ProposeCause { hypothesis: named("of")?, rival: named("against")?, text }
+            }
+            _ => Command::ExpectAnswer {
+                question: self.options.value("")?,
+                hypothesis: named("of")?,
+                answer: text,
+            },
         })
     }
 
     fn parse_action(&self, verb: &str) -> Result<Command, String> {
         let names = ["text", "how", "metric", "on", "step"];
-        let [text_field, how, metric, on, step] = names.map(|name| find_field(self.body, &names, name));
+        let [text_field, how, metric, on, step] =
+            names.map(|name| find_field(self.body, &names, name));
         let id = || self.options.value("");
         let text = text_field.unwrap_or_else(|| join_lines(self.body));
         Ok(Command::Action(match verb {
             "action" => {
-                let effect = metric.map(|metric| self.parse_effect(metric, on, step)).transpose()?;
+                let effect =
+                    metric.map(|metric| self.parse_effect(metric, on, step)).transpose()?;
                 ActionCommand::Propose { text, how: how.unwrap_or_default(), effect }
             }
-            "approve" | "decline" => ActionCommand::Decide { action: id()?, approve: verb == "approve", why: text },
+            "approve" | "decline" => {
+                ActionCommand::Decide { action: id()?, approve: verb == "approve", why: text }
+            }
             "done" => ActionCommand::Done {
                 action: Some(id()?),
                 text: String::new(),
@@ -322,10 +411,17 @@ impl EntryParser<'_> {
 
     /// Parses an action's expected effect. The options `before`, `settle` and `after` are in
     /// minutes.
-    fn parse_effect(&self, metric: String, on: Option<String>, step: Option<String>) -> Result<Effect, String> {
+    fn parse_effect(
+        &self,
+        metric: String,
+        on: Option<String>,
+        step: Option<String>,
+    ) -> Result<Effect, String> {
         let on = on.ok_or("the action has a metric and no line \"on\"")?;
-        let (stream, source) = on.split_once(' ').ok_or("the line \"on\" must name a stream and its source")?;
-        let [before, settle, after] = ["before", "settle", "after"].map(|name| self.options.value::<u32>(name));
+        let (stream, source) =
+            on.split_once(' ').ok_or("the line \"on\" must name a stream and its source")?;
+        let [before, settle, after] =
+            ["before", "settle", "after"].map(|name| self.options.value::<u32>(name));
         let step = parse_duration(&step.unwrap_or_default()).map_err(|error| error.to_string())?;
         Ok(Effect {
             stream: stream.into(),
@@ -343,9 +439,18 @@ impl EntryParser<'_> {
         let text = join_lines(self.body);
         Ok(match verb {
             "predict" => {
-                let [about, expected] = ["about", "expected"].map(|name| find_field(self.body, &["about", "expected"], name));
-                let expects = Expectation { text: expected.unwrap_or_default(), hypothesis: self.options.optional("of")? };
-                Command::SealPrediction(NewPrediction { stream: self.stream()?, expects, concerns: None, about: about.unwrap_or_default() })
+                let [about, expected] = ["about", "expected"]
+                    .map(|name| find_field(self.body, &["about", "expected"], name));
+                let expects = Expectation {
+                    text: expected.unwrap_or_default(),
+                    hypothesis: self.options.optional("of")?,
+                };
+                Command::SealPrediction(NewPrediction {
+                    stream: self.stream()?,
+                    expects,
+                    concerns: None,
+                    about: about.unwrap_or_default(),
+                })
             }
             "score" => Command::ScorePrediction {
                 prediction: self.options.value("")?,
@@ -364,24 +469,47 @@ impl EntryParser<'_> {
             "impact" => Command::WriteImpact { text },
             "stand" => Command::WriteStand { text },
             "paragraph" => Command::WriteParagraph { text },
-            "revise" => Command::ReviseParagraph { paragraph: self.options.value("")?, bases: Vec::new(), text },
-            "milestone" => {
-                Command::Moment(MomentCommand::Name { milestone: parse_variant(text.trim())?, moment: Some(self.options.value("")?) })
-            }
+            "revise" => Command::ReviseParagraph {
+                paragraph: self.options.value("")?,
+                bases: Vec::new(),
+                text,
+            },
+            "milestone" => Command::Moment(MomentCommand::Name {
+                milestone: parse_variant(text.trim())?,
+                moment: Some(self.options.value("")?),
+            }),
             "moment" | "correct" => {
-                let until = self.options.has("until").then(|| self.options.time("until")).transpose()?;
+                let until =
+                    self.options.has("until").then(|| self.options.time("until")).transpose()?;
                 let precision = parse_variant::<Precision>(self.options.word("as")?)?;
-                let occurred = Occurred { at: self.options.time("at")?, until, open: self.options.has("open"), precision };
+                let occurred = Occurred {
+                    at: self.options.time("at")?,
+                    until,
+                    open: self.options.has("open"),
+                    precision,
+                };
                 let moment = NewMoment {
                     stream: self.options.optional::<String>("of")?.map(StreamKey),
-                    evidence: self.options.evidence("on")?.into_iter().map(|id| (id, None)).collect(),
-                    kind: if self.options.has("kind") { parse_variant(self.options.word("kind")?)? } else { MomentKind::Moment },
+                    evidence: self
+                        .options
+                        .evidence("on")?
+                        .into_iter()
+                        .map(|id| (id, None))
+                        .collect(),
+                    kind: if self.options.has("kind") {
+                        parse_variant(self.options.word("kind")?)?
+                    } else {
+                        MomentKind::Moment
+                    },
                     ..NewMoment::at(occurred, text)
                 };
                 if verb == "moment" {
                     Command::AddMoments { moments: vec![moment] }
                 } else {
-                    Command::Moment(MomentCommand::Correct { moment: self.options.value("")?, anew: Box::new(moment) })
+                    Command::Moment(MomentCommand::Correct {
+                        moment: self.options.value("")?,
+                        anew: Box::new(moment),
+                    })
                 }
             }
             other => return Err(format!("\"{other}\" is not a known verb")),
@@ -391,5 +519,6 @@ impl EntryParser<'_> {
 
 /// Parses an enum variant from its stored name, such as `unproven` or `sharper_reading`.
 fn parse_variant<T: serde::de::DeserializeOwned>(word: &str) -> Result<T, String> {
-    serde_json::from_value(serde_json::Value::String(word.to_owned())).map_err(|error| error.to_string())
+    serde_json::from_value(serde_json::Value::String(word.to_owned()))
+        .map_err(|error| error.to_string())
 }

@@ -57,7 +57,11 @@ impl<'a> Options<'a> {
     pub(super) fn word(&self, name: &str) -> Result<&'a str, String> {
         match self.words(name) {
             [word] => Ok(word),
-            words => Err(format!("one word is expected {}, there are {}", describe_position(name), words.len())),
+            words => Err(format!(
+                "one word is expected {}, there are {}",
+                describe_position(name),
+                words.len()
+            )),
         }
     }
 
@@ -81,7 +85,12 @@ impl<'a> Options<'a> {
     }
 
     pub(super) fn ids<T: FromStr>(&self, name: &str) -> Result<Vec<T>, String> {
-        self.words(name).iter().map(|word| word.parse().map_err(|_| format!("\"{word}\" is not an ID of the expected kind"))).collect()
+        self.words(name)
+            .iter()
+            .map(|word| {
+                word.parse().map_err(|_| format!("\"{word}\" is not an ID of the expected kind"))
+            })
+            .collect()
     }
 }
 

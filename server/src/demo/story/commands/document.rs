@@ -7,7 +7,9 @@ use ledger::command::{Command, DocumentCommand, FollowUpCommand, PassEnd};
 impl EntryParser<'_> {
     pub(super) fn parse_document(&self, verb: &str) -> Result<Command, String> {
         let optional = |names: &[&str], name: &str| find_field(self.body, names, name);
-        let required = |names: &[&str], name: &str| optional(names, name).ok_or_else(|| format!("there is no line \"{name}\""));
+        let required = |names: &[&str], name: &str| {
+            optional(names, name).ok_or_else(|| format!("there is no line \"{name}\""))
+        };
         Ok(match verb {
             "end-pass" => {
                 let names = ["believed", "fell", "next"];
@@ -17,13 +19,20 @@ impl EntryParser<'_> {
                     next: optional(&names, "next").unwrap_or_default(),
                 })
             }
-            "part" => {
-                Command::Document(DocumentCommand::Write { part: parse_variant(self.options.word("")?)?, text: join_lines(self.body) })
-            }
-            "pin" => Command::Document(DocumentCommand::Pin { id: self.options.value("")?, pinned: true }),
+            "part" => Command::Document(DocumentCommand::Write {
+                part: parse_variant(self.options.word("")?)?,
+                text: join_lines(self.body),
+            }),
+            "pin" => Command::Document(DocumentCommand::Pin {
+                id: self.options.value("")?,
+                pinned: true,
+            }),
             "alias" => {
                 let names = ["name", "reads"];
-                Command::Document(DocumentCommand::SetAlias { name: required(&names, "name")?, alias: required(&names, "reads")? })
+                Command::Document(DocumentCommand::SetAlias {
+                    name: required(&names, "name")?,
+                    alias: required(&names, "reads")?,
+                })
             }
             _ => {
                 let names = ["text", "ticket"];
