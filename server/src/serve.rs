@@ -114,7 +114,7 @@ pub(crate) async fn run_with_default_config(
         ),
         demo: options.demo,
     });
-    engine.note_start(&config.digest).await.map_err(|error| StoreError::Folder {
+    engine.record_start(&config.digest).await.map_err(|error| StoreError::Folder {
         attempted: "record the server start in",
         path: options.data.clone(),
         source: io::Error::other(error),
@@ -193,7 +193,7 @@ async fn watch_store(engine: Engine) {
             Ok(version) if seen == Some(version) => {}
             Ok(version) => {
                 seen = Some(version);
-                engine.refresh_live_rooms().await;
+                engine.refresh_live_incidents().await;
             }
             Err(error) => tracing::warn!(%error, "could not poll the store"),
         }

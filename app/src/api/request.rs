@@ -168,7 +168,7 @@ fn add_date(recorded: Micros, text: &str) -> String {
     } else {
         split_offset(text).map(|(_, zone)| zone)
     };
-    format!("{} {}", zone.map_or(recorded, |zone| zone.shown(recorded)).day(), text.trim())
+    format!("{} {}", zone.map_or(recorded, |zone| zone.to_local(recorded)).day(), text.trim())
 }
 
 /// Parses an optional window. An empty `to` means now.

@@ -117,7 +117,7 @@ pub async fn add_moments(
     let moments: Vec<NewMoment> = moments.collect();
     let read_as =
         if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
-    let summary = format!("{}{read_as}.", NewMoment::added(&moments));
+    let summary = format!("{}{read_as}.", NewMoment::format_confirmation(&moments));
     let result =
         backend.execute(&session, &slug, command_id, Command::AddMoments { moments }).await?;
     Ok(CommandResult { hint: Some(summary), ..result })

@@ -136,7 +136,7 @@ impl IncidentBuilder {
         self.add_query(3, "no_such_metric");
         self.add_result(
             3,
-            &Reading::understood(
+            &Reading::succeeded(
                 Outcome::NoData,
                 Headline::new("no series matched", ""),
                 Data::Nothing,
@@ -145,7 +145,7 @@ impl IncidentBuilder {
         self.add_query(4, "down");
         self.add_result(
             4,
-            &Reading::could_not_ask(
+            &Reading::failed(
                 "refused",
                 "nobody answers",
                 "connection refused",
@@ -256,5 +256,5 @@ pub fn matrix(values: &[&str]) -> Reading {
     )];
     let outcome =
         Outcome::of_numbers(series.iter().flat_map(|one| &one.points).map(|point| &point.value));
-    Reading::understood(outcome, Headline::of_series(&series), Data::Series { series })
+    Reading::succeeded(outcome, Headline::of_series(&series), Data::Series { series })
 }

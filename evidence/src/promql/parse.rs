@@ -86,7 +86,7 @@ impl Scan {
         match (innermost, char) {
             (_, '(' | '[' | '{') => self.open_brackets.push((at, char)),
             (Some('('), ')') | (Some('['), ']') | (Some('{'), '}') => {
-                drop(self.open_brackets.pop())
+                self.open_brackets.pop();
             }
             (_, ')' | ']' | '}') => return Err(format!("{char} has no matching opening bracket")),
             _ => {}

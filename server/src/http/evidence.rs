@@ -193,7 +193,7 @@ fn describe_source(incident: &ledger::state::State, id: AnyId) -> String {
 /// Selects a chart or table of the leadership page.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub struct LeadershipParams {
+pub struct LeadershipChartQuery {
     /// The chart's name.
     part: String,
     /// The broker, for per-broker charts.
@@ -216,7 +216,7 @@ pub async fn leadership_chart(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(params): Query<LeadershipParams>,
+    Query(params): Query<LeadershipChartQuery>,
 ) -> Response {
     match leadership_option(&state, &session, &slug, &params).await {
         Ok((json, _)) => (
@@ -236,7 +236,7 @@ pub async fn leadership_drawing(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(params): Query<LeadershipParams>,
+    Query(params): Query<LeadershipChartQuery>,
 ) -> Response {
     let result = async {
         let (option, (title, source)) = leadership_option(&state, &session, &slug, &params).await?;
@@ -254,7 +254,7 @@ async fn leadership_option(
     state: &AppState,
     session: &Session,
     slug: &Slug,
-    params: &LeadershipParams,
+    params: &LeadershipChartQuery,
 ) -> Result<(String, (String, String)), ApiError> {
     let (ledger, incident, _) = state.engine.authorize_read(session, slug).await?;
     let view =
@@ -271,7 +271,7 @@ pub async fn leadership_table(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(params): Query<LeadershipParams>,
+    Query(params): Query<LeadershipChartQuery>,
 ) -> Response {
     let result = async {
         let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
@@ -362,7 +362,7 @@ fn verify_image_type(media_type: &str, bytes: &[u8]) -> Option<&'static str> {
 
 /// A plain-text error, for routes other than server functions.
 pub fn error_response(error: &ApiError) -> Response {
-    (status_of(error), format!("{error}\n{}\n", error.todo())).into_response()
+    (status_of(error), format!("{error}\n{}\n", error.hint())).into_response()
 }
 
 pub fn status_of(error: &ApiError) -> StatusCode {

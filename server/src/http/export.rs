@@ -76,7 +76,7 @@ pub fn render(
     head: &str,
     charts: &Charts,
 ) -> Option<Vec<u8>> {
-    let lint: Vec<String> = document.lint.iter().map(ledger::post_mortem::Lint::words).collect();
+    let lint: Vec<String> = document.lint.iter().map(ledger::post_mortem::Lint::message).collect();
     let imprint =
         ExportOptions { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
     match format {

@@ -63,7 +63,6 @@ pub struct ResumeParams {
 /// Streams the events after a sequence number as server-sent events.
 pub async fn follow(
     State(state): State<AppState>,
-    Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
     Query(after): Query<ResumeParams>,
     headers: HeaderMap,

@@ -15,14 +15,14 @@ use ledger::view::timeline::{TimelineParams, TimelineRow, draw_standalone, entri
 use std::collections::BTreeMap;
 
 /// The same query parameters as the timeline page.
-type TimelineParams = Query<BTreeMap<String, String>>;
+type QueryPairs = Query<BTreeMap<String, String>>;
 
 /// Serves one row per entry in the window. Times are UTC.
 pub async fn as_csv(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(query): TimelineParams,
+    Query(query): QueryPairs,
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;
@@ -61,10 +61,10 @@ fn format_row(row: &TimelineRow) -> Vec<String> {
     let evidence: Vec<String> = row.evidence.iter().map(ToString::to_string).collect();
     vec![
         row.id.to_string(),
-        row.kind.word().to_owned(),
+        row.kind.label().to_owned(),
         occurred.at.rfc3339(),
         until,
-        occurred.precision.word().to_owned(),
+        occurred.precision.as_str().to_owned(),
         escape_formula(&row.text.0),
         evidence.join(" "),
         row.recorded.rfc3339(),
@@ -84,7 +84,7 @@ pub async fn as_svg(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    Query(query): TimelineParams,
+    Query(query): QueryPairs,
 ) -> Response {
     let result = async {
         let (_, incident, names) = state.engine.authorize_read(&session, &slug).await?;

@@ -179,12 +179,12 @@ mod read {
 }
 
 /// A temporary data folder shared by the test and the binary.
-struct Place {
+struct Fixture {
     folder: TempDir,
     data: PathBuf,
 }
 
-impl Place {
+impl Fixture {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path().join("data");
@@ -205,10 +205,10 @@ impl Place {
 
     /// A folder with one incident of two events, of which the second names a body.
     async fn with_incident() -> Self {
-        let place = Self::new();
-        let store = place.open().await;
+        let fixture = Self::new();
+        let store = fixture.open().await;
         let ledger = empty_ledger(&store, "lock-convoy").await;
-        let mut writer = FileBlobStore::new(place.data.join("bodies"))
+        let mut writer = FileBlobStore::new(fixture.data.join("bodies"))
             .begin(&ledger, "text/plain")
             .await
             .unwrap();
