@@ -2,7 +2,7 @@
 //! [`evidence::kafka`], and queries no source.
 
 mod chart;
-mod chosen;
+mod analysis;
 mod disagreement;
 mod dumps;
 mod fallback;
@@ -13,7 +13,7 @@ mod kinds;
 mod marks;
 mod ranked;
 mod reading;
-mod sheets;
+mod sections;
 mod take;
 #[cfg(test)]
 mod tests;
@@ -242,7 +242,7 @@ impl<'a> Loader<'a> {
         now: Micros,
     ) -> Result<(Option<View>, Vec<String>), ApiError> {
         let selection = self
-            .select_reading(chosen::parse_id(&ask.of)?, chosen::parse_time(&ask.at, now)?, readings)
+            .select_reading(analysis::parse_id(&ask.of)?, analysis::parse_time(&ask.at, now)?, readings)
             .await?;
         let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
         let (mut chosen, loader) = self.choose(reading, ask, readings, now).await?;

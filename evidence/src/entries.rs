@@ -8,7 +8,7 @@ mod links;
 mod log;
 mod messages;
 mod overview;
-mod stamp;
+mod timestamp;
 mod table;
 
 pub use links::slack_channel;
@@ -18,7 +18,7 @@ use crate::number::Number;
 use crate::reading::{Cell, Line, Series, Table};
 use crate::search::message_of;
 use crate::time::Micros;
-use stamp::Days;
+use timestamp::Days;
 
 /// Entry text is truncated to this length; the evidence keeps the full text.
 const MAX_TEXT_CHARS: usize = 1_000;

@@ -1,7 +1,7 @@
 //! The charts of the leadership page. Each has its own URL.
 
 use super::super::results::step_of;
-use super::chosen::{Chosen, parse_id};
+use super::analysis::{Chosen, parse_id};
 use super::ranked::RankedRow;
 use super::{Loader, is_close};
 use api::error::ApiError;

@@ -1,6 +1,6 @@
 //! Sources that give different leader counts for the same time.
 
-use super::chosen::Chosen;
+use super::analysis::Chosen;
 use super::fallback::are_paired;
 use super::kinds::{Provenance, counts_all};
 use super::reading::Snapshot;

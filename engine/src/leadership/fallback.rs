@@ -2,7 +2,7 @@
 //! them has too little data.
 
 use super::super::clusters::find_other_clusters;
-use super::chosen::invalid_parameter;
+use super::analysis::invalid_parameter;
 use super::kinds::counts_all;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};

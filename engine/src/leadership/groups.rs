@@ -2,7 +2,7 @@
 
 use super::super::charts::parse_evidence;
 use super::super::selection::series_of;
-use super::chosen::invalid_parameter;
+use super::analysis::invalid_parameter;
 use super::kinds::names_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};

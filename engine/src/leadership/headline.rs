@@ -1,6 +1,6 @@
 //! The top of the page: what the evidence shows at the selected time, and what to read next.
 
-use super::chosen::Chosen;
+use super::analysis::Chosen;
 use super::ranked::{Ranked, RankedRow};
 use api::records::NOTHING;
 use evidence::kafka::{Condition, Shortfall, Stall};

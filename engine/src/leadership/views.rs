@@ -2,7 +2,7 @@
 
 use super::super::Engine;
 use super::super::csv::{format_table, write_rows};
-use super::chosen::Chosen;
+use super::analysis::Chosen;
 use super::{Loader, page};
 use api::error::ApiError;
 use api::records::{LeadershipPage, LeadershipParams, LeadershipSection};

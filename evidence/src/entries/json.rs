@@ -5,7 +5,7 @@
 //! preference.
 
 use super::messages::{Messages, parse_bounded};
-use super::stamp::{Days, Stamp};
+use super::timestamp::{Days, Stamp};
 use super::{Entry, about, address, links, short};
 use crate::json::Json;
 use crate::time::Micros;

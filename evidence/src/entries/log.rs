@@ -1,6 +1,6 @@
 //! Parses logs. Lines without a timestamp, such as stack traces, belong to the preceding entry.
 
-use super::stamp::{Days, Stamp};
+use super::timestamp::{Days, Stamp};
 use super::{Entry, short};
 
 /// The furthest offset of a timestamp in its line. Collectors prepend the container name.

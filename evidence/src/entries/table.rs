@@ -1,6 +1,6 @@
 //! Parses CSV and similar delimited text with a header row.
 
-use super::stamp::{Days, Stamp};
+use super::timestamp::{Days, Stamp};
 use super::{Entry, address, short};
 use crate::time::{Micros, read_offset};
 use csv::{ReaderBuilder, StringRecord};

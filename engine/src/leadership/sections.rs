@@ -1,7 +1,7 @@
 //! The sections of the leadership page.
 
 use super::super::selection::query_of;
-use super::chosen::Chosen;
+use super::analysis::Chosen;
 use super::disagreement::{self, DISAGREE};
 use super::history::History;
 use super::ranked::{Ranked, RankedRow};
