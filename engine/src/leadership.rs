@@ -1,8 +1,8 @@
 //! The Leadership page. It selects and loads recorded evidence for the analyses in
 //! [`evidence::kafka`], and queries no source.
 
-mod chart;
 mod analysis;
+mod chart;
 mod disagreement;
 mod dumps;
 mod fallback;
@@ -21,11 +21,12 @@ mod views;
 
 pub(super) use self::chart::ranking_option;
 pub(super) use self::dumps::dumps_near;
-use self::dumps::findings_on;
+use self::dumps::find_dependent_findings;
 use self::kinds::{
-    counts_leaderless, is_names, is_scrapes, is_signal, is_text, lacks_followers, shows_stalls,
+    counts_leaderless, counts_missing_followers, is_broker_info, is_scrape_health, is_signal,
+    is_text, shows_stalls,
 };
-use self::ranked::PerBroker;
+use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
 use self::views::View;
 pub(super) use self::views::Views;
@@ -57,9 +58,9 @@ const MAX_SIGNALS_TRIED: usize = 8;
 /// compared.
 const CLOSE_SECS: i64 = 300;
 /// The fewest timestamps that make a history.
-const HISTORY: usize = 3;
+const MIN_HISTORY_SAMPLES: usize = 3;
 /// Tables are truncated on the page, but not in CSV downloads.
-const ROWS: usize = 100;
+const MAX_ROWS: usize = 100;
 
 /// Builds the page and the data behind its charts and tables. The page reports the defaults it
 /// used.
@@ -67,25 +68,25 @@ async fn page(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
-    ask: LeadershipParams,
+    params: LeadershipParams,
     now: Micros,
 ) -> Result<(LeadershipPage, Option<View>), ApiError> {
     let loader = Loader::new(bodies, ledger, state);
-    let readings = loader.readings().await;
-    let typed = ask.clone();
-    let ((view, mut sentences), unread) = match loader.view(ask, &readings, now).await {
+    let readings = loader.list_readings().await;
+    let submitted = params.clone();
+    let ((view, mut sentences), input_error) = match loader.view(params, &readings, now).await {
         Err(refused @ ApiError::Refused { .. }) => {
             (loader.view(LeadershipParams::default(), &readings, now).await?, Some(refused))
         }
         view => (view?, None),
     };
     let dumps = match &view {
-        Some(view) => dumps_near(bodies, ledger, state, view.chosen.of.at, None).await,
+        Some(view) => dumps_near(bodies, ledger, state, view.analysis.snapshot.at, None).await,
         None => Vec::new(),
     };
-    let shown_by = findings_on(state, &dumps);
+    let dump_findings = find_dependent_findings(state, &dumps);
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
-    let pick = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
+    let list_choices = |wanted: fn(&Evidence) -> bool| -> Vec<Choice> {
         state
             .evidence
             .values()
@@ -94,54 +95,57 @@ async fn page(
             .map(choice)
             .collect()
     };
-    let (signals, names) = (pick(is_signal), pick(is_names));
+    let (signals, names) = (list_choices(is_signal), list_choices(is_broker_info));
     let readings: Vec<Choice> =
         readings.iter().filter_map(|id| state.evidence.get(id)).map(choice).collect();
-    let shown = |sheet: &LeadershipSection| {
-        let mut sheet = sheet.clone();
-        if let Some(table) = &mut sheet.table {
-            table.rows.truncate(ROWS);
+    let truncate_table = |section: &LeadershipSection| {
+        let mut section = section.clone();
+        if let Some(table) = &mut section.table {
+            table.rows.truncate(MAX_ROWS);
         }
-        sheet
+        section
     };
-    let sheets: Vec<LeadershipSection> =
-        view.iter().flat_map(|view| &view.sheets).map(shown).collect();
-    let cited = sheets.iter().flat_map(|sheet| &sheet.cites);
+    let sections: Vec<LeadershipSection> =
+        view.iter().flat_map(|view| &view.sections).map(truncate_table).collect();
+    let cited = sections.iter().flat_map(|section| &section.cites);
     let offered = readings.iter().map(|choice| &choice.id);
-    let marked = sheets.iter().flat_map(|sheet| &sheet.marked).map(|(id, ..)| *id);
-    let chosen = view.as_ref().map(|view| &view.chosen);
-    let ended_with =
-        chosen.map(|chosen| headline::ended_with(state, chosen.stalls())).unwrap_or_default();
+    let marked = sections.iter().flat_map(|section| &section.marked).map(|(id, ..)| *id);
+    let analysis = view.as_ref().map(|view| &view.analysis);
+    let recovery_changes = analysis
+        .map(|analysis| headline::find_changes_at_recovery(state, analysis.stalls()))
+        .unwrap_or_default();
     let evidence = cited.chain(offered).chain(&dumps).map(|id| AnyId::from(*id));
-    let ids: BTreeSet<AnyId> =
-        evidence.chain(marked).chain(shown_by.iter().chain(&ended_with).copied()).collect();
+    let ids: BTreeSet<AnyId> = evidence
+        .chain(marked)
+        .chain(dump_findings.iter().chain(&recovery_changes).copied())
+        .collect();
     let chips =
         ids.into_iter().filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
-    let stream = chosen
-        .and_then(|chosen| state.evidence.get(&chosen.of.id))
+    let stream = analysis
+        .and_then(|analysis| state.evidence.get(&analysis.snapshot.id))
         .map(|record| record.stream.clone());
-    sentences.extend(chosen.into_iter().flat_map(headline::summarize));
-    let (said, advice) = (
+    sentences.extend(analysis.into_iter().flat_map(headline::summarize));
+    let (summary, advice) = (
         sentences.join(" "),
-        chosen.map_or_else(|| headline::advise_without_data(&sentences), headline::advise),
+        analysis.map_or_else(|| headline::advise_without_data(&sentences), headline::advise),
     );
-    let (ask, missed) =
-        chosen.map(|chosen| (chosen.ask.clone(), chosen.missed)).unwrap_or_default();
-    let ask = if unread.is_some() { typed } else { ask };
+    let (params, missed) =
+        analysis.map(|analysis| (analysis.params.clone(), analysis.missed)).unwrap_or_default();
+    let params = if input_error.is_some() { submitted } else { params };
     Ok((
         LeadershipPage {
-            ask,
-            unread,
+            ask: params,
+            unread: input_error,
             missed,
-            said,
+            said: summary,
             advice,
             dumps,
-            shown_by,
-            ended_with,
+            shown_by: dump_findings,
+            ended_with: recovery_changes,
             readings,
             signals,
             names,
-            sheets,
+            sheets: sections,
             stream,
             chips,
         },
@@ -150,28 +154,28 @@ async fn page(
 }
 
 /// Replica problems reported by other results from the same time.
-struct Replicas {
+struct ReplicaProblems {
     /// Leaderless partitions.
     leaderless: Option<(EvidenceId, Number)>,
     /// Under-replicated partitions per leader.
-    lacking: Option<Lacking>,
+    missing_followers: Option<MissingFollowers>,
 }
 
 /// Missing followers per leader.
-struct Lacking {
+struct MissingFollowers {
     id: EvidenceId,
     missing: Missing,
     rows: Vec<Row>,
 }
 
-impl Lacking {
-    fn of(&self, broker: &str) -> Option<&Number> {
+impl MissingFollowers {
+    fn count_for(&self, broker: &str) -> Option<&Number> {
         self.rows.iter().find(|row| row.broker == broker).map(|row| &row.value)
     }
 }
 
 /// Broker stalls found in one piece of evidence.
-pub(super) struct Stalled {
+pub(super) struct StallEvidence {
     pub id: EvidenceId,
     pub signal: Signal,
     /// The interval between samples.
@@ -180,20 +184,21 @@ pub(super) struct Stalled {
 }
 
 /// Finds the stalls in a window, preferring the evidence that covers the most brokers for longest.
-/// Evidence in `apart` is ignored.
+/// Evidence in `other_clusters` is ignored.
 pub(super) async fn stalls_in(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
-    apart: &BTreeSet<EvidenceId>,
+    other_clusters: &BTreeSet<EvidenceId>,
     window: Window,
-) -> Option<Stalled> {
+) -> Option<StallEvidence> {
     let score = |record: &Arc<Evidence>| {
-        let counts =
-            is_active(state, record.id) && !apart.contains(&record.id) && shows_stalls(record);
-        let (query, series) = query_of(record).filter(|_| counts)?;
-        let shared = query.window.end.min(window.end).0 - query.window.start.max(window.start).0;
-        Some((u64::try_from(shared).ok()?.saturating_mul(series), record.id))
+        let is_candidate = is_active(state, record.id)
+            && !other_clusters.contains(&record.id)
+            && shows_stalls(record);
+        let (query, series) = query_of(record).filter(|_| is_candidate)?;
+        let overlap = query.window.end.min(window.end).0 - query.window.start.max(window.start).0;
+        Some((u64::try_from(overlap).ok()?.saturating_mul(series), record.id))
             .filter(|(score, _)| *score > 0)
     };
     let candidates: BTreeSet<(u64, EvidenceId)> =
@@ -205,7 +210,7 @@ pub(super) async fn stalls_in(
         };
         let (signal, step_secs) = (Signal::of_answer(query.ask.text(), &series), step_of(&query)?);
         let stalled =
-            Stalled { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
+            StallEvidence { id, stalls: stalls(&signal, &series, step_secs), signal, step_secs };
         if !stalled.stalls.is_empty() {
             return Some(stalled);
         }
@@ -220,50 +225,57 @@ struct Loader<'a> {
     ledger: &'a LedgerId,
     state: &'a State,
     /// Evidence from clusters other than the selected reading's.
-    apart: BTreeSet<EvidenceId>,
+    other_clusters: BTreeSet<EvidenceId>,
 }
 
 impl<'a> Loader<'a> {
     fn new(bodies: &'a dyn BlobStore, ledger: &'a LedgerId, state: &'a State) -> Self {
-        Self { bodies, ledger, state, apart: BTreeSet::new() }
+        Self { bodies, ledger, state, other_clusters: BTreeSet::new() }
     }
 
     /// Returns a loader limited to the reading's cluster.
-    fn beside(&self, id: EvidenceId) -> Self {
-        Self { apart: find_other_clusters(self.state, id), ..*self }
+    fn limit_to_cluster(&self, id: EvidenceId) -> Self {
+        Self { other_clusters: find_other_clusters(self.state, id), ..*self }
     }
 
     /// The page's content, or `None` without leader data, and notices about readings that could not
     /// be shown.
     async fn view(
         &self,
-        ask: LeadershipParams,
+        params: LeadershipParams,
         readings: &[EvidenceId],
         now: Micros,
     ) -> Result<(Option<View>, Vec<String>), ApiError> {
         let selection = self
-            .select_reading(analysis::parse_id(&ask.of)?, analysis::parse_time(&ask.at, now)?, readings)
+            .select_reading(
+                analysis::parse_id(&params.of)?,
+                analysis::parse_time(&params.at, now)?,
+                readings,
+            )
             .await?;
         let Some(reading) = selection.reading else { return Ok((None, selection.notices)) };
-        let (mut chosen, loader) = self.choose(reading, ask, readings, now).await?;
-        chosen.disagreements = loader.find_disagreements(&chosen, readings).await;
-        Ok((Some(View { sheets: loader.sheets(&chosen).await, chosen }), selection.notices))
+        let (mut analysis, loader) = self.analyze(reading, params, readings, now).await?;
+        analysis.disagreements = loader.find_disagreements(&analysis, readings).await;
+        Ok((
+            Some(View { sections: loader.build_sections(&analysis).await, analysis }),
+            selection.notices,
+        ))
     }
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
         parse_evidence(self.bodies, self.ledger, self.state, id, LeadershipReading::read).await.ok()
     }
 
-    async fn series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
+    async fn load_series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {
         parse_evidence(self.bodies, self.ledger, self.state, id, series_of).await.ok()
     }
 
     /// Evidence with leader counts: pinned first, then newest first.
-    async fn readings(&self) -> Vec<EvidenceId> {
+    async fn list_readings(&self) -> Vec<EvidenceId> {
         let mut found = Vec::new();
         let mut pastes = 0;
         for record in self.state.evidence.values().rev() {
-            let is_one = match &record.what {
+            let has_leader_counts = match &record.what {
                 EvidenceKind::Run(run) => match query_of(record)
                     .filter(|(query, _)| origin_of(query.ask.text()).is_some())
                 {
@@ -285,7 +297,7 @@ impl<'a> Loader<'a> {
                 }
                 EvidenceKind::Material { .. } => false,
             };
-            if is_one && is_active(self.state, record.id) {
+            if has_leader_counts && is_active(self.state, record.id) {
                 found.push(record.id);
             }
         }
@@ -295,21 +307,23 @@ impl<'a> Loader<'a> {
 
     /// The reading to draw over time: the selected one if it has a history, else the first that
     /// has.
-    async fn first_history(
+    async fn load_first_history(
         &self,
         ids: &[EvidenceId],
         selected: LeadershipReading,
     ) -> Option<LeadershipReading> {
-        if selected.times().len() >= HISTORY {
+        if selected.times().len() >= MIN_HISTORY_SAMPLES {
             return Some(selected);
         }
-        for id in ids.iter().filter(|id| !self.apart.contains(id)) {
-            let ranges = |record: &Arc<Evidence>| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
-            if !self.state.evidence.get(id).is_some_and(ranges) {
+        for id in ids.iter().filter(|id| !self.other_clusters.contains(id)) {
+            let is_range_query = |record: &Arc<Evidence>| matches!(&record.what, EvidenceKind::Run(run) if matches!(run.query.ask, Ask::PromqlRange { .. }));
+            if !self.state.evidence.get(id).is_some_and(is_range_query) {
                 continue;
             }
             let reading = self.load_reading(*id).await;
-            if let Some(reading) = reading.filter(|reading| reading.times().len() >= HISTORY) {
+            if let Some(reading) =
+                reading.filter(|reading| reading.times().len() >= MIN_HISTORY_SAMPLES)
+            {
                 return Some(reading);
             }
         }
@@ -317,35 +331,39 @@ impl<'a> Loader<'a> {
     }
 
     /// Finds evidence of scrape health during a history's window.
-    async fn scrapes(&self, window: Window) -> Option<(EvidenceId, Query, Vec<Series>)> {
-        let id = *self.closest(window.start, is_scrapes).first()?;
-        let (query, series) = self.series(id).await?;
+    async fn load_scrapes(&self, window: Window) -> Option<(EvidenceId, Query, Vec<Series>)> {
+        let id = *self.list_closest(window.start, is_scrape_health).first()?;
+        let (query, series) = self.load_series(id).await?;
         query.window.overlaps(window).then_some((id, query, series))
     }
 
     /// The number of leaderless partitions, if a result from that time reports it.
-    async fn leaderless(&self, at: Micros) -> Option<(EvidenceId, Number)> {
-        let id = *self.closest(at, counts_leaderless).first()?;
-        let (_, series) = self.series(id).await?;
-        largest(&series, at).filter(|(of, _)| is_close(*of, at)).map(|(_, count)| (id, count))
+    async fn count_leaderless(&self, at: Micros) -> Option<(EvidenceId, Number)> {
+        let id = *self.list_closest(at, counts_leaderless).first()?;
+        let (_, series) = self.load_series(id).await?;
+        largest(&series, at).filter(|(time, _)| is_close(*time, at)).map(|(_, count)| (id, count))
     }
 
-    async fn lacking(
+    async fn load_missing_followers(
         &self,
         leadership: &Leadership,
         known: &KnownBrokers,
         at: Micros,
-    ) -> Option<Lacking> {
-        let read = self
-            .closest_signal(at, lacks_followers, 2)
+    ) -> Option<MissingFollowers> {
+        let snapshot = self
+            .load_closest_signal(at, counts_missing_followers, 2)
             .await
-            .filter(|read| is_close(read.at, at))?;
-        let missing = Missing::of(query_of(self.state.evidence.get(&read.id)?)?.0.ask.text())?;
-        Some(Lacking { id: read.id, missing, rows: join(leadership, &read.values, known).0 })
+            .filter(|snapshot| is_close(snapshot.at, at))?;
+        let missing = Missing::of(query_of(self.state.evidence.get(&snapshot.id)?)?.0.ask.text())?;
+        Some(MissingFollowers {
+            id: snapshot.id,
+            missing,
+            rows: join(leadership, &snapshot.values, known).0,
+        })
     }
 
     /// Lists matching evidence by the distance of its window from `at`.
-    fn closest(&self, at: Micros, wanted: fn(&Evidence) -> bool) -> Vec<EvidenceId> {
+    fn list_closest(&self, at: Micros, wanted: fn(&Evidence) -> bool) -> Vec<EvidenceId> {
         let distance = |window: Window| {
             let to = |other: Micros| other.0.saturating_sub(at.0).saturating_abs();
             if window.start <= at && at <= window.end {
@@ -355,7 +373,9 @@ impl<'a> Loader<'a> {
             }
         };
         let wanted = self.state.evidence.values().filter(|record| {
-            is_active(self.state, record.id) && !self.apart.contains(&record.id) && wanted(record)
+            is_active(self.state, record.id)
+                && !self.other_clusters.contains(&record.id)
+                && wanted(record)
         });
         let mut found: Vec<_> = wanted
             .filter_map(|record| Some((distance(query_of(record)?.0.window), record.id)))
@@ -365,27 +385,33 @@ impl<'a> Loader<'a> {
     }
 
     /// The closest evidence of a kind with values for at least `brokers` brokers.
-    async fn closest_signal(
+    async fn load_closest_signal(
         &self,
         at: Micros,
         wanted: fn(&Evidence) -> bool,
         brokers: usize,
-    ) -> Option<PerBroker> {
-        for id in self.closest(at, wanted).into_iter().take(MAX_SIGNALS_TRIED) {
-            if let Some(read) =
-                self.per_broker(id, at).await.filter(|read| read.values.len() >= brokers)
+    ) -> Option<SignalSnapshot> {
+        for id in self.list_closest(at, wanted).into_iter().take(MAX_SIGNALS_TRIED) {
+            if let Some(snapshot) =
+                self.load_signal(id, at).await.filter(|snapshot| snapshot.values.len() >= brokers)
             {
-                return Some(read);
+                return Some(snapshot);
             }
         }
         None
     }
 
-    async fn per_broker(&self, id: EvidenceId, at: Micros) -> Option<PerBroker> {
-        let (query, series) = self.series(id).await?;
+    async fn load_signal(&self, id: EvidenceId, at: Micros) -> Option<SignalSnapshot> {
+        let (query, series) = self.load_series(id).await?;
         let signal = Signal::of_answer(query.ask.text(), &series);
         let (at, values) = worst_per_broker(&signal, &series, at)?;
-        Some(PerBroker { id, conditions: Conditions::assess(&signal, &series), signal, at, values })
+        Some(SignalSnapshot {
+            id,
+            conditions: Conditions::assess(&signal, &series),
+            signal,
+            at,
+            values,
+        })
     }
 }
 

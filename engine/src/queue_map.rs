@@ -5,7 +5,7 @@ mod loader;
 mod take;
 
 use super::clusters::find_other_clusters;
-use super::leadership::{Stalled, dumps_near, stalls_in};
+use super::leadership::{StallEvidence, dumps_near, stalls_in};
 use super::selection::{format_label, invalid_parameter};
 use api::error::ApiError;
 use api::records::{Choice, QueueMapPage, QueueMapParams};
@@ -16,7 +16,7 @@ use ledger::event::Material;
 use ledger::id::{AnyId, EvidenceId, LedgerId, QuestionId, StreamKey};
 use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::view::chip::{Chips, chip};
-use loader::{Candidate, Loaded, Loader, Pair};
+use loader::{Candidate, LoadedWindow, Loader, WindowPair};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::blobs::BlobStore;
@@ -111,8 +111,8 @@ fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams
     }
 }
 
-fn add_windows(page: &mut QueueMapPage, Pair { incident, healthy, is_assumed }: &Pair) {
-    let describe = |loaded: &Loaded| {
+fn add_windows(page: &mut QueueMapPage, WindowPair { incident, healthy, is_assumed }: &WindowPair) {
+    let describe = |loaded: &LoadedWindow| {
         format!(
             "{}{}",
             loaded.window.text(),
@@ -142,7 +142,7 @@ fn add_windows(page: &mut QueueMapPage, Pair { incident, healthy, is_assumed }: 
 async fn add_related_items(
     page: &mut QueueMapPage,
     loader: &Loader<'_>,
-    incident: &Loaded,
+    incident: &LoadedWindow,
     map: &QueueMap,
 ) {
     let Loader { bodies, ledger, state } = *loader;
@@ -164,11 +164,11 @@ async fn add_related_items(
 /// Recorded stalls outside the incident window.
 async fn describe_other_stalls(
     loader: &Loader<'_>,
-    incident: &Loaded,
+    incident: &LoadedWindow,
 ) -> Option<(EvidenceId, String)> {
     let Loader { bodies, ledger, state } = *loader;
     let always = Window { start: Micros(0), end: Micros(i64::MAX) };
-    let Stalled { id, stalls, .. } =
+    let StallEvidence { id, stalls, .. } =
         stalls_in(bodies, ledger, state, &find_other_clusters(state, incident.id), always).await?;
     let others: Vec<Stall> =
         stalls.into_iter().filter(|stall| !stall.window.overlaps(incident.window)).collect();

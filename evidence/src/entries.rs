@@ -8,8 +8,8 @@ mod links;
 mod log;
 mod messages;
 mod overview;
-mod timestamp;
 mod table;
+mod timestamp;
 
 pub use links::slack_channel;
 pub use overview::Overview;
@@ -18,7 +18,7 @@ use crate::number::Number;
 use crate::reading::{Cell, Line, Series, Table};
 use crate::search::message_of;
 use crate::time::Micros;
-use timestamp::Days;
+use timestamp::TimestampParser;
 
 /// Entry text is truncated to this length; the evidence keeps the full text.
 const MAX_TEXT_CHARS: usize = 1_000;
@@ -156,8 +156,9 @@ impl Entry {
     }
 }
 
-/// Visits the entries of a text and returns how many rows it skipped. Returns `None` for another format, having visited nothing.
-type Reader = fn(&str, Days, &mut dyn FnMut(Entry)) -> Option<usize>;
+/// Visits the entries of a text and returns how many rows it skipped. Returns `None` for another
+/// format, having visited nothing.
+type Reader = fn(&str, TimestampParser, &mut dyn FnMut(Entry)) -> Option<usize>;
 
 /// The formats, in the order in which they are tried.
 const READERS: [(&str, Reader); 3] =
@@ -174,7 +175,8 @@ pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
     Ok(Entries { form, entries, left_out })
 }
 
-/// Like [`entries`], but passes each entry to `visit`, so that memory does not grow with their number.
+/// Like [`entries`], but passes each entry to `visit`, so that memory does not grow with their
+/// number.
 ///
 /// # Errors
 /// The same as [`entries`]. Nothing has been visited then.
@@ -184,17 +186,19 @@ pub fn scan_entries(
     mut visit: impl FnMut(Entry),
 ) -> Result<Overview, Unread> {
     let text = text.trim_start_matches('\u{feff}').trim();
-    let days = Days::of(text, recorded);
+    let parser = TimestampParser::new(text, recorded);
     let read = READERS.into_iter().find_map(|(form, read)| {
         let mut overview = Overview::new(form);
-        overview.left_out = read(text, days, &mut |entry| {
+        overview.left_out = read(text, parser, &mut |entry| {
             overview.add(&entry);
             visit(entry);
         })?;
         (overview.count > 0).then_some(overview)
     });
     read.ok_or_else(|| {
-        days.unsure(text).map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned()))
+        parser
+            .find_ambiguous_date(text)
+            .map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned()))
     })
 }
 
@@ -202,18 +206,20 @@ pub fn scan_entries(
 /// starts with an ambiguous date.
 pub fn of_sentence(text: &str, recorded: Micros) -> Option<Entries> {
     let text = text.trim();
-    let days = Days::of(text, recorded);
-    let is_unsure = days.unsure(text).is_some_and(|day| text.starts_with(day));
-    let is_sentence =
-        !text.is_empty() && text.len() <= MAX_TEXT_CHARS && text.lines().count() == 1 && !is_unsure;
-    let timed = days.leading(text).and_then(|(stamp, rest)| {
-        let content = short(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
-        (!content.is_empty()).then(|| Entry { index: 1, text: content, ..stamp.entry() })
+    let parser = TimestampParser::new(text, recorded);
+    let is_ambiguous = parser.find_ambiguous_date(text).is_some_and(|day| text.starts_with(day));
+    let is_sentence = !text.is_empty()
+        && text.len() <= MAX_TEXT_CHARS
+        && text.lines().count() == 1
+        && !is_ambiguous;
+    let timed = parser.parse_prefix(text).and_then(|(timestamp, rest)| {
+        let content = shorten(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
+        (!content.is_empty()).then(|| Entry { index: 1, text: content, ..timestamp.to_entry() })
     });
     let entry = timed.unwrap_or_else(|| Entry {
         index: 1,
         at: recorded,
-        text: short(text),
+        text: shorten(text),
         ..Entry::default()
     });
     is_sentence.then(|| Entries { form: "sentence", entries: vec![entry], left_out: 0 })
@@ -226,11 +232,11 @@ pub fn of_lines(lines: &[Line]) -> Entries {
             let (_, value) = line.fields.iter().find(|(known, _)| known == name)?;
             Some(value.as_str()).filter(|value| !matches!(*value, "" | "null"))
         };
-        let who = short(ORIGINS.iter().find_map(value).unwrap_or_default());
+        let who = shorten(ORIGINS.iter().find_map(value).unwrap_or_default());
         Some(Entry {
             index: line.index,
             at: line.at?,
-            text: short(&line.message),
+            text: shorten(&line.message),
             who,
             ..Entry::default()
         })
@@ -270,19 +276,19 @@ pub fn of_table(table: &Table) -> Entries {
 /// Converts each non-zero interval of a series, such as a firing alert, to an entry. An interval
 /// that reaches `now` is open. A gap of more than 1.5 steps ends an interval.
 pub fn of_series(series: &[Series], step_secs: u32, now: Option<Micros>) -> Entries {
-    let longest = i64::from(step_secs).saturating_mul(1_500_000);
+    let max_gap = i64::from(step_secs).saturating_mul(1_500_000);
     let mut entries: Vec<Entry> = Vec::new();
     for one in series {
         let mut current: Option<(Micros, Micros)> = None;
-        let mut stretches = Vec::new();
-        for point in one.points.iter().filter(|point| holds(&point.value)) {
+        let mut intervals = Vec::new();
+        for point in one.points.iter().filter(|point| is_nonzero(&point.value)) {
             match &mut current {
-                Some((_, last)) if point.at.0.saturating_sub(last.0) <= longest => *last = point.at,
-                _ => stretches.extend(current.replace((point.at, point.at))),
+                Some((_, last)) if point.at.0.saturating_sub(last.0) <= max_gap => *last = point.at,
+                _ => intervals.extend(current.replace((point.at, point.at))),
             }
         }
-        stretches.extend(current);
-        entries.extend(stretches.into_iter().map(|(at, last)| {
+        intervals.extend(current);
+        entries.extend(intervals.into_iter().map(|(at, last)| {
             let open = now.is_some_and(|now| {
                 now.0.saturating_sub(last.0) < i64::from(step_secs).saturating_mul(1_000_000)
             });
@@ -290,7 +296,7 @@ pub fn of_series(series: &[Series], step_secs: u32, now: Option<Micros>) -> Entr
                 at,
                 until: (!open && last > at).then_some(last),
                 open,
-                text: short(&describe_series(one)),
+                text: shorten(&describe_series(one)),
                 ..Entry::default()
             }
         }));
@@ -302,7 +308,7 @@ pub fn of_series(series: &[Series], step_secs: u32, now: Option<Micros>) -> Entr
     Entries { form: "stretches", entries, left_out: 0 }
 }
 
-fn holds(value: &Number) -> bool {
+fn is_nonzero(value: &Number) -> bool {
     value.value().is_finite() && value.value() != 0.0
 }
 
@@ -315,24 +321,25 @@ fn describe_series(series: &Series) -> String {
     let Some(alert) = value("alertname") else {
         return value(CHANGE_LABEL).map_or_else(|| series.name(), str::to_owned);
     };
-    let about = about(series.labels.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+    let subject =
+        format_labels(series.labels.iter().map(|(name, value)| (name.as_str(), value.as_str())));
     let state = value("alertstate").unwrap_or("firing");
-    if about.is_empty() {
+    if subject.is_empty() {
         format!("Alert {alert} {state}")
     } else {
-        format!("Alert {alert} {state}: {about}")
+        format!("Alert {alert} {state}: {subject}")
     }
 }
 
 /// Formats an alert's labels, except its name and state: `broker A, severity page`.
-fn about<'a>(labels: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let about =
+fn format_labels<'a>(labels: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let subject =
         labels.filter(|(name, _)| !matches!(*name, "__name__" | "alertname" | "alertstate"));
-    about.map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
+    subject.map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns the text if it is a web URL, otherwise an empty string.
-fn address(text: &str) -> String {
+fn sanitize_url(text: &str) -> String {
     if text.starts_with("https://") || text.starts_with("http://") {
         text.to_owned()
     } else {
@@ -341,10 +348,12 @@ fn address(text: &str) -> String {
 }
 
 /// Collapses the text to one line and truncates it.
-fn short(text: &str) -> String {
-    let words = text.split_whitespace().take(MAX_TEXT_CHARS).collect::<Vec<_>>().join(" ");
-    match words.char_indices().nth(MAX_TEXT_CHARS) {
-        Some((cut, _)) => format!("{}\u{2026}", words.get(..cut).unwrap_or_default().trim_end()),
-        None => words,
+fn shorten(text: &str) -> String {
+    let collapsed = text.split_whitespace().take(MAX_TEXT_CHARS).collect::<Vec<_>>().join(" ");
+    match collapsed.char_indices().nth(MAX_TEXT_CHARS) {
+        Some((cut, _)) => {
+            format!("{}\u{2026}", collapsed.get(..cut).unwrap_or_default().trim_end())
+        }
+        None => collapsed,
     }
 }

@@ -3,14 +3,14 @@
 use super::super::failed;
 use super::super::selection::{self, query_of};
 use super::disagreement::Disagreement;
-use super::dumps::findings_on;
+use super::dumps::find_dependent_findings;
 use super::history::History;
-use super::kinds::{is_names, judges, ranks};
-use super::marks::Marked;
-use super::ranked::{PerBroker, Ranked};
+use super::kinds::{is_broker_info, is_condition_signal, is_ranking_signal};
+use super::marks::Annotation;
+use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
-use super::views::query_text;
-use super::{HISTORY, Loader, Stalled, is_active, is_close, stalls_in};
+use super::views::encode_query;
+use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
 use api::error::ApiError;
 use api::records::{LeadershipParams, MissingMinute, NOTHING};
 use evidence::kafka::{KnownBrokers, Stall, Totals};
@@ -20,7 +20,7 @@ use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::EvidenceId;
 
 /// Without a history, stalls are searched this far around the selected time.
-const AROUND_SECS: i64 = 3_600;
+const STALL_SEARCH_SECS: i64 = 3_600;
 
 /// How many readings with findings are checked for a different partition set.
 const MAX_COMPARED_SETS: usize = 4;
@@ -32,25 +32,25 @@ fn is_other_set(one: u64, other: u64) -> bool {
 }
 
 /// The selected evidence, parsed.
-pub(super) struct Chosen {
-    pub ask: LeadershipParams,
+pub(super) struct Analysis {
+    pub params: LeadershipParams,
     /// The ledger sequence number at the time of selection.
     seq: u64,
-    pub of: Snapshot,
+    pub snapshot: Snapshot,
     pub known: KnownBrokers,
-    pub ranking: Option<Ranked>,
+    pub ranking: Option<RankedBrokers>,
     /// The default signal, which documents rank by.
-    pub usual: Option<EvidenceId>,
-    pub with: Option<Snapshot>,
+    pub default_signal: Option<EvidenceId>,
+    pub comparison: Option<Snapshot>,
     pub history: Option<History>,
     /// Annotations within the history's window.
-    pub marks: Vec<Marked>,
+    pub marks: Vec<Annotation>,
     /// The number of omitted annotations.
-    pub unmarked: usize,
+    pub omitted_marks: usize,
     /// Scrape health during the history, if recorded.
     pub scrapes: Option<(EvidenceId, Query, Vec<Series>)>,
     /// Broker stalls, if any evidence shows them.
-    pub stalled: Option<Stalled>,
+    pub stalled: Option<StallEvidence>,
     /// The evidence that lists the selected consumer group's topics.
     pub group: Option<EvidenceId>,
     /// Set if the requested time is not the one shown.
@@ -64,141 +64,149 @@ pub(super) struct Chosen {
     pub disagreements: Vec<Disagreement>,
 }
 
-impl Chosen {
+impl Analysis {
     pub fn stalls(&self) -> &[Stall] {
         self.stalled.as_ref().map_or(&[], |stalled| &stalled.stalls)
     }
 
     /// The query string for a chart or table. It includes the sequence number, which excludes later
     /// events.
-    pub fn address(&self, part: &[(&str, &str)]) -> String {
-        query_text(&self.ask, self.seq, part)
+    pub fn build_query_string(&self, part: &[(&str, &str)]) -> String {
+        encode_query(&self.params, self.seq, part)
     }
 }
 
 impl Loader<'_> {
-    /// Loads what belongs with a reading and writes the defaults into `ask`. Also returns a loader
-    /// limited to the reading's cluster.
-    pub(super) async fn choose(
+    /// Loads what belongs with a reading and writes the defaults into `params`. Also returns a
+    /// loader limited to the reading's cluster.
+    pub(super) async fn analyze(
         &self,
         reading: LeadershipReading,
-        mut ask: LeadershipParams,
+        mut params: LeadershipParams,
         readings: &[EvidenceId],
         now: Micros,
-    ) -> Result<(Chosen, Self), ApiError> {
-        let (topics, group) = self.topics(&ask.topics).await?;
+    ) -> Result<(Analysis, Self), ApiError> {
+        let (topics, group) = self.resolve_topics(&params.topics).await?;
         let reading = reading.filter_topics(&topics);
-        let asked = parse_time(&ask.at, now)?;
+        let asked = parse_time(&params.at, now)?;
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
         let ends_incomplete = asked.is_none()
             && reading.range.is_some_and(|(window, step)| at.plus_secs(step.into()) <= window.end);
         let missed = asked
             .filter(|asked| !is_close(*asked, at))
-            .map(|asked| self.missed(reading.id, (asked, at), readings));
-        let mut remarks = self.limits(&reading, ask.topics.trim(), group);
-        let loader = self.beside(reading.id);
-        let names = match self.pick(&ask.names)? {
-            Pick::Any => loader.closest(at, is_names).first().copied(),
-            Pick::Nothing => None,
-            Pick::One(id) => Some(id),
+            .map(|asked| self.explain_missing_time(reading.id, (asked, at), readings));
+        let mut remarks = self.list_caveats(&reading, params.topics.trim(), group);
+        let loader = self.limit_to_cluster(reading.id);
+        let names = match self.parse_choice(&params.names)? {
+            EvidenceChoice::Default => loader.list_closest(at, is_broker_info).first().copied(),
+            EvidenceChoice::Disabled => None,
+            EvidenceChoice::Explicit(id) => Some(id),
         };
         let known = match names {
             Some(id) => self
-                .series(id)
+                .load_series(id)
                 .await
                 .map(|(_, series)| KnownBrokers::read(&series))
                 .unwrap_or_default(),
             None => KnownBrokers::default(),
         };
-        let mut of = reading.snapshot(at, &known);
-        remarks.extend(loader.describe_other_partition_sets(readings, &of, &topics).await);
+        let mut snapshot = reading.snapshot(at, &known);
+        remarks.extend(loader.describe_other_partition_sets(readings, &snapshot, &topics).await);
         let nearest_complete = reading.nearest_complete(at, &known);
-        let unmatched = of.distribution.assign_groups(&ask.groups);
+        let unmatched = snapshot.distribution.assign_groups(&params.groups);
         if !unmatched.is_empty() {
             remarks.push(format!(
                 "No broker is called {}: its rack or node is left out.",
                 unmatched.join(", ")
             ));
         }
-        let Signals { usual, by, signal, second, beside } = self.signals(&loader, &ask, at).await?;
-        if let Some(id) = signal.filter(|_| by.is_none()) {
+        let Signals { default_signal, primary, signal, secondary, secondary_choice } =
+            self.load_signals(&loader, &params, at).await?;
+        if let Some(id) = signal.filter(|_| primary.is_none()) {
             remarks.push(format!("{id} names no brokers, so nothing is ranked by it."));
         }
-        let ranking = by.map(|by| Ranked::new(&of.distribution, &known, at, by, second));
-        let with = self.compared(&reading, &topics, &ask, &known, now).await?;
-        of.partitions = with.as_ref().and_then(|_| reading.partitions(at));
+        let ranking = primary.map(|primary| {
+            RankedBrokers::new(&snapshot.distribution, &known, at, primary, secondary)
+        });
+        let comparison = self.load_comparison(&reading, &topics, &params, &known, now).await?;
+        snapshot.partitions = comparison.as_ref().and_then(|_| reading.partitions(at));
         // A result can have a million samples, so reuse the selected reading if it is also the
         // history.
-        let over = match self.pick(&ask.over)? {
-            Pick::Any => loader.first_history(readings, reading).await,
-            Pick::Nothing => None,
-            Pick::One(id) if id == reading.id => Some(reading),
-            Pick::One(id) => self.load_reading(id).await,
+        let history_reading = match self.parse_choice(&params.over)? {
+            EvidenceChoice::Default => loader.load_first_history(readings, reading).await,
+            EvidenceChoice::Disabled => None,
+            EvidenceChoice::Explicit(id) if id == reading.id => Some(reading),
+            EvidenceChoice::Explicit(id) => self.load_reading(id).await,
         };
-        let over = over
-            .filter(|over| over.times().len() >= HISTORY)
-            .map(|over| over.filter_topics(&topics));
-        let around = Window { start: at.plus_secs(-AROUND_SECS), end: at.plus_secs(AROUND_SECS) };
-        let window = over.as_ref().and_then(LeadershipReading::window);
+        let history_reading = history_reading
+            .filter(|history_reading| history_reading.times().len() >= MIN_HISTORY_SAMPLES)
+            .map(|history_reading| history_reading.filter_topics(&topics));
+        let around = Window {
+            start: at.plus_secs(-STALL_SEARCH_SECS),
+            end: at.plus_secs(STALL_SEARCH_SECS),
+        };
+        let window = history_reading.as_ref().and_then(LeadershipReading::window);
         let stalled = stalls_in(
             self.bodies,
             self.ledger,
             self.state,
-            &loader.apart,
+            &loader.other_clusters,
             window.unwrap_or(around),
         )
         .await;
         let scrapes = match window {
-            Some(window) => loader.scrapes(window).await,
+            Some(window) => loader.load_scrapes(window).await,
             None => None,
         };
-        let history = match over {
-            Some(over) => {
+        let history = match history_reading {
+            Some(history_reading) => {
                 let (known, stalls) = (
                     known.clone(),
                     stalled.as_ref().map_or_else(Vec::new, |stalled| stalled.stalls.clone()),
                 );
                 // It may count thousands of partitions at hundreds of times.
                 Some(
-                    tokio::task::spawn_blocking(move || History::of(&over, &known, &stalls))
-                        .await
-                        .map_err(failed)?,
+                    tokio::task::spawn_blocking(move || {
+                        History::new(&history_reading, &known, &stalls)
+                    })
+                    .await
+                    .map_err(failed)?,
                 )
             }
             None => None,
         };
-        let (marks, unmarked) = match window {
-            Some(window) => loader.marks(window).await,
+        let (marks, omitted_marks) = match window {
+            Some(window) => loader.list_marks(window).await,
             None => Default::default(),
         };
-        ask.of = of.id.to_string();
-        ask.at = at.rfc3339();
-        let over = history.as_ref().map(|history| history.id);
+        params.of = snapshot.id.to_string();
+        params.at = at.rfc3339();
+        let history_id = history.as_ref().map(|history| history.id);
         for (field, id) in [
-            (&mut ask.signal, signal),
-            (&mut ask.beside, beside),
-            (&mut ask.names, names),
-            (&mut ask.over, over),
+            (&mut params.signal, signal),
+            (&mut params.beside, secondary_choice),
+            (&mut params.names, names),
+            (&mut params.over, history_id),
         ] {
             if *field != NOTHING {
                 *field = id.map_or_else(String::new, |id| id.to_string());
             }
         }
-        (ask.with, ask.then) = with
+        (params.with, params.then) = comparison
             .as_ref()
-            .map_or_else(Default::default, |with| (with.id.to_string(), with.at.rfc3339()));
+            .map_or_else(Default::default, |other| (other.id.to_string(), other.at.rfc3339()));
         let seq = self.state.seq;
-        let chosen = Chosen {
-            ask,
+        let analysis = Analysis {
+            params,
             seq,
-            of,
+            snapshot,
             known,
             ranking,
-            usual,
-            with,
+            default_signal,
+            comparison,
             history,
             marks,
-            unmarked,
+            omitted_marks,
             scrapes,
             stalled,
             group,
@@ -208,17 +216,17 @@ impl Loader<'_> {
             ends_incomplete,
             disagreements: Vec::new(),
         };
-        Ok((chosen, loader))
+        Ok((analysis, loader))
     }
 
     /// Explains that the time shown differs from the one requested.
-    fn missed(
+    fn explain_missing_time(
         &self,
         of: EvidenceId,
         (asked, shown): (Micros, Micros),
         readings: &[EvidenceId],
     ) -> MissingMinute {
-        let has_it = |id: &&EvidenceId| {
+        let covers_time = |id: &&EvidenceId| {
             let window = self
                 .state
                 .evidence
@@ -227,99 +235,100 @@ impl Loader<'_> {
                 .map(|(query, _)| query.window);
             **id != of && window.is_some_and(|window| window.start < asked && asked < window.end)
         };
-        MissingMinute { of, asked, shown, other: readings.iter().find(has_it).copied() }
+        MissingMinute { of, asked, shown, other: readings.iter().find(covers_time).copied() }
     }
 
     /// Caveats about the partition counts.
-    fn limits(
+    fn list_caveats(
         &self,
         reading: &LeadershipReading,
         topics: &str,
         group: Option<EvidenceId>,
     ) -> Vec<String> {
         let id = reading.id;
-        let mut limits = Vec::new();
+        let mut caveats = Vec::new();
         if !is_active(self.state, id) {
-            limits.push(format!("{id} was retracted."));
+            caveats.push(format!("{id} was retracted."));
         }
-        if !reading.left_out.is_empty() {
-            limits.push(format!(
+        if !reading.omitted.is_empty() {
+            caveats.push(format!(
                 "{id} is incomplete: {}. Brokers may lead more partitions than it counts.",
-                reading.left_out
+                reading.omitted
             ));
         }
         if !topics.is_empty() && !reading.has_topics() {
-            limits.push(format!(
+            caveats.push(format!(
                 "{id} counts all topics together. To see only some, take a reading of those topics."
             ));
         } else if let Some(group) = group {
-            limits.push(format!(
+            caveats.push(format!(
                 "Only the topics that consumer {} reads, by {group}.",
                 topics.replacen(':', " ", 1)
             ));
         }
-        limits
+        caveats
     }
 
     /// Loads the ranking signals at a time. `loader` is limited to the reading's cluster.
-    async fn signals(
+    async fn load_signals(
         &self,
         loader: &Self,
-        ask: &LeadershipParams,
+        params: &LeadershipParams,
         at: Micros,
     ) -> Result<Signals, ApiError> {
-        let by_default = match loader.closest_signal(at, ranks, 3).await {
+        let default_snapshot = match loader.load_closest_signal(at, is_ranking_signal, 3).await {
             Some(signal) if is_close(signal.at, at) => Some(signal),
             // Few brokers answer during an incident, and those that do still count.
             distant => loader
-                .closest_signal(at, ranks, 1)
+                .load_closest_signal(at, is_ranking_signal, 1)
                 .await
                 .filter(|signal| is_close(signal.at, at))
                 .or(distant),
         };
-        let usual = by_default.as_ref().map(|by| by.id);
-        let signal = self.pick(&ask.signal)?;
-        let by = match signal {
-            Pick::Any => by_default,
-            Pick::Nothing => None,
-            Pick::One(id) if usual == Some(id) => by_default,
-            Pick::One(id) => match self.per_broker(id, at).await {
+        let default_signal = default_snapshot.as_ref().map(|primary| primary.id);
+        let signal = self.parse_choice(&params.signal)?;
+        let primary = match signal {
+            EvidenceChoice::Default => default_snapshot,
+            EvidenceChoice::Disabled => None,
+            EvidenceChoice::Explicit(id) if default_signal == Some(id) => default_snapshot,
+            EvidenceChoice::Explicit(id) => match self.load_signal(id, at).await {
                 // The form still holds the signal of the previously selected time.
-                Some(read) if !is_close(read.at, at) => by_default.or(Some(read)),
-                read => read,
+                Some(loaded) if !is_close(loaded.at, at) => default_snapshot.or(Some(loaded)),
+                loaded => loaded,
             },
         };
-        let signal = by.as_ref().map(|by| by.id).or(signal.id());
-        let beside = self.pick(&ask.beside)?;
-        let second = match beside {
-            Pick::Any => loader.closest_signal(at, judges, 1).await,
-            Pick::Nothing => None,
-            Pick::One(id) => self.per_broker(id, at).await,
+        let signal = primary.as_ref().map(|primary| primary.id).or(signal.id());
+        let secondary_choice = self.parse_choice(&params.beside)?;
+        let secondary = match secondary_choice {
+            EvidenceChoice::Default => loader.load_closest_signal(at, is_condition_signal, 1).await,
+            EvidenceChoice::Disabled => None,
+            EvidenceChoice::Explicit(id) => self.load_signal(id, at).await,
         }
         // Values from another time do not apply.
-        .filter(|read| Some(read.id) != signal && is_close(read.at, at));
-        let beside = second.as_ref().map(|second| second.id).or(beside.id());
-        Ok(Signals { usual, by, signal, second, beside })
+        .filter(|loaded| Some(loaded.id) != signal && is_close(loaded.at, at));
+        let secondary_choice =
+            secondary.as_ref().map(|secondary| secondary.id).or(secondary_choice.id());
+        Ok(Signals { default_signal, primary, signal, secondary, secondary_choice })
     }
 
     /// The snapshot to compare with, selected by time or by evidence; `None` if neither is set.
-    async fn compared(
+    async fn load_comparison(
         &self,
         reading: &LeadershipReading,
         topics: &Topics,
-        ask: &LeadershipParams,
+        params: &LeadershipParams,
         known: &KnownBrokers,
         now: Micros,
     ) -> Result<Option<Snapshot>, ApiError> {
-        let (with, then) = (parse_id(&ask.with)?, parse_time(&ask.then, now)?);
-        if with.is_none() && then.is_none() {
+        let (other_id, other_time) = (parse_id(&params.with)?, parse_time(&params.then, now)?);
+        if other_id.is_none() && other_time.is_none() {
             return Ok(None);
         }
         let snapshot = |reading: &LeadershipReading| {
-            let at = reading.resolve_time(then, known)?;
+            let at = reading.resolve_time(other_time, known)?;
             Some(Snapshot { partitions: reading.partitions(at), ..reading.snapshot(at, known) })
         };
-        Ok(match with.filter(|id| *id != reading.id) {
+        Ok(match other_id.filter(|id| *id != reading.id) {
             Some(id) => {
                 self.load_reading(id).await.and_then(|other| snapshot(&other.filter_topics(topics)))
             }
@@ -332,63 +341,69 @@ impl Loader<'_> {
     async fn describe_other_partition_sets(
         &self,
         readings: &[EvidenceId],
-        of: &Snapshot,
+        snapshot: &Snapshot,
         topics: &Topics,
     ) -> Vec<String> {
         let mut remarks = Vec::new();
-        let Some(here) = of.distribution.totals().map(Totals::led) else { return remarks };
-        let others = readings.iter().filter(|id| **id != of.id && !self.apart.contains(id));
-        let found = others.filter_map(|id| Some((id, *findings_on(self.state, &[*id]).first()?)));
+        let Some(total) = snapshot.distribution.totals().map(Totals::led) else { return remarks };
+        let others =
+            readings.iter().filter(|id| **id != snapshot.id && !self.other_clusters.contains(id));
+        let found = others
+            .filter_map(|id| Some((id, *find_dependent_findings(self.state, &[*id]).first()?)));
         for (id, finding) in found.take(MAX_COMPARED_SETS) {
             let Some(reading) =
                 self.load_reading(*id).await.map(|reading| reading.filter_topics(topics))
             else {
                 continue;
             };
-            let Some(at) = reading.nearest(of.at) else { continue };
-            let there =
+            let Some(at) = reading.nearest(snapshot.at) else { continue };
+            let other_total =
                 reading.distribution(at, &KnownBrokers::default()).totals().map(Totals::led);
-            if let Some(there) = there.filter(|there| is_other_set(here, *there)) {
+            if let Some(other_total) =
+                other_total.filter(|other_total| is_other_set(total, *other_total))
+            {
                 remarks
-                    .push(format!("{finding} rests on {id}, which counts {there} partitions and not these {here}: the order may differ."));
+                    .push(format!("{finding} rests on {id}, which counts {other_total} partitions and not these {total}: the order may differ."));
             }
         }
         remarks
     }
 
     /// Resolves a URL parameter. Retracted evidence falls back to the default.
-    fn pick(&self, field: &str) -> Result<Pick, ApiError> {
+    fn parse_choice(&self, field: &str) -> Result<EvidenceChoice, ApiError> {
         if field == NOTHING {
-            return Ok(Pick::Nothing);
+            return Ok(EvidenceChoice::Disabled);
         }
-        Ok(parse_id(field)?.filter(|id| is_active(self.state, *id)).map_or(Pick::Any, Pick::One))
+        Ok(parse_id(field)?
+            .filter(|id| is_active(self.state, *id))
+            .map_or(EvidenceChoice::Default, EvidenceChoice::Explicit))
     }
 }
 
 /// The metrics used to rank and assess brokers.
 struct Signals {
     /// The default ranking signal.
-    usual: Option<EvidenceId>,
-    by: Option<PerBroker>,
-    /// The evidence behind `by`, or a selection that names no brokers.
+    default_signal: Option<EvidenceId>,
+    primary: Option<SignalSnapshot>,
+    /// The evidence behind `primary`, or a selection that names no brokers.
     signal: Option<EvidenceId>,
-    second: Option<PerBroker>,
-    /// The evidence behind `second`, or a selection that could not be used.
-    beside: Option<EvidenceId>,
+    secondary: Option<SignalSnapshot>,
+    /// The evidence behind `secondary`, or a selection that could not be used.
+    secondary_choice: Option<EvidenceId>,
 }
 
 /// An optional evidence selection.
 #[derive(Clone, Copy)]
-enum Pick {
+enum EvidenceChoice {
     /// Use the default.
-    Any,
-    Nothing,
-    One(EvidenceId),
+    Default,
+    Disabled,
+    Explicit(EvidenceId),
 }
 
-impl Pick {
+impl EvidenceChoice {
     fn id(self) -> Option<EvidenceId> {
-        if let Self::One(id) = self { Some(id) } else { None }
+        if let Self::Explicit(id) = self { Some(id) } else { None }
     }
 }
 
@@ -405,6 +420,6 @@ pub(super) fn parse_time(text: &str, now: Micros) -> Result<Option<Micros>, ApiE
     }
 }
 
-pub(super) fn invalid_parameter(what: &str, why: &str) -> ApiError {
-    selection::invalid_parameter(what, "leadership", why)
+pub(super) fn invalid_parameter(parameter: &str, reason: &str) -> ApiError {
+    selection::invalid_parameter(parameter, "leadership", reason)
 }

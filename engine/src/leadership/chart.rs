@@ -1,7 +1,7 @@
 //! The charts of the leadership page. Each has its own URL.
 
 use super::super::results::step_of;
-use super::analysis::{Chosen, parse_id};
+use super::analysis::{Analysis, parse_id};
 use super::ranked::RankedRow;
 use super::{Loader, is_close};
 use api::error::ApiError;
@@ -19,16 +19,16 @@ pub(crate) async fn ranking_option(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
-    ask: LeadershipParams,
+    params: LeadershipParams,
 ) -> Result<String, ApiError> {
     let loader = Loader::new(bodies, ledger, state);
-    let id = parse_id(&ask.of)?.ok_or(ApiError::Missing)?;
+    let id = parse_id(&params.of)?.ok_or(ApiError::Missing)?;
     let reading = loader.load_reading(id).await.ok_or(ApiError::Missing)?;
-    let (chosen, _) = loader.choose(reading, ask, &[], Micros(0)).await?;
-    chosen.ranking_chart().ok_or(ApiError::Missing)
+    let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await?;
+    analysis.ranking_chart().ok_or(ApiError::Missing)
 }
 
-impl Chosen {
+impl Analysis {
     /// Builds the ECharts option of the chart named `part`. `broker` selects a per-broker chart.
     pub fn chart(&self, part: &str, broker: &str) -> Option<String> {
         match part {
@@ -42,13 +42,13 @@ impl Chosen {
             }
             "scrapes" => {
                 let (_, query, series) = self.scrapes.as_ref()?;
-                let took = series
+                let durations = series
                     .iter()
                     .filter(|one| one.label("__name__") == Some("scrape_duration_seconds"))
                     .cloned()
                     .collect();
                 let summary = describe_scrapes(&scrapes(series, query));
-                let asked = ChartParams {
+                let chart_params = ChartParams {
                     query,
                     step_secs: step_of(query),
                     unanswered: None,
@@ -56,14 +56,14 @@ impl Chosen {
                     unit: "s",
                     description: &summary,
                 };
-                chart_json(&Data::Series { series: took }, &asked)
+                chart_json(&Data::Series { series: durations }, &chart_params)
             }
             _ => None,
         }
     }
 
     fn ranking_chart(&self) -> Option<String> {
-        let distribution = &self.of.distribution;
+        let distribution = &self.snapshot.distribution;
         let Some(ranked) = &self.ranking else { return distribution_json(distribution) };
         let row = |row: &RankedRow| RankingRow {
             name: row.label(),
@@ -72,10 +72,15 @@ impl Chosen {
             paint: row.colour(),
         };
         let rows: Vec<RankingRow> = ranked.rows.iter().map(row).collect();
-        let mut words = format!("{}, {}", ranked.signal.words(), ranked.id);
-        if !is_close(ranked.at, self.of.at) {
-            words.push_str(&format!(", of {}", ranked.at.short()));
+        let mut axis_title = format!("{}, {}", ranked.signal.words(), ranked.id);
+        if !is_close(ranked.at, self.snapshot.at) {
+            axis_title.push_str(&format!(", of {}", ranked.at.short()));
         }
-        ranking_json(&rows, distribution.totals().map(Totals::even_share), &words, &ranked.sentence)
+        ranking_json(
+            &rows,
+            distribution.totals().map(Totals::even_share),
+            &axis_title,
+            &ranked.sentence,
+        )
     }
 }

@@ -1,8 +1,8 @@
 //! Sources that give different leader counts for the same time.
 
-use super::analysis::Chosen;
+use super::analysis::Analysis;
 use super::fallback::are_paired;
-use super::kinds::{Provenance, counts_all};
+use super::kinds::{Provenance, find_unfiltered_source};
 use super::reading::Snapshot;
 use super::{CLOSE_SECS, Loader};
 use api::records::LeadershipSection;
@@ -11,7 +11,7 @@ use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::id::EvidenceId;
 
 /// The title of the section that lists the differences.
-pub(super) const DISAGREE: &str = "Readings that disagree";
+pub(super) const DISAGREEMENT_TITLE: &str = "Readings that disagree";
 /// The most readings to load for comparison.
 const MAX_COMPARED: usize = 6;
 /// Metrics further apart than this may differ because leadership changed in between.
@@ -63,32 +63,34 @@ impl Loader<'_> {
     /// topics are not compared.
     pub(super) async fn find_disagreements(
         &self,
-        chosen: &Chosen,
+        analysis: &Analysis,
         readings: &[EvidenceId],
     ) -> Vec<Disagreement> {
-        let provenance =
-            |id: EvidenceId| self.state.evidence.get(&id).and_then(|record| counts_all(record));
-        let Some(ours) = provenance(chosen.of.id).filter(|_| chosen.ask.topics.trim().is_empty())
+        let provenance = |id: EvidenceId| {
+            self.state.evidence.get(&id).and_then(|record| find_unfiltered_source(record))
+        };
+        let Some(ours) =
+            provenance(analysis.snapshot.id).filter(|_| analysis.params.topics.trim().is_empty())
         else {
             return Vec::new();
         };
         let mut others: Vec<_> =
             readings.iter().filter_map(|id| Some((*id, provenance(*id)?))).collect();
-        others.retain(|(id, theirs)| *theirs != ours && !self.apart.contains(id));
-        others.sort_by_key(|(id, _)| !are_paired(self.state, chosen.of.id, *id));
+        others.retain(|(id, theirs)| *theirs != ours && !self.other_clusters.contains(id));
+        others.sort_by_key(|(id, _)| !are_paired(self.state, analysis.snapshot.id, *id));
         let mut found = Vec::new();
         for (id, theirs) in others.into_iter().take(MAX_COMPARED) {
-            let listing = [(chosen.of.id, ours), (id, theirs)]
+            let listing = [(analysis.snapshot.id, ours), (id, theirs)]
                 .into_iter()
                 .find(|(_, side)| *side == Provenance::Tool);
-            found.extend(self.compare(chosen, id, listing.map(|(id, _)| id)).await);
+            found.extend(self.compare(analysis, id, listing.map(|(id, _)| id)).await);
         }
         found
     }
 
     async fn compare(
         &self,
-        chosen: &Chosen,
+        analysis: &Analysis,
         other: EvidenceId,
         listing: Option<EvidenceId>,
     ) -> Option<Disagreement> {
@@ -96,9 +98,10 @@ impl Loader<'_> {
         // Tool output is often added a while after it was captured.
         let tolerance = if listing.is_some() { CLOSE_SECS } else { SAME_TIME_SECS };
         let at = reading
-            .nearest(chosen.of.at)
-            .filter(|at| (at.secs() - chosen.of.at.secs()).abs() <= tolerance)?;
-        let (ours, theirs) = (&chosen.of.distribution, reading.distribution(at, &chosen.known));
+            .nearest(analysis.snapshot.at)
+            .filter(|at| (at.secs() - analysis.snapshot.at.secs()).abs() <= tolerance)?;
+        let (ours, theirs) =
+            (&analysis.snapshot.distribution, reading.distribution(at, &analysis.known));
         let same_total = ours
             .totals()
             .map(Totals::led)
@@ -108,19 +111,19 @@ impl Loader<'_> {
         if listing.is_some() && same_total != Some(true) {
             return None;
         }
-        let differences = ours.find_differences(&theirs, &chosen.known)?;
+        let differences = ours.find_differences(&theirs, &analysis.known)?;
         Some(Disagreement {
             other,
             differences,
             listing,
             same_total,
-            is_paired: are_paired(self.state, chosen.of.id, other),
+            is_paired: are_paired(self.state, analysis.snapshot.id, other),
         })
     }
 }
 
 /// `None` if all readings agree.
-pub(super) fn build_sheet(
+pub(super) fn build_section(
     selected: &Snapshot,
     disagreements: &[Disagreement],
 ) -> Option<LeadershipSection> {
@@ -145,7 +148,7 @@ pub(super) fn build_sheet(
         .collect();
     let listing = disagreements.iter().find_map(|one| one.listing);
     Some(LeadershipSection {
-        title: DISAGREE.to_owned(),
+        title: DISAGREEMENT_TITLE.to_owned(),
         about: "kafka_exporter reports cached metadata; each broker reports its own state."
             .to_owned(),
         said: summary.clone(),

@@ -16,7 +16,7 @@ use store::blobs::BlobStore;
 /// capture.
 const NEAR_SECS: u64 = 12 * 3_600;
 /// Appears below every thread name in a JVM thread dump.
-const THREAD: &str = "java.lang.Thread.State:";
+const THREAD_STATE_MARKER: &str = "java.lang.Thread.State:";
 
 /// Lists the thread dumps recorded around a time, oldest first, optionally for one broker.
 pub(crate) async fn dumps_near(
@@ -31,7 +31,7 @@ pub(crate) async fn dumps_near(
         is_near
             && is_text(record)
             && !state.fallen.contains_key(&record.id.into())
-            && broker.is_none_or(|broker| names_broker(record, broker))
+            && broker.is_none_or(|broker| mentions_broker(record, broker))
     };
     let mut found = Vec::new();
     for record in state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
@@ -44,26 +44,26 @@ pub(crate) async fn dumps_near(
 }
 
 fn is_dump(_: &Evidence, bytes: &[u8]) -> Option<()> {
-    String::from_utf8_lossy(bytes).contains(THREAD).then_some(())
+    String::from_utf8_lossy(bytes).contains(THREAD_STATE_MARKER).then_some(())
 }
 
 /// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker
 /// A`, `broker-a-1.txt`.
-fn names_broker(record: &Evidence, broker: &str) -> bool {
+fn mentions_broker(record: &Evidence, broker: &str) -> bool {
     let EvidenceKind::Material { title, material, .. } = &record.what else { return false };
     let file = if let Material::File { name } = material { name.as_str() } else { "" };
-    let words = |text: &str| {
+    let normalize = |text: &str| {
         let words: Vec<&str> = text
             .split(|char: char| !char.is_alphanumeric())
             .filter(|word| !word.is_empty())
             .collect();
         format!(" {} ", words.join(" ").to_lowercase())
     };
-    words(&format!("{title} {file}")).contains(&words(&called(broker)))
+    normalize(&format!("{title} {file}")).contains(&normalize(&called(broker)))
 }
 
 /// The unretracted findings that depend on any of this evidence.
-pub(super) fn findings_on(state: &State, evidence: &[EvidenceId]) -> Vec<AnyId> {
+pub(super) fn find_dependent_findings(state: &State, evidence: &[EvidenceId]) -> Vec<AnyId> {
     let citing = evidence.iter().filter_map(|id| state.cited_by.get(&(*id).into())).flatten();
     let findings =
         citing.filter(|id| matches!(id, AnyId::FindingId(_)) && !state.fallen.contains_key(*id));

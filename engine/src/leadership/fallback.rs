@@ -3,7 +3,7 @@
 
 use super::super::clusters::find_other_clusters;
 use super::analysis::invalid_parameter;
-use super::kinds::counts_all;
+use super::kinds::find_unfiltered_source;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
 use api::error::ApiError;
@@ -107,7 +107,7 @@ pub(super) fn are_paired(state: &State, one: EvidenceId, other: EvidenceId) -> b
         )
     };
     let scope = |id| find_run(state, id).map(|run| (&run.source, span(&run.query)));
-    let provenance = |id| counts_all(state.evidence.get(&id)?);
+    let provenance = |id| find_unfiltered_source(state.evidence.get(&id)?);
     scope(one).is_some_and(|own| Some(own) == scope(other))
         && provenance(one).zip(provenance(other)).is_some_and(|(one, other)| one != other)
         && !find_other_clusters(state, one).contains(&other)

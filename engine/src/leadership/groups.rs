@@ -3,7 +3,7 @@
 use super::super::charts::parse_evidence;
 use super::super::selection::series_of;
 use super::analysis::invalid_parameter;
-use super::kinds::names_groups;
+use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
 use api::error::ApiError;
@@ -18,34 +18,40 @@ const PREFIX: &str = "group:";
 impl Loader<'_> {
     /// Resolves the topic filter. For a consumer group, also returns the newest evidence that
     /// describes it.
-    pub(super) async fn topics(
+    pub(super) async fn resolve_topics(
         &self,
         text: &str,
     ) -> Result<(Topics, Option<EvidenceId>), ApiError> {
         let Some(group) = text.trim().strip_prefix(PREFIX).map(str::trim) else {
             return Topics::parse(text)
                 .map(|topics| (topics, None))
-                .map_err(|why| invalid_parameter("the topics", &why));
+                .map_err(|reason| invalid_parameter("the topics", &reason));
         };
         let is_candidate = |record: &&Arc<Evidence>| {
-            names_groups(record) && !self.state.fallen.contains_key(&record.id.into())
+            may_list_groups(record) && !self.state.fallen.contains_key(&record.id.into())
         };
         for record in self.state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
-            let groups =
-                parse_evidence(self.bodies, self.ledger, self.state, record.id, groups_of).await;
+            let groups = parse_evidence(
+                self.bodies,
+                self.ledger,
+                self.state,
+                record.id,
+                parse_subscriptions,
+            )
+            .await;
             if let Some(topics) = groups.ok().and_then(|mut groups| groups.remove(group)) {
                 return Ok((Topics::Named(topics), Some(record.id)));
             }
         }
-        let why = format!(
+        let reason = format!(
             "no evidence says which topics the consumer group \"{group}\" reads: paste the output of kafka-consumer-groups --describe in a \
              stream, or query its kafka_consumergroup_lag"
         );
-        Err(invalid_parameter("the topics", &why))
+        Err(invalid_parameter("the topics", &reason))
     }
 }
 
-fn groups_of(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions> {
+fn parse_subscriptions(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions> {
     match record.what {
         EvidenceKind::Material { .. } => std::str::from_utf8(bytes).ok().map(subscriptions),
         EvidenceKind::Run(_) => {

@@ -1,7 +1,7 @@
 //! The top of the page: what the evidence shows at the selected time, and what to read next.
 
-use super::analysis::Chosen;
-use super::ranked::{Ranked, RankedRow};
+use super::analysis::Analysis;
+use super::ranked::{RankedBrokers, RankedRow};
 use api::records::NOTHING;
 use evidence::kafka::{Condition, Shortfall, Stall};
 use evidence::time::Micros;
@@ -12,15 +12,15 @@ use ledger::state::State;
 const WIDEN_WINDOW: &str = "Take a reading over a longer window to find the nearest complete time.";
 
 /// Disagreement first, then coverage, then the measurement.
-pub(super) fn summarize(chosen: &Chosen) -> Vec<String> {
-    let disagreement = chosen.disagreements.iter().find(|one| one.is_direct());
+pub(super) fn summarize(analysis: &Analysis) -> Vec<String> {
+    let disagreement = analysis.disagreements.iter().find(|one| one.is_direct());
     let mut sentences: Vec<String> =
-        disagreement.map(|one| one.describe(&chosen.of)).into_iter().collect();
-    sentences.push(format!("{} UTC:", chosen.of.at.day_time()));
-    sentences.extend(chosen.of.distribution.describe_coverage());
-    sentences.extend(describe_broker(chosen));
+        disagreement.map(|one| one.describe(&analysis.snapshot)).into_iter().collect();
+    sentences.push(format!("{} UTC:", analysis.snapshot.at.day_time()));
+    sentences.extend(analysis.snapshot.distribution.describe_coverage());
+    sentences.extend(describe_broker(analysis));
     sentences.extend(
-        chosen
+        analysis
             .ranking
             .as_ref()
             .filter(|ranked| is_healthy(ranked))
@@ -30,9 +30,9 @@ pub(super) fn summarize(chosen: &Chosen) -> Vec<String> {
 }
 
 /// The broker with the worst stall, or else the one that leads most.
-fn describe_broker(chosen: &Chosen) -> Option<String> {
-    let totals = chosen.of.distribution.totals();
-    let Some(row) = chosen.ranking.as_ref().and_then(Ranked::worst_stall) else {
+fn describe_broker(analysis: &Analysis) -> Option<String> {
+    let totals = analysis.snapshot.distribution.totals();
+    let Some(row) = analysis.ranking.as_ref().and_then(RankedBrokers::worst_stall) else {
         return Some(format!("{}.", totals?.describe_share(totals?.by_load().first()?.0)));
     };
     let subject = totals.map_or_else(
@@ -44,7 +44,7 @@ fn describe_broker(chosen: &Chosen) -> Option<String> {
     } else {
         "slower than its baseline"
     };
-    let time = if row.condition_at == chosen.of.at {
+    let time = if row.condition_at == analysis.snapshot.at {
         String::new()
     } else {
         format!(" at {}", row.condition_at.clock())
@@ -53,7 +53,7 @@ fn describe_broker(chosen: &Chosen) -> Option<String> {
 }
 
 /// A broker without a sample may be the one that stalls, unless it leads nothing.
-fn is_healthy(ranked: &Ranked) -> bool {
+fn is_healthy(ranked: &RankedBrokers) -> bool {
     let is_normal = |row: &RankedRow| {
         row.condition
             .map_or(row.broker.led == Some(0), |condition| condition <= Condition::AtBaseline)
@@ -62,19 +62,19 @@ fn is_healthy(ranked: &Ranked) -> bool {
 }
 
 /// The state of the replicas, and the next step if data is missing.
-pub(super) fn advise(chosen: &Chosen) -> String {
-    let distribution = &chosen.of.distribution;
-    let next_step = match (distribution.coverage().shortfall, chosen.nearest_complete) {
+pub(super) fn advise(analysis: &Analysis) -> String {
+    let distribution = &analysis.snapshot.distribution;
+    let next_step = match (distribution.coverage().shortfall, analysis.nearest_complete) {
         (Some(_), Some(at)) => format!("The nearest complete time is {} UTC.", at.day_time()),
         (Some(Shortfall::PartialListing), _) => {
             "Add the unfiltered output of kafka-topics --describe, with its topic headers."
                 .to_owned()
         }
         (Some(_), None) => WIDEN_WINDOW.to_owned(),
-        (None, _) if chosen.ends_incomplete => {
+        (None, _) if analysis.ends_incomplete => {
             "This is the last complete time in the window.".to_owned()
         }
-        (None, _) if chosen.ranking.is_none() && chosen.ask.signal != NOTHING => {
+        (None, _) if analysis.ranking.is_none() && analysis.params.signal != NOTHING => {
             "To see who stalls, take a reading of FetchFollower local time.".to_owned()
         }
         (None, _) => String::new(),
@@ -89,8 +89,8 @@ pub(super) fn advise_without_data(notices: &[String]) -> String {
 
 /// Actions and changes between a stall's last sample and the first sample without it. They need not
 /// have caused its end.
-pub(super) fn ended_with(state: &State, stalls: &[Stall]) -> Vec<AnyId> {
-    let as_one_ended = |at: Micros| {
+pub(super) fn find_changes_at_recovery(state: &State, stalls: &[Stall]) -> Vec<AnyId> {
+    let is_at_recovery = |at: Micros| {
         stalls.iter().any(|stall| {
             stall.over_at.is_some_and(|over_at| stall.window.end <= at && at <= over_at)
         })
@@ -105,7 +105,7 @@ pub(super) fn ended_with(state: &State, stalls: &[Stall]) -> Vec<AnyId> {
     let is_active = |id: &AnyId| !state.fallen.contains_key(id);
     changes
         .chain(actions)
-        .filter(|(id, at)| is_active(id) && as_one_ended(*at))
+        .filter(|(id, at)| is_active(id) && is_at_recovery(*at))
         .map(|(id, _)| id)
         .collect()
 }

@@ -11,7 +11,7 @@ use ledger::id::EvidenceId;
 const MAX_SHIFTS: usize = 6;
 
 /// One broker over time.
-pub(super) struct OverTime {
+pub(super) struct BrokerHistory {
     pub name: String,
     /// The leader count at each time; `None` where the broker did not report.
     led: Vec<Option<u64>>,
@@ -24,39 +24,41 @@ pub(super) struct OverTime {
 pub(super) struct History {
     pub id: EvidenceId,
     /// A description of the data's origin.
-    pub words: String,
+    pub description: String,
     pub window: Window,
-    pub brokers: Vec<OverTime>,
+    pub brokers: Vec<BrokerHistory>,
     /// Whether the evidence names topics, so that a set of them can be chosen.
-    pub names_topics: bool,
+    pub has_topics: bool,
     /// The first sample time after each large leadership change.
     pub shifts: Vec<Micros>,
     /// Parts of the queried window without data for any broker.
-    pub silent: Vec<Window>,
+    pub gaps: Vec<Window>,
     times: Vec<Micros>,
     /// The even share; NaN where the total is unknown.
     balanced: Vec<f64>,
-    most: u64,
+    max_led: u64,
 }
 
 impl History {
-    pub fn of(reading: &LeadershipReading, known: &KnownBrokers, stalls: &[Stall]) -> Self {
+    pub fn new(reading: &LeadershipReading, known: &KnownBrokers, stalls: &[Stall]) -> Self {
         let times = reading.times();
-        let states: Vec<Distribution> =
+        let distributions: Vec<Distribution> =
             times.iter().map(|at| reading.distribution(*at, known)).collect();
-        // Every state names every broker.
-        let all = states.first().map_or(&[][..], |first| &first.counts().brokers);
-        let led_of = |state: &Distribution, id: &str| {
-            state
+        // Every distribution lists every broker.
+        let all = distributions.first().map_or(&[][..], |first| &first.counts().brokers);
+        let leader_count = |distribution: &Distribution, id: &str| {
+            distribution
                 .counts()
                 .brokers
                 .iter()
                 .find(|broker| broker.id == id)
                 .and_then(|broker| broker.led)
         };
-        let over_time = |broker: &Broker| {
-            let led: Vec<Option<u64>> =
-                states.iter().map(|state| led_of(state, &broker.id)).collect();
+        let build_history = |broker: &Broker| {
+            let led: Vec<Option<u64>> = distributions
+                .iter()
+                .map(|distribution| leader_count(distribution, &broker.id))
+                .collect();
             let stalls: Vec<Stall> =
                 stalls.iter().filter(|stall| stall.is_of(broker, known)).cloned().collect();
             let stalled = if stalls.is_empty() {
@@ -65,31 +67,37 @@ impl History {
                 format!(" {}", describe_stalls(&stalls))
             };
             let name = broker.short_name();
-            OverTime { summary: format!("{}{stalled}", sentence(&name, &led)), name, led, stalls }
+            BrokerHistory {
+                summary: format!("{}{stalled}", describe_counts(&name, &led)),
+                name,
+                led,
+                stalls,
+            }
         };
-        let brokers: Vec<OverTime> = all.iter().map(over_time).collect();
-        let most =
+        let brokers: Vec<BrokerHistory> = all.iter().map(build_history).collect();
+        let max_led =
             brokers.iter().flat_map(|broker| &broker.led).flatten().copied().max().unwrap_or(0);
-        let balanced = states
+        let balanced = distributions
             .iter()
-            .map(|state| state.totals().map_or(f64::NAN, Totals::even_share))
+            .map(|distribution| distribution.totals().map_or(f64::NAN, Totals::even_share))
             .collect();
         let window = reading.window().unwrap_or(Window { start: Micros(0), end: Micros(0) });
-        let silent =
-            reading.range.map_or_else(Vec::new, |(_, step_secs)| silent(&times, window, step_secs));
-        let (id, words, names_topics) =
+        let gaps = reading
+            .range
+            .map_or_else(Vec::new, |(_, step_secs)| find_gaps(&times, window, step_secs));
+        let (id, description, has_topics) =
             (reading.id, reading.description.clone(), reading.has_topics());
         Self {
             id,
-            words,
-            names_topics,
+            description,
+            has_topics,
             window,
-            shifts: shifts(&times, &brokers),
-            silent,
+            shifts: find_shifts(&times, &brokers),
+            gaps,
             brokers,
             times,
             balanced,
-            most,
+            max_led,
         }
     }
 
@@ -100,8 +108,8 @@ impl History {
             times: &self.times,
             led: &broker.led,
             balanced: &self.balanced,
-            most: self.most,
-            silent: &self.silent,
+            most: self.max_led,
+            silent: &self.gaps,
             stalls: &broker.stalls,
             marks,
             description: &broker.summary,
@@ -114,12 +122,12 @@ impl History {
         columns.extend(
             self.brokers.iter().map(|broker| Column::new(broker.name.as_str(), ColumnRole::Count)),
         );
-        let rows = self.times.iter().enumerate().map(|(place, at)| {
+        let rows = self.times.iter().enumerate().map(|(index, at)| {
             let mut row = vec![Cell::Time(*at)];
             row.extend(
                 self.brokers
                     .iter()
-                    .map(|broker| Cell::count(broker.led.get(place).copied().flatten())),
+                    .map(|broker| Cell::count(broker.led.get(index).copied().flatten())),
             );
             row
         });
@@ -128,24 +136,25 @@ impl History {
 }
 
 /// Finds the periods without samples: gaps longer than a step, and both ends of the window.
-fn silent(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
+fn find_gaps(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
     let ends = [&[window.start][..], times, &[window.end]].concat();
-    let stretches =
-        ends.windows(2).filter_map(|two| Some(Window { start: *two.first()?, end: *two.last()? }));
-    stretches
-        .filter(|stretch| {
-            2 * (stretch.end.0 - stretch.start.0) > 3 * i64::from(step_secs) * 1_000_000
+    let intervals = ends
+        .windows(2)
+        .filter_map(|pair| Some(Window { start: *pair.first()?, end: *pair.last()? }));
+    intervals
+        .filter(|interval| {
+            2 * (interval.end.0 - interval.start.0) > 3 * i64::from(step_secs) * 1_000_000
         })
         .collect()
 }
 
 /// Finds the largest changes that moved at least 1% of the partitions. Only brokers that reported
 /// both before and after count, so a missed scrape is not a shift.
-fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
+fn find_shifts(times: &[Micros], brokers: &[BrokerHistory]) -> Vec<Micros> {
     let mut found = Vec::new();
-    for (place, at) in times.iter().enumerate().skip(1) {
-        let led = |broker: &OverTime| {
-            Some((broker.led.get(place - 1).copied()??, broker.led.get(place).copied()??))
+    for (index, at) in times.iter().enumerate().skip(1) {
+        let led = |broker: &BrokerHistory| {
+            Some((broker.led.get(index - 1).copied()??, broker.led.get(index).copied()??))
         };
         let both: Vec<(u64, u64)> = brokers.iter().filter_map(led).collect();
         // A partition that moves leaves one count and enters another.
@@ -163,7 +172,7 @@ fn shifts(times: &[Micros], brokers: &[OverTime]) -> Vec<Micros> {
     times
 }
 
-fn sentence(name: &str, counts: &[Option<u64>]) -> String {
+fn describe_counts(name: &str, counts: &[Option<u64>]) -> String {
     let known = || counts.iter().flatten();
     let missing = counts.iter().filter(|count| count.is_none()).count();
     let gaps = if missing == 0 {
@@ -172,9 +181,9 @@ fn sentence(name: &str, counts: &[Option<u64>]) -> String {
         format!("; did not report at {missing} of {} times", counts.len())
     };
     match (known().next(), known().next_back(), known().min(), known().max()) {
-        (Some(first), Some(last), Some(least), Some(most)) => {
+        (Some(first), Some(last), Some(min_led), Some(max_led)) => {
             format!(
-                "{name} led {first} partitions at the start and {last} at the end (lowest {least}, highest {most}){gaps}."
+                "{name} led {first} partitions at the start and {last} at the end (lowest {min_led}, highest {max_led}){gaps}."
             )
         }
         _ => format!("{name} did not report."),

@@ -23,8 +23,9 @@ pub(super) fn is_text(record: &Evidence) -> bool {
 }
 
 /// Whether the evidence may list a consumer group's topics.
-pub(super) fn names_groups(record: &Evidence) -> bool {
-    is_text(record) || query_of(record).is_some_and(|(query, _)| names_lag(query.ask.text()))
+pub(super) fn may_list_groups(record: &Evidence) -> bool {
+    is_text(record)
+        || query_of(record).is_some_and(|(query, _)| selects_consumer_metrics(query.ask.text()))
 }
 
 /// The source of leader counts.
@@ -37,23 +38,23 @@ pub(super) enum Provenance {
 
 /// The source of evidence that may count all topics; `None` for a query that selects topics or a
 /// consumer group.
-pub(super) fn counts_all(record: &Evidence) -> Option<Provenance> {
+pub(super) fn find_unfiltered_source(record: &Evidence) -> Option<Provenance> {
     if is_text(record) {
         return Some(Provenance::Tool);
     }
     let EvidenceKind::Run(run) = &record.what else { return None };
     let text = run.query.ask.text();
-    let narrows = names_lag(text)
+    let is_filtered = selects_consumer_metrics(text)
         || ["topic", "partition"].iter().any(|label| promql::has_matcher_on(text, label));
-    origin_of(text).filter(|_| !narrows).map(|(origin, _)| Provenance::Metric(origin))
+    origin_of(text).filter(|_| !is_filtered).map(|(origin, _)| Provenance::Metric(origin))
 }
 
-fn names_lag(query: &str) -> bool {
+fn selects_consumer_metrics(query: &str) -> bool {
     promql::metric_names(query).iter().any(|name| name.contains("consumergroup"))
 }
 
 /// Whether the evidence maps brokers to addresses.
-pub(super) fn is_names(record: &Evidence) -> bool {
+pub(super) fn is_broker_info(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| {
         promql::metric_names(query.ask.text())
             .iter()
@@ -62,36 +63,36 @@ pub(super) fn is_names(record: &Evidence) -> bool {
 }
 
 /// Whether the evidence shows when the leadership exporter was scraped.
-pub(super) fn is_scrapes(record: &Evidence) -> bool {
+pub(super) fn is_scrape_health(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| is_scrapes_query(query.ask.text()))
 }
 
 /// Whether the evidence records leadership moves or reassignments.
-pub(super) fn is_moves(record: &Evidence) -> bool {
+pub(super) fn is_leader_moves(record: &Evidence) -> bool {
     query_of(record).is_some_and(|(query, _)| is_moves_query(query.ask.text()))
 }
 
 /// Whether the evidence has several series of a metric other than leader counts.
 pub(super) fn is_signal(record: &Evidence) -> bool {
-    let counts_none = query_of(record)
+    let is_other_metric = query_of(record)
         .is_some_and(|(query, series)| series > 2 && origin_of(query.ask.text()).is_none());
-    counts_none
+    is_other_metric
         && !is_for_queue_map(record)
-        && !is_names(record)
-        && !is_scrapes(record)
-        && !is_moves(record)
+        && !is_broker_info(record)
+        && !is_scrape_health(record)
+        && !is_leader_moves(record)
 }
 
 /// Whether the evidence is a default for ranking: a stall signal that covers several brokers.
-pub(super) fn ranks(record: &Evidence) -> bool {
-    is_signal(record) && is_stall(record, |signal| !matches!(signal, Signal::Other(_)))
+pub(super) fn is_ranking_signal(record: &Evidence) -> bool {
+    is_signal(record) && matches_signal(record, |signal| !matches!(signal, Signal::Other(_)))
 }
 
 /// Whether the evidence is a default for assessing brokers: network processor idle time. Queue
 /// length must be selected explicitly, because it always reads zero on combined broker/controller
 /// pods.
-pub(super) fn judges(record: &Evidence) -> bool {
-    is_stall(record, |signal| *signal == Signal::ProcessorIdle)
+pub(super) fn is_condition_signal(record: &Evidence) -> bool {
+    matches_signal(record, |signal| *signal == Signal::ProcessorIdle)
 }
 
 /// Whether the evidence shows broker stalls over time. It must have a single metric, because mixed
@@ -102,7 +103,7 @@ pub(super) fn shows_stalls(record: &Evidence) -> bool {
     });
     over_time
         && is_signal(record)
-        && is_stall(record, |signal| {
+        && matches_signal(record, |signal| {
             matches!(signal, Signal::FollowerLocalTime | Signal::ProcessorIdle)
         })
 }
@@ -111,7 +112,7 @@ fn measures_one_metric(query: &str) -> bool {
     has_context(query) || promql::metric_names(query).len() == 1
 }
 
-fn is_stall(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {
+fn matches_signal(record: &Evidence, wanted: fn(&Signal) -> bool) -> bool {
     // Rates of change and sums over brokers have another scale, or no brokers.
     !is_for_queue_map(record)
         && query_of(record).is_some_and(|(query, _)| wanted(&Signal::of(query.ask.text())))
@@ -130,7 +131,7 @@ pub(super) fn counts_leaderless(record: &Evidence) -> bool {
 }
 
 /// Whether evidence counts, for several brokers, partitions that lack followers.
-pub(super) fn lacks_followers(record: &Evidence) -> bool {
+pub(super) fn counts_missing_followers(record: &Evidence) -> bool {
     let counts = |text: &str| {
         matches!(Missing::of(text), Some(Missing::UnderReplicated | Missing::UnderMinIsr))
     };

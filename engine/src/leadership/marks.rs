@@ -2,7 +2,7 @@
 
 use super::super::results::step_of;
 use super::Loader;
-use super::kinds::is_moves;
+use super::kinds::is_leader_moves;
 use evidence::entries::of_series;
 use evidence::time::{Micros, Window};
 use ledger::event::MomentKind;
@@ -14,14 +14,14 @@ use std::sync::Arc;
 const MAX_MARKS: usize = 20;
 
 /// An annotated item, its time, and a label if the item's own text is not enough.
-pub(super) type Marked = (AnyId, Micros, String);
+pub(super) type Annotation = (AnyId, Micros, String);
 
 impl Loader<'_> {
     /// Lists the annotations of a window in time order, and how many were omitted. Actions have
     /// priority, then turning points, changes and pinned entries, then leadership moves.
-    pub(super) async fn marks(&self, window: Window) -> (Vec<Marked>, usize) {
+    pub(super) async fn list_marks(&self, window: Window) -> (Vec<Annotation>, usize) {
         let within = |at: Micros| window.start <= at && at <= window.end;
-        let done = self.state.actions.values().filter_map(|action| {
+        let completed = self.state.actions.values().filter_map(|action| {
             Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new()))
         });
         let moments = self
@@ -33,28 +33,29 @@ impl Loader<'_> {
             moments.filter(|moment| within(moment.occurred.at)).partition(|moment| {
                 moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into())
             });
-        let mut marks: Vec<Marked> = done.filter(|(_, at, _)| within(*at)).collect();
-        let words = |moment: &Moment| (AnyId::from(moment.id), moment.occurred.at, String::new());
-        marks.extend(important.iter().map(|moment| words(moment)));
-        marks.extend(self.moves(window).await.unwrap_or_default());
+        let mut marks: Vec<Annotation> = completed.filter(|(_, at, _)| within(*at)).collect();
+        let annotate =
+            |moment: &Moment| (AnyId::from(moment.id), moment.occurred.at, String::new());
+        marks.extend(important.iter().map(|moment| annotate(moment)));
+        marks.extend(self.list_moves(window).await.unwrap_or_default());
         let all = marks.len() + others.len();
         // Mark all or none, because a subset would be arbitrary.
         if important.len() + others.len() <= MAX_MARKS {
-            marks.extend(others.iter().map(|moment| words(moment)));
+            marks.extend(others.iter().map(|moment| annotate(moment)));
         }
         marks.truncate(MAX_MARKS);
         marks.sort_by_key(|(_, at, _)| *at);
-        let left_out = all - marks.len();
-        (marks, left_out)
+        let omitted = all - marks.len();
+        (marks, omitted)
     }
 
     /// Leadership moves measured in a window. Imported moves appear as timeline entries instead.
-    async fn moves(&self, window: Window) -> Option<Vec<Marked>> {
-        let id = *self.closest(window.start, is_moves).first()?;
+    async fn list_moves(&self, window: Window) -> Option<Vec<Annotation>> {
+        let id = *self.list_closest(window.start, is_leader_moves).first()?;
         let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());
         let imported_times: BTreeSet<Micros> =
             self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
-        let (query, series) = self.series(id).await?;
+        let (query, series) = self.load_series(id).await?;
         let entries = of_series(&series, step_of(&query)?, None).entries.into_iter();
         Some(
             entries

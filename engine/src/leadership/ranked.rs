@@ -9,10 +9,10 @@ use evidence::time::Micros;
 use ledger::id::EvidenceId;
 
 /// A rank correlation below this is weak.
-const WEAK: f64 = 0.5;
+const WEAK_CORRELATION: f64 = 0.5;
 
 /// A signal at one time.
-pub(super) struct PerBroker {
+pub(super) struct SignalSnapshot {
     pub id: EvidenceId,
     pub signal: Signal,
     pub at: Micros,
@@ -20,14 +20,14 @@ pub(super) struct PerBroker {
     pub conditions: Conditions,
 }
 
-impl PerBroker {
+impl SignalSnapshot {
     fn value_of(&self, broker: &Broker, known: &KnownBrokers) -> Option<&Number> {
         self.values.iter().find(|(name, _)| broker.has_name(name, known)).map(|(_, value)| value)
     }
 }
 
 /// The brokers with their signals. They are sorted by partitions led only if the total is known.
-pub(super) struct Ranked {
+pub(super) struct RankedBrokers {
     pub signal: Signal,
     pub id: EvidenceId,
     pub at: Micros,
@@ -36,32 +36,32 @@ pub(super) struct Ranked {
     pub ranking: Option<Ranking>,
     pub sentence: String,
     /// The evidence of the second signal.
-    pub beside: Option<(EvidenceId, Signal)>,
+    pub secondary: Option<(EvidenceId, Signal)>,
 }
 
-impl Ranked {
-    /// `second` contributes only to the brokers' conditions.
+impl RankedBrokers {
+    /// `secondary` contributes only to the brokers' conditions.
     pub fn new(
         distribution: &Distribution,
         known: &KnownBrokers,
         at: Micros,
-        by: PerBroker,
-        second: Option<PerBroker>,
+        primary: SignalSnapshot,
+        secondary: Option<SignalSnapshot>,
     ) -> Self {
         let ranking = distribution
             .totals()
-            .filter(|_| is_close(by.at, at))
-            .map(|totals| totals.rank(&by.signal, &by.values, known));
+            .filter(|_| is_close(primary.at, at))
+            .map(|totals| totals.rank(&primary.signal, &primary.values, known));
         let sentence = match &ranking {
-            Some(ranking) => ranking.sentence(&by.signal),
-            None if is_close(by.at, at) => "The brokers are not ranked.".to_owned(),
+            Some(ranking) => ranking.sentence(&primary.signal),
+            None if is_close(primary.at, at) => "The brokers are not ranked.".to_owned(),
             None => format!(
                 "{} is from another time, {} UTC, so the brokers are not ranked by it.",
-                by.id,
-                by.at.short()
+                primary.id,
+                primary.at.short()
             ),
         };
-        let signals = || std::iter::once(&by).chain(&second);
+        let signals = || std::iter::once(&primary).chain(&secondary);
         let row = |broker: &Broker| {
             let current = signals().filter(|one| is_close(one.at, at));
             let worst = current
@@ -72,7 +72,7 @@ impl Ranked {
             });
             RankedRow {
                 broker: broker.clone(),
-                value: by
+                value: primary
                     .value_of(broker, known)
                     .map(Number::value)
                     .filter(|value| value.is_finite()),
@@ -89,13 +89,13 @@ impl Ranked {
             None => distribution.counts().brokers.iter().map(row).collect(),
         };
         Self {
-            id: by.id,
-            at: by.at,
+            id: primary.id,
+            at: primary.at,
             rows,
             ranking,
             sentence,
-            beside: second.map(|second| (second.id, second.signal)),
-            signal: by.signal,
+            secondary: secondary.map(|secondary| (secondary.id, secondary.signal)),
+            signal: primary.signal,
         }
     }
 
@@ -115,7 +115,7 @@ impl Ranked {
                 "The more a broker leads, the more it stalls"
             }
             Some((ranking, worst))
-                if ranking.spearman.is_some_and(|rho| rho < WEAK)
+                if ranking.spearman.is_some_and(|rho| rho < WEAK_CORRELATION)
                     && most_led.is_some()
                     && worst.condition > most_led =>
             {

@@ -11,16 +11,16 @@ use regex::{Regex, RegexBuilder};
 use std::collections::BTreeSet;
 
 /// The longest expression for a set of topics, in bytes.
-const TOPICS_BYTES: usize = 500;
+const MAX_TOPICS_BYTES: usize = 500;
 /// Size limit of the compiled topic pattern.
-const COMPILED_BYTES: usize = 1 << 20;
+const MAX_COMPILED_BYTES: usize = 1 << 20;
 
 pub(super) struct LeadershipReading {
     pub id: EvidenceId,
     /// Names the source: "from the brokers (...)".
     pub description: String,
     /// The source's warning about omitted data; may be empty.
-    pub left_out: String,
+    pub omitted: String,
     /// The window and the step in seconds of a range query.
     pub range: Option<(Window, u32)>,
     content: Content,
@@ -54,11 +54,11 @@ impl LeadershipReading {
                 if taken_at.is_some() { "" } else { ", dated when it was added" }
             );
             let content = Content::Listing(listing, taken_at.unwrap_or(record.recorded.at));
-            return Some(Self { id, description, left_out: String::new(), range: None, content });
+            return Some(Self { id, description, omitted: String::new(), range: None, content });
         }
         let (query, reading) = parse_response(record, bytes)?;
         let led = Led::from_reading(query, &reading)?;
-        let left_out =
+        let omitted =
             reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");
         let source = match led.origin {
             Origin::Exporter => "the Kafka exporter",
@@ -68,7 +68,7 @@ impl LeadershipReading {
         Some(Self {
             id,
             description: format!("from {source} ({})", led.metric),
-            left_out,
+            omitted,
             range,
             content: Content::Metric(Box::new(led)),
         })
@@ -77,8 +77,8 @@ impl LeadershipReading {
     /// Keeps only these topics, if the evidence names topics.
     pub fn filter_topics(mut self, topics: &Topics) -> Self {
         match &mut self.content {
-            Content::Listing(listing, _) => listing.keep_topics(|topic| topics.has(topic)),
-            Content::Metric(led) => led.keep_topics(|topic| topics.has(topic)),
+            Content::Listing(listing, _) => listing.keep_topics(|topic| topics.contains(topic)),
+            Content::Metric(led) => led.keep_topics(|topic| topics.contains(topic)),
         }
         self
     }
@@ -160,14 +160,14 @@ impl Topics {
     /// Reads names separated by commas or spaces, or a regular expression between slashes.
     pub fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
-        if text.len() > TOPICS_BYTES {
-            return Err(format!("longer than {TOPICS_BYTES} bytes"));
+        if text.len() > MAX_TOPICS_BYTES {
+            return Err(format!("longer than {MAX_TOPICS_BYTES} bytes"));
         }
         if let Some(expression) = text.strip_prefix('/') {
             let expression = expression.strip_suffix('/').unwrap_or(expression);
-            let whole = format!("^(?:{expression})$");
-            return RegexBuilder::new(&whole)
-                .size_limit(COMPILED_BYTES)
+            let anchored = format!("^(?:{expression})$");
+            return RegexBuilder::new(&anchored)
+                .size_limit(MAX_COMPILED_BYTES)
                 .build()
                 .map(Self::Matching)
                 .map_err(|error| error.to_string());
@@ -180,7 +180,7 @@ impl Topics {
         Ok(if names.is_empty() { Self::All } else { Self::Named(names) })
     }
 
-    fn has(&self, topic: &str) -> bool {
+    fn contains(&self, topic: &str) -> bool {
         match self {
             Self::All => true,
             Self::Named(names) => names.contains(topic),
@@ -193,20 +193,23 @@ impl Topics {
 mod tests {
     use super::*;
 
-    fn has(text: &str, topic: &str) -> bool {
-        Topics::parse(text).unwrap().has(topic)
+    fn contains(text: &str, topic: &str) -> bool {
+        Topics::parse(text).unwrap().contains(topic)
     }
 
     #[test]
     fn a_topic_filter_matches_whole_names() {
-        assert!(has("", "core.events"));
-        assert!(has("audit, core.events", "core.events") && !has("audit, core", "core.events"));
-        assert!(has("/core\\..*/", "core.events") && !has("/core/", "core.events"));
+        assert!(contains("", "core.events"));
+        assert!(
+            contains("audit, core.events", "core.events")
+                && !contains("audit, core", "core.events")
+        );
+        assert!(contains("/core\\..*/", "core.events") && !contains("/core/", "core.events"));
     }
 
     #[test]
     fn an_invalid_expression_is_refused() {
         assert!(Topics::parse("/core[/").is_err());
-        assert!(Topics::parse(&"a".repeat(TOPICS_BYTES + 1)).is_err());
+        assert!(Topics::parse(&"a".repeat(MAX_TOPICS_BYTES + 1)).is_err());
     }
 }

@@ -1,12 +1,12 @@
 //! The sections of the leadership page.
 
 use super::super::selection::query_of;
-use super::analysis::Chosen;
-use super::disagreement::{self, DISAGREE};
+use super::analysis::Analysis;
+use super::disagreement::{self, DISAGREEMENT_TITLE};
 use super::history::History;
-use super::ranked::{Ranked, RankedRow};
+use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
-use super::{Loader, Replicas, Stalled};
+use super::{Loader, ReplicaProblems, StallEvidence};
 use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
     Broker, Condition, Distribution, Judgement, Totals, describe_scrapes, describe_stalls, moved,
@@ -20,79 +20,94 @@ use ledger::id::EvidenceId;
 
 impl Loader<'_> {
     /// The page's sections in order, with untruncated tables.
-    pub(super) async fn sheets(&self, chosen: &Chosen) -> Vec<LeadershipSection> {
-        let replicas = Replicas {
-            leaderless: self.leaderless(chosen.of.at).await,
-            lacking: self
-                .lacking(chosen.of.distribution.counts(), &chosen.known, chosen.of.at)
+    pub(super) async fn build_sections(&self, analysis: &Analysis) -> Vec<LeadershipSection> {
+        let replicas = ReplicaProblems {
+            leaderless: self.count_leaderless(analysis.snapshot.at).await,
+            missing_followers: self
+                .load_missing_followers(
+                    analysis.snapshot.distribution.counts(),
+                    &analysis.known,
+                    analysis.snapshot.at,
+                )
                 .await,
         };
-        let mut sheets = vec![ranking_sheet(chosen, &replicas)];
-        sheets.extend(chosen.with.as_ref().map(|with| change_sheet(&chosen.of, with)));
-        sheets.extend(chosen.history.as_ref().map(|history| history_sheet(chosen, history)));
-        let clash = disagreement::build_sheet(&chosen.of, &chosen.disagreements);
-        for other in clash.iter().flat_map(|clash| clash.cites.iter().skip(1)) {
+        let mut sections = vec![build_ranking_section(analysis, &replicas)];
+        sections.extend(
+            analysis
+                .comparison
+                .as_ref()
+                .map(|other| build_change_section(&analysis.snapshot, other)),
+        );
+        sections.extend(
+            analysis.history.as_ref().map(|history| build_history_section(analysis, history)),
+        );
+        let conflict = disagreement::build_section(&analysis.snapshot, &analysis.disagreements);
+        for other in conflict.iter().flat_map(|conflict| conflict.cites.iter().skip(1)) {
             // Their numbers differ although they are called the same.
-            for sheet in sheets
-                .iter_mut()
-                .filter(|sheet| [Some(&chosen.of.id), Some(other)].contains(&sheet.cites.first()))
-            {
-                sheet.remarks.push(format!(
-                    "{} and {other} disagree: see \"{DISAGREE}\" below.",
-                    chosen.of.id
+            for section in sections.iter_mut().filter(|section| {
+                [Some(&analysis.snapshot.id), Some(other)].contains(&section.cites.first())
+            }) {
+                section.remarks.push(format!(
+                    "{} and {other} disagree: see \"{DISAGREEMENT_TITLE}\" below.",
+                    analysis.snapshot.id
                 ));
             }
         }
-        sheets.extend(group_sheet(chosen));
-        sheets.extend(clash);
-        sheets.extend(scrapes_sheet(chosen));
-        for (place, sheet) in sheets.iter_mut().enumerate() {
-            sheet.rows = sheet.table.as_ref().map_or(0, |table| table.rows.len());
-            sheet.pinned = sheet.pin.is_some_and(|id| self.state.pinned.contains(&id.into()));
-            sheet.pin_shows = sheet.pin.map(|id| self.pin_shows(chosen, id)).unwrap_or_default();
-            sheet.file = chosen.address(&[("sheet", &place.to_string())]);
+        sections.extend(build_group_section(analysis));
+        sections.extend(conflict);
+        sections.extend(build_scrapes_section(analysis));
+        for (index, section) in sections.iter_mut().enumerate() {
+            section.rows = section.table.as_ref().map_or(0, |table| table.rows.len());
+            section.pinned = section.pin.is_some_and(|id| self.state.pinned.contains(&id.into()));
+            section.pin_shows =
+                section.pin.map(|id| self.describe_pin(analysis, id)).unwrap_or_default();
+            section.file = analysis.build_query_string(&[("sheet", &index.to_string())]);
         }
-        sheets
+        sections
     }
 
     /// Describes how a document would show pinned evidence, if that differs from the page.
     /// Documents use all topics and the default signal.
-    fn pin_shows(&self, chosen: &Chosen, id: EvidenceId) -> String {
-        let asked = self
+    fn describe_pin(&self, analysis: &Analysis, id: EvidenceId) -> String {
+        let query_kind = self
             .state
             .evidence
             .get(&id)
             .and_then(|record| query_of(record))
             .map(|(query, _)| &query.ask);
-        let ranked_by = chosen.ranking.as_ref().map(|ranked| ranked.id);
-        let mut shows = match (asked, chosen.usual) {
-            (Some(Ask::PromqlInstant { .. }), usual) if usual == ranked_by => Vec::new(),
-            (Some(Ask::PromqlInstant { .. }), Some(usual)) => vec![format!("ranked by {usual}")],
+        let ranked_by = analysis.ranking.as_ref().map(|ranked| ranked.id);
+        let mut differences = match (query_kind, analysis.default_signal) {
+            (Some(Ask::PromqlInstant { .. }), default_signal) if default_signal == ranked_by => {
+                Vec::new()
+            }
+            (Some(Ask::PromqlInstant { .. }), Some(default_signal)) => {
+                vec![format!("ranked by {default_signal}")]
+            }
             (Some(Ask::PromqlInstant { .. }), None) => vec!["without a ranking".to_owned()],
             (Some(_), _) => vec!["as lines over time in one chart".to_owned()],
             (None, _) if ranked_by.is_some() => vec!["without a ranking".to_owned()],
             (None, _) => Vec::new(),
         };
-        shows.extend(
-            (!chosen.ask.topics.trim().is_empty()).then(|| "with all its topics".to_owned()),
+        differences.extend(
+            (!analysis.params.topics.trim().is_empty()).then(|| "with all its topics".to_owned()),
         );
-        if shows.is_empty() {
+        if differences.is_empty() {
             String::new()
         } else {
-            format!("The post-mortem shows {id} {}.", shows.join(", "))
+            format!("The post-mortem shows {id} {}.", differences.join(", "))
         }
     }
 }
 
 /// Leader counts over time, as one small chart per broker on a shared scale.
-fn history_sheet(chosen: &Chosen, history: &History) -> LeadershipSection {
-    let chart = |name: &str, said: &str| {
-        let query = chosen.address(&[("part", "broker"), ("broker", name)]);
-        SectionChart { title: name.to_owned(), query, said: said.to_owned() }
+fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSection {
+    let chart = |name: &str, summary: &str| {
+        let query = analysis.build_query_string(&[("part", "broker"), ("broker", name)]);
+        SectionChart { title: name.to_owned(), query, said: summary.to_owned() }
     };
     let mut remarks = Vec::new();
-    let is_wider = !chosen.ask.topics.trim().is_empty() && !history.names_topics;
-    if is_wider {
+    let ignores_topic_filter = !analysis.params.topics.trim().is_empty() && !history.has_topics;
+    if ignores_topic_filter {
         remarks.push(format!(
             "{} counts all topics together, not only those chosen above.",
             history.id
@@ -102,59 +117,62 @@ fn history_sheet(chosen: &Chosen, history: &History) -> LeadershipSection {
         "All charts have the same scale. Dashed: an even share, where the total is known. A gap: the broker did not report.".to_owned(),
     );
     let mut cites = vec![history.id];
-    let mut said = String::new();
-    if let Some(Stalled { id, signal, step_secs, stalls }) = &chosen.stalled {
+    let mut summary = String::new();
+    if let Some(StallEvidence { id, signal, step_secs, stalls }) = &analysis.stalled {
         cites.push(*id);
         let step = duration_text(*step_secs);
         remarks.extend(
             Judgement::rule(signal)
                 .map(|rule| format!("Shaded: {rule}, by {id}, a sample every {step}.")),
         );
-        said = format!("{} ", describe_stalls(stalls));
+        summary = format!("{} ", describe_stalls(stalls));
     }
     let shifts: Vec<String> = history.shifts.iter().map(|at| at.short()).collect();
-    said.push_str(&match shifts.as_slice() {
+    summary.push_str(&match shifts.as_slice() {
         [] => "No large shift of leadership.".to_owned(),
         shifts => format!("Leadership shifted at {} UTC.", shifts.join(", ")),
     });
-    if !(shifts.is_empty() && chosen.marks.is_empty()) {
+    if !(shifts.is_empty() && analysis.marks.is_empty()) {
         remarks.push(
             "Dotted lines: leadership shifted, or something listed below happened.".to_owned(),
         );
     }
-    let longest = history.silent.iter().max_by_key(|window| window.end.0 - window.start.0);
+    let longest = history.gaps.iter().max_by_key(|window| window.end.0 - window.start.0);
     remarks.extend(longest.map(|window| {
-        let others = match history.silent.len() - 1 {
+        let others = match history.gaps.len() - 1 {
             0 => String::new(),
             1 => " and in another gap".to_owned(),
             others => format!(" and in {others} other gaps"),
         };
-        let todo = if chosen.scrapes.is_some() {
+        let advice = if analysis.scrapes.is_some() {
             "See its scrapes below."
         } else {
             "Take a reading of its scrapes to see why."
         };
         format!(
-            "Hatched: no broker reported from {}{others}, so leadership is unknown there. {todo}",
+            "Hatched: no broker reported from {}{others}, so leadership is unknown there. {advice}",
             window.text()
         )
     }));
-    if chosen.unmarked > 0 {
-        remarks.push(format!("Also happened, not marked: {}. See the timeline.", chosen.unmarked));
+    if analysis.omitted_marks > 0 {
+        remarks.push(format!(
+            "Also happened, not marked: {}. See the timeline.",
+            analysis.omitted_marks
+        ));
     }
     LeadershipSection {
-        title: if is_wider {
+        title: if ignores_topic_filter {
             "Leaders per broker over time, all topics"
         } else {
             "Leaders per broker over time"
         }
         .to_owned(),
-        about: format!("Partitions led, {}, {}.", history.window.text(), history.words),
+        about: format!("Partitions led, {}, {}.", history.window.text(), history.description),
         charts: history.brokers.iter().map(|broker| chart(&broker.name, &broker.summary)).collect(),
-        said,
+        said: summary,
         remarks,
         table: Some(history.table()),
-        marked: chosen.marks.clone(),
+        marked: analysis.marks.clone(),
         pin: Some(history.id),
         cites,
         ..LeadershipSection::default()
@@ -162,62 +180,65 @@ fn history_sheet(chosen: &Chosen, history: &History) -> LeadershipSection {
 }
 
 /// Leader counts per rack or node.
-fn group_sheet(chosen: &Chosen) -> Option<LeadershipSection> {
-    let totals = chosen.of.distribution.totals()?;
+fn build_group_section(analysis: &Analysis) -> Option<LeadershipSection> {
+    let totals = analysis.snapshot.distribution.totals()?;
     let (table, heaviest) = (totals.group_table()?, totals.heaviest_group());
-    let about =
-        format!("Partitions led, {} UTC, {}.", chosen.of.at.day_time(), chosen.of.description);
-    let said = heaviest.map_or_else(
+    let about = format!(
+        "Partitions led, {} UTC, {}.",
+        analysis.snapshot.at.day_time(),
+        analysis.snapshot.description
+    );
+    let summary = heaviest.map_or_else(
         || "No rack or node has a count.".to_owned(),
         |(name, led, ratio)| format!("{name} leads {led} partitions, {ratio} of an even share. All of them need a new leader if it fails."),
     );
     Some(LeadershipSection {
         title: "By rack or node".to_owned(),
         about,
-        said,
+        said: summary,
         table: Some(table),
-        cites: vec![chosen.of.id],
+        cites: vec![analysis.snapshot.id],
         ..LeadershipSection::default()
     })
 }
 
 /// Scrape health during the history. Leadership is unknown where scrapes failed.
-fn scrapes_sheet(chosen: &Chosen) -> Option<LeadershipSection> {
-    let (id, query, series) = chosen.scrapes.as_ref()?;
-    let said = describe_scrapes(&scrapes(series, query));
+fn build_scrapes_section(analysis: &Analysis) -> Option<LeadershipSection> {
+    let (id, query, series) = analysis.scrapes.as_ref()?;
+    let summary = describe_scrapes(&scrapes(series, query));
     let charts = vec![SectionChart {
         title: String::new(),
-        query: chosen.address(&[("part", "scrapes")]),
-        said: said.clone(),
+        query: analysis.build_query_string(&[("part", "scrapes")]),
+        said: summary.clone(),
     }];
     let about = format!("How long Prometheus took to scrape it, {}.", query.window.text());
     Some(LeadershipSection {
         title: "Was the source of these numbers reached?".to_owned(),
         about,
         charts,
-        said,
+        said: summary,
         cites: vec![*id],
         ..LeadershipSection::default()
     })
 }
 
 /// The leader counts at the selected time, beside the signals if there are any.
-fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> LeadershipSection {
-    let Snapshot { id, at, description, distribution, .. } = &chosen.of;
-    let mut sheet = LeadershipSection {
+fn build_ranking_section(analysis: &Analysis, replicas: &ReplicaProblems) -> LeadershipSection {
+    let Snapshot { id, at, description, distribution, .. } = &analysis.snapshot;
+    let mut section = LeadershipSection {
         title: "Leaders per broker".to_owned(),
         about: format!("Partitions led per broker, {} UTC, {description}.", at.day_time()),
         said: distribution.describe(),
-        remarks: chosen.remarks.clone(),
-        cites: std::iter::once(*id).chain(chosen.group).collect(),
+        remarks: analysis.remarks.clone(),
+        cites: std::iter::once(*id).chain(analysis.group).collect(),
         // A range reading is pinned from its history, which is what a document shows of it.
-        pin: (chosen.history.as_ref().map(|history| history.id) != Some(*id)).then_some(*id),
+        pin: (analysis.history.as_ref().map(|history| history.id) != Some(*id)).then_some(*id),
         ..LeadershipSection::default()
     };
-    add_total_notes(&mut sheet, distribution, replicas);
-    let (mut table, names): (Table, Vec<String>) = match &chosen.ranking {
+    add_total_notes(&mut section, distribution, replicas);
+    let (mut table, names): (Table, Vec<String>) = match &analysis.ranking {
         Some(ranked) => {
-            add_ranking(&mut sheet, chosen, ranked);
+            add_ranking(&mut section, analysis, ranked);
             (
                 build_ranking_table(distribution, ranked),
                 ranked.rows.iter().map(|row| row.broker.short_name()).collect(),
@@ -228,20 +249,20 @@ fn ranking_sheet(chosen: &Chosen, replicas: &Replicas) -> LeadershipSection {
             distribution.counts().brokers.iter().map(Broker::short_name).collect(),
         ),
     };
-    sheet.cites.extend(add_lacking(&mut table, &names, replicas));
+    section.cites.extend(add_missing_followers(&mut table, &names, replicas));
     let chart = SectionChart {
         title: String::new(),
-        query: chosen.address(&[("part", "ranking")]),
-        said: sheet.said.clone(),
+        query: analysis.build_query_string(&[("part", "ranking")]),
+        said: section.said.clone(),
     };
-    LeadershipSection { table: Some(table), charts: vec![chart], ..sheet }
+    LeadershipSection { table: Some(table), charts: vec![chart], ..section }
 }
 
 /// Says how the total was checked, and whether it includes partitions without a leader.
 fn add_total_notes(
-    sheet: &mut LeadershipSection,
+    section: &mut LeadershipSection,
     distribution: &Distribution,
-    replicas: &Replicas,
+    replicas: &ReplicaProblems,
 ) {
     if distribution.totals().is_some() {
         let check = if distribution.coverage().matches_controller {
@@ -249,50 +270,56 @@ fn add_total_notes(
         } else {
             "was not checked against"
         };
-        sheet.notes.push(format!("The total {check} the controller's partition count."));
+        section.notes.push(format!("The total {check} the controller's partition count."));
     }
     match (distribution.counts().no_leader, &replicas.leaderless) {
         (Some(_), _) => {}
         (None, Some((id, count))) => {
-            sheet
+            section
                 .remarks
                 .push(format!("{id} reports {} partitions without a leader.", count.text()));
-            sheet.cites.push(*id);
+            section.cites.push(*id);
         }
         (None, None) => {
-            sheet.notes.push("This reading leaves out partitions without a leader.".to_owned())
+            section.notes.push("This reading leaves out partitions without a leader.".to_owned())
         }
     }
 }
 
-fn add_ranking(sheet: &mut LeadershipSection, chosen: &Chosen, ranked: &Ranked) {
+fn add_ranking(section: &mut LeadershipSection, analysis: &Analysis, ranked: &RankedBrokers) {
     let signals = || {
         std::iter::once((ranked.id, &ranked.signal))
-            .chain(ranked.beside.iter().map(|(id, signal)| (*id, signal)))
+            .chain(ranked.secondary.iter().map(|(id, signal)| (*id, signal)))
     };
-    sheet.title = ranked.title(chosen.of.at);
-    sheet.said = format!("{} {}", sheet.said, ranked.sentence);
-    sheet.cites.extend(signals().map(|(id, _)| id));
-    sheet
-        .cites
-        .extend(chosen.ask.names.parse::<EvidenceId>().ok().filter(|names| *names != chosen.of.id));
-    sheet.notes.extend(
+    section.title = ranked.title(analysis.snapshot.at);
+    section.said = format!("{} {}", section.said, ranked.sentence);
+    section.cites.extend(signals().map(|(id, _)| id));
+    section.cites.extend(
+        analysis
+            .params
+            .names
+            .parse::<EvidenceId>()
+            .ok()
+            .filter(|names| *names != analysis.snapshot.id),
+    );
+    section.notes.extend(
         signals().filter_map(|(id, signal)| {
             Some(format!("State by {id}: {}.", Judgement::rule(signal)?))
         }),
     );
     let Some(ranking) = &ranked.ranking else { return };
     if !ranking.apart.is_empty() {
-        sheet.notes.push(format!(
+        section.notes.push(format!(
             "Not ranked, since only one of the two readings has them: {}.",
             ranking.apart.join(", ")
         ));
     }
-    sheet.claim =
-        ranking.spearman.map(|_| format!("At {} UTC: {}", chosen.of.at.short(), ranked.sentence));
+    section.claim = ranking
+        .spearman
+        .map(|_| format!("At {} UTC: {}", analysis.snapshot.at.short(), ranked.sentence));
 }
 
-fn build_ranking_table(distribution: &Distribution, ranked: &Ranked) -> Table {
+fn build_ranking_table(distribution: &Distribution, ranked: &RankedBrokers) -> Table {
     let brokers: Vec<&Broker> = ranked.rows.iter().map(|row| &row.broker).collect();
     let has_replicas = brokers.iter().any(|broker| broker.replicas.is_some());
     let has_in_sync = brokers.iter().any(|broker| broker.in_sync.is_some());
@@ -329,18 +356,22 @@ fn build_ranking_table(distribution: &Distribution, ranked: &Ranked) -> Table {
 }
 
 /// Adds each broker's missing followers to the table, if known. Returns the evidence used.
-fn add_lacking(table: &mut Table, brokers: &[String], replicas: &Replicas) -> Option<EvidenceId> {
-    let lacking = replicas.lacking.as_ref()?;
-    table.columns.push(Column::new(lacking.missing.words(), ColumnRole::Count));
-    for (place, row) in table.rows.iter_mut().enumerate() {
-        let count = brokers.get(place).and_then(|broker| lacking.of(broker));
+fn add_missing_followers(
+    table: &mut Table,
+    brokers: &[String],
+    replicas: &ReplicaProblems,
+) -> Option<EvidenceId> {
+    let missing_followers = replicas.missing_followers.as_ref()?;
+    table.columns.push(Column::new(missing_followers.missing.words(), ColumnRole::Count));
+    for (index, row) in table.rows.iter_mut().enumerate() {
+        let count = brokers.get(index).and_then(|broker| missing_followers.count_for(broker));
         row.push(count.map_or(Cell::None, |count| Cell::Number(count.clone())));
     }
-    Some(lacking.id)
+    Some(missing_followers.id)
 }
 
 /// Leadership changes between two snapshots.
-fn change_sheet(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
+fn build_change_section(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
     let (from, to) = if one.at <= other.at { (one, other) } else { (other, one) };
     let (before, after) = (from.distribution.counts(), to.distribution.counts());
     let mut cites = vec![from.id];
@@ -360,7 +391,7 @@ fn change_sheet(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
         }
         _ => "Not enough data to compare the totals.".to_owned(),
     };
-    let (said, table) = match (&from.partitions, &to.partitions) {
+    let (summary, table) = match (&from.partitions, &to.partitions) {
         (Some(before), Some(after)) => {
             let moved = moved(before, after);
             let brokers = || {
@@ -371,12 +402,17 @@ fn change_sheet(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
                     .find(|broker| broker.id == id)
                     .map_or_else(|| id.to_owned(), Broker::short_name)
             };
-            let who = |leader: Option<&str>| {
+            let leader_cell = |leader: Option<&str>| {
                 Cell::Text(leader.map_or_else(|| "no leader".to_owned(), name))
             };
             let rows = moved.iter().map(|one| {
                 let partition = Cell::count(Some(one.partition.into()));
-                vec![Cell::Text(one.topic.to_owned()), partition, who(one.from), who(one.to)]
+                vec![
+                    Cell::Text(one.topic.to_owned()),
+                    partition,
+                    leader_cell(one.from),
+                    leader_cell(one.to),
+                ]
             });
             let columns = ["topic", "partition", "from", "to"]
                 .map(|name| Column::new(name, ColumnRole::Key))
@@ -416,7 +452,7 @@ fn change_sheet(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
     LeadershipSection {
         title: "What changed between two minutes".to_owned(),
         about,
-        said,
+        said: summary,
         table: Some(table),
         cites,
         ..LeadershipSection::default()

@@ -69,7 +69,7 @@ impl Fixture {
         )
     }
 
-    async fn answer(&mut self, query: Query, answer: Value) -> EvidenceId {
+    async fn add_result(&mut self, query: Query, answer: Value) -> EvidenceId {
         let bytes = serde_json::to_vec(&answer).unwrap();
         let raw = Some(self.body("application/json", &bytes).await);
         let summary = parse_response(&query, 200, "application/json", &bytes, usize::MAX).summary();
@@ -97,18 +97,18 @@ impl Fixture {
     }
 
     /// Each series is its labels and values; an empty value is a gap.
-    async fn over_time(&mut self, text: &str, series: &[(Value, &[&str])]) -> EvidenceId {
+    async fn add_range_result(&mut self, text: &str, series: &[(Value, &[&str])]) -> EvidenceId {
         let last = i64::try_from(series[0].1.len()).unwrap() - 1;
         let window = Window { start: START, end: START.plus_secs(STEP * last) };
         let result = series.iter().map(|(metric, values)| {
             let samples = (0..).zip(*values).filter(|(_, value)| !value.is_empty());
             let values: Vec<Value> = samples
-                .map(|(place, value)| json!([START.plus_secs(STEP * place).secs(), value]))
+                .map(|(index, value)| json!([START.plus_secs(STEP * index).secs(), value]))
                 .collect();
             json!({ "metric": metric, "values": values })
         });
         let ask = Ask::PromqlRange { text: text.to_owned(), step_secs: 300, piece_secs: None };
-        self.answer(
+        self.add_result(
             Query { ask, window },
             json!({ "status": "success", "data": { "resultType": "matrix", "result": result.collect::<Vec<_>>() } }),
         )
@@ -131,20 +131,20 @@ impl Fixture {
     }
 }
 
-fn clash(page: &LeadershipPage) -> Option<&str> {
-    page.sheets.iter().find_map(|sheet| sheet.clash.as_deref())
+fn find_disagreement(page: &LeadershipPage) -> Option<&str> {
+    page.sheets.iter().find_map(|section| section.clash.as_deref())
 }
 
 fn history(page: &LeadershipPage) -> &LeadershipSection {
     page.sheets
         .iter()
-        .find(|sheet| sheet.title.starts_with("Leaders per broker over time"))
+        .find(|section| section.title.starts_with("Leaders per broker over time"))
         .unwrap()
 }
 
 /// The numbers of a table's column.
-fn column(sheet: &LeadershipSection, place: usize) -> Vec<Option<&str>> {
-    let cells = sheet.table.iter().flat_map(|table| &table.rows).map(|row| &row[place]);
+fn column(section: &LeadershipSection, index: usize) -> Vec<Option<&str>> {
+    let cells = section.table.iter().flat_map(|table| &table.rows).map(|row| &row[index]);
     cells
         .map(|cell| if let Cell::Number(number) = cell { Some(number.text()) } else { None })
         .collect()
@@ -165,25 +165,30 @@ const COUNTS: &str = "kafka_server_replicamanager_leadercount";
 async fn a_set_of_topics_contradicts_no_count_of_all_topics() {
     let mut fixture = Fixture::new();
     let of = fixture
-        .over_time(
+        .add_range_result(
             LEADERS,
             &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])],
         )
         .await;
-    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    assert!(clash(&fixture.page(of, "").await).is_some(), "over all topics the two do disagree");
-    assert_eq!(clash(&fixture.page(of, "orders").await), None);
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    assert!(
+        find_disagreement(&fixture.page(of, "").await).is_some(),
+        "over all topics the two do disagree"
+    );
+    assert_eq!(find_disagreement(&fixture.page(of, "orders").await), None);
 }
 
 #[tokio::test]
 async fn a_query_for_some_topics_contradicts_no_count_of_all_topics() {
     let mut fixture = Fixture::new();
-    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let text = format!(
         "count_values(\"broker\", {LEADERS} and on (topic, partition) kafka_consumergroup_lag{{consumergroup=\"a\"}})"
     );
-    let of = fixture.over_time(&text, &[(broker("1"), &["2"; 3]), (broker("2"), &["1"; 3])]).await;
-    assert_eq!(clash(&fixture.page(of, "").await), None);
+    let of = fixture
+        .add_range_result(&text, &[(broker("1"), &["2"; 3]), (broker("2"), &["1"; 3])])
+        .await;
+    assert_eq!(find_disagreement(&fixture.page(of, "").await), None);
 }
 
 /// Both clusters of one Prometheus call their brokers 1, 2 and 3.
@@ -195,26 +200,29 @@ async fn another_cluster_is_neither_compared_nor_ranked() {
         ["1", "2", "3"].map(broker).into_iter().zip(values).collect::<Vec<_>>()
     };
     let idle = brokers([&["0.9"; 3], &["0.9"; 3], &["0"; 3]]);
-    fixture.over_time(&of("kafka_network_processor_idle_percent", "b"), &idle).await;
+    fixture.add_range_result(&of("kafka_network_processor_idle_percent", "b"), &idle).await;
     fixture
-        .over_time(
+        .add_range_result(
             &of(LEADERS, "b"),
             &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])],
         )
         .await;
     let led = fixture
-        .over_time(&of(COUNTS, "a"), &brokers([&["984"; 3], &["980"; 3], &["978"; 3]]))
+        .add_range_result(&of(COUNTS, "a"), &brokers([&["984"; 3], &["980"; 3], &["978"; 3]]))
         .await;
     let page = fixture.page(led, "").await;
-    assert_eq!((clash(&page), page.ask.signal.as_str()), (None, ""));
+    assert_eq!((find_disagreement(&page), page.ask.signal.as_str()), (None, ""));
 }
 
 #[tokio::test]
 async fn a_minute_without_a_reading_leads_to_the_evidence_that_has_one() {
     let mut fixture = Fixture::new();
-    let of = fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    let longer =
-        fixture.over_time(COUNTS, &[(broker("1"), &["5"; 30]), (broker("2"), &["1"; 30])]).await;
+    let of = fixture
+        .add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])])
+        .await;
+    let longer = fixture
+        .add_range_result(COUNTS, &[(broker("1"), &["5"; 30]), (broker("2"), &["1"; 30])])
+        .await;
     let at = |mins: i64| LeadershipParams {
         of: of.to_string(),
         at: START.plus_secs(60 * mins).rfc3339(),
@@ -231,24 +239,26 @@ async fn a_minute_without_a_reading_leads_to_the_evidence_that_has_one() {
 #[tokio::test]
 async fn a_finding_based_on_other_partitions_is_listed() {
     let mut fixture = Fixture::new();
-    let of_a_set =
-        fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
-    let of =
-        fixture.over_time(COUNTS, &[(broker("1"), &["50"; 3]), (broker("2"), &["51"; 3])]).await;
+    let subset = fixture
+        .add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])])
+        .await;
+    let of = fixture
+        .add_range_result(COUNTS, &[(broker("1"), &["50"; 3]), (broker("2"), &["51"; 3])])
+        .await;
     let remarks = |page: LeadershipPage| page.sheets[0].remarks.join(" ");
     assert!(!remarks(fixture.page(of, "").await).contains("rests on"));
     fixture
         .state
         .cited_by
-        .entry(of_a_set.into())
+        .entry(subset.into())
         .or_default()
         .insert("F-1".parse::<AnyId>().unwrap());
-    let said = remarks(fixture.page(of, "").await);
+    let message = remarks(fixture.page(of, "").await);
     assert!(
-        said.contains(
+        message.contains(
             "F-1 rests on E-1, which counts 6 partitions and not these 101: the order may differ."
         ),
-        "{said}"
+        "{message}"
     );
 }
 
@@ -257,25 +267,25 @@ async fn listings_from_different_times_do_not_disagree() {
     let mut fixture = Fixture::new();
     let of = fixture.paste(BEFORE, START).await;
     fixture.paste(AFTER, START.plus_secs(60)).await;
-    assert_eq!(clash(&fixture.page(of, "").await), None);
+    assert_eq!(find_disagreement(&fixture.page(of, "").await), None);
 }
 
 #[tokio::test]
 async fn a_contradiction_names_the_reading_that_differs_on_most_brokers() {
     let mut fixture = Fixture::new();
     let of = fixture
-        .over_time(
+        .add_range_result(
             LEADERS,
             &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["2"; 3])],
         )
         .await;
-    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["5"; 3])]).await;
-    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["5"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let page = fixture.page(of, "").await;
     assert!(
-        clash(&page).unwrap().contains("E-2 disagree about broker 1 and broker 2"),
+        find_disagreement(&page).unwrap().contains("E-2 disagree about broker 1 and broker 2"),
         "{:?}",
-        clash(&page)
+        find_disagreement(&page)
     );
 }
 
@@ -283,7 +293,7 @@ async fn a_contradiction_names_the_reading_that_differs_on_most_brokers() {
 async fn the_set_of_topics_holds_over_time_too() {
     let mut fixture = Fixture::new();
     let of = fixture
-        .over_time(
+        .add_range_result(
             LEADERS,
             &[(partition("orders", "0"), &["1"; 3]), (partition("clicks", "0"), &["1"; 3])],
         )
@@ -294,7 +304,7 @@ async fn the_set_of_topics_holds_over_time_too() {
 #[tokio::test]
 async fn a_history_without_topic_labels_notes_that_it_counts_all_topics() {
     let mut fixture = Fixture::new();
-    fixture.over_time(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
+    fixture.add_range_result(COUNTS, &[(broker("1"), &["5"; 3]), (broker("2"), &["1"; 3])]).await;
     let of = fixture.paste(BEFORE, START).await;
     assert_eq!(
         history(&fixture.page(of, "orders").await).title,
@@ -306,7 +316,7 @@ async fn a_history_without_topic_labels_notes_that_it_counts_all_topics() {
 async fn a_missed_scrape_is_not_a_leadership_shift() {
     let mut fixture = Fixture::new();
     let of = fixture
-        .over_time(
+        .add_range_result(
             COUNTS,
             &[(broker("1"), &["981", "981", "981"]), (broker("2"), &["980", "", "980"])],
         )
@@ -325,7 +335,7 @@ async fn a_missed_scrape_is_not_a_leadership_shift() {
 async fn a_shift_of_leadership_is_named_and_marked() {
     let mut fixture = Fixture::new();
     let of = fixture
-        .over_time(
+        .add_range_result(
             COUNTS,
             &[(broker("1"), &["1649", "981", "981"]), (broker("2"), &["1190", "1858", "1858"])],
         )
@@ -351,14 +361,14 @@ async fn the_headline_names_the_stalled_broker_and_its_share() {
         ids.iter().zip(led).map(|(id, led)| (broker(id), [led; 7])).collect();
     let counts: Vec<(Value, &[&str])> =
         counts.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
-    let of = fixture.over_time(COUNTS, &counts).await;
+    let of = fixture.add_range_result(COUNTS, &counts).await;
     let idle = |id: &String| {
         if id == "1" { ["0.9", "0.9", "0.9", "0.9", "0", "0", "0"] } else { ["0.9"; 7] }
     };
     let idle: Vec<(Value, [&str; 7])> = ids.iter().map(|id| (broker(id), idle(id))).collect();
     let idle: Vec<(Value, &[&str])> =
         idle.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
-    fixture.over_time("kafka_network_processor_idle_percent", &idle).await;
+    fixture.add_range_result("kafka_network_processor_idle_percent", &idle).await;
     // 4,742 over eight brokers are 592.75 each.
     let expected = "10 Sep 2026 13:30:00 UTC: 8 of 8 brokers reported. \
                     broker 1 leads 864 of 4742 partitions, 1.46 times an even share, and is blocked.";
@@ -371,16 +381,16 @@ async fn the_headline_names_the_stalled_broker_and_its_share() {
 
 /// Adds the report's counts and idle ratios after 15:50, when leadership is even and another broker
 /// is blocked.
-async fn even_leadership(fixture: &mut Fixture) -> (EvidenceId, EvidenceId) {
+async fn add_even_leadership(fixture: &mut Fixture) -> (EvidenceId, EvidenceId) {
     let of = fixture
-        .over_time(
+        .add_range_result(
             COUNTS,
             &[(broker("1"), &["984"; 3]), (broker("2"), &["980"; 3]), (broker("3"), &["978"; 3])],
         )
         .await;
     let text = "kafka_network_processor_idle_percent";
     let idle = fixture
-        .over_time(
+        .add_range_result(
             text,
             &[(broker("1"), &["0.89"; 3]), (broker("2"), &["0.9"; 3]), (broker("3"), &["0.05"; 3])],
         )
@@ -391,7 +401,7 @@ async fn even_leadership(fixture: &mut Fixture) -> (EvidenceId, EvidenceId) {
 #[tokio::test]
 async fn a_stall_outside_the_top_leader_is_reported() {
     let mut fixture = Fixture::new();
-    let (of, _) = even_leadership(&mut fixture).await;
+    let (of, _) = add_even_leadership(&mut fixture).await;
     assert_eq!(
         fixture.page(of, "").await.sheets[0].title,
         "Who leads most does not stall most at 13:10"
@@ -401,7 +411,7 @@ async fn a_stall_outside_the_top_leader_is_reported() {
 #[tokio::test]
 async fn a_signal_that_is_chosen_twice_is_shown_once() {
     let mut fixture = Fixture::new();
-    let (of, idle) = even_leadership(&mut fixture).await;
+    let (of, idle) = add_even_leadership(&mut fixture).await;
     let (signal, beside) = (idle.to_string(), idle.to_string());
     let (page, _) = fixture
         .view(LeadershipParams {
@@ -421,7 +431,7 @@ async fn a_signal_that_is_chosen_twice_is_shown_once() {
 #[tokio::test]
 async fn thread_dumps_and_dependent_findings_are_listed() {
     let mut fixture = Fixture::new();
-    let (of, _) = even_leadership(&mut fixture).await;
+    let (of, _) = add_even_leadership(&mut fixture).await;
     let dump =
         fixture.paste("\"data-plane-kafka-request-handler-7\" #214 daemon\n   java.lang.Thread.State: WAITING (parking)\n", START).await;
     fixture.paste("The dumps are on their way.", START).await;
@@ -454,8 +464,8 @@ async fn an_unknown_consumer_group_gets_a_hint_and_keeps_the_input() {
     let mut fixture = Fixture::new();
     let of = fixture.paste(BEFORE, START).await;
     let page = fixture.page(of, "group:billing").await;
-    let why = page.unread.unwrap().to_string();
-    assert!(why.contains("kafka-consumer-groups --describe"), "{why}");
+    let error = page.unread.unwrap().to_string();
+    assert!(error.contains("kafka-consumer-groups --describe"), "{error}");
     assert_eq!((page.ask.topics.as_str(), page.sheets.is_empty()), ("group:billing", false));
 }
 
@@ -464,12 +474,12 @@ async fn a_view_started_before_a_redaction_is_not_cached() {
     let mut fixture = Fixture::new();
     let of = fixture.paste(BEFORE, START).await.to_string();
     let views = Views::default();
-    let begun = views.generation();
+    let generation = views.generation();
     let (page, view) = fixture.view(LeadershipParams { of, ..LeadershipParams::default() }).await;
     views.clear();
     let key = (fixture.ledger.clone(), fixture.state.seq, page.ask);
-    views.keep(begun, key.clone(), view);
-    assert!(views.place(key).get().is_none());
+    views.insert(generation, key.clone(), view);
+    assert!(views.slot(key).get().is_none());
 }
 
 /// All 145 partitions that broker 2 led have another leader once it is down.
@@ -482,12 +492,12 @@ async fn the_page_shows_the_first_rows_and_its_file_has_all() {
     );
     let (page, view) =
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
-    let place =
-        page.sheets.iter().position(|sheet| sheet.title.starts_with("What changed")).unwrap();
-    let file = String::from_utf8(view.table(place).unwrap()).unwrap();
+    let index =
+        page.sheets.iter().position(|section| section.title.starts_with("What changed")).unwrap();
+    let file = String::from_utf8(view.table(index).unwrap()).unwrap();
     assert_eq!(
-        (page.sheets[place].table.as_ref().unwrap().rows.len(), file.lines().count()),
-        (ROWS, 1 + 145)
+        (page.sheets[index].table.as_ref().unwrap().rows.len(), file.lines().count()),
+        (MAX_ROWS, 1 + 145)
     );
 }
 
@@ -501,7 +511,7 @@ async fn every_partition_of_a_large_cluster_is_counted() {
         window: Window { start: START, end: START },
     };
     let of = fixture
-        .answer(
+        .add_result(
             query,
             json!({ "status": "success", "data": { "resultType": "vector", "result": result } }),
         )
@@ -521,7 +531,7 @@ async fn truncated_counts_are_flagged() {
         "status": "success", "warnings": ["results truncated due to limit"],
         "data": { "resultType": "vector", "result": [series(0), series(1)] }
     });
-    let of = fixture.answer(query, answer).await;
+    let of = fixture.add_result(query, answer).await;
     let page = fixture.page(of, "").await;
     assert!(
         page.sheets[0].remarks.iter().any(|remark| remark.contains("E-1 is incomplete")),
@@ -534,7 +544,7 @@ async fn truncated_counts_are_flagged() {
 #[tokio::test]
 async fn a_retracted_signal_is_ignored() {
     let mut fixture = Fixture::new();
-    let (of, idle) = even_leadership(&mut fixture).await;
+    let (of, idle) = add_even_leadership(&mut fixture).await;
     fixture.state.fallen.insert(idle.into(), "R-1".parse().unwrap());
     for signal in [String::new(), idle.to_string()] {
         let (page, _) = fixture
@@ -550,12 +560,12 @@ async fn a_retracted_signal_is_ignored() {
 #[tokio::test]
 async fn an_empty_selection_is_preserved() {
     let mut fixture = Fixture::new();
-    let (of, _) = even_leadership(&mut fixture).await;
+    let (of, _) = add_even_leadership(&mut fixture).await;
     let (signal, over) = (NOTHING.to_owned(), NOTHING.to_owned());
     let (page, _) = fixture
         .view(LeadershipParams { of: of.to_string(), signal, over, ..LeadershipParams::default() })
         .await;
-    let titles: Vec<&str> = page.sheets.iter().map(|sheet| sheet.title.as_str()).collect();
+    let titles: Vec<&str> = page.sheets.iter().map(|section| section.title.as_str()).collect();
     assert_eq!(
         (titles, page.ask.signal.as_str(), page.ask.over.as_str()),
         (vec!["Leaders per broker"], NOTHING, NOTHING)
@@ -565,7 +575,7 @@ async fn an_empty_selection_is_preserved() {
 #[tokio::test]
 async fn an_exported_chart_has_a_caption() {
     let mut fixture = Fixture::new();
-    even_leadership(&mut fixture).await;
+    add_even_leadership(&mut fixture).await;
     let of = fixture.paste(BEFORE, START).await.to_string();
     let (_, view) = fixture.view(LeadershipParams { of, ..LeadershipParams::default() }).await;
     let (title, source) = view.caption("broker", "1");
@@ -581,12 +591,13 @@ async fn an_exported_chart_has_a_caption() {
 async fn periods_without_data_are_hatched_and_labelled_unknown() {
     let mut fixture = Fixture::new();
     let values = ["60", "60", "", "", "40", "40", "", ""];
-    let of = fixture.over_time(COUNTS, &[(broker("1"), &values), (broker("2"), &values)]).await;
+    let of =
+        fixture.add_range_result(COUNTS, &[(broker("1"), &values), (broker("2"), &values)]).await;
     let (page, view) =
         fixture.view(LeadershipParams { of: of.to_string(), ..LeadershipParams::default() }).await;
-    let said = "no broker reported from 10 Sep 2026 13:05:00 to 13:20:00 UTC and in another gap, so leadership is unknown there";
+    let message = "no broker reported from 10 Sep 2026 13:05:00 to 13:20:00 UTC and in another gap, so leadership is unknown there";
     assert!(
-        history(&page).remarks.iter().any(|remark| remark.contains(said)),
+        history(&page).remarks.iter().any(|remark| remark.contains(message)),
         "{:?}",
         history(&page).remarks
     );
@@ -596,17 +607,17 @@ async fn periods_without_data_are_hatched_and_labelled_unknown() {
         chart["series"][0]["markArea"]["data"].as_array().unwrap().iter().map(ends).collect();
     assert_eq!(
         hatched,
-        [[1, 4], [5, 7]].map(|gap| gap.map(|place| START.plus_secs(STEP * place).millis()))
+        [[1, 4], [5, 7]].map(|gap| gap.map(|index| START.plus_secs(STEP * index).millis()))
     );
 }
 
 #[tokio::test]
 async fn measured_moves_annotate_the_charts() {
     let mut fixture = Fixture::new();
-    let (of, _) = even_leadership(&mut fixture).await;
+    let (of, _) = add_even_leadership(&mut fixture).await;
     let text = "label_replace(sum(changes(kafka_topic_partition_leader[5m])) > 0, \"change\", \"Leadership moved\", \"\", \"\")";
     let moves = fixture
-        .over_time(text, &[(json!({ "change": "Leadership moved" }), &["", "44", ""])])
+        .add_range_result(text, &[(json!({ "change": "Leadership moved" }), &["", "44", ""])])
         .await;
     let marked = (AnyId::from(moves), START.plus_secs(STEP), "Leadership moved".to_owned());
     assert_eq!(history(&fixture.page(of, "").await).marked, [marked]);
@@ -619,7 +630,7 @@ fn stamp(at: Micros) -> Stamp {
 #[tokio::test]
 async fn many_changes_hide_no_action_and_are_counted() {
     let mut fixture = Fixture::new();
-    let (of, _) = even_leadership(&mut fixture).await;
+    let (of, _) = add_even_leadership(&mut fixture).await;
     for number in 1..=25 {
         let moment = Moment {
             id: MomentId(number),
@@ -656,15 +667,15 @@ async fn many_changes_hide_no_action_and_are_counted() {
     };
     fixture.state.actions.insert(action.id, Arc::new(action));
     let page = fixture.page(of, "").await;
-    let sheet = history(&page);
+    let section = history(&page);
     assert_eq!(
-        (sheet.marked.len(), sheet.marked.last().unwrap().0),
+        (section.marked.len(), section.marked.last().unwrap().0),
         (20, AnyId::from(ActionId(1)))
     );
     assert!(
-        sheet.remarks.iter().any(|remark| remark.starts_with("Also happened, not marked: 6.")),
+        section.remarks.iter().any(|remark| remark.starts_with("Also happened, not marked: 6.")),
         "{:?}",
-        sheet.remarks
+        section.remarks
     );
 }
 
@@ -679,30 +690,30 @@ async fn pasted_output_is_compared_only_if_the_totals_match() {
             ["1", "2", "3"].iter().zip(led).map(|(id, led)| (broker(id), [led; 3])).collect();
         let counts: Vec<(Value, &[&str])> =
             counts.iter().map(|(labels, values)| (labels.clone(), &values[..])).collect();
-        fixture.over_time(COUNTS, &counts).await;
+        fixture.add_range_result(COUNTS, &counts).await;
         let of = fixture.paste(BEFORE, START.plus_secs(STEP + 100)).await;
         let page = fixture.page(of, "").await;
-        assert_eq!(clash(&page).is_some(), disagrees, "{led:?}");
-        let says_when = page
+        assert_eq!(find_disagreement(&page).is_some(), disagrees, "{led:?}");
+        let has_time_caveat = page
             .sheets
             .iter()
-            .flat_map(|sheet| &sheet.remarks)
+            .flat_map(|section| &section.remarks)
             .any(|remark| remark.starts_with("E-2 has only the time"));
-        assert_eq!(says_when, disagrees, "{led:?}");
+        assert_eq!(has_time_caveat, disagrees, "{led:?}");
     }
 }
 
 #[tokio::test]
 async fn a_pin_notes_how_the_post_mortem_will_differ() {
     let mut fixture = Fixture::new();
-    let (of, _) = even_leadership(&mut fixture).await;
+    let (of, _) = add_even_leadership(&mut fixture).await;
     let paste = fixture.paste(BEFORE, START).await;
     assert_eq!(
         history(&fixture.page(of, "").await).pin_shows,
         "The post-mortem shows E-1 as lines over time in one chart."
     );
-    let shows = "The post-mortem shows E-3 without a ranking, with all its topics.";
-    assert_eq!(fixture.page(paste, "orders").await.sheets[0].pin_shows, shows);
+    let expected = "The post-mortem shows E-3 without a ranking, with all its topics.";
+    assert_eq!(fixture.page(paste, "orders").await.sheets[0].pin_shows, expected);
 }
 
 #[tokio::test]
@@ -710,7 +721,7 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
     let mut fixture = Fixture::new();
     let info = |id: &str| json!({ "__name__": "kafka_broker_info", "id": id, "address": format!("kafka-{id}.example:9092") });
     fixture
-        .over_time(
+        .add_range_result(
             "kafka_broker_info",
             &[(info("1"), &["1"; 3]), (info("2"), &["1"; 3]), (info("3"), &["1"; 3])],
         )
@@ -721,9 +732,10 @@ async fn the_change_table_uses_the_same_broker_names_as_the_page() {
     );
     let (page, _) =
         fixture.view(LeadershipParams { of, with, ..LeadershipParams::default() }).await;
-    let sheet = page.sheets.iter().find(|sheet| sheet.title.starts_with("What changed")).unwrap();
+    let section =
+        page.sheets.iter().find(|section| section.title.starts_with("What changed")).unwrap();
     assert_eq!(
-        sheet.table.as_ref().unwrap().rows[0][2],
+        section.table.as_ref().unwrap().rows[0][2],
         Cell::Text("kafka-2.example, id 2".to_owned())
     );
 }
@@ -733,14 +745,14 @@ async fn a_missing_bar_has_a_reason_and_the_signal_its_evidence() {
     const IDLE: &[&str] = &["0.9"; 3];
     let mut fixture = Fixture::new();
     let of = fixture
-        .over_time(
+        .add_range_result(
             COUNTS,
             &[(broker("1"), &["5"; 3]), (broker("2"), &["4"; 3]), (broker("3"), &["3", "3", ""])],
         )
         .await
         .to_string();
     let idle = ["1", "2", "3"].map(|id| (broker(id), IDLE));
-    fixture.over_time("kafka_network_processor_idle_percent", &idle).await;
+    fixture.add_range_result("kafka_network_processor_idle_percent", &idle).await;
     let (_, view) = fixture
         .view(LeadershipParams {
             of,
@@ -758,7 +770,7 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
     let mut fixture = Fixture::new();
     let text = format!("{COUNTS} or NaN * last_over_time({COUNTS}[1d])");
     let of = fixture
-        .over_time(
+        .add_range_result(
             &text,
             &[(broker("1"), &["6", "6", "NaN", "NaN"]), (broker("2"), &["2", "2", "2", "NaN"])],
         )
@@ -778,7 +790,9 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
         .collect();
     assert_eq!(even_share, [Some(4.0), Some(4.0), None]);
 
-    fixture.over_time(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])]).await;
+    fixture
+        .add_range_result(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])])
+        .await;
     let (page, view) = super::page(
         &fixture.bodies,
         &fixture.ledger,
@@ -795,7 +809,10 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
 async fn a_broker_that_leads_every_partition_is_shown() {
     let mut fixture = Fixture::new();
     fixture
-        .over_time(&format!("count_values(\"broker\", {LEADERS})"), &[(broker("7"), &["12"; 3])])
+        .add_range_result(
+            &format!("count_values(\"broker\", {LEADERS})"),
+            &[(broker("7"), &["12"; 3])],
+        )
         .await;
     assert_eq!(
         fixture.view(LeadershipParams::default()).await.0.said,

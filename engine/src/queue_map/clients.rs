@@ -19,20 +19,21 @@ use std::collections::BTreeMap;
 impl Loader<'_> {
     pub(super) async fn load_client_latency(
         &self,
-        ask: &QueueMapParams,
+        params: &QueueMapParams,
         incident: Window,
         healthy: Option<Window>,
     ) -> Result<Option<ClientLatency>, ApiError> {
-        let Some(of) = parse_evidence_id(&ask.client, PAGE)? else { return Ok(None) };
+        let Some(incident_id) = parse_evidence_id(&params.client, PAGE)? else { return Ok(None) };
         // One result may span both windows.
-        let before =
-            match parse_evidence_id(&ask.client_healthy, PAGE)?.filter(|before| *before != of) {
-                Some(before) => Some(self.load_series(before).await?),
-                None => None,
-            };
-        let latency = self.load_series(of).await?;
-        let before = &before.as_ref().unwrap_or(&latency).series;
-        let healthy = healthy.map_or_else(Vec::new, |window| within(before, window));
+        let baseline = match parse_evidence_id(&params.client_healthy, PAGE)?
+            .filter(|baseline| *baseline != incident_id)
+        {
+            Some(baseline) => Some(self.load_series(baseline).await?),
+            None => None,
+        };
+        let latency = self.load_series(incident_id).await?;
+        let baseline = &baseline.as_ref().unwrap_or(&latency).series;
+        let healthy = healthy.map_or_else(Vec::new, |window| within(baseline, window));
         Ok(Some(ClientLatency::new(&healthy, &within(&latency.series, incident), &latency.unit)))
     }
 

@@ -48,7 +48,7 @@ impl Candidate {
     }
 }
 
-pub(super) struct Loaded {
+pub(super) struct LoadedWindow {
     pub(super) id: EvidenceId,
     pub(super) window: Window,
     pub(super) metrics: RequestMetrics,
@@ -56,9 +56,9 @@ pub(super) struct Loaded {
     pub(super) is_partial: bool,
 }
 
-pub(super) struct Pair {
-    pub(super) incident: Loaded,
-    pub(super) healthy: Option<Loaded>,
+pub(super) struct WindowPair {
+    pub(super) incident: LoadedWindow,
+    pub(super) healthy: Option<LoadedWindow>,
     /// The healthy window was neither chosen by the user nor recorded as outside the incident.
     pub(super) is_assumed: bool,
 }
@@ -106,7 +106,7 @@ impl Loader<'_> {
     /// Whether a window ends before the recorded onset or starts after the recorded resolution.
     fn is_outside_incident(&self, window: Window) -> bool {
         let at = |wanted: Milestone| {
-            milestone_times(self.state).into_iter().find(|turn| turn.milestone == wanted)?.at
+            milestone_times(self.state).into_iter().find(|entry| entry.milestone == wanted)?.at
         };
         at(Milestone::Onset).is_some_and(|onset| window.end <= onset)
             || at(Milestone::Resolved).is_some_and(|end| end <= window.start)
@@ -115,23 +115,23 @@ impl Loader<'_> {
     /// Loads the windows named in the URL, choosing any that it leaves out.
     pub(super) async fn load_pair(
         &self,
-        ask: &QueueMapParams,
+        params: &QueueMapParams,
         mut candidates: Vec<Candidate>,
-    ) -> Result<Option<Pair>, ApiError> {
-        let mut incident = self.load_named(&ask.of, "the incident window").await?;
+    ) -> Result<Option<WindowPair>, ApiError> {
+        let mut incident = self.load_named(&params.of, "the incident window").await?;
         if incident.is_none() {
             candidates.sort_by_key(|one| (!one.is_complete, self.is_outside_incident(one.window)));
             incident = self.load_first(&candidates).await;
         }
         let Some(incident) = incident else { return Ok(None) };
-        let wants_none = ask.healthy == NOTHING;
+        let wants_none = params.healthy == NOTHING;
         let chosen = if wants_none {
             None
         } else {
-            self.load_named(&ask.healthy, "the healthy window").await?
+            self.load_named(&params.healthy, "the healthy window").await?
         };
         if wants_none || chosen.is_some() {
-            return Ok(Some(Pair { incident, healthy: chosen, is_assumed: false }));
+            return Ok(Some(WindowPair { incident, healthy: chosen, is_assumed: false }));
         }
         let healthy = self.load_first(&self.list_baselines(&incident, candidates)).await;
         let is_assumed =
@@ -140,23 +140,27 @@ impl Loader<'_> {
             // The record does not tell the two apart, so the slower one is taken as the incident.
             Some(slower)
                 if is_assumed
-                    && ask.of.is_empty()
+                    && params.of.is_empty()
                     && is_slower(&slower, &incident)
                     && !is_slower(&incident, &slower) =>
             {
-                Pair { incident: slower, healthy: Some(incident), is_assumed }
+                WindowPair { incident: slower, healthy: Some(incident), is_assumed }
             }
-            healthy => Pair { incident, healthy, is_assumed },
+            healthy => WindowPair { incident, healthy, is_assumed },
         }))
     }
 
-    fn list_baselines(&self, incident: &Loaded, mut candidates: Vec<Candidate>) -> Vec<Candidate> {
+    fn list_baselines(
+        &self,
+        incident: &LoadedWindow,
+        mut candidates: Vec<Candidate>,
+    ) -> Vec<Candidate> {
         let other_clusters = find_other_clusters(self.state, incident.id);
         let must_be_outside = self.is_outside_incident(incident.window);
         candidates.retain(|Candidate { id, window, .. }| {
-            let is_apart =
+            let is_disjoint =
                 window.end <= incident.window.start || incident.window.end <= window.start;
-            is_apart
+            is_disjoint
                 && !other_clusters.contains(id)
                 && (!must_be_outside || self.is_outside_incident(*window))
         });
@@ -164,7 +168,11 @@ impl Loader<'_> {
         candidates
     }
 
-    async fn load_named(&self, field: &str, description: &str) -> Result<Option<Loaded>, ApiError> {
+    async fn load_named(
+        &self,
+        field: &str,
+        description: &str,
+    ) -> Result<Option<LoadedWindow>, ApiError> {
         let Some(id) = parse_evidence_id(field, PAGE)? else { return Ok(None) };
         let error = || {
             invalid_parameter(
@@ -177,7 +185,7 @@ impl Loader<'_> {
     }
 
     /// The first candidate with any samples.
-    async fn load_first(&self, candidates: &[Candidate]) -> Option<Loaded> {
+    async fn load_first(&self, candidates: &[Candidate]) -> Option<LoadedWindow> {
         for candidate in candidates {
             if let Some(loaded) =
                 self.load(candidate.id).await.filter(|loaded| !loaded.metrics.brokers().is_empty())
@@ -189,7 +197,7 @@ impl Loader<'_> {
     }
 
     /// A complete reading loads even if it is empty, because that means every scrape failed.
-    async fn load(&self, id: EvidenceId) -> Option<Loaded> {
+    async fn load(&self, id: EvidenceId) -> Option<LoadedWindow> {
         let loaded =
             parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
                 let (query, reading) = parse_measurement(record, bytes)?;
@@ -202,14 +210,14 @@ impl Loader<'_> {
                 let is_usable = !metrics.brokers().is_empty()
                     || RequestQueryKind::classify(query) == Some(RequestQueryKind::Complete);
                 let is_partial = !reading.missing.is_empty() || reading.truncated.is_some();
-                is_usable.then_some(Loaded { id, window: query.window, metrics, is_partial })
+                is_usable.then_some(LoadedWindow { id, window: query.window, metrics, is_partial })
             });
         loaded.await.ok()
     }
 
     /// The first list of scrapes that was queried after the reading, in the same stream and
     /// cluster, and surrounds its window.
-    pub(super) async fn load_nearby_scrapes(&self, incident: &Loaded) -> Option<ScrapeTimes> {
+    pub(super) async fn load_nearby_scrapes(&self, incident: &LoadedWindow) -> Option<ScrapeTimes> {
         let (stream, other_clusters) = (
             &self.state.evidence.get(&incident.id)?.stream,
             find_other_clusters(self.state, incident.id),
@@ -234,7 +242,7 @@ impl Loader<'_> {
     }
 }
 
-fn is_slower(one: &Loaded, baseline: &Loaded) -> bool {
+fn is_slower(one: &LoadedWindow, baseline: &LoadedWindow) -> bool {
     queue_map(None, &one.metrics, Some(&baseline.metrics), None)
         .is_some_and(|map| map.first.is_some())
 }

@@ -54,20 +54,20 @@ impl Engine {
             };
             async move { self.enqueue(actor, (ledger, state), &command_id, request).await }
         };
-        let mut taken = QueueMapSubmission::default();
+        let mut submission = QueueMapSubmission::default();
         let started = enqueue("incident", selection.build_query(incident, max_points)).await?;
-        taken.of = report("incident", started, &mut taken.said);
+        submission.of = report("incident", started, &mut submission.said);
         if let Some(healthy) = healthy {
             let started = enqueue("healthy", selection.build_query(healthy, max_points)).await?;
-            taken.healthy = report("healthy", started, &mut taken.said);
+            submission.healthy = report("healthy", started, &mut submission.said);
         }
         // The wider window only improves a suggestion, so it is skipped where the source's policy
         // forbids it.
         let scrapes = selection.build_scrapes_query(incident, max_points);
-        if taken.of.is_some() && self.sources.check(&source, &scrapes).is_ok() {
+        if submission.of.is_some() && self.sources.check(&source, &scrapes).is_ok() {
             enqueue("scrapes", scrapes).await?;
         }
-        Ok(taken)
+        Ok(submission)
     }
 
     fn parse_map_windows(

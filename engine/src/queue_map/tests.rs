@@ -56,7 +56,7 @@ impl Fixture {
         apply(&mut self.state, &entry);
     }
 
-    fn ask(&mut self, text: &str, window: Window) -> (EvidenceId, Query) {
+    fn start_query(&mut self, text: &str, window: Window) -> (EvidenceId, Query) {
         let evidence = EvidenceId::next(&self.state.evidence);
         let query = Query {
             ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None },
@@ -76,8 +76,8 @@ impl Fixture {
     }
 
     /// Records a query that returns constant series, with labels given as JSON.
-    async fn read(&mut self, text: &str, window: Window, series: &[(String, f64)]) {
-        let (evidence, query) = self.ask(text, window);
+    async fn add_result(&mut self, text: &str, window: Window, series: &[(String, f64)]) {
+        let (evidence, query) = self.start_query(text, window);
         let times = (window.start.secs()..=window.end.secs()).step_by(600);
         let one = |(labels, value): &(String, f64)| {
             let values: Vec<String> =
@@ -108,12 +108,12 @@ impl Fixture {
     }
 
     /// Records request timers whose queue time and local time are both `ms`.
-    async fn read_timers(&mut self, window: Window, ms: f64) {
-        self.read_timers_of(window, &[("broker-a", ms)]).await;
+    async fn add_timers(&mut self, window: Window, ms: f64) {
+        self.add_broker_timers(window, &[("broker-a", ms)]).await;
     }
 
     /// Records request timers for several brokers.
-    async fn read_timers_of(&mut self, window: Window, brokers: &[(&str, f64)]) {
+    async fn add_broker_timers(&mut self, window: Window, brokers: &[(&str, f64)]) {
         let timers = brokers.iter().flat_map(|(broker, ms)| {
             [("requestqueue", "0.75"), ("requestqueue", "0.99"), ("local", "0.75"), ("local", "0.99")].map(|(stage, quantile)| {
                 let name = format!("kafka_network_requestmetrics_{stage}timems");
@@ -121,7 +121,7 @@ impl Fixture {
             })
         });
         let timers: Vec<(String, f64)> = timers.collect();
-        self.read(
+        self.add_result(
             r#"{__name__=~"kafka_network_requestmetrics_.*",request=~"Produce|"}"#,
             window,
             &timers,
@@ -129,7 +129,7 @@ impl Fixture {
         .await;
     }
 
-    async fn file_dump(&mut self, name: &str) -> EvidenceId {
+    async fn add_dump(&mut self, name: &str) -> EvidenceId {
         let mut writer = self.bodies.begin(&self.ledger, "text/plain").await.unwrap();
         writer.write(b"   java.lang.Thread.State: WAITING (parking)").await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
@@ -158,23 +158,23 @@ impl Fixture {
 }
 
 /// Half an hour.
-fn from(hour: i64, minute: i64) -> Window {
+fn half_hour_from(hour: i64, minute: i64) -> Window {
     let start = DAY.plus_secs(hour * 3_600 + minute * 60);
     Window { start, end: start.plus_secs(1_800) }
 }
 
-fn moved(page: &QueueMapPage) -> bool {
+fn has_slow_stage(page: &QueueMapPage) -> bool {
     page.map.as_ref().unwrap().first.is_some()
 }
 
 #[tokio::test]
 async fn a_stall_is_not_the_baseline_for_a_later_healthy_window() {
     let mut fixture = Fixture::new(None);
-    fixture.read_timers(from(13, 30), STALLED_MS).await;
-    fixture.read_timers(from(16, 30), HEALTHY_MS).await;
+    fixture.add_timers(half_hour_from(13, 30), STALLED_MS).await;
+    fixture.add_timers(half_hour_from(16, 30), HEALTHY_MS).await;
     let page = fixture.page("", "").await;
     assert_eq!(
-        (page.ask.of.as_str(), page.assumed, moved(&page)),
+        (page.ask.of.as_str(), page.assumed, has_slow_stage(&page)),
         ("E-1", Some(EvidenceId(2)), true)
     );
 }
@@ -182,21 +182,21 @@ async fn a_stall_is_not_the_baseline_for_a_later_healthy_window() {
 #[tokio::test]
 async fn an_explicit_healthy_window_is_used() {
     let mut fixture = Fixture::new(None);
-    fixture.read_timers(from(13, 30), STALLED_MS).await;
-    fixture.read_timers(from(16, 30), HEALTHY_MS).await;
+    fixture.add_timers(half_hour_from(13, 30), STALLED_MS).await;
+    fixture.add_timers(half_hour_from(16, 30), HEALTHY_MS).await;
     let page = fixture.page("E-2", "E-1").await;
-    assert_eq!((page.ask.of.as_str(), page.assumed, moved(&page)), ("E-2", None, false));
+    assert_eq!((page.ask.of.as_str(), page.assumed, has_slow_stage(&page)), ("E-2", None, false));
 }
 
 #[tokio::test]
 async fn a_follow_up_is_compared_with_the_window_before_the_onset() {
     let mut fixture = Fixture::new(Some(DAY.plus_secs(13 * 3_600)));
-    fixture.read_timers(from(10, 0), HEALTHY_MS).await;
-    fixture.read_timers(from(13, 30), STALLED_MS).await;
-    fixture.read_timers(from(15, 0), STALLED_MS).await;
+    fixture.add_timers(half_hour_from(10, 0), HEALTHY_MS).await;
+    fixture.add_timers(half_hour_from(13, 30), STALLED_MS).await;
+    fixture.add_timers(half_hour_from(15, 0), STALLED_MS).await;
     let page = fixture.page("", "").await;
     assert_eq!(
-        (page.ask.of.as_str(), page.ask.healthy.as_str(), page.assumed, moved(&page)),
+        (page.ask.of.as_str(), page.ask.healthy.as_str(), page.assumed, has_slow_stage(&page)),
         ("E-3", "E-1", None, true)
     );
 }
@@ -204,8 +204,8 @@ async fn a_follow_up_is_compared_with_the_window_before_the_onset() {
 #[tokio::test]
 async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read() {
     let mut fixture = Fixture::new(None);
-    fixture.read_timers(from(9, 0), HEALTHY_MS).await;
-    fixture.read_timers(from(10, 0), STALLED_MS).await;
+    fixture.add_timers(half_hour_from(9, 0), HEALTHY_MS).await;
+    fixture.add_timers(half_hour_from(10, 0), STALLED_MS).await;
     let name = "kafka_network_requestmetrics_localtimems";
     let local = ["a", "b", "c"].map(|pod| {
         (
@@ -215,9 +215,15 @@ async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read(
             2.0,
         )
     });
-    fixture.read(name, Window { start: from(8, 0).start, end: from(12, 0).end }, &local).await;
+    fixture
+        .add_result(
+            name,
+            Window { start: half_hour_from(8, 0).start, end: half_hour_from(12, 0).end },
+            &local,
+        )
+        .await;
     let page = fixture.page("", "").await;
-    assert_eq!((page.ask.of.as_str(), moved(&page)), ("E-2", true));
+    assert_eq!((page.ask.of.as_str(), has_slow_stage(&page)), ("E-2", true));
     let subset = fixture.page("E-3", "").await.map.unwrap();
     assert_eq!(
         (subset.rows[0].cells[0].qualifier, subset.export.len()),
@@ -228,8 +234,8 @@ async fn a_reading_of_one_timer_is_not_preferred_and_leaves_the_others_not_read(
 #[tokio::test]
 async fn a_window_that_is_not_answered_yet_is_waited_for() {
     let mut fixture = Fixture::new(None);
-    fixture.read_timers(from(13, 30), STALLED_MS).await;
-    fixture.ask("kafka_network_requestmetrics_localtimems", from(16, 30));
+    fixture.add_timers(half_hour_from(13, 30), STALLED_MS).await;
+    fixture.start_query("kafka_network_requestmetrics_localtimems", half_hour_from(16, 30));
     let page = fixture.page("E-1", "E-2").await;
     assert_eq!(
         (page.map, page.about.as_str()),
@@ -240,10 +246,10 @@ async fn a_window_that_is_not_answered_yet_is_waited_for() {
 #[tokio::test]
 async fn thread_dumps_of_the_broker_are_listed_with_their_question() {
     let mut fixture = Fixture::new(None);
-    fixture.read_timers(from(9, 0), HEALTHY_MS).await;
-    fixture.read_timers(from(10, 0), STALLED_MS).await;
-    let dump = fixture.file_dump("broker-a-1.txt").await;
-    fixture.file_dump("broker-b-1.txt").await;
+    fixture.add_timers(half_hour_from(9, 0), HEALTHY_MS).await;
+    fixture.add_timers(half_hour_from(10, 0), STALLED_MS).await;
+    let dump = fixture.add_dump("broker-a-1.txt").await;
+    fixture.add_dump("broker-b-1.txt").await;
     let page = fixture.page("E-2", "E-1").await;
     let checks = &page.map.as_ref().unwrap().separating.as_ref().unwrap().checks;
     let on_record: Vec<&[EvidenceId]> =
@@ -257,7 +263,9 @@ async fn the_worst_broker_is_looked_for_in_each_window_until_one_is_chosen() {
     for (hour, a, b) in
         [(9, HEALTHY_MS, HEALTHY_MS), (10, STALLED_MS, HEALTHY_MS), (11, HEALTHY_MS, STALLED_MS)]
     {
-        fixture.read_timers_of(from(hour, 0), &[("broker-a", a), ("broker-b", b)]).await;
+        fixture
+            .add_broker_timers(half_hour_from(hour, 0), &[("broker-a", a), ("broker-b", b)])
+            .await;
     }
     for (of, worst) in [("E-2", "broker-a"), ("E-3", "broker-b")] {
         let page = fixture.page(of, "E-1").await;
@@ -286,12 +294,12 @@ fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
         rows: vec![row(0, "one", 20), row(0, "two", 21), row(60, "one", 240_000)],
         total: None,
     };
-    let read: Vec<(String, Vec<f64>)> = clients::table_to_series(&table)
+    let converted: Vec<(String, Vec<f64>)> = clients::table_to_series(&table)
         .iter()
         .map(|one| (one.name(), one.points.iter().map(|point| point.value.value()).collect()))
         .collect();
     assert_eq!(
-        read,
+        converted,
         [
             ("p99{hosts=\"one\"}".to_owned(), vec![20.0, 240_000.0]),
             ("p99{hosts=\"two\"}".to_owned(), vec![21.0])
@@ -302,12 +310,12 @@ fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
 #[tokio::test]
 async fn another_broker_that_stalled_later_is_named() {
     let mut fixture = Fixture::new(None);
-    fixture.read_timers(from(13, 30), STALLED_MS).await;
+    fixture.add_timers(half_hour_from(13, 30), STALLED_MS).await;
     let idle = |pod: &str, share| {
         (format!(r#""__name__":"kafka_network_processor_idle_percent","pod":"{pod}""#), share)
     };
     let idle = [idle("broker-a", 0.9), idle("broker-b", 0.0), idle("broker-c", 0.9)];
-    fixture.read("kafka_network_processor_idle_percent", from(17, 0), &idle).await;
+    fixture.add_result("kafka_network_processor_idle_percent", half_hour_from(17, 0), &idle).await;
     let about = fixture.page("", "").await.about;
     assert!(
         about.ends_with(

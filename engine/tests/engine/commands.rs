@@ -187,9 +187,9 @@ impl Fixture {
             "text/plain",
             text.as_bytes(),
         );
-        let made =
+        let outcome =
             tokio::time::timeout(TIMEOUT, adding).await.expect("writes are not blocked").unwrap();
-        made.ids.first().unwrap().to_string().parse().unwrap()
+        outcome.ids.first().unwrap().to_string().parse().unwrap()
     }
 
     /// Replaces a body with a FIFO, which blocks its reader. Returns the path and the original

@@ -131,11 +131,11 @@ impl Incident {
     /// Returns the message shown to the user.
     async fn refresh_feed(&self, first: EvidenceId) -> Result<String, ApiError> {
         let state = self.engine.state(&self.ledger).await.unwrap();
-        let made = self
+        let outcome = self
             .engine
             .feed_timeline(&self.ada, (&self.ledger, &state), &ids::command(), first)
             .await?;
-        Ok(made.hint.unwrap())
+        Ok(outcome.hint.unwrap())
     }
 
     async fn add_file(&self, text: &str) -> EvidenceId {

@@ -5,8 +5,8 @@
 //! preference.
 
 use super::messages::{Messages, parse_bounded};
-use super::timestamp::{Days, Stamp};
-use super::{Entry, about, address, links, short};
+use super::timestamp::{Timestamp, TimestampParser};
+use super::{Entry, format_labels, links, sanitize_url, shorten};
 use crate::json::Json;
 use crate::time::Micros;
 use std::collections::BTreeMap;
@@ -43,7 +43,7 @@ const TEXTS: [&str; 10] = [
     "annotations.summary",
     "annotations.description",
 ];
-const PEOPLE: [&str; 15] = [
+const AUTHORS: [&str; 15] = [
     "user_profile.real_name",
     "user_profile.display_name",
     "from.user.displayName",
@@ -70,18 +70,22 @@ const EDITS: [&str; 6] = [
     "editedAt",
 ];
 
-pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Option<usize> {
+pub(super) fn read(
+    text: &str,
+    parser: TimestampParser,
+    visit: &mut dyn FnMut(Entry),
+) -> Option<usize> {
     let messages = Messages::locate(text)?;
-    let channel = links::discord(&messages.envelope);
+    let channel = links::build_discord_url(&messages.envelope);
     let names = collect_names(&messages);
-    let (mut index, mut left_out) = (0, 0);
+    let (mut index, mut skipped) = (0, 0);
     messages.for_each(|text| {
         index += 1;
         let parsed = parse_bounded(text);
         match parsed
             .as_ref()
-            .and_then(message)
-            .and_then(|object| Some((object, entry(object, &names, days)?)))
+            .and_then(unwrap_message)
+            .and_then(|object| Some((object, parse_entry(object, &names, parser)?)))
         {
             Some((object, mut entry)) => {
                 if let Some((channel, id)) =
@@ -91,81 +95,88 @@ pub(super) fn read(text: &str, days: Days, visit: &mut dyn FnMut(Entry)) -> Opti
                 }
                 visit(Entry { index, ..entry });
             }
-            None => left_out += 1,
+            None => skipped += 1,
         }
     });
-    Some(left_out)
+    Some(skipped)
 }
 
 /// Unwraps a message. Bulk exports wrap each one and mix in other records, such as users.
-fn message(object: &Json) -> Option<&Json> {
+fn unwrap_message(object: &Json) -> Option<&Json> {
     match object.get("type").and_then(Json::text) {
         Some(kind @ ("post" | "direct_post")) => Some(object.get(kind).unwrap_or(object)),
         _ => matches!(object, Json::Object(_)).then_some(object),
     }
 }
 
-fn entry(object: &Json, names: &BTreeMap<String, String>, days: Days) -> Option<Entry> {
-    let parse_stamp = |json: &Json| parse_stamp(json, days);
+fn parse_entry(
+    object: &Json,
+    names: &BTreeMap<String, String>,
+    parser: TimestampParser,
+) -> Option<Entry> {
+    let parse_time = |json: &Json| parse_time(json, parser);
     let subtype = object.get("subtype").and_then(Json::text).unwrap_or_default();
     // Skip join and leave notices, and deleted messages.
     if subtype.ends_with("_join")
         || subtype.ends_with("_leave")
-        || first(object, &["deletedDateTime"], parse_stamp).is_some()
+        || find_first(object, &["deletedDateTime"], parse_time).is_some()
     {
         return None;
     }
-    let stamp = first(object, &TIMES, parse_stamp)?;
-    let summary = first(object, &TEXTS, |json| {
-        Some(words(json, names)).filter(|text| !text.trim().is_empty())
+    let timestamp = find_first(object, &TIMES, parse_time)?;
+    let summary = find_first(object, &TEXTS, |json| {
+        Some(extract_text(json, names)).filter(|text| !text.trim().is_empty())
     });
-    let alert = alert(object, summary.as_deref());
-    let who = first(object, &PEOPLE, |json| json.text().map(str::to_owned)).unwrap_or_default();
+    let alert = describe_alert(object, summary.as_deref());
+    let who =
+        find_first(object, &AUTHORS, |json| json.text().map(str::to_owned)).unwrap_or_default();
     let who = names.get(&who).cloned().unwrap_or(who);
-    let until = first(object, &ENDS, parse_stamp).map(|end| end.at).filter(|end| *end > stamp.at);
-    let link =
-        first(object, &LINKS, |json| Some(address(json.text()?)).filter(|link| !link.is_empty()))
-            .unwrap_or_default();
-    let edited = first(object, &EDITS, parse_stamp).map(|edited| edited.at);
-    let open = alert.is_some() && fires(object, until);
+    let until =
+        find_first(object, &ENDS, parse_time).map(|end| end.at).filter(|end| *end > timestamp.at);
+    let link = find_first(object, &LINKS, |json| {
+        Some(sanitize_url(json.text()?)).filter(|link| !link.is_empty())
+    })
+    .unwrap_or_default();
+    let edited = find_first(object, &EDITS, parse_time).map(|edited| edited.at);
+    let open = alert.is_some() && is_firing(object, until);
     let id = object
         .get("fingerprint")
         .and_then(Json::text)
         .filter(|_| alert.is_some())
         .unwrap_or_default()
         .to_owned();
-    let text = short(&alert.or(summary)?);
-    let place = links::slack(object).unwrap_or_default();
+    let text = shorten(&alert.or(summary)?);
+    let place = links::build_slack_path(object).unwrap_or_default();
     Some(Entry {
         until: until.filter(|_| !open),
         open,
         text,
-        who: short(&who),
+        who: shorten(&who),
         link,
         place,
         edited,
         id,
-        ..stamp.entry()
+        ..timestamp.to_entry()
     })
 }
 
 /// Describes an Alertmanager or Grafana alert. Labels distinguish alerts with the same summary.
-fn alert(object: &Json, summary: Option<&str>) -> Option<String> {
+fn describe_alert(object: &Json, summary: Option<&str>) -> Option<String> {
     let labels = object.get("labels")?;
     let name = labels.get("alertname")?.text()?;
-    let about = about(
+    let subject = format_labels(
         labels.entries().iter().filter_map(|(name, value)| Some((name.as_str(), value.text()?))),
     );
     let summary = summary.map_or_else(String::new, |summary| format!(": {summary}"));
-    Some(if about.is_empty() {
+    Some(if subject.is_empty() {
         format!("Alert {name}{summary}")
     } else {
-        format!("Alert {name}{summary} ({about})")
+        format!("Alert {name}{summary} ({subject})")
     })
 }
 
 /// Whether an alert still fired when this was written.
-fn fires(alert: &Json, until: Option<Micros>) -> bool {
+fn is_firing(alert: &Json, until: Option<Micros>) -> bool {
     match alert.get("status") {
         Some(Json::Text(status)) => status == "firing",
         // Alertmanager lists only firing alerts. Their end time is the resolve timeout.
@@ -175,28 +186,28 @@ fn fires(alert: &Json, until: Option<Micros>) -> bool {
 }
 
 /// Returns the first value among `paths` that `read` accepts.
-fn first<T>(object: &Json, paths: &[&str], read: impl Fn(&Json) -> Option<T>) -> Option<T> {
+fn find_first<T>(object: &Json, paths: &[&str], read: impl Fn(&Json) -> Option<T>) -> Option<T> {
     paths.iter().find_map(|path| read(path.split('.').try_fold(object, Json::get)?))
 }
 
 /// Parses a timestamp. Some tools write zero for "never".
-fn parse_stamp(json: &Json, days: Days) -> Option<Stamp> {
+fn parse_time(json: &Json, parser: TimestampParser) -> Option<Timestamp> {
     match json {
-        Json::Text(text) => days.read(text),
-        Json::Number(number) => days.read(number.text()),
-        Json::Object(_) => parse_stamp(json.get("$date")?, days),
+        Json::Text(text) => parser.parse(text),
+        Json::Number(number) => parser.parse(number.text()),
+        Json::Object(_) => parse_time(json.get("$date")?, parser),
         _ => None,
     }
 }
 
 /// Extracts text from a string, a list of fragments or a typed object.
-fn words(json: &Json, names: &BTreeMap<String, String>) -> String {
+fn extract_text(json: &Json, names: &BTreeMap<String, String>) -> String {
     match json {
-        Json::Text(text) => plain(text, names),
-        Json::List(pieces) => pieces.iter().map(|piece| words(piece, names)).collect(),
+        Json::Text(text) => strip_markup(text, names),
+        Json::List(pieces) => pieces.iter().map(|piece| extract_text(piece, names)).collect(),
         Json::Object(_) => match (json.get("content"), json.get("body"), json.get("text")) {
             (Some(inner), _, _) | (None, Some(inner), _) | (None, None, Some(inner)) => {
-                words(inner, names)
+                extract_text(inner, names)
             }
             _ => String::new(),
         },
@@ -205,7 +216,7 @@ fn words(json: &Json, names: &BTreeMap<String, String>) -> String {
 }
 
 /// Strips Slack markup (`<https://x|label>`, `<@U1>`) and HTML tags, and decodes entities.
-fn plain(text: &str, names: &BTreeMap<String, String>) -> String {
+fn strip_markup(text: &str, names: &BTreeMap<String, String>) -> String {
     let mut out = String::new();
     // What is cut off here would be cut off anyway.
     let mut rest = text
@@ -294,10 +305,10 @@ fn is_element(inside: &str) -> bool {
 
 /// Maps user IDs to the names found in the messages.
 fn collect_names(messages: &Messages<'_>) -> BTreeMap<String, String> {
-    let named = |object: &Json| {
+    let parse_user = |object: &Json| {
         let id = object.get("user")?.text()?;
         let name =
-            first(object, &["user_profile.real_name", "user_profile.display_name"], |json| {
+            find_first(object, &["user_profile.real_name", "user_profile.display_name"], |json| {
                 json.text().filter(|name| !name.is_empty()).map(str::to_owned)
             })?;
         Some((id.to_owned(), name))
@@ -305,7 +316,8 @@ fn collect_names(messages: &Messages<'_>) -> BTreeMap<String, String> {
     let mut names = BTreeMap::new();
     messages.for_each(|text| {
         if text.contains("user_profile") {
-            names.extend(parse_bounded(text).as_ref().and_then(message).and_then(named));
+            names
+                .extend(parse_bounded(text).as_ref().and_then(unwrap_message).and_then(parse_user));
         }
     });
     names

@@ -5,7 +5,7 @@ use crate::json::Json;
 
 /// The channel URL of a Discord export. For direct messages, the server is 0 in exports and `@me`
 /// in URLs.
-pub(super) fn discord(export: &Json) -> Option<String> {
+pub(super) fn build_discord_url(export: &Json) -> Option<String> {
     let server = export.at(&["guild", "id"])?.text()?;
     let channel = export.at(&["channel", "id"])?.text()?;
     Some(format!(
@@ -16,7 +16,7 @@ pub(super) fn discord(export: &Json) -> Option<String> {
 
 /// A Slack message's path within its channel, as in `chat.getPermalink`: `p1789046280000200`. A
 /// reply includes its thread.
-pub(super) fn slack(message: &Json) -> Option<String> {
+pub(super) fn build_slack_path(message: &Json) -> Option<String> {
     let ts = message
         .get("ts")?
         .text()

@@ -1,4 +1,5 @@
-//! Finds the messages in a JSON file and hands them out one at a time. Parsed as a whole, a file takes up to 40 times its size.
+//! Finds the messages in a JSON file and hands them out one at a time. Parsed as a whole, a file
+//! takes up to 40 times its size.
 
 use crate::json::{Json, parse};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -88,7 +89,8 @@ fn split_lines(text: &str) -> impl Iterator<Item = &str> {
         .filter(|line| !line.is_empty())
 }
 
-/// Passes the key and text of each child of a valid JSON value to `visit`. Array items have an empty key.
+/// Passes the key and text of each child of a valid JSON value to `visit`. Array items have an
+/// empty key.
 fn visit_children<'a>(text: &'a str, visit: impl FnMut(&str, &'a str)) {
     // Fails only for a scalar, which has no children.
     let _ = serde_json::Deserializer::from_str(text).deserialize_any(ChildVisitor(visit));

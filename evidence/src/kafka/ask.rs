@@ -32,7 +32,8 @@ pub enum Wanted {
     NoLeader,
     /// Under-replicated partitions per leader.
     Followers,
-    /// When leadership moved, leaders were elected or partitions were reassigned, to mark charts and the timeline.
+    /// When leadership moved, leaders were elected or partitions were reassigned, to mark charts
+    /// and the timeline.
     Moves,
 }
 
@@ -76,14 +77,16 @@ pub struct Only<'a> {
     pub topics: &'a str,
     /// A consumer group whose subscription is the set of topics.
     pub group: &'a str,
-    /// Matchers that every series has to fit, such as `strimzi_io_cluster="prod"`; see [`crate::promql::are_matchers`].
+    /// Matchers that every series has to fit, such as `strimzi_io_cluster="prod"`; see
+    /// [`crate::promql::are_matchers`].
     pub series: &'a str,
 }
 
 /// The name suffix of kafka_exporter's partition leader metric.
 const LEADER: &str = "kafka_topic_partition_leader";
 
-/// With a longer step, a signal is reduced to its worst sample per step, so that no spike is skipped.
+/// With a longer step, a signal is reduced to its worst sample per step, so that no spike is
+/// skipped.
 const MAX_PLAIN_STEP_SECS: u32 = 5;
 
 /// A source's metric names and the filters to apply.
@@ -105,31 +108,32 @@ impl Source<'_> {
     }
 
     /// Selects the first metric whose normalized name fits.
-    fn first(&self, matchers: &str, fits: impl Fn(&str) -> bool) -> Option<String> {
+    fn select_first(&self, matchers: &str, predicate: impl Fn(&str) -> bool) -> Option<String> {
         self.names
             .iter()
-            .find(|name| fits(&normalize_name(name)))
+            .find(|name| predicate(&normalize_name(name)))
             .map(|name| self.select(name, matchers))
     }
 
     /// Selects a value by its `own` metric, or by the `name` label of a `shared` one, as managed
     /// services and the JMX exporter without rules expose it.
-    fn value(&self, own: &str, shared: &str, name: &str) -> Option<String> {
-        let by_label =
-            || self.first(&format!("name={}", quoted(name)), |metric| metric.contains(shared));
-        self.first("", |metric| metric.contains(own)).or_else(by_label)
+    fn select_value(&self, own: &str, shared: &str, name: &str) -> Option<String> {
+        let by_label = || {
+            self.select_first(&format!("name={}", quote(name)), |metric| metric.contains(shared))
+        };
+        self.select_first("", |metric| metric.contains(own)).or_else(by_label)
     }
 
     /// The exporter's series for the selected partitions.
     fn select_partitions(&self) -> Option<String> {
         let Only { topics, group, .. } = self.only;
         let topics =
-            if topics.is_empty() { String::new() } else { format!("topic=~{}", quoted(topics)) };
-        let leaders = self.first(&topics, |name| name.ends_with(LEADER))?;
+            if topics.is_empty() { String::new() } else { format!("topic=~{}", quote(topics)) };
+        let leaders = self.select_first(&topics, |name| name.ends_with(LEADER))?;
         Some(if group.is_empty() {
             leaders
         } else {
-            let lag = self.first(&format!("consumergroup={}", quoted(group)), |name| {
+            let lag = self.select_first(&format!("consumergroup={}", quote(group)), |name| {
                 name.ends_with("kafka_consumergroup_lag")
             })?;
             format!("{leaders} and on (topic, partition) {lag}")
@@ -137,7 +141,7 @@ impl Source<'_> {
     }
 
     /// The leader of each partition. The maximum merges the series of redundant exporters.
-    fn leaders(&self) -> Option<String> {
+    fn build_leaders_query(&self) -> Option<String> {
         Some(format!("max by (topic, partition) ({})", self.select_partitions()?))
     }
 
@@ -145,13 +149,14 @@ impl Source<'_> {
         self.only.topics.is_empty() && self.only.group.is_empty()
     }
 
-    /// Adds to a query of kafka_exporter the brokers that lead nothing, and the context for checking its total.
+    /// Adds to a query of kafka_exporter the brokers that lead nothing, and the context for
+    /// checking its total.
     fn add_exporter_context(&self, leaders: String) -> Option<String> {
-        let ending = |end: &str| self.first("", |name| name.ends_with(end));
+        let select_by_suffix = |end: &str| self.select_first("", |name| name.ends_with(end));
         let conflicts =
             format!("count(stddev by (topic, partition) ({}) > 0)", self.select_partitions()?);
         let mut parts = vec![leaders, Role::Conflicts.tag(&conflicts)];
-        if let Some(info) = ending("kafka_broker_info") {
+        if let Some(info) = select_by_suffix("kafka_broker_info") {
             parts.extend([
                 Role::Expected.tag(&format!("count_over_time({info}[1d])")),
                 Role::SampledAt.tag(&format!("max(timestamp({info}))")),
@@ -164,11 +169,11 @@ impl Source<'_> {
                 role.tag(&format!("sum(max by (topic, partition) ({flags}))"))
             };
             parts.extend(
-                ending("partition_under_replicated_partition")
+                select_by_suffix("partition_under_replicated_partition")
                     .map(|flags| total(Role::UnderReplicated, flags)),
             );
             parts.extend(
-                ending("partition_leader_is_preferred")
+                select_by_suffix("partition_leader_is_preferred")
                     .map(|flags| total(Role::NonPreferred, format!("1 - {flags}"))),
             );
             parts.extend(self.controller_context());
@@ -176,7 +181,8 @@ impl Source<'_> {
         Some(parts.join(" or "))
     }
 
-    /// The controller's counts. Standby controllers report the same or zero, so the maximum is the active one's.
+    /// The controller's counts. Standby controllers report the same or zero, so the maximum is the
+    /// active one's.
     fn controller_context(&self) -> impl Iterator<Item = String> {
         let gauges = [
             (Role::Partitions, "GlobalPartitionCount"),
@@ -184,7 +190,7 @@ impl Source<'_> {
             (Role::NonPreferred, "PreferredReplicaImbalanceCount"),
         ];
         gauges.into_iter().filter_map(|(role, name)| {
-            let gauge = self.value(
+            let gauge = self.select_value(
                 &format!("kafkacontroller_{}", name.to_ascii_lowercase()),
                 "kafkacontroller_value",
                 name,
@@ -194,13 +200,14 @@ impl Source<'_> {
     }
 
     /// How many partitions each broker leads by its own count.
-    fn led_by_broker(&self) -> Option<String> {
-        self.value("replicamanager_leadercount", "replicamanager_value", "LeaderCount")
+    fn select_leader_count(&self) -> Option<String> {
+        self.select_value("replicamanager_leadercount", "replicamanager_value", "LeaderCount")
     }
 
-    /// The brokers' own counts, with the context for checking their total. `None` for a selection of topics: brokers count all.
-    fn counted_by_brokers(&self) -> Option<String> {
-        let led = self.led_by_broker().filter(|_| self.covers_all_topics())?;
+    /// The brokers' own counts, with the context for checking their total. `None` for a selection
+    /// of topics: brokers count all.
+    fn build_broker_counts_query(&self) -> Option<String> {
+        let led = self.select_leader_count().filter(|_| self.covers_all_topics())?;
         let net_change = |span: &str| {
             format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))")
         };
@@ -215,13 +222,15 @@ impl Source<'_> {
             Role::NetChange5m.tag(&net_change("5m")),
         ];
         let gauge = |name: &str| {
-            self.value(
+            self.select_value(
                 &format!("replicamanager_{}", name.to_ascii_lowercase()),
                 "replicamanager_value",
                 name,
             )
         };
-        parts.extend(gauge("PartitionCount").map(|held| labelled(&held, COUNTS_LABEL, REPLICAS)));
+        parts.extend(
+            gauge("PartitionCount").map(|replicas| add_label(&replicas, COUNTS_LABEL, REPLICAS)),
+        );
         parts.extend(gauge("UnderReplicatedPartitions").map(|count| {
             Role::UnderReplicated.tag(&format!("{count} or last_over_time({count}[1m])"))
         }));
@@ -229,7 +238,8 @@ impl Source<'_> {
         Some(parts.join(" or "))
     }
 
-    /// Adds the context for judging a signal: the broker's uptime and, for a latency, its baseline and trend.
+    /// Adds the context for judging a signal: the broker's uptime and, for a latency, its baseline
+    /// and trend.
     fn add_signal_context(&self, wanted: Wanted, signal: &str, step_secs: Option<u32>) -> String {
         let is_selector = !signal.ends_with(')');
         let over = |span: &str| {
@@ -264,14 +274,16 @@ impl Source<'_> {
     }
 
     /// Selects a leadership metric from either kafka_exporter or the brokers.
-    fn any_leaders(&self) -> Option<String> {
-        self.first("", |name| name.ends_with(LEADER)).or_else(|| self.led_by_broker())
+    fn select_any_leaders(&self) -> Option<String> {
+        self.select_first("", |name| name.ends_with(LEADER)).or_else(|| self.select_leader_count())
     }
 }
 
-/// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the metrics.
+/// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the
+/// metrics.
 ///
-/// Leaders are read from both kafka_exporter and the brokers where both exist. `step_secs` is `None` for an instant.
+/// Leaders are read from both kafka_exporter and the brokers where both exist. `step_secs` is
+/// `None` for an instant.
 pub fn build_queries(
     wanted: Wanted,
     names: &[String],
@@ -281,8 +293,8 @@ pub fn build_queries(
     let source = Source { names, only };
     let Some(query) = query_for(wanted, names, only) else { return Vec::new() };
     match wanted {
-        Wanted::Leaders if source.leaders().is_some() => {
-            std::iter::once(query).chain(source.counted_by_brokers()).collect()
+        Wanted::Leaders if source.build_leaders_query().is_some() => {
+            std::iter::once(query).chain(source.build_broker_counts_query()).collect()
         }
         Wanted::FollowerLocalTime | Wanted::ProcessorIdle | Wanted::RequestQueue => {
             vec![source.add_signal_context(wanted, &query, step_secs)]
@@ -297,48 +309,49 @@ pub fn build_queries(
 /// absent.
 pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<String> {
     let source = Source { names, only };
-    let ending = |end: &str| source.first("", |name| name.ends_with(end));
+    let select_by_suffix = |end: &str| source.select_first("", |name| name.ends_with(end));
     match wanted {
         Wanted::Partitions => {
-            source.leaders().and_then(|leaders| source.add_exporter_context(leaders))
+            source.build_leaders_query().and_then(|leaders| source.add_exporter_context(leaders))
         }
         Wanted::Leaders => {
-            let counted = source.leaders().and_then(|leaders| {
+            let counted = source.build_leaders_query().and_then(|leaders| {
                 source.add_exporter_context(format!("count_values(\"broker\", {leaders})"))
             });
-            counted.or_else(|| source.counted_by_brokers())
+            counted.or_else(|| source.build_broker_counts_query())
         }
-        Wanted::BrokerCounts => source.counted_by_brokers(),
-        Wanted::RequestQueue => source.value(
+        Wanted::BrokerCounts => source.build_broker_counts_query(),
+        Wanted::RequestQueue => source.select_value(
             "requestchannel_requestqueuesize",
             "requestchannel_value",
             "RequestQueueSize",
         ),
-        Wanted::Names => ending("kafka_broker_info"),
+        Wanted::Names => select_by_suffix("kafka_broker_info"),
         Wanted::FollowerLocalTime => source
-            .first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
+            .select_first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
                 name.ends_with("requestmetrics_localtimems")
             })
             .or_else(|| {
-                let buckets = source.first("request=\"FetchFollower\"", |name| {
+                let buckets = source.select_first("request=\"FetchFollower\"", |name| {
                     name.ends_with("requestmetrics_localtimems_bucket")
                 })?;
                 Some(format!("histogram_quantile(0.75, rate({buckets}[5m]))"))
             })
             // The JMX exporter without rules names the attribute, and has the timer as a label.
             .or_else(|| {
-                source.first("name=\"LocalTimeMs\",request=\"FetchFollower\"", |name| {
+                source.select_first("name=\"LocalTimeMs\",request=\"FetchFollower\"", |name| {
                     name.ends_with("requestmetrics_75thpercentile")
                 })
             }),
         Wanted::Scrapes => {
-            // The leadership series end when scrapes fail, so a job is recognised by what it exported within the last hour.
+            // The leadership series end when scrapes fail, so a job is recognised by what it
+            // exported within the last hour.
             let job = |metric: String| format!("group by (job) (last_over_time({metric}[1h]))");
             let jobs: Vec<String> =
-                [ending(LEADER), source.led_by_broker()].into_iter().flatten().map(job).collect();
+                [select_by_suffix(LEADER), source.select_leader_count()].into_iter().flatten().map(job).collect();
             // `or` ignores metric names, so the durations need a label of their own.
             let durations =
-                labelled(&source.select("scrape_duration_seconds", ""), "unit", "seconds");
+                add_label(&source.select("scrape_duration_seconds", ""), "unit", "seconds");
             (!jobs.is_empty()).then(|| {
                 format!(
                     "({} or {durations}) and on (job) ({})",
@@ -348,45 +361,46 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
             })
         }
         Wanted::NoLeader => {
-            let offline = source.value(
+            let offline = source.select_value(
                 "kafkacontroller_offlinepartitionscount",
                 "kafkacontroller_value",
                 "OfflinePartitionsCount",
             );
             offline.map(|offline| format!("max({offline})")).or_else(|| {
-                let (all, led) = (ending("kafka_topic_partitions")?, ending(LEADER)?);
-                // The exporter leaves such partitions out of the leaders, or says -1: every id counts 1, and -1 counts 0.
+                let (all, led) = (select_by_suffix("kafka_topic_partitions")?, select_by_suffix(LEADER)?);
+                // The exporter leaves such partitions out of the leaders, or says -1: every id
+                // counts 1, and -1 counts 0.
                 Some(format!("sum(max by (topic) ({all})) - sum(clamp_max(max by (topic, partition) ({led}) + 1, 1))"))
             })
         }
         Wanted::Followers => source
-            .value(
+            .select_value(
                 "replicamanager_underreplicatedpartitions",
                 "replicamanager_value",
                 "UnderReplicatedPartitions",
             )
             .or_else(|| {
-                source.first("", |name| name.contains("replicamanager_underminisrpartitioncount"))
+                source.select_first("", |name| name.contains("replicamanager_underminisrpartitioncount"))
             })
             .or_else(|| {
-                let (leaders, under) = (
-                    source.leaders()?,
-                    ending("kafka_topic_partition_under_replicated_partition")?,
+                let (leaders, under_replicated) = (
+                    source.build_leaders_query()?,
+                    select_by_suffix("kafka_topic_partition_under_replicated_partition")?,
                 );
                 Some(format!(
-                    "count_values(\"broker\", {leaders} and on (topic, partition) {under} == 1)"
+                    "count_values(\"broker\", {leaders} and on (topic, partition) {under_replicated} == 1)"
                 ))
             }),
         Wanted::Moves => {
-            let reassigning = source.value(
+            let reassigning = source.select_value(
                 "replicamanager_reassigningpartitions",
                 "replicamanager_value",
                 "ReassigningPartitions",
             );
             let elected = "controllerstats_leaderelectionrateandtimems_count";
             let elected =
-                source.value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");
-            let unclean = source.value(
+                source.select_value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");
+            let unclean = source.select_value(
                 "controllerstats_uncleanleaderelections",
                 "controllerstats_count",
                 "UncleanLeaderElectionsPerSec",
@@ -397,7 +411,7 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
                 Some(format!("sum({function}({}[6m]))", metric?))
             };
             let changes = [
-                (over("changes", source.any_leaders()), "Leadership moved in the 6 min before"),
+                (over("changes", source.select_any_leaders()), "Leadership moved in the 6 min before"),
                 (
                     over("max_over_time", reassigning),
                     "Partitions were reassigned in the 6 min before",
@@ -407,21 +421,21 @@ pub fn query_for(wanted: Wanted, names: &[String], only: Only<'_>) -> Option<Str
             ];
             let operands: Vec<String> = changes
                 .into_iter()
-                .filter_map(|(count, words)| Some(changed(&count?, words)))
+                .filter_map(|(count, description)| Some(build_change_series(&count?, description)))
                 .collect();
             (!operands.is_empty()).then(|| operands.join(" or "))
         }
         Wanted::ProcessorIdle => source
-            .first("", |name| {
+            .select_first("", |name| {
                 name.contains("processor") && name.contains("idle") && !name.contains("handler")
             })
             // Per-processor values are more informative than their average.
             .or_else(|| {
                 source
-                    .first("name=\"IdlePercent\"", |name| name.contains("network_processor_value"))
+                    .select_first("name=\"IdlePercent\"", |name| name.contains("network_processor_value"))
             })
             .or_else(|| {
-                source.first("name=\"NetworkProcessorAvgIdlePercent\"", |name| {
+                source.select_first("name=\"NetworkProcessorAvgIdlePercent\"", |name| {
                     name.contains("socketserver_value")
                 })
             }),
@@ -439,16 +453,16 @@ pub(super) fn normalize_name(name: &str) -> String {
 }
 
 /// Builds a series that is present during a change and labelled with its description.
-fn changed(count: &str, words: &str) -> String {
-    labelled(&format!("{count} > 0"), CHANGE_LABEL, words)
+fn build_change_series(count: &str, description: &str) -> String {
+    add_label(&format!("{count} > 0"), CHANGE_LABEL, description)
 }
 
 /// Adds a label to every series of a vector.
-pub(super) fn labelled(vector: &str, label: &str, value: &str) -> String {
-    format!("label_replace({vector}, \"{label}\", {}, \"\", \"\")", quoted(value))
+pub(super) fn add_label(vector: &str, label: &str, value: &str) -> String {
+    format!("label_replace({vector}, \"{label}\", {}, \"\", \"\")", quote(value))
 }
 
 /// Quotes a PromQL string.
-fn quoted(text: &str) -> String {
+fn quote(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
 }

@@ -11,21 +11,22 @@ const LOOK_BACK_SECS: i64 = 300;
 
 /// Brokers as `kafka_broker_info{id, address}` names them, and when they were in the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct KnownBrokers(Vec<Known>);
+pub struct KnownBrokers(Vec<KnownBroker>);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Known {
+struct KnownBroker {
     id: String,
     host: String,
     rack: Option<String>,
-    /// Whether it was there at each time. A context series, or NaN in older evidence, only shows that it once was.
+    /// Whether it was there at each time. A context series, or NaN in older evidence, only shows
+    /// that it once was.
     samples: Vec<(Micros, bool)>,
 }
 
 impl KnownBrokers {
     /// Reads the series that give the address of a broker, and skips all others.
     pub fn read(series: &[Series]) -> Self {
-        let known = |one: &Series| Known {
+        let known = |one: &Series| KnownBroker {
             id: one.label("id").unwrap_or_default().to_owned(),
             host: without_port(one.label("address").unwrap_or_default()).to_owned(),
             rack: one.label("rack").filter(|rack| !rack.is_empty()).map(str::to_owned),
@@ -35,7 +36,7 @@ impl KnownBrokers {
                 .map(|point| (point.at, !is_context(one) && !point.value.value().is_nan()))
                 .collect(),
         };
-        Self(series.iter().filter(|one| gives_address(one)).map(known).collect())
+        Self(series.iter().filter(|one| has_address(one)).map(known).collect())
     }
 
     pub fn is_empty(&self) -> bool {
@@ -56,15 +57,15 @@ impl KnownBrokers {
     }
 
     /// The broker's latest address, which changes when its pod restarts.
-    fn newest(&self, id: &str) -> Option<&Known> {
-        let last_seen = |known: &&Known| {
-            known.samples.iter().rfind(|(_, is_there)| *is_there).map(|(at, _)| *at)
+    fn newest(&self, id: &str) -> Option<&KnownBroker> {
+        let last_seen = |known: &&KnownBroker| {
+            known.samples.iter().rfind(|(_, is_present)| *is_present).map(|(at, _)| *at)
         };
         self.0.iter().filter(|known| known.id == id).max_by_key(last_seen)
     }
 
-    /// The id of a broker under any of its names: the id, the host with or without a port, or the first label of the host. None if several
-    /// brokers share that host.
+    /// The id of a broker under any of its names: the id, the host with or without a port, or the
+    /// first label of the host. None if several brokers share that host.
     pub fn id(&self, name: &str) -> Option<&str> {
         let host = without_port(name);
         let mut ids = self
@@ -78,16 +79,18 @@ impl KnownBrokers {
 
     /// Whether a broker was in the cluster at a time.
     pub fn was_there(&self, id: &str, at: Micros) -> bool {
-        let was_there = |known: &Known| {
+        let was_there = |known: &KnownBroker| {
             let newest = known.samples.iter().rfind(|(time, _)| *time <= at);
-            newest.is_some_and(|(time, is_there)| *is_there && at <= time.plus_secs(LOOK_BACK_SECS))
+            newest.is_some_and(|(time, is_present)| {
+                *is_present && at <= time.plus_secs(LOOK_BACK_SECS)
+            })
         };
         self.0.iter().any(|known| known.id == id && was_there(known))
     }
 }
 
 /// Whether a series gives the address of a broker.
-pub(super) fn gives_address(series: &Series) -> bool {
+pub(super) fn has_address(series: &Series) -> bool {
     series.label("id").is_some() && series.label("address").is_some()
 }
 
@@ -105,9 +108,10 @@ pub(super) fn is_host(host: &str, name: &str) -> bool {
     host == name || !is_number(name) && host.split('.').next() == Some(name)
 }
 
-/// Whether two names mean one broker: the same text, the same known broker, or an id and a pod that ends with it (`kafka-3`), as
-/// operators name them. The suffix counts for pods that no address names.
-pub(super) fn same(left: &str, right: &str, known: &KnownBrokers) -> bool {
+/// Whether two names mean one broker: the same text, the same known broker, or an id and a pod that
+/// ends with it (`kafka-3`), as operators name them. The suffix counts for pods that no address
+/// names.
+pub(super) fn is_same_broker(left: &str, right: &str, known: &KnownBrokers) -> bool {
     if is_number(left) && is_number(right) {
         return left == right;
     }
@@ -138,7 +142,7 @@ fn is_number(text: &str) -> bool {
 }
 
 /// Orders numeric names by value and others alphabetically.
-pub(super) fn by_name(left: &str, right: &str) -> Ordering {
+pub(super) fn compare_names(left: &str, right: &str) -> Ordering {
     let parts = |name: &str| {
         let text = name.trim_end_matches(|char: char| char.is_ascii_digit());
         (

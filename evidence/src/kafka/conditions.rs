@@ -1,6 +1,6 @@
 //! Judges each broker's signal against that broker's own history.
 
-use super::brokers::{broker_label, same};
+use super::brokers::{broker_label, is_same_broker};
 use super::context::Context;
 use super::roles::{Role, is_context};
 use super::{Broker, Judgement, KnownBrokers, Signal};
@@ -32,7 +32,8 @@ pub enum Condition {
     NoBaseline,
     /// Beyond the fixed limit just after a restart.
     Starting,
-    /// High but steadily decreasing. Kafka's percentiles decay for minutes after the load has ended.
+    /// High but steadily decreasing. Kafka's percentiles decay for minutes after the load has
+    /// ended.
     Falling,
     /// Beyond both the fixed limit and the broker's baseline.
     Elevated,
@@ -86,7 +87,7 @@ impl Conditions {
 
     /// `None` if the broker has no sample at that time.
     pub fn get(&self, broker: &Broker, at: Micros, known: &KnownBrokers) -> Option<Condition> {
-        self.0.iter().find(|(name, _)| same(&broker.id, name, known))?.1.get(&at).copied()
+        self.0.iter().find(|(name, _)| is_same_broker(&broker.id, name, known))?.1.get(&at).copied()
     }
 }
 
@@ -150,7 +151,7 @@ impl Timeline<'_> {
                 self.samples.iter().filter(|(at, _)| !is_starting(**at)).map(|(_, value)| *value),
             )
         });
-        let judge = |(&at, &value): (&Micros, &f64)| {
+        let classify = |(&at, &value): (&Micros, &f64)| {
             let condition = match (
                 Judgement::of(self.signal, value)?,
                 baseline.or(self.context_value(Role::Baseline, at)),
@@ -165,10 +166,11 @@ impl Timeline<'_> {
             };
             Some((at, condition))
         };
-        self.samples.iter().filter_map(judge).collect()
+        self.samples.iter().filter_map(classify).collect()
     }
 
-    /// Whether the series resumes after a gap as it does after a restart: a latency at zero, or an idle share that climbs from near zero.
+    /// Whether the series resumes after a gap as it does after a restart: a latency at zero, or an
+    /// idle share that climbs from near zero.
     fn looks_restarted(&self, at: Micros, times: &BTreeSet<Micros>) -> bool {
         let follows_gap =
             times.range(..at).next_back().is_some_and(|before| !self.samples.contains_key(before));
@@ -191,7 +193,8 @@ impl Timeline<'_> {
         was_clean && !low.is_empty() && low.is_sorted() && recovers
     }
 
-    /// Whether the value has been decreasing, and does not rise again before it is back within the limit.
+    /// Whether the value has been decreasing, and does not rise again before it is back within the
+    /// limit.
     fn is_falling(&self, at: Micros) -> bool {
         let earlier = || self.samples.range(..=at).rev().map(|(_, value)| *value);
         let steps = earlier().zip(earlier().skip(1)).take_while(|(value, before)| value <= before);

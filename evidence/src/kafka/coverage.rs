@@ -9,7 +9,8 @@ use std::fmt;
 pub struct Coverage {
     /// Brokers known to belong to the cluster.
     pub expected: usize,
-    /// Brokers whose latest scrape succeeded. `None` if one source describes all brokers, as kafka_exporter does.
+    /// Brokers whose latest scrape succeeded. `None` if one source describes all brokers, as
+    /// kafka_exporter does.
     pub reporting: Option<usize>,
     /// By broker id. Empty if the evidence does not record its samples.
     pub samples: BTreeMap<String, Samples>,

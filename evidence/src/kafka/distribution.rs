@@ -1,6 +1,7 @@
-//! Leader counts with their coverage. Anything relative to the whole cluster is reachable only through [`Totals`].
+//! Leader counts with their coverage. Anything relative to the whole cluster is reachable only
+//! through [`Totals`].
 
-use super::brokers::same;
+use super::brokers::is_same_broker;
 use super::ranking::rank;
 use super::{Broker, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal};
 use crate::number::Number;
@@ -36,7 +37,8 @@ pub struct ReplicaHealth {
 pub enum Remedy {
     /// The assignment is even, so a preferred leader election suffices.
     Election,
-    /// Enough partitions are off their preferred leader to explain the skew, but the assignment is unknown.
+    /// Enough partitions are off their preferred leader to explain the skew, but the assignment is
+    /// unknown.
     PossiblyElection,
     /// The skew would survive an election.
     Reassignment,
@@ -54,7 +56,8 @@ pub struct Difference {
 }
 
 impl Distribution {
-    /// Without a shortfall every partition is accounted for, so a broker without a count leads none.
+    /// Without a shortfall every partition is accounted for, so a broker without a count leads
+    /// none.
     pub(crate) fn new(mut counts: Leadership, coverage: Coverage, replicas: ReplicaHealth) -> Self {
         if coverage.shortfall.is_none() {
             for broker in &mut counts.brokers {
@@ -65,7 +68,8 @@ impl Distribution {
         Self { counts, coverage, replicas, departed: Vec::new() }
     }
 
-    /// Wraps counts that list every broker. The total is known if each has a count or is known to lead nothing.
+    /// Wraps counts that list every broker. The total is known if each has a count or is known to
+    /// lead nothing.
     pub fn from_counts(counts: Leadership) -> Self {
         let is_missing = |broker: &Broker| broker.led.is_none() && broker.in_sync.is_none();
         let shortfall = counts.brokers.iter().any(is_missing).then_some(Shortfall::MissingBrokers);
@@ -93,18 +97,23 @@ impl Distribution {
             .then_some(Totals(self))
     }
 
-    /// Assigns brokers to racks, as [`Leadership::grouped`] does. Returns the names that match no broker.
+    /// Assigns brokers to racks, as [`Leadership::grouped`] does. Returns the names that match no
+    /// broker.
     pub fn assign_groups(&mut self, text: &str) -> Vec<String> {
         let (counts, unmatched) = std::mem::take(&mut self.counts).grouped(text);
         self.counts = counts;
         unmatched
     }
 
-    /// Compares two sources; `None` if they agree. The list is empty if they disagree but their brokers cannot be matched by name.
+    /// Compares two sources; `None` if they agree. The list is empty if they disagree but their
+    /// brokers cannot be matched by name.
     pub fn find_differences(&self, other: &Self, known: &KnownBrokers) -> Option<Vec<Difference>> {
         let pair = |broker: &Broker| {
-            let theirs =
-                other.counts.brokers.iter().find(|other| same(&broker.id, &other.id, known))?;
+            let theirs = other
+                .counts
+                .brokers
+                .iter()
+                .find(|other| is_same_broker(&broker.id, &other.id, known))?;
             Some(Difference { broker: broker.short_name(), ours: broker.led?, theirs: theirs.led? })
         };
         let mut pairs: Vec<Difference> = self.counts.brokers.iter().filter_map(pair).collect();

@@ -1,6 +1,6 @@
 //! Leader counts per broker, as a source reports them.
 
-use super::brokers::{by_name, called, is_host, same};
+use super::brokers::{called, compare_names, is_host, is_same_broker};
 use super::{KnownBrokers, Partition};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,8 @@ pub struct Leadership {
     pub brokers: Vec<Broker>,
     /// Leaderless partitions, which are in no broker's count; `None` if unknown.
     pub no_leader: Option<u64>,
-    /// Whether the source names only brokers that lead something, so that others may be missing here.
+    /// Whether the source names only brokers that lead something, so that others may be missing
+    /// here.
     pub only_leaders: bool,
 }
 
@@ -67,7 +68,7 @@ impl Broker {
 
     /// Whether another source's id, pod or instance refers to this broker.
     pub fn has_name(&self, name: &str, known: &KnownBrokers) -> bool {
-        same(&self.id, name, known)
+        is_same_broker(&self.id, name, known)
     }
 
     /// Its name in a sentence.
@@ -85,7 +86,8 @@ impl Broker {
 }
 
 impl Leadership {
-    /// Adds racks and hosts. A host that several brokers share identifies none of them and is omitted.
+    /// Adds racks and hosts. A host that several brokers share identifies none of them and is
+    /// omitted.
     pub fn named(mut self, known: &KnownBrokers) -> Self {
         for broker in &mut self.brokers {
             broker.host =
@@ -99,12 +101,13 @@ impl Leadership {
     /// Adds hosts and missing known brokers. A broker without a count leads zero partitions if
     /// `is_idle`; otherwise it did not report.
     pub fn among(mut self, known: &KnownBrokers, is_idle: impl Fn(&str) -> bool) -> Self {
-        let has =
-            |brokers: &[Broker], id: &str| brokers.iter().any(|broker| same(&broker.id, id, known));
+        let contains = |brokers: &[Broker], id: &str| {
+            brokers.iter().any(|broker| is_same_broker(&broker.id, id, known))
+        };
         // If no name joins the two, these are the same brokers under other names.
-        if self.brokers.is_empty() || known.ids().any(|id| has(&self.brokers, id)) {
+        if self.brokers.is_empty() || known.ids().any(|id| contains(&self.brokers, id)) {
             for id in known.ids() {
-                if !has(&self.brokers, id) {
+                if !contains(&self.brokers, id) {
                     self.brokers.push(Broker {
                         id: id.to_owned(),
                         led: is_idle(id).then_some(0),
@@ -118,7 +121,7 @@ impl Leadership {
         {
             broker.out = Some(Out::DidNotReport);
         }
-        self.brokers.sort_by(|left, right| by_name(&left.id, &right.id));
+        self.brokers.sort_by(|left, right| compare_names(&left.id, &right.id));
         self.named(known)
     }
 
@@ -132,11 +135,11 @@ impl Leadership {
                 continue;
             };
             for name in names.split([',', ' ']).map(str::trim).filter(|name| !name.is_empty()) {
-                let is = |broker: &&mut Broker| {
+                let has_name = |broker: &&mut Broker| {
                     broker.id == name
                         || broker.host.as_deref().is_some_and(|host| is_host(host, name))
                 };
-                match self.brokers.iter_mut().find(is) {
+                match self.brokers.iter_mut().find(has_name) {
                     Some(broker) => broker.group = Some(group.trim().to_owned()),
                     None => unmatched.push(name.to_owned()),
                 }
@@ -149,41 +152,41 @@ impl Leadership {
 /// Counts partitions per broker.
 pub fn leadership(partitions: &[Partition]) -> Leadership {
     #[derive(Default)]
-    struct Held {
+    struct PartitionCounts {
         led: u64,
         replicas: u64,
         adding: u64,
         in_sync: u64,
     }
-    let mut brokers: BTreeMap<u64, Held> = BTreeMap::new();
-    let mut count = |ids: &[String], add: fn(&mut Held)| {
+    let mut brokers: BTreeMap<u64, PartitionCounts> = BTreeMap::new();
+    let mut count = |ids: &[String], add: fn(&mut PartitionCounts)| {
         for number in ids.iter().filter_map(|id| id.parse().ok()) {
             add(brokers.entry(number).or_default());
         }
     };
     for partition in partitions {
-        count(&partition.replicas, |held| held.replicas += 1);
-        count(&partition.adding, |held| held.adding += 1);
+        count(&partition.replicas, |counts| counts.replicas += 1);
+        count(&partition.adding, |counts| counts.adding += 1);
         if let Some(leader) = &partition.leader {
-            count(std::slice::from_ref(leader), |held| held.led += 1);
+            count(std::slice::from_ref(leader), |counts| counts.led += 1);
             // Kafka keeps the last in-sync replica of a leaderless partition in the ISR, even if
             // its broker is down.
-            count(&partition.in_sync, |held| held.in_sync += 1);
+            count(&partition.in_sync, |counts| counts.in_sync += 1);
         }
     }
-    let broker = |(id, held): (u64, Held)| {
-        let is_out = held.replicas > 0 && held.led == 0 && held.in_sync == 0;
-        let out = is_out.then_some(if held.adding == held.replicas {
+    let broker = |(id, counts): (u64, PartitionCounts)| {
+        let is_out = counts.replicas > 0 && counts.led == 0 && counts.in_sync == 0;
+        let out = is_out.then_some(if counts.adding == counts.replicas {
             Out::BeingAdded
         } else {
             Out::InSyncNowhere
         });
         Broker {
             id: id.to_string(),
-            led: out.is_none().then_some(held.led),
+            led: out.is_none().then_some(counts.led),
             out,
-            replicas: Some(held.replicas),
-            in_sync: Some(held.in_sync),
+            replicas: Some(counts.replicas),
+            in_sync: Some(counts.in_sync),
             ..Broker::default()
         }
     };
@@ -205,8 +208,8 @@ pub struct Step {
 
 /// Pairs each broker's leader counts at two times.
 pub fn steps(before: &Leadership, after: &Leadership) -> Vec<Step> {
-    let led = |of: &Leadership, id: &str| {
-        of.brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led)
+    let led = |snapshot: &Leadership, id: &str| {
+        snapshot.brokers.iter().find(|broker| broker.id == id).and_then(|broker| broker.led)
     };
     let mut brokers: Vec<&Broker> = before.brokers.iter().collect();
     brokers.extend(
@@ -215,7 +218,7 @@ pub fn steps(before: &Leadership, after: &Leadership) -> Vec<Step> {
             .iter()
             .filter(|broker| !before.brokers.iter().any(|other| other.id == broker.id)),
     );
-    brokers.sort_by(|left, right| by_name(&left.id, &right.id));
+    brokers.sort_by(|left, right| compare_names(&left.id, &right.id));
     let step = |broker: &&Broker| Step {
         broker: broker.short_name(),
         before: led(before, &broker.id),
@@ -235,10 +238,10 @@ pub struct Move<'a> {
     pub to: Option<&'a str>,
 }
 
-/// The partitions whose leader changed between two readings, in order. A topic that only one of them has is left out: it may have been
-/// created, deleted or not asked for.
+/// The partitions whose leader changed between two readings, in order. A topic that only one of
+/// them has is left out: it may have been created, deleted or not asked for.
 pub fn moved<'a>(before: &'a [Partition], after: &'a [Partition]) -> Vec<Move<'a>> {
-    let (first, second) = (leaders(before, after), leaders(after, before));
+    let (first, second) = (index_leaders(before, after), index_leaders(after, before));
     let moved = first.iter().filter_map(|(key, from)| {
         let to = second.get(key)?;
         (from != to).then_some(Move { topic: key.0, partition: key.1, from: *from, to: *to })
@@ -247,7 +250,7 @@ pub fn moved<'a>(before: &'a [Partition], after: &'a [Partition]) -> Vec<Move<'a
 }
 
 /// Maps each partition to its leader, if any.
-fn leaders<'a>(
+fn index_leaders<'a>(
     reading: &'a [Partition],
     other: &'a [Partition],
 ) -> BTreeMap<(&'a str, u32), Option<&'a str>> {

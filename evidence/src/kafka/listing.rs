@@ -52,10 +52,10 @@ impl Listing {
     }
 
     /// Drops the other topics, if it names topics.
-    pub fn keep_topics(&mut self, keeps: impl Fn(&str) -> bool) {
+    pub fn keep_topics(&mut self, predicate: impl Fn(&str) -> bool) {
         if let Content::Describe { partitions, incomplete_topics } = &mut self.0 {
-            partitions.retain(|partition| keeps(&partition.topic));
-            incomplete_topics.retain(|topic| keeps(topic));
+            partitions.retain(|partition| predicate(&partition.topic));
+            incomplete_topics.retain(|topic| predicate(topic));
         }
     }
 

@@ -1,12 +1,13 @@
 //! Reads leader counts per broker from Prometheus responses.
 //!
-//! Names: the Kafka exporter's `kafka_topic_partition_leader` has the leader's id as its value; `LeaderCount` of Kafka's replica manager
-//! is exported under several spellings by the JMX exporter's usual rules, by Strimzi and by managed services.
+//! Names: the Kafka exporter's `kafka_topic_partition_leader` has the leader's id as its value;
+//! `LeaderCount` of Kafka's replica manager is exported under several spellings by the JMX
+//! exporter's usual rules, by Strimzi and by managed services.
 
 mod verify;
 
 use super::ask::{COUNTS_LABEL, REPLICAS, normalize_name};
-use super::brokers::{broker_label, gives_address};
+use super::brokers::{broker_label, has_address};
 use super::context::Context;
 use super::roles::is_context;
 use super::scrapes::is_scrapes_query;
@@ -35,7 +36,8 @@ const NO_LEADER: &str = "-1";
 /// The source of leadership metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// The Kafka exporter, from the cluster's metadata; a partition without a leader is missing there.
+    /// The Kafka exporter, from the cluster's metadata; a partition without a leader is missing
+    /// there.
     Exporter,
     /// Each broker's own replica manager.
     ReplicaManager,
@@ -58,7 +60,8 @@ pub fn origin_of(query: &str) -> Option<(Origin, String)> {
     promql::metric_names(query).into_iter().find_map(origin).filter(|_| counts_leaders(query))
 }
 
-/// Whether a metric holds the brokers' own leader counts, under any of the supported naming schemes.
+/// Whether a metric holds the brokers' own leader counts, under any of the supported naming
+/// schemes.
 pub fn has_leader_counts(metric: &str) -> bool {
     let name = normalize_name(metric);
     name.contains("replicamanager_leadercount") || name.contains("replicamanager_value")
@@ -75,21 +78,22 @@ pub struct Led {
     /// The source of the metric.
     pub origin: Origin,
     pub metric: String,
-    /// A broker for which several series are added up, as those of two clusters whose pods have the same names.
+    /// A broker for which several series are added up, as those of two clusters whose pods have the
+    /// same names.
     pub doubled: Option<String>,
     times: BTreeSet<Micros>,
     counts: Counts,
     /// All brokers seen at any time.
     brokers: BTreeSet<String>,
     /// Whether it names partitions without a leader, which most exporters leave out.
-    names_leaderless: bool,
+    reports_leaderless: bool,
     /// Each broker's rack or node, if labelled.
     groups: BTreeMap<String, String>,
     /// Broker addresses from the same response.
     known: KnownBrokers,
     context: Context,
     /// The times at which a broker has several series.
-    doubled_at: BTreeSet<Micros>,
+    duplicate_times: BTreeSet<Micros>,
     /// Whether a broker would be noticed if it missed a scrape.
     lists_all_brokers: bool,
     omits_topics: bool,
@@ -102,7 +106,7 @@ pub struct Led {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Counts {
     /// The leader of each partition.
-    Partitions(Vec<Leaders>),
+    Partitions(Vec<LeaderHistory>),
     /// Counts per broker.
     Brokers(BTreeMap<Micros, BTreeMap<String, Count>>),
 }
@@ -120,15 +124,15 @@ impl Counts {
 
 /// A partition's leader over time. Samples are compact because a response can have a million.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Leaders {
+struct LeaderHistory {
     topic: String,
     partition: u32,
-    is_chosen: bool,
+    is_selected: bool,
     /// -1 means leaderless.
     samples: Vec<(Micros, i32)>,
 }
 
-impl Leaders {
+impl LeaderHistory {
     fn read(series: &Series) -> Option<Self> {
         let leader = |value: &Number| {
             if value.text() == NO_LEADER {
@@ -142,14 +146,14 @@ impl Leaders {
         Some(Self {
             topic: series.label("topic")?.to_owned(),
             partition: series.label("partition")?.parse().ok()?,
-            is_chosen: true,
+            is_selected: true,
             samples: samples.collect(),
         })
     }
 
     fn at(&self, at: Micros) -> Option<i32> {
-        let place = self.samples.binary_search_by_key(&at, |(time, _)| *time).ok()?;
-        self.samples.get(place).map(|(_, leader)| *leader)
+        let index = self.samples.binary_search_by_key(&at, |(time, _)| *time).ok()?;
+        self.samples.get(index).map(|(_, leader)| *leader)
     }
 }
 
@@ -161,7 +165,8 @@ struct Count {
 }
 
 impl Led {
-    /// Like [`Self::read`], but also respects the query's window and the source's warnings about missing data.
+    /// Like [`Self::read`], but also respects the query's window and the source's warnings about
+    /// missing data.
     pub fn from_reading(query: &Query, reading: &Reading) -> Option<Self> {
         let Data::Series { series } = &reading.data else { return None };
         // Pieces of the window that were not answered leave the other pieces whole.
@@ -176,7 +181,7 @@ impl Led {
     pub fn read(query: &str, series: &[Series]) -> Option<Self> {
         let (origin, metric) = origin_of(query)?;
         let counted: Vec<&Series> =
-            series.iter().filter(|one| !gives_address(one) && !is_context(one)).collect();
+            series.iter().filter(|one| !has_address(one) && !is_context(one)).collect();
         let all_have = |label: &str| {
             !counted.is_empty() && counted.iter().all(|one| one.label(label).is_some())
         };
@@ -190,10 +195,10 @@ impl Led {
         let (counts, mut brokers): (Counts, BTreeSet<String>) = if let Some(label) = &label {
             let brokers =
                 counted.iter().filter_map(|one| one.label(label)).map(str::to_owned).collect();
-            (Counts::Brokers(counts_of(&counted, label)?), brokers)
+            (Counts::Brokers(parse_broker_counts(&counted, label)?), brokers)
         } else if all_have("topic") && all_have("partition") {
             let partitions =
-                counted.iter().map(|one| Leaders::read(one)).collect::<Option<Vec<_>>>()?;
+                counted.iter().map(|one| LeaderHistory::read(one)).collect::<Option<Vec<_>>>()?;
             let ids: BTreeSet<i32> =
                 partitions.iter().flat_map(|one| &one.samples).map(|(_, leader)| *leader).collect();
             (Counts::Partitions(partitions), ids.iter().map(i32::to_string).collect())
@@ -220,8 +225,8 @@ impl Led {
             origin,
             metric,
             doubled: duplicates.values().next().map(|broker| (*broker).to_owned()),
-            doubled_at: duplicates.into_keys().collect(),
-            names_leaderless: brokers.remove(NO_LEADER),
+            duplicate_times: duplicates.into_keys().collect(),
+            reports_leaderless: brokers.remove(NO_LEADER),
             known: KnownBrokers::read(series),
             lists_all_brokers: looks_back
                 && !own_label.is_some_and(|label| promql::has_matcher_on(query, label)),
@@ -251,7 +256,7 @@ impl Led {
         // Prefer addresses from this response, because they cover the same times.
         let known = if self.known.is_empty() { known } else { &self.known };
         let counts = match &self.counts {
-            Counts::Partitions(partitions) => led_at(partitions, at),
+            Counts::Partitions(partitions) => count_leaders_at(partitions, at),
             Counts::Brokers(times) => times.get(&at).cloned().unwrap_or_default(),
         };
         // The exporter leaves out brokers that lead nothing, and those that are down.
@@ -269,18 +274,18 @@ impl Led {
         };
         let brokers = self.brokers.iter().map(broker).collect();
         let no_leader = self
-            .names_leaderless
+            .reports_leaderless
             .then(|| counts.get(NO_LEADER).and_then(|count| count.led).unwrap_or(0));
         let only_leaders = self.origin == Origin::Exporter && known.is_empty();
         Leadership { brokers, no_leader, only_leaders }.among(known, is_idle)
     }
 
     /// Filters by topic, if the response has topic labels.
-    pub fn keep_topics(&mut self, keeps: impl Fn(&str) -> bool) {
+    pub fn keep_topics(&mut self, predicate: impl Fn(&str) -> bool) {
         if let Counts::Partitions(partitions) = &mut self.counts {
             for partition in partitions {
-                partition.is_chosen = keeps(&partition.topic);
-                self.omits_topics |= !partition.is_chosen;
+                partition.is_selected = predicate(&partition.topic);
+                self.omits_topics |= !partition.is_selected;
             }
         }
     }
@@ -288,7 +293,7 @@ impl Led {
     /// The partitions at a sample time, if the response lists them.
     pub fn partitions_at(&self, at: Micros) -> Option<Vec<Partition>> {
         let Counts::Partitions(partitions) = &self.counts else { return None };
-        let partition = |one: &Leaders| {
+        let partition = |one: &LeaderHistory| {
             let leader = Some(one.at(at)?.to_string()).filter(|leader| leader != NO_LEADER);
             Some(Partition {
                 topic: one.topic.clone(),
@@ -297,15 +302,15 @@ impl Led {
                 ..Partition::default()
             })
         };
-        Some(partitions.iter().filter(|one| one.is_chosen).filter_map(partition).collect())
+        Some(partitions.iter().filter(|one| one.is_selected).filter_map(partition).collect())
     }
 }
 
 /// Counts the selected partitions per leader. A broker that leads only other partitions gets zero.
-fn led_at(partitions: &[Leaders], at: Micros) -> BTreeMap<String, Count> {
+fn count_leaders_at(partitions: &[LeaderHistory], at: Micros) -> BTreeMap<String, Count> {
     let mut brokers: BTreeMap<i32, u64> = BTreeMap::new();
     for (partition, leader) in partitions.iter().filter_map(|one| Some((one, one.at(at)?))) {
-        *brokers.entry(leader).or_default() += u64::from(partition.is_chosen);
+        *brokers.entry(leader).or_default() += u64::from(partition.is_selected);
     }
     brokers
         .into_iter()
@@ -313,8 +318,12 @@ fn led_at(partitions: &[Leaders], at: Micros) -> BTreeMap<String, Count> {
         .collect()
 }
 
-/// The numbers of brokers by time; `None` if a value is not a count. In older evidence, NaN marks a broker that no longer reports.
-fn counts_of(series: &[&Series], label: &str) -> Option<BTreeMap<Micros, BTreeMap<String, Count>>> {
+/// The numbers of brokers by time; `None` if a value is not a count. In older evidence, NaN marks a
+/// broker that no longer reports.
+fn parse_broker_counts(
+    series: &[&Series],
+    label: &str,
+) -> Option<BTreeMap<Micros, BTreeMap<String, Count>>> {
     let mut times: BTreeMap<Micros, BTreeMap<String, Count>> = BTreeMap::new();
     for one in series {
         let broker = one.label(label)?;

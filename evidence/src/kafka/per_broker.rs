@@ -1,19 +1,20 @@
 //! Reduces the response to a Leadership query to what its headline and chart show.
 
 use super::ask::{COUNTS_LABEL, REPLICAS};
-use super::brokers::gives_address;
+use super::brokers::has_address;
 use super::roles::is_context;
 use super::{KnownBrokers, Led, origin_of};
 use crate::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use std::collections::BTreeMap;
 
-/// Removes context series and turns leadership metrics into one series of counts per broker. Other readings stay unchanged.
+/// Removes context series and turns leadership metrics into one series of counts per broker. Other
+/// readings stay unchanged.
 ///
 /// A response with nothing but context has the outcome "no data".
 pub fn reduce_to_measurement(reading: &mut Reading, query: &str) {
     let Data::Series { series } = &mut reading.data else { return };
-    let is_leadership = series.iter().any(|one| is_auxiliary(one) || names_partition(one))
+    let is_leadership = series.iter().any(|one| is_auxiliary(one) || has_partition_labels(one))
         && origin_of(query).is_some();
     if let Some(led) = is_leadership.then(|| Led::read(query, series)).flatten() {
         *series = count_per_broker(&led);
@@ -57,7 +58,7 @@ fn describe_shortfall(led: &Led) -> Option<String> {
     shortfalls.collect::<Option<Vec<_>>>()?.last().map(ToString::to_string)
 }
 
-fn names_partition(series: &Series) -> bool {
+fn has_partition_labels(series: &Series) -> bool {
     series.label("topic").is_some() && series.label("partition").is_some()
 }
 
@@ -67,6 +68,6 @@ fn is_auxiliary(series: &Series) -> bool {
         !series.points.is_empty() && series.points.iter().all(|point| point.value.value().is_nan());
     is_padding
         || is_context(series)
-        || gives_address(series)
+        || has_address(series)
         || series.label(COUNTS_LABEL) == Some(REPLICAS)
 }

@@ -1,8 +1,10 @@
-//! Where requests spend their time in a broker, comparing an incident window with a healthy one. See `docs/request-path.md`.
+//! Where requests spend their time in a broker, comparing an incident window with a healthy one.
+//! See `docs/request-path.md`.
 //!
-//! A request passes from the client's socket to a network thread, the request queue, a handler, possibly the purgatory, the response queue and
-//! the same network thread again. Kafka times each stage from the last byte read to the last byte sent. Percentiles of stages are never added
-//! or subtracted, because they need not describe the same request.
+//! A request passes from the client's socket to a network thread, the request queue, a handler,
+//! possibly the purgatory, the response queue and the same network thread again. Kafka times each
+//! stage from the last byte read to the last byte sent. Percentiles of stages are never added or
+//! subtracted, because they need not describe the same request.
 
 mod assessment;
 mod client;
@@ -79,7 +81,8 @@ impl Stage {
     pub const ALL: [Self; 5] =
         [Self::RequestQueue, Self::Local, Self::Remote, Self::ResponseQueue, Self::Send];
 
-    /// The bottleneck when this is the first slow stage: a queue is slow because of the threads that drain it.
+    /// The bottleneck when this is the first slow stage: a queue is slow because of the threads
+    /// that drain it.
     pub fn mark(self) -> Self {
         match self {
             Self::RequestQueue | Self::Local => Self::Local,
@@ -242,7 +245,8 @@ pub struct QueueMap {
     pub first: Option<Stage>,
     /// Whether related signals confirm `first`.
     pub named: bool,
-    /// Network threads, request queue, handlers, purgatory, response queues, and network threads again.
+    /// Network threads, request queue, handlers, purgatory, response queues, and network threads
+    /// again.
     pub states: Vec<State>,
     /// One row per request type.
     pub rows: Vec<RequestRow>,
@@ -292,7 +296,8 @@ struct Comparison<'a> {
     cluster: &'a Cluster<'a>,
 }
 
-/// Analyses the request path of `broker`, or of the worst broker. `None` if neither window has samples of it.
+/// Analyses the request path of `broker`, or of the worst broker. `None` if neither window has
+/// samples of it.
 pub fn queue_map(
     broker: Option<&str>,
     incident: &RequestMetrics,

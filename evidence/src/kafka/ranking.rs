@@ -1,6 +1,6 @@
 //! Compares the brokers' order by leader count with their order by a signal.
 
-use super::brokers::same;
+use super::brokers::is_same_broker;
 use super::conditions::BASELINE_FACTOR;
 use super::{KnownBrokers, Leadership, Signal};
 use crate::number::Number;
@@ -24,14 +24,16 @@ pub enum Judgement {
 }
 
 impl Judgement {
-    /// Compares a value with the signal's fixed limit, if it has one. [`Conditions`](super::Conditions) also considers the broker's history.
+    /// Compares a value with the signal's fixed limit, if it has one.
+    /// [`Conditions`](super::Conditions) also considers the broker's history.
     pub fn of(signal: &Signal, value: f64) -> Option<Self> {
-        let beyond = |is: bool, judgement| Some(if is { judgement } else { Self::Clean });
+        let classify =
+            |exceeds: bool, judgement| Some(if exceeds { judgement } else { Self::Clean });
         match signal {
-            Signal::FollowerLocalTime => beyond(value > SLOW_FOLLOWER_MS, Self::Elevated),
-            Signal::ProcessorIdle => beyond(value < BUSY_IDLE, Self::Blocked),
-            Signal::ProcessorIdlePercent => beyond(value < 100.0 * BUSY_IDLE, Self::Blocked),
-            Signal::RequestQueue => beyond(value >= FULL_QUEUE, Self::Blocked),
+            Signal::FollowerLocalTime => classify(value > SLOW_FOLLOWER_MS, Self::Elevated),
+            Signal::ProcessorIdle => classify(value < BUSY_IDLE, Self::Blocked),
+            Signal::ProcessorIdlePercent => classify(value < 100.0 * BUSY_IDLE, Self::Blocked),
+            Signal::RequestQueue => classify(value >= FULL_QUEUE, Self::Blocked),
             Signal::Other(_) => None,
         }
     }
@@ -96,23 +98,27 @@ pub fn join(
     known: &KnownBrokers,
 ) -> (Vec<Row>, Vec<String>) {
     let mut rows = Vec::new();
-    let mut apart = Vec::new();
+    let mut unmatched = Vec::new();
     for broker in &leadership.brokers {
-        let value =
-            values.iter().find(|(name, _)| same(&broker.id, name, known)).map(|(_, value)| value);
+        let value = values
+            .iter()
+            .find(|(name, _)| is_same_broker(&broker.id, name, known))
+            .map(|(_, value)| value);
         match (broker.led, value) {
             (Some(led), Some(value)) => {
                 rows.push(Row { broker: broker.short_name(), led, value: value.clone() })
             }
             (None, None) => {}
-            _ => apart.push(broker.short_name()),
+            _ => unmatched.push(broker.short_name()),
         }
     }
-    let is_known =
-        |name: &str| leadership.brokers.iter().any(|broker| same(&broker.id, name, known));
-    apart.extend(values.iter().filter(|(name, _)| !is_known(name)).map(|(name, _)| name.clone()));
+    let is_known = |name: &str| {
+        leadership.brokers.iter().any(|broker| is_same_broker(&broker.id, name, known))
+    };
+    unmatched
+        .extend(values.iter().filter(|(name, _)| !is_known(name)).map(|(name, _)| name.clone()));
     rows.sort_by_key(|row| std::cmp::Reverse(row.led));
-    (rows, apart)
+    (rows, unmatched)
 }
 
 /// Joins a count of leaders with a signal, and compares their orders.
@@ -122,19 +128,19 @@ pub fn rank(
     values: &[(String, Number)],
     known: &KnownBrokers,
 ) -> Ranking {
-    let (rows, apart) = join(leadership, values, known);
+    let (rows, unmatched) = join(leadership, values, known);
     let sign = if signal.less_is_worse() { -1.0 } else { 1.0 };
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let pairs: Vec<(f64, f64)> =
         rows.iter().map(|row| (row.led as f64, sign * row.value.value())).collect();
     let same_order = pairs.len() > 1
-        && pairs.windows(2).all(|two| matches!(two, [a, b] if a.0 > b.0 && a.1 > b.1));
+        && pairs.windows(2).all(|adjacent| matches!(adjacent, [a, b] if a.0 > b.0 && a.1 > b.1));
     Ranking {
         spearman: spearman(&pairs),
         same_order,
         has_addresses: !known.is_empty(),
         rows,
-        apart,
+        apart: unmatched,
     }
 }
 
@@ -142,7 +148,7 @@ impl Ranking {
     /// Describes the comparison and its limitations.
     pub fn sentence(&self, signal: &Signal) -> String {
         let n = self.rows.len();
-        let words = signal.words();
+        let signal_name = signal.words();
         let Some(rho) = self.spearman else {
             return match n {
                 0 if self.has_addresses => {
@@ -156,19 +162,19 @@ impl Ranking {
                 _ => format!("{n} brokers; one side has the same number for all, so there is no order to compare."),
             };
         };
-        let limits =
+        let caveat =
             "It compares orders at one time; it does not say which of the two causes the other.";
         if self.same_order {
-            let by_chance = (1..=n).fold(1_u64, |product, factor| {
+            let permutations = (1..=n).fold(1_u64, |product, factor| {
                 product.saturating_mul(u64::try_from(factor).unwrap_or(u64::MAX))
             });
             return format!(
-                "The order by {words} is the order of partitions led, {n} of {n} brokers (Spearman {rho:.2}; of {by_chance} possible orders \
-                 this is one). {limits}"
+                "The order by {signal_name} is the order of partitions led, {n} of {n} brokers (Spearman {rho:.2}; of {permutations} possible orders \
+                 this is one). {caveat}"
             );
         }
         format!(
-            "Spearman's rank correlation of partitions led with {words} is {rho:.2} over {n} brokers. {limits}"
+            "Spearman's rank correlation of partitions led with {signal_name} is {rho:.2} over {n} brokers. {caveat}"
         )
     }
 }
@@ -179,8 +185,8 @@ pub fn spearman(pairs: &[(f64, f64)]) -> Option<f64> {
     if pairs.len() < 3 || pairs.iter().any(|(x, y)| !x.is_finite() || !y.is_finite()) {
         return None;
     }
-    let xs = ranks(pairs.iter().map(|(x, _)| *x).collect());
-    let ys = ranks(pairs.iter().map(|(_, y)| *y).collect());
+    let xs = compute_ranks(pairs.iter().map(|(x, _)| *x).collect());
+    let ys = compute_ranks(pairs.iter().map(|(_, y)| *y).collect());
     #[expect(clippy::cast_precision_loss, reason = "clusters have few brokers")]
     let mean = (pairs.len() as f64 + 1.0) / 2.0;
     let sum = |left: &[f64], right: &[f64]| {
@@ -191,7 +197,7 @@ pub fn spearman(pairs: &[(f64, f64)]) -> Option<f64> {
 }
 
 /// The rank of each number, from 1; equal numbers share the mean of their places.
-fn ranks(numbers: Vec<f64>) -> Vec<f64> {
+fn compute_ranks(numbers: Vec<f64>) -> Vec<f64> {
     let rank = |number: &f64| {
         let below = numbers.iter().filter(|other| *other < number).count();
         let equal = numbers.iter().filter(|other| *other == number).count();

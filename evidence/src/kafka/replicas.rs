@@ -13,9 +13,11 @@ pub enum Missing {
     /// No leader. The active controller counts all of these and a standby reports zero, so the
     /// maximum is the count.
     Offline,
-    /// Fewer replicas are in sync than there are. Each broker counts those that it leads, so a dead one counts none.
+    /// Fewer replicas are in sync than there are. Each broker counts those that it leads, so a dead
+    /// one counts none.
     UnderReplicated,
-    /// Fewer are in sync than `min.insync.replicas`: it takes no `acks=all` writes. Counted by leaders too.
+    /// Fewer are in sync than `min.insync.replicas`: it takes no `acks=all` writes. Counted by
+    /// leaders too.
     UnderMinIsr,
 }
 
@@ -60,7 +62,8 @@ pub fn largest(series: &[Series], at: Micros) -> Option<(Micros, Number)> {
     };
     let times: BTreeSet<Micros> = points().map(|point| point.at).collect();
     let at = times.range(..=at).next_back().or_else(|| times.first()).copied()?;
-    let then = points().filter(|point| point.at == at);
-    then.max_by(|one, other| one.value.value().total_cmp(&other.value.value()))
+    let current = points().filter(|point| point.at == at);
+    current
+        .max_by(|one, other| one.value.value().total_cmp(&other.value.value()))
         .map(|point| (at, point.value.clone()))
 }

@@ -14,7 +14,8 @@ impl Distribution {
         sentences.join(" ")
     }
 
-    /// Which brokers are missing or down, and why there is no total. Empty if there is nothing to qualify.
+    /// Which brokers are missing or down, and why there is no total. Empty if there is nothing to
+    /// qualify.
     pub fn describe_coverage(&self) -> Vec<String> {
         let mut sentences: Vec<String> = self.describe_reporting().into_iter().collect();
         let mut list = |title: &str, includes: &dyn Fn(&Broker) -> bool| {
@@ -108,7 +109,8 @@ impl Distribution {
 }
 
 impl<'a> Totals<'a> {
-    /// One broker's share, as a clause: "broker 1 leads 6 of 9 partitions, 2.00 times an even share".
+    /// One broker's share, as a clause: "broker 1 leads 6 of 9 partitions, 2.00 times an even
+    /// share".
     pub fn describe_share(self, broker: &Broker) -> String {
         let (counts, led) = (&self.0.counts, broker.led.unwrap_or(0));
         // Brokers that the metric omits would lower the even share.
@@ -146,7 +148,8 @@ impl<'a> Totals<'a> {
         sentences
     }
 
-    /// The rack or node that leads most for its size: name, partitions led, and percentage of its even share.
+    /// The rack or node that leads most for its size: name, partitions led, and percentage of its
+    /// even share.
     pub fn heaviest_group(self) -> Option<(String, u64, String)> {
         let named = self
             .groups()

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 
 /// Precedes the request in every line, after any collector prefix.
-const MARK: &str = "Completed request:";
+const REQUEST_MARKER: &str = "Completed request:";
 
 /// A request as the broker logged it. Times in ms.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -37,11 +37,11 @@ pub struct LoggedRequest {
 
 /// Parses a log. Empty if the text has no request lines.
 pub fn logged_requests(text: &str) -> Vec<LoggedRequest> {
-    text.lines().filter_map(request).collect()
+    text.lines().filter_map(parse_request).collect()
 }
 
-fn request(line: &str) -> Option<LoggedRequest> {
-    let (before, rest) = line.split_once(MARK)?;
+fn parse_request(line: &str) -> Option<LoggedRequest> {
+    let (before, rest) = line.split_once(REQUEST_MARKER)?;
     let found = if rest.trim_start().starts_with('{') { from_json(rest) } else { from_text(rest) }?;
     Some(LoggedRequest { at: find_timestamp(before), ..found })
 }
@@ -183,9 +183,9 @@ pub fn stages_table(requests: &[LoggedRequest]) -> Table {
 /// States the request count, the time span, and where the slowest request spent its time.
 pub fn describe_requests(requests: &[LoggedRequest]) -> String {
     if requests.is_empty() {
-        let why = "at its default level, WARN, Kafka logs no requests";
+        let reason = "at its default level, WARN, Kafka logs no requests";
         return format!(
-            "The request log is empty, which proves nothing: {why}. Set kafka.request.logger to DEBUG and look again."
+            "The request log is empty, which proves nothing: {reason}. Set kafka.request.logger to DEBUG and look again."
         );
     }
     let times = || requests.iter().filter_map(|request| request.at.as_deref());
@@ -199,7 +199,7 @@ pub fn describe_requests(requests: &[LoggedRequest]) -> String {
         .iter()
         .filter_map(|request| Some((request, request.total?)))
         .max_by(|one, other| one.1.total_cmp(&other.1));
-    let most = slowest.and_then(|(request, total)| {
+    let slowest_text = slowest.and_then(|(request, total)| {
         let stages = STAGES.iter().filter_map(|(name, time)| Some((*name, time(request)?)));
         let (stage, time) = stages.max_by(|one, other| one.1.total_cmp(&other.1))?;
         Some(format!(
@@ -210,7 +210,7 @@ pub fn describe_requests(requests: &[LoggedRequest]) -> String {
     format!(
         "{} logged requests{span}{}. Requests that were not logged are not in it.",
         requests.len(),
-        most.unwrap_or_default()
+        slowest_text.unwrap_or_default()
     )
 }
 

@@ -1,6 +1,7 @@
-//! Context series: what a query fetches beside its measurement, so that one response is enough to judge it.
+//! Context series: what a query fetches beside its measurement, so that one response is enough to
+//! judge it.
 
-use super::ask::labelled;
+use super::ask::add_label;
 use crate::reading::Series;
 
 const LABEL: &str = "inquest_role";
@@ -16,7 +17,8 @@ pub(super) enum Role {
     SampledAt,
     /// Real samples in the last five minutes.
     Samples,
-    /// The net change of all leader counts over one minute. It is zero once a move has shown on both brokers.
+    /// The net change of all leader counts over one minute. It is zero once a move has shown on
+    /// both brokers.
     NetChange1m,
     /// The same over five minutes.
     NetChange5m,
@@ -61,7 +63,7 @@ impl Role {
 
     /// Wraps a PromQL expression so that its series carry this role.
     pub fn tag(self, expression: &str) -> String {
-        labelled(
+        add_label(
             expression,
             LABEL,
             NAMES.iter().find(|(role, _)| *role == self).map_or("", |(_, name)| name),
@@ -73,7 +75,8 @@ pub(super) fn is_context(series: &Series) -> bool {
     series.label(LABEL).is_some()
 }
 
-/// Whether a query fetches context series beside its measurement, as those of the Leadership page do.
+/// Whether a query fetches context series beside its measurement, as those of the Leadership page
+/// do.
 pub fn has_context(query: &str) -> bool {
     query.contains(LABEL)
 }

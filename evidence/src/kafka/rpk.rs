@@ -1,18 +1,19 @@
 //! `rpk cluster partitions list`: sections of a title, a line of equals signs and a table.
 
-use super::brokers::by_name;
+use super::brokers::compare_names;
 use super::{Broker, Leadership};
 use std::collections::BTreeMap;
 
-/// Reads the section LEADER DISTRIBUTION, or else counts the partition table. `None` if the text has neither.
+/// Reads the section LEADER DISTRIBUTION, or else counts the partition table. `None` if the text
+/// has neither.
 ///
 /// A dash means unknown, not zero. A broker that holds replicas but is not listed as a leader leads
 /// zero partitions. The leaderless count comes from a remark in the output.
 pub fn rpk_leadership(text: &str) -> Option<Leadership> {
-    let Some(leaders) = section(text, "LEADER DISTRIBUTION") else {
+    let Some(leaders) = parse_section(text, "LEADER DISTRIBUTION") else {
         return count_partition_table(text);
     };
-    let replicas = section(text, "REPLICA DISTRIBUTION").unwrap_or_default();
+    let replicas = parse_section(text, "REPLICA DISTRIBUTION").unwrap_or_default();
     let mut brokers: BTreeMap<String, Broker> = BTreeMap::new();
     for (id, count) in &leaders {
         brokers.insert(id.clone(), Broker { id: id.clone(), led: *count, ..Broker::default() });
@@ -26,10 +27,10 @@ pub fn rpk_leadership(text: &str) -> Option<Leadership> {
         broker.replicas = count;
     }
     let mut brokers: Vec<Broker> = brokers.into_values().collect();
-    brokers.sort_by(|one, other| by_name(&one.id, &other.id));
+    brokers.sort_by(|one, other| compare_names(&one.id, &other.id));
     (!brokers.is_empty()).then(|| Leadership {
         brokers,
-        no_leader: leaderless(text),
+        no_leader: parse_leaderless_count(text),
         only_leaders: false,
     })
 }
@@ -51,10 +52,10 @@ fn count_partition_table(text: &str) -> Option<Leadership> {
             counts.entry(*replica).or_default().1 += 1;
         }
     }
-    let broker = |(id, (led, held)): (u32, (u64, u64))| Broker {
+    let broker = |(id, (led, replicas)): (u32, (u64, u64))| Broker {
         id: id.to_string(),
         led: Some(led),
-        replicas: Some(held),
+        replicas: Some(replicas),
         ..Broker::default()
     };
     let no_leader = u64::try_from(rows.values().filter(|row| row.leader.is_none()).count()).ok();
@@ -70,7 +71,8 @@ struct PartitionRow {
     replicas: Vec<u32>,
 }
 
-/// Returns the row with the cells that identify its partition. Replicas are printed as `[broker-core ...]`.
+/// Returns the row with the cells that identify its partition. Replicas are printed as
+/// `[broker-core ...]`.
 fn parse_row(line: &str, leader_column: usize) -> Option<(Vec<&str>, PartitionRow)> {
     let (cells, rest) = line.split_once('[')?;
     let mut cells = cells.split_whitespace();
@@ -90,14 +92,15 @@ fn parse_row(line: &str, leader_column: usize) -> Option<(Vec<&str>, PartitionRo
     ))
 }
 
-/// The count in a remark such as `(ListOffsets failure: 1 partition has no leader from a metadata lookup)`.
-fn leaderless(text: &str) -> Option<u64> {
+/// The count in a remark such as
+/// `(ListOffsets failure: 1 partition has no leader from a metadata lookup)`.
+fn parse_leaderless_count(text: &str) -> Option<u64> {
     let remark = text.lines().find(|line| line.contains("no leader"))?;
     remark.split_once(" partition")?.0.split_whitespace().next_back()?.parse().ok()
 }
 
 /// The rows of a section: the first column, and the second as a number where it is one.
-fn section(text: &str, title: &str) -> Option<Vec<(String, Option<u64>)>> {
+fn parse_section(text: &str, title: &str) -> Option<Vec<(String, Option<u64>)>> {
     let mut lines = text.lines().map(str::trim).skip_while(|line| *line != title).skip(1);
     // The title is underlined, then comes the head of the table.
     lines.next().filter(|line| !line.is_empty() && line.bytes().all(|byte| byte == b'='))?;

@@ -36,17 +36,17 @@ pub fn scrapes(series: &[Series], query: &Query) -> Vec<Target> {
         let target =
             targets.entry(name.clone()).or_insert_with(|| Target { name, ..Target::default() });
         match one.label("__name__") {
-            Some("up") => target.missed = missed(one, query),
+            Some("up") => target.missed = find_missed_windows(one, query),
             Some("scrape_duration_seconds") => {
-                let mut took: Vec<f64> = one
+                let mut durations: Vec<f64> = one
                     .points
                     .iter()
                     .map(|point| point.value.value())
                     .filter(|secs| secs.is_finite())
                     .collect();
-                took.sort_by(f64::total_cmp);
+                durations.sort_by(f64::total_cmp);
                 (target.longest_secs, target.median_secs) =
-                    (took.last().copied(), took.get(took.len() / 2).copied());
+                    (durations.last().copied(), durations.get(durations.len() / 2).copied());
             }
             _ => {}
         }
@@ -54,7 +54,7 @@ pub fn scrapes(series: &[Series], query: &Query) -> Vec<Target> {
     targets.into_values().collect()
 }
 
-fn missed(up: &Series, query: &Query) -> Vec<Window> {
+fn find_missed_windows(up: &Series, query: &Query) -> Vec<Window> {
     let Window { start, end } = query.window;
     let (first, step_secs) = match query.ask {
         Ask::PromqlRange { step_secs, .. } => (start.0, step_secs.max(1)),
@@ -87,7 +87,7 @@ fn missed(up: &Series, query: &Query) -> Vec<Window> {
 /// One sentence for each target.
 pub fn describe_scrapes(targets: &[Target]) -> String {
     let describe = |target: &Target| {
-        let took = match (target.median_secs, target.longest_secs) {
+        let timing = match (target.median_secs, target.longest_secs) {
             (Some(median), Some(longest)) => {
                 format!("; the median scrape took {median:.1} s, the longest {longest:.1} s")
             }
@@ -99,10 +99,10 @@ pub fn describe_scrapes(targets: &[Target]) -> String {
             .map(|window| format!("{} to {}", window.start.short(), window.end.short()))
             .collect();
         if windows.is_empty() {
-            format!("{} was reached all the time{took}.", target.name)
+            format!("{} was reached all the time{timing}.", target.name)
         } else {
             format!(
-                "{} was not reached {} UTC{took}: what is missing there could not be asked.",
+                "{} was not reached {} UTC{timing}: what is missing there could not be asked.",
                 target.name,
                 windows.join(", ")
             )

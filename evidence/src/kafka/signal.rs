@@ -12,7 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A number by which brokers can be ranked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Signal {
-    /// Local time of followers' fetches, 75th or any other percentile, in ms: 1 to 2 on a healthy broker.
+    /// Local time of followers' fetches, 75th or any other percentile, in ms: 1 to 2 on a healthy
+    /// broker.
     FollowerLocalTime,
     /// Idle share of network processors, from 0 to 1; less is worse.
     ProcessorIdle,
@@ -50,7 +51,8 @@ impl Signal {
         };
         let is_local_time = has(&["localtimems"])
             || has(&["requestmetrics", "percentile"]) && query.contains("LocalTimeMs");
-        // Without rules the JMX exporter has one metric for several values, which this label tells apart.
+        // Without rules the JMX exporter has one metric for several values, which this label tells
+        // apart.
         let named = [names.clone(), promql::exactly(query, "name")].concat();
         let all = named.join(" ").to_ascii_lowercase();
         if is_local_time && query.contains("FetchFollower") {

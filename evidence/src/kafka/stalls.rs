@@ -1,6 +1,6 @@
 //! Finds the periods in which each broker stalled.
 
-use super::brokers::{called, same};
+use super::brokers::{called, is_same_broker};
 use super::{Broker, Condition, Conditions, Judgement, KnownBrokers, Signal};
 use crate::reading::Series;
 use crate::time::{Micros, Window};
@@ -30,11 +30,12 @@ pub struct Stall {
 impl Stall {
     /// Whether the stall belongs to `broker`, under any of its names.
     pub fn is_of(&self, broker: &Broker, known: &KnownBrokers) -> bool {
-        same(&broker.id, &self.broker, known)
+        is_same_broker(&broker.id, &self.broker, known)
     }
 }
 
-/// The stalls in a range response, earliest first. Empty if the signal has no known limit or the series name no brokers.
+/// The stalls in a range response, earliest first. Empty if the signal has no known limit or the
+/// series name no brokers.
 pub fn stalls(signal: &Signal, series: &[Series], step_secs: u32) -> Vec<Stall> {
     let max_gap_secs = BRIDGED_GAP_SECS.max(i64::from(step_secs) * 3 / 2);
     let Conditions(brokers) = Conditions::assess(signal, series);
@@ -130,8 +131,8 @@ fn describe_period(stall: &Stall, mut time: impl FnMut(Micros) -> String) -> Str
         format!(" {}{earlier} to {}{later}", time(start), time(end))
     };
     if let Some(at) = stall.over_at {
-        let well = if stall.judgement == Judgement::Blocked { "free" } else { "easing" };
-        text.push_str(&format!(" ({well} at {})", time(at)));
+        let recovery = if stall.judgement == Judgement::Blocked { "free" } else { "easing" };
+        text.push_str(&format!(" ({recovery} at {})", time(at)));
     }
     text
 }

@@ -1,4 +1,5 @@
-//! `kafka-topics --describe`, of any version, with or without a reassignment or eligible leader replicas.
+//! `kafka-topics --describe`, of any version, with or without a reassignment or eligible leader
+//! replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +28,7 @@ pub struct Partition {
 /// output are skipped. If a partition is listed twice, the last line wins.
 pub fn partitions(text: &str) -> Vec<Partition> {
     let mut seen = BTreeSet::new();
-    let listed = text.lines().rev().filter_map(partition);
+    let listed = text.lines().rev().filter_map(parse_partition);
     let mut unique: Vec<Partition> =
         listed.filter(|one| seen.insert((one.topic.clone(), one.partition))).collect();
     unique.reverse();
@@ -35,10 +36,11 @@ pub fn partitions(text: &str) -> Vec<Partition> {
 }
 
 pub(super) fn has_partitions(text: &str) -> bool {
-    text.lines().any(|line| partition(line).is_some())
+    text.lines().any(|line| parse_partition(line).is_some())
 }
 
-/// Topics with fewer partitions than their header declares, or without a header: filters such as `--under-replicated-partitions` print none.
+/// Topics with fewer partitions than their header declares, or without a header: filters such as
+/// `--under-replicated-partitions` print none.
 pub(super) fn find_incomplete_topics(text: &str, partitions: &[Partition]) -> BTreeSet<String> {
     let declared: BTreeMap<String, usize> = text.lines().filter_map(parse_header).collect();
     let mut listed: BTreeMap<&String, usize> = declared.keys().map(|topic| (topic, 0)).collect();
@@ -59,16 +61,16 @@ fn parse_header(line: &str) -> Option<(String, usize)> {
     Some((value("Topic:")?.to_owned(), count))
 }
 
-fn partition(line: &str) -> Option<Partition> {
+fn parse_partition(line: &str) -> Option<Partition> {
     // Fast path for unrelated lines.
     if !line.contains("Partition:") {
         return None;
     }
-    let fields = fields(line);
+    let fields = parse_fields(line);
     let value = |name: &str| {
         fields.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_str())
     };
-    let list = |name: &str| value(name).map(brokers).unwrap_or_default();
+    let list = |name: &str| value(name).map(parse_brokers).unwrap_or_default();
     // A topic header has `PartitionCount: 24` instead.
     let number = value("Partition")?.parse().ok()?;
     let known =
@@ -89,8 +91,9 @@ fn partition(line: &str) -> Option<Partition> {
     })
 }
 
-/// The fields of a line in order, whatever they are called: a name ends with a colon, and a value is one word or a list.
-fn fields(line: &str) -> Vec<(String, String)> {
+/// The fields of a line in order, whatever they are called: a name ends with a colon, and a value
+/// is one word or a list.
+fn parse_fields(line: &str) -> Vec<(String, String)> {
     let mut fields: Vec<(String, String)> = Vec::new();
     // The only names of two words, `Adding Replicas` and `Removing Replicas`, become one.
     for word in line
@@ -110,7 +113,7 @@ fn fields(line: &str) -> Vec<(String, String)> {
 }
 
 /// Parses a broker list; `N/A` yields an empty one.
-fn brokers(list: &str) -> Vec<String> {
+fn parse_brokers(list: &str) -> Vec<String> {
     list.split(',').map(str::trim).filter(|one| is_broker(one)).map(str::to_owned).collect()
 }
 

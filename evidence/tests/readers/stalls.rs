@@ -6,20 +6,20 @@ use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 
 /// 10 Sep 2026 13:00:00 UTC.
-const ONE: Micros = Micros(1_789_045_200_000_000);
+const START: Micros = Micros(1_789_045_200_000_000);
 
 /// A sample every ten minutes.
 fn idle(pod: &str, processor: &str, values: &[&str]) -> Series {
     let labels = [("pod", pod), ("networkProcessor", processor)]
         .map(|(name, value)| (name.to_owned(), value.to_owned()));
-    let point = |(place, text): (i64, &&str)| {
-        Some(Point { at: ONE.plus_secs(600 * place), value: Number::parse(text)? })
+    let point = |(index, text): (i64, &&str)| {
+        Some(Point { at: START.plus_secs(600 * index), value: Number::parse(text)? })
     };
     Series::new(labels.into(), (0..).zip(values).filter_map(point).collect(), 0)
 }
 
 /// The broker, and the first and last time that show it.
-fn found(series: &[Series]) -> Vec<(String, String, String)> {
+fn find_periods(series: &[Series]) -> Vec<(String, String, String)> {
     let times = |stall: Stall| (stall.broker, stall.window.start.clock(), stall.window.end.clock());
     stalls(&Signal::ProcessorIdle, series, 600).into_iter().map(times).collect()
 }
@@ -37,7 +37,7 @@ fn consecutive_stalls_are_listed_per_broker() {
         idle("broker-a", "8", &["0.9", "0.9", "0.9", "0.9", "0.9"]),
     ];
     assert_eq!(
-        found(&series),
+        find_periods(&series),
         [stall("broker-a", "13:10:00", "13:20:00"), stall("broker-d", "13:30:00", "13:40:00")]
     );
 }
@@ -46,17 +46,18 @@ fn consecutive_stalls_are_listed_per_broker() {
 /// before that.
 #[test]
 fn the_summary_bounds_the_end_of_a_stall_or_leaves_it_open() {
-    let said = |series: &[Series]| describe_stalls(&stalls(&Signal::ProcessorIdle, series, 600));
-    let moved_on = [
+    let describe =
+        |series: &[Series]| describe_stalls(&stalls(&Signal::ProcessorIdle, series, 600));
+    let consecutive = [
         idle("broker-a", "24", &["0.9", "0", "0", "0.9", "0.9"]),
         idle("broker-d", "24", &["0.9", "0.9", "0.9", "0.1", "0.08"]),
     ];
     assert_eq!(
-        said(&moved_on),
+        describe(&consecutive),
         "broker-a was blocked 10 Sep 13:10 to 13:20 (free at 13:30), then broker-d 13:30 to 13:40 or later."
     );
     assert_eq!(
-        said(&[idle("1", "24", &["0", "0", "0.9"])]),
+        describe(&[idle("1", "24", &["0", "0", "0.9"])]),
         "broker 1 was blocked 10 Sep 13:00 or earlier to 13:10 (free at 13:20)."
     );
 }
@@ -67,7 +68,7 @@ fn a_missing_sample_ends_a_stall_and_an_unknown_metric_has_none() {
     series.points.remove(2);
     let both =
         [stall("broker-a", "13:00:00", "13:10:00"), stall("broker-a", "13:30:00", "13:40:00")];
-    assert_eq!(found(std::slice::from_ref(&series)), both);
+    assert_eq!(find_periods(std::slice::from_ref(&series)), both);
     assert_eq!(stalls(&Signal::Other("x".into()), &[series], 600), []);
     assert_eq!(stalls(&Signal::ProcessorIdle, &[], 600), []);
 }

@@ -58,8 +58,8 @@ pub(super) fn blocks(state: &State) -> Vec<Block> {
     blocks.extend(table(["Milestone", "When, UTC", "After the onset", "Entry"], turns.collect()));
     blocks.extend(table(["Occurred, UTC", "What", "Evidence"], rows.collect()));
     if omitted > 0 {
-        let words = if omitted == 1 { "entry is" } else { "entries are" };
-        blocks.push(Block::Prose(Prose(format!("{omitted} more {words} on record."))));
+        let subject = if omitted == 1 { "entry is" } else { "entries are" };
+        blocks.push(Block::Prose(Prose(format!("{omitted} more {subject} on record."))));
     }
     blocks
 }

@@ -16,11 +16,11 @@ fn at(mins: i64) -> Micros {
 
 /// An entry imported from a result line. `whole` is false for a hand-picked line.
 fn imported(evidence: EvidenceId, line: u32, mins: i64, whole: bool) -> NewMoment {
-    let told = Provenance { whole, ..Provenance::default() };
+    let provenance = Provenance { whole, ..Provenance::default() };
     let occurred = Occurred::point(at(mins), Precision::Second);
     NewMoment {
         evidence: vec![(evidence, Some(line))],
-        told,
+        told: provenance,
         ..NewMoment::at(occurred, format!("Line {line}"))
     }
 }

@@ -518,11 +518,11 @@ fn a_feed_follows_the_latest_completed_rerun() {
     fixture.now = NOON.plus_secs(86_400);
     let other = fixture.run_query(Outcome::Value, "1");
     let first = fixture.run_query(Outcome::Value, "1");
-    let told = Provenance { whole: true, ..Provenance::default() };
+    let provenance = Provenance { whole: true, ..Provenance::default() };
     let alert = NewMoment {
         kind: MomentKind::Alert,
         evidence: vec![(first, Some(1))],
-        told,
+        told: provenance,
         ..moment(0, "Alert KafkaHandlersBusy firing")
     };
     let whole = NewMoment { evidence: vec![(other, None)], ..moment(1, "The answer as a whole") };

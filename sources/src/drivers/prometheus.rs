@@ -102,11 +102,11 @@ impl SourceDriver for PrometheusDriver {
             Ask::PromqlRange { text: text.clone(), step_secs: *step_secs, piece_secs: Some(piece) };
         let query = Query { ask, window: query.window };
         let count = query.pieces().len();
-        let words = format!(
+        let description = format!(
             "the whole window in {count} pieces of {}, one after the other, as one record",
             duration_text(piece)
         );
-        if count > MAX_PIECES { Vec::new() } else { vec![Offer { words, query }] }
+        if count > MAX_PIECES { Vec::new() } else { vec![Offer { words: description, query }] }
     }
 
     fn build_request(&self, query: &Query) -> Option<Request> {

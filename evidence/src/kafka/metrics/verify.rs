@@ -1,7 +1,7 @@
 //! Decides whether the leader counts in a Prometheus response add up to the whole cluster.
 
 use super::{Led, Origin, parse_count};
-use crate::kafka::brokers::by_name;
+use crate::kafka::brokers::compare_names;
 use crate::kafka::context::CLUSTER;
 use crate::kafka::roles::Role;
 use crate::kafka::{
@@ -98,7 +98,8 @@ impl Check<'_> {
         )
     }
 
-    /// Bridges a failed scrape with the broker's last value, and drops samples from before the window.
+    /// Bridges a failed scrape with the broker's last value, and drops samples from before the
+    /// window.
     fn select_samples(&self, brokers: &mut [Broker]) {
         for broker in brokers {
             broker.led = broker.led.or(self.count(Role::LastValue, &broker.id));
@@ -112,7 +113,8 @@ impl Check<'_> {
         }
     }
 
-    /// Checks the sum against the controller. If the newest samples alone account for every partition, the older ones are obsolete.
+    /// Checks the sum against the controller. If the newest samples alone account for every
+    /// partition, the older ones are obsolete.
     fn reconcile(&self, brokers: &mut [Broker], total: u64) -> Option<Shortfall> {
         if sum(brokers) == total {
             return None;
@@ -180,14 +182,15 @@ impl Check<'_> {
     }
 
     fn find_defect(&self) -> Option<Shortfall> {
-        let has_conflicts = self.response.doubled_at.contains(&self.at)
+        let has_conflicts = self.response.duplicate_times.contains(&self.at)
             || self.count(Role::Conflicts, CLUSTER) > Some(0);
         has_conflicts
             .then_some(Shortfall::ConflictingSeries)
             .or(self.response.is_partial.then_some(Shortfall::PartialResponse))
     }
 
-    /// Partitions that have a leader, according to the controller. With ZooKeeper, standby controllers report zero partitions.
+    /// Partitions that have a leader, according to the controller. With ZooKeeper, standby
+    /// controllers report zero partitions.
     fn controller_total(&self) -> Option<u64> {
         let partitions = self.cluster_count(Role::Partitions).filter(|count| *count > 0)?;
         Some(partitions.saturating_sub(self.cluster_count(Role::Offline).unwrap_or(0)))
@@ -201,7 +204,8 @@ impl Check<'_> {
         }
     }
 
-    /// A cluster-wide count. It does not apply to a selection of topics, nor when only standby controllers answered.
+    /// A cluster-wide count. It does not apply to a selection of topics, nor when only standby
+    /// controllers answered.
     fn cluster_count(&self, role: Role) -> Option<u64> {
         self.count(role, CLUSTER).filter(|_| {
             !self.response.omits_topics && self.count(Role::Partitions, CLUSTER) != Some(0)
@@ -240,7 +244,8 @@ fn discard_sample(broker: &mut Broker) {
     (broker.led, broker.out) = (None, Some(Out::DidNotReport));
 }
 
-/// Replaces pod and instance names with broker ids where they are known, so that a broker has one name on every chart.
+/// Replaces pod and instance names with broker ids where they are known, so that a broker has one
+/// name on every chart.
 fn use_broker_ids(mut distribution: Distribution, known: &KnownBrokers) -> Distribution {
     let samples = &mut distribution.coverage.samples;
     for broker in &mut distribution.counts.brokers {
@@ -251,6 +256,6 @@ fn use_broker_ids(mut distribution: Distribution, known: &KnownBrokers) -> Distr
             id.clone_into(&mut broker.id);
         }
     }
-    distribution.counts.brokers.sort_by(|one, other| by_name(&one.id, &other.id));
+    distribution.counts.brokers.sort_by(|one, other| compare_names(&one.id, &other.id));
     Distribution { counts: distribution.counts.named(known), ..distribution }
 }
