@@ -167,7 +167,7 @@ fn the_sign_in_page_has_a_plain_form() {
 
 #[test]
 fn a_join_link_asks_for_a_name_only() {
-    let html = page("cora", "/join/s3cret");
+    let html = page("", "/join/s3cret");
     let form = extract(&html, "<form method=\"post\" action=\"/rpc/join\"", "</form>");
     assert!(
         form.contains("value=\"s3cret\"") && form.matches("type=\"text\"").count() == 1,

@@ -47,6 +47,7 @@ static PAGES: LazyLock<Router> = LazyLock::new(|| {
 });
 
 /// Requests a page as `user` and returns the status and the HTML without hydration markers.
+/// An empty `user` is not signed in.
 pub fn get(user: &str, path: &str) -> (StatusCode, String) {
     // All tests share one runtime, as all requests do in the server.
     static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| Runtime::new().unwrap());
@@ -55,7 +56,11 @@ pub fn get(user: &str, path: &str) -> (StatusCode, String) {
 
 async fn fetch(user: &str, path: &str) -> (StatusCode, String) {
     let mut request = Request::get(path).body(Body::empty()).unwrap();
-    request.extensions_mut().insert(Session { me: Some(me(user)), only: None, zone: None });
+    request.extensions_mut().insert(Session {
+        me: (!user.is_empty()).then(|| me(user)),
+        only: None,
+        zone: None,
+    });
     let response = PAGES.clone().oneshot(request).await.unwrap();
     let status = response.status();
     let html =
