@@ -377,7 +377,7 @@ test("the HTML file holds the pinned charts and the effects of actions as vector
   // The last two are the timeline: all of it, and the day on which most happened.
   const figures = [...html.matchAll(/<figure>\s*<svg[\s\S]*?<figcaption>([\s\S]*?)<\/figcaption>/g)].map(([, caption]) => caption.replace(/<[^>]+>/g, "").split(" ")[0]);
   await context.close();
-  assert.deepEqual(figures.toSorted(), ["A-1", "A-2", "Circles", "E-55", "E-57", "E-91", "E-92", "The"]);
+  assert.deepEqual(figures.toSorted(), ["A-1", "A-2", "Circles", "Detail", "E-55", "E-57", "E-91", "E-92"]);
 });
 
 test("Markdown with charts is an archive whose text names its pictures, which have colours of their own", async () => {

@@ -32,7 +32,7 @@ test("prose by hand takes the place of the record, and its uncited number is an 
   await page.getByText("Summary", { exact: true }).last().click();
   await page.locator("details[open] textarea[name=text]").fill("It took 54 s.");
   await page.locator("details[open]").getByRole("button", { name: "Save" }).click();
-  await page.locator(".pm-doc").getByText("It took 54 s.").waitFor();
+  await page.locator(".pm-doc").getByText("It took 54 s.", { exact: true }).waitFor();
   await page.locator(".pm-lint").getByText(/states a number and cites nothing: "It took 54 s\."/).waitFor();
   assert.deepEqual(await findBarriers(page), []);
   await context.close();

@@ -86,7 +86,7 @@ test("a text that nothing holds, one that is too short, and a reason that repeat
     [{ text: "nothing holds this", why: "A name." }, "no event"],
     [{ text: "abc", why: "A name." }, "3 characters"],
     [{ text: "The password", why: "The password was in it." }, "repeats"],
-    [{ text: "", why: "A name." }, "nothing is named"],
+    [{ text: "", why: "A name." }, "no text or evidence"],
   ]) {
     await assert.rejects(room.ada.send("redact", { slug: room.slug, ...fields }), (error) => error.message.includes("422") && error.message.includes(words));
   }
