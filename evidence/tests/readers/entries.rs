@@ -142,7 +142,7 @@ fn an_alert_that_fires_is_open_until_the_post_that_resolves_it() {
     let post = |status: &str, ends: &str, broker: &str, fingerprint: &str| {
         format!(
             r#"{{"version": "4", "status": "{status}", "alerts": [{{"status": "{status}", "labels": {{"alertname": "QueueFull", "broker": "{broker}"}},
-            "annotations": {{"summary": "487 requests wait"}}, "startsAt": "2026-09-10T13:18:00Z", "endsAt": "{ends}", "fingerprint": "{print}"}}]}}"#
+            "annotations": {{"summary": "487 requests wait"}}, "startsAt": "2026-09-10T13:18:00Z", "endsAt": "{ends}", "fingerprint": "{fingerprint}"}}]}}"#
         )
     };
     let firing = parse_single(&post("firing", "0001-01-01T00:00:00Z", "A", "2d6c9d8e5f1a0b3c"));
