@@ -3,7 +3,6 @@
 pub mod arrival;
 pub mod asof;
 pub mod chip;
-pub(crate) mod deferred;
 pub mod draft;
 pub mod error;
 pub mod field;

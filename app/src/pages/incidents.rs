@@ -6,7 +6,6 @@ use crate::live::Live;
 use crate::panels::clock::PageClock;
 use crate::panels::top::{ThemeSwitch, WhoAmI};
 use crate::ui::arrival::arrive;
-use crate::ui::deferred::defer_view;
 use crate::ui::frame::page_error;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
@@ -42,7 +41,7 @@ pub fn IncidentsPage() -> impl IntoView {
         <Transition fallback=|| view! { <p class="page meta">"The list is on its way."</p> }>
             {move || Suspend::new(async move {
                 match list.await {
-                    Ok(page) => Either::Left(defer_view(move || view! { <List page only_open/> })),
+                    Ok(page) => Either::Left(view! { <List page only_open/> }),
                     Err(error) => Either::Right(page_error(error)),
                 }
             })}

@@ -4,7 +4,6 @@ use super::incidents::PlainTop;
 use crate::api::hypotheses::NoteHunch;
 use crate::api::read;
 use crate::live::Live;
-use crate::ui::deferred::defer_view;
 use crate::ui::error::FormError;
 use crate::ui::form::{CommandForm, CommandSeed};
 use crate::ui::frame::page_error;
@@ -41,7 +40,7 @@ pub fn SearchPage() -> impl IntoView {
             {move || Suspend::new(async move {
                 let (list, hits) = (list.await, hits.await);
                 match list {
-                    Ok(list) => Either::Left(defer_view(move || view! { <Found list hits text=text.get_untracked() into=into.get_untracked()/> })),
+                    Ok(list) => Either::Left(view! { <Found list hits text=text.get_untracked() into=into.get_untracked()/> }),
                     Err(error) => Either::Right(page_error(error)),
                 }
             })}

@@ -1,6 +1,5 @@
 //! The frame of every page of an incident: head, what needs the reader, connection, tabs; and the loading of the page itself.
 
-use super::deferred::defer_view;
 use super::error::ErrorPanel;
 use super::form::CommandSeed;
 use super::said::{Said, SaidOver};
@@ -109,7 +108,7 @@ where
             {move || Suspend::new(async move {
                 match page.await {
                     Ok(Page { frame, view }) => {
-                        Either::Left(defer_view(move || {
+                        Either::Left(made_once(move || {
                             let context = provide_page(frame);
                             let past = use_context::<Live>().unwrap_or_default().past;
                             view! {
@@ -131,6 +130,22 @@ where
             })}
         </Transition>
     }
+}
+
+/// Makes a page that waits for nothing more. Before a server writes what it waited for, it looks through all of it for more to wait for, and
+/// would make every part twice.
+#[cfg(feature = "ssr")]
+fn made_once<V: 'static>(
+    make: impl FnOnce() -> V + Send + 'static,
+) -> leptos::suspense::Unsuspend<V> {
+    let owner = Owner::current().unwrap_or_default();
+    leptos::suspense::Unsuspend::new(move || owner.with(make))
+}
+
+/// In a browser it is made once anyway.
+#[cfg(not(feature = "ssr"))]
+fn made_once<V>(make: impl FnOnce() -> V) -> V {
+    make()
 }
 
 /// Where the keys lead that write something, on pages without such a form of their own. For the keys alone: people find the pages by the

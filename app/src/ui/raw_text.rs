@@ -27,7 +27,9 @@ pub(crate) fn PageTitle(text: impl Fn() -> String + Send + Sync + 'static) -> im
     let text = if cfg!(feature = "ssr") {
         TextProp::from(escape(&untrack(text)))
     } else {
-        TextProp::from(text)
+        // `Title` keeps the closure of a rebuilt page, and calls it after that page is disposed.
+        let scope = StoredValue::new(());
+        TextProp::from(move || if scope.is_disposed() { "Inquest".to_owned() } else { text() })
     };
     view! { <Title text/> }
 }
