@@ -39,8 +39,11 @@ fn main() {
 fn build_assets() -> Result<(), Box<dyn std::error::Error>> {
     let mut cargo = Command::new(env::var("CARGO")?);
     cargo.args(["xtask", "site", "--release"]).current_dir("..");
-    // The outer build holds the lock on its own target folder.
-    cargo.env("CARGO_TARGET_DIR", PathBuf::from(env::var("OUT_DIR")?).join("site"));
+    // The outer build holds the lock on its own target folder. Each checkout gets a separate one,
+    // because Cargo assumes that sources in its git cache never change and would reuse old output.
+    let checkout = std::fs::canonicalize("..")?;
+    let folder = checkout.file_name().unwrap_or("site".as_ref());
+    cargo.env("CARGO_TARGET_DIR", PathBuf::from(env::var("OUT_DIR")?).join(folder));
     // These describe the native build and would override the settings of the wasm build.
     let native_settings = [
         "CARGO_CFG_",
