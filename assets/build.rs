@@ -22,6 +22,14 @@ fn main() {
     if env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some() {
         return;
     }
+    // Without this flag the server renders markup that the browser code cannot hydrate.
+    // `.cargo/config.toml` sets it, but `cargo install --git` does not read that file.
+    if env::var_os("CARGO_CFG_ERASE_COMPONENTS").is_none() {
+        eprintln!(
+            "A compiler flag is missing. Set RUSTFLAGS=--cfg=erase_components and try again."
+        );
+        std::process::exit(1);
+    }
     println!("cargo::rerun-if-env-changed={ASSETS_BUILT}");
     if env::var_os(ASSETS_BUILT).is_some() {
         println!("cargo::rerun-if-changed=../web/dist");
