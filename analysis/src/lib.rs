@@ -1,0 +1,1 @@
+//! Decodes and analyzes thread dumps, logs and command output.
