@@ -1,13 +1,67 @@
 //! Paths of release 0.1.0 that have moved. Inquest itself does not use them.
 
+mod accounts;
+mod actions;
+mod evidence;
+mod files;
+mod findings;
+mod hypotheses;
+mod incidents;
+mod items;
+mod kafka;
+mod layout;
+mod note;
+mod overview;
+mod post_mortem;
+mod query;
+mod questions;
+mod streams;
+mod timeline;
+
 pub mod root {
     pub use ::api::plan;
     #[cfg(feature = "ssr")]
     pub use ::charts;
+
+    pub mod pages {
+        pub use crate::compat::accounts::pages::*;
+        pub use crate::compat::hypotheses::pages::*;
+        pub use crate::compat::incidents::pages::*;
+        pub use crate::compat::items::pages::*;
+        pub use crate::compat::kafka::pages::*;
+        pub use crate::compat::layout::pages::*;
+        pub use crate::compat::overview::pages::*;
+        pub use crate::compat::post_mortem::pages::*;
+        pub use crate::compat::streams::pages::*;
+        pub use crate::compat::timeline::pages::*;
+    }
+
+    pub mod panels {
+        pub use crate::compat::actions::panels::*;
+        pub use crate::compat::evidence::panels::*;
+        pub use crate::compat::files::panels::*;
+        pub use crate::compat::findings::panels::*;
+        pub use crate::compat::hypotheses::panels::*;
+        pub use crate::compat::incidents::panels::*;
+        pub use crate::compat::items::panels::*;
+        pub use crate::compat::kafka::panels::*;
+        pub use crate::compat::layout::panels::*;
+        pub use crate::compat::note::panels::*;
+        pub use crate::compat::overview::panels::*;
+        pub use crate::compat::post_mortem::panels::*;
+        pub use crate::compat::query::panels::*;
+        pub use crate::compat::questions::panels::*;
+        pub use crate::compat::streams::panels::*;
+        pub use crate::compat::timeline::panels::*;
+    }
 }
 
 pub mod api {
     #[cfg(feature = "ssr")]
     pub use ::api::backend;
     pub use ::api::{error, records};
+}
+
+pub mod ui {
+    pub use crate::compat::layout::ui::*;
 }

@@ -8,11 +8,12 @@
 
 pub mod api;
 mod compat;
+mod features;
 pub mod format;
 pub mod glue;
+mod layout;
 pub mod live;
-pub mod pages;
-pub mod panels;
+pub mod routes;
 #[cfg(feature = "ssr")]
 pub mod shell;
 pub mod ui;
@@ -20,18 +21,17 @@ pub mod ui;
 #[doc(hidden)]
 pub use compat::root::*;
 
+use features::accounts::sign_in::SignInPage;
+use features::overview::page::WarRoomPage;
+use layout::shortcuts::Keys;
 use leptos::prelude::*;
 use leptos_meta::provide_meta_context;
 use leptos_router::components::{Route, Router, Routes};
 use leptos_router::{Lazy, SsrMode, path};
 use live::Live;
-use pages::late;
-use pages::sign_in::SignInPage;
-use pages::war_room::WarRoomPage;
-use ui::arrival::provide_arrival;
 use ui::chip::OpenPreview;
 use ui::error::NoSuchPage;
-use ui::keys::Keys;
+use ui::focus::provide_arrival;
 
 /// The root component.
 #[component]
@@ -47,21 +47,21 @@ pub fn App() -> impl IntoView {
                 "Skip to the content"
             </a>
             <Routes fallback=|| view! { <NoSuchPage/> }>
-                <Route path=path!("/") view={Lazy::<late::Incidents>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/new") view={Lazy::<late::NewIncident>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/search") view={Lazy::<late::Search>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/") view={Lazy::<routes::Incidents>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/new") view={Lazy::<routes::NewIncident>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/search") view={Lazy::<routes::Search>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/sign-in") view=SignInPage ssr=SsrMode::Async/>
-                <Route path=path!("/join/:secret") view={Lazy::<late::Join>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/setup/:secret") view={Lazy::<late::Setup>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/join/:secret") view={Lazy::<routes::Join>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/setup/:secret") view={Lazy::<routes::Setup>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug") view=WarRoomPage ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/s/:stream") view={Lazy::<late::Stream>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/hypotheses") view={Lazy::<late::Hypotheses>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/post-mortem") view={Lazy::<late::PostMortem>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/timeline") view={Lazy::<late::Timeline>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/leadership") view={Lazy::<late::Leadership>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/queue-map") view={Lazy::<late::QueueMap>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/brief") view={Lazy::<late::Brief>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/:id") view={Lazy::<late::Thing>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/s/:stream") view={Lazy::<routes::Stream>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/hypotheses") view={Lazy::<routes::Hypotheses>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/post-mortem") view={Lazy::<routes::PostMortem>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/timeline") view={Lazy::<routes::Timeline>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/leadership") view={Lazy::<routes::Leadership>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/queue-map") view={Lazy::<routes::QueueMap>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/brief") view={Lazy::<routes::Brief>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/:id") view={Lazy::<routes::Thing>::new()} ssr=SsrMode::Async/>
             </Routes>
             <Keys/>
         </Router>

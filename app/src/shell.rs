@@ -1,7 +1,7 @@
 //! The HTML document around the app, and its content security policy.
 
 use crate::App;
-use crate::pages::late::Parts;
+use crate::routes::Parts;
 use api::backend::find_cookie;
 use leptos::config::LeptosOptions;
 use leptos::nonce::use_nonce;

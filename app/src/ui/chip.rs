@@ -1,7 +1,7 @@
 //! An id in a text or a row: a link to its permanent page, with a preview under the pointer or the focus.
 
-use super::outcome::OutcomeBadge;
-use super::time::{Form, TimeOf};
+use crate::ui::outcome::OutcomeBadge;
+use crate::ui::time::{Form, TimeOf};
 use ledger::id::{AnyId, Slug};
 use ledger::view::chip::{Chip as Preview, Chips, ItemStatus};
 use leptos::prelude::*;

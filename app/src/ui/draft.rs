@@ -1,7 +1,7 @@
 //! A text field whose text survives a reload and a lost connection: it is kept on this device until the server has it.
 
-use super::raw_text::TextArea;
 use crate::glue::storage;
+use crate::ui::raw_text::TextArea;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::HtmlTextAreaElement;

@@ -1,6 +1,6 @@
 //! What could not be done: what was attempted, why it failed, what to do next. Beside the form or in the place of the panel.
 
-use super::frame::page_error;
+use crate::layout::frame::page_error;
 use api::error::ApiError;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;

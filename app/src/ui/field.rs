@@ -1,7 +1,7 @@
 //! Fields that several forms have.
 
-use super::raw_text::TextArea;
 use crate::glue;
+use crate::ui::raw_text::TextArea;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 

@@ -1,10 +1,10 @@
 //! Forms that carry out commands. They work before the browser's code has loaded; afterwards they stay on the page.
 
-use super::error::FormError;
-use super::keys::close_fold;
-use super::said::{Said, button_words};
-use super::sending::Sending;
 use crate::glue::{keep_typed, mark_quoted};
+use crate::layout::shortcuts::close_fold;
+use crate::ui::error::FormError;
+use crate::ui::submission::Sending;
+use crate::ui::toast::{Said, button_words};
 use api::error::ApiError;
 use api::records::{JoinLink, QueueMapSubmission, RunStarted, UploadToken};
 use ledger::command::CommandResult;

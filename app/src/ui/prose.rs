@@ -1,6 +1,6 @@
 //! Texts that people wrote: the note's small grammar, with ids as chips.
 
-use super::chip::Chip;
+use crate::ui::chip::Chip;
 use ledger::id::AnyId;
 use ledger::text::{Block, Inline, Prose as Text};
 use ledger::view::chip::Chips;

@@ -1,6 +1,6 @@
 //! Serves the embedded web assets. Their URLs contain the build ID, so they can be cached forever.
 
-use app::pages::late::Parts;
+use app::routes::Parts;
 use assets::{EmbeddedFile, Site};
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};

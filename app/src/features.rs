@@ -1,0 +1,18 @@
+//! One module per feature, each with its pages.
+
+pub(crate) mod accounts;
+pub(crate) mod actions;
+pub(crate) mod evidence;
+pub(crate) mod files;
+pub(crate) mod findings;
+pub(crate) mod hypotheses;
+pub(crate) mod incidents;
+pub(crate) mod items;
+pub(crate) mod kafka;
+pub(crate) mod note;
+pub(crate) mod overview;
+pub(crate) mod post_mortem;
+pub(crate) mod query;
+pub(crate) mod questions;
+pub(crate) mod streams;
+pub(crate) mod timeline;

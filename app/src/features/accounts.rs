@@ -1,0 +1,5 @@
+//! Signing in and managing accounts.
+
+pub(crate) mod join;
+pub(crate) mod setup;
+pub(crate) mod sign_in;

@@ -1,0 +1,4 @@
+//! Production changes and their effects.
+
+pub(crate) mod effect;
+pub(crate) mod list;

@@ -1,0 +1,4 @@
+//! Uploading and viewing files.
+
+pub(crate) mod screenshot;
+pub(crate) mod upload;

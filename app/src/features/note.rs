@@ -1,0 +1,4 @@
+//! The running note.
+
+pub(crate) mod list;
+pub(crate) mod paragraph;

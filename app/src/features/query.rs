@@ -1,0 +1,9 @@
+//! Writing and running queries.
+
+pub(crate) mod editor;
+pub(crate) mod fields;
+pub(crate) mod history;
+pub(crate) mod paste;
+pub(crate) mod pending;
+pub(crate) mod prepared;
+pub(crate) mod refusal;

@@ -1,0 +1,5 @@
+//! Questions to streams.
+
+pub(crate) mod forms;
+pub(crate) mod list;
+pub(crate) mod row;
