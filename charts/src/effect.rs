@@ -158,8 +158,9 @@ fn band(line: &Value, window: Window) -> Option<Value> {
 fn areas(effect: &EffectChart<'_>, greatest: f64) -> Vec<Value> {
     let area =
         |axis: &str, [from, to]: [Value; 2], (name, position): (&str, Value), opacity: f64| {
-            let label = json!({ "show": true, "color": "var(--ink-2)", "position": position });
-            let style = json!({ "color": "var(--hatch)", "opacity": opacity });
+            let label =
+                json!({ "show": true, "color": "var(--text-secondary)", "position": position });
+            let style = json!({ "color": "var(--neutral-fill)", "opacity": opacity });
             json!([{ "name": name, axis: from, "itemStyle": style, "label": label }, { axis: to }])
         };
     let noise = effect.noise.map(|(low, high)| {

@@ -16,7 +16,7 @@ pub fn distribution_json(distribution: &Distribution) -> Option<String> {
         |broker: &Broker| DataPoint::from(CompositeValue::from(broker.led.map(|led| led as f64)));
     // The axis is inverted, so a label at the line's end would overlap the tick labels.
     let above = Label::new().position(LabelPosition::Start);
-    let dashed = LineStyle::new().color("var(--ink-2)").type_(LineStyleType::Dashed);
+    let dashed = LineStyle::new().color("var(--text-secondary)").type_(LineStyleType::Dashed);
     let mut bars = Bar::new()
         .name("partitions led")
         .item_style(ItemStyle::new().color(colour(0)))

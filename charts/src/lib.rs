@@ -146,7 +146,7 @@ fn to_option(chart: &Chart, description: &str) -> Option<Value> {
         for axis in axes.iter_mut().filter_map(Value::as_object_mut) {
             axis.insert(
                 "axisLine".to_owned(),
-                json!({ "lineStyle": { "color": "var(--rule-2)" } }),
+                json!({ "lineStyle": { "color": "var(--border-input)" } }),
             );
             // Time labels would overlap on narrow screens.
             if let Some(label) = axis.get_mut("axisLabel").and_then(Value::as_object_mut) {
@@ -185,15 +185,15 @@ fn single_grid_chart() -> Chart {
 fn axis(name: &str) -> Axis {
     Axis::new()
         .name(name)
-        .name_text_style(TextStyle::new().color("var(--ink-2)"))
-        .axis_label(AxisLabel::new().color("var(--ink-2)"))
-        .split_line(SplitLine::new().line_style(LineStyle::new().color("var(--rule)")))
+        .name_text_style(TextStyle::new().color("var(--text-secondary)"))
+        .axis_label(AxisLabel::new().color("var(--text-secondary)"))
+        .split_line(SplitLine::new().line_style(LineStyle::new().color("var(--border)")))
 }
 
 /// The title is left-aligned so that a long one is not clipped.
 fn left_axis(name: &str) -> Axis {
     axis(name)
-        .name_text_style(TextStyle::new().color("var(--ink-2)").align("left"))
+        .name_text_style(TextStyle::new().color("var(--text-secondary)").align("left"))
         .type_(AxisType::Value)
 }
 
@@ -259,7 +259,7 @@ impl Omissions {
 
 /// A labelled vertical line.
 fn mark_line(name: &str, at: impl Into<CompositeValue>, stroke: LineStyle) -> MarkLine {
-    let label = Label::new().show(true).formatter(name).color("var(--ink-2)");
+    let label = Label::new().show(true).formatter(name).color("var(--text-secondary)");
     let data = MarkLineData::new().name(name).x_axis(at).label(label);
     MarkLine::new()
         .silent(true)

@@ -80,7 +80,7 @@ pub(super) fn legend(left: i32) -> Legend {
         .top(0)
         .right(0)
         .left(left)
-        .text_style(TextStyle::new().color("var(--ink-2)"));
+        .text_style(TextStyle::new().color("var(--text-secondary)"));
     // Wide enough for a dash pattern, and without a symbol that would cover it.
     names.item_width(36).item_style(ItemStyle::new().opacity(0))
 }

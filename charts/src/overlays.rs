@@ -52,7 +52,8 @@ pub(super) fn hatch_gaps(
 pub(super) fn hatch(option: &mut Value, intervals: Vec<(&str, Window)>) {
     let area = |(name, window): (&str, Window)| {
         let style = json!({ "color": "hatch" });
-        let label = json!({ "show": true, "color": "var(--ink-2)", "position": "insideTop" });
+        let label =
+            json!({ "show": true, "color": "var(--text-secondary)", "position": "insideTop" });
         json!([{ "name": name, "xAxis": window.start.millis(), "itemStyle": style, "label": label }, { "xAxis": window.end.millis() }])
     };
     push(option, "markArea", json!({ "silent": true }), intervals.into_iter().map(area).collect());

@@ -57,12 +57,13 @@ pub fn ranking_json(
         .iter()
         .map(|row| coloured_bar(row, row.value.map(|value| (value * 100.0).round() / 100.0), 1));
     let bar = |name: &str, index: usize| {
-        let label = Label::new().show(true).position(LabelPosition::Right).color("var(--ink-2)");
+        let label =
+            Label::new().show(true).position(LabelPosition::Right).color("var(--text-secondary)");
         Bar::new().name(name).item_style(ItemStyle::new().color(colour(index))).label(label)
     };
     let mut first = bar("partitions led", 0).data(led.collect());
     if let Some(balanced) = balanced {
-        let dashed = LineStyle::new().color("var(--ink-2)").type_(LineStyleType::Dashed);
+        let dashed = LineStyle::new().color("var(--text-secondary)").type_(LineStyleType::Dashed);
         let above = Label::new().position(LabelPosition::Start);
         first = first.mark_line(
             mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above),
@@ -158,8 +159,8 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
             Line::new()
                 .name("balanced")
                 .show_symbol(false)
-                .line_style(thin("var(--ink-3)", LineStyleType::Dashed))
-                .item_style(ItemStyle::new().color("var(--ink-3)"))
+                .line_style(thin("var(--text-muted)", LineStyleType::Dashed))
+                .item_style(ItemStyle::new().color("var(--text-muted)"))
                 .data(balanced),
         )
         .color(COLOURS.to_vec());
@@ -183,8 +184,8 @@ pub fn broker_json(broker: &BrokerChart<'_>) -> Option<String> {
 /// single sample visible.
 fn stall_area(stall: &Stall, time_range: Window) -> Value {
     let (colour, opacity) = match stall.judgement {
-        Judgement::Blocked => ("var(--stop-fill)", 0.45),
-        Judgement::Elevated | Judgement::Clean => ("var(--warn-fill)", 0.2),
+        Judgement::Blocked => ("var(--danger-fill)", 0.45),
+        Judgement::Elevated | Judgement::Clean => ("var(--warning-fill)", 0.2),
     };
     let padding = (time_range.end.0 - time_range.start.0) / 200;
     let at = |time: Micros| time.clamp(time_range.start, time_range.end).millis();

@@ -452,7 +452,7 @@ fn rankings_share_an_order_and_show_state_by_label_and_colour() {
     let row =
         |name: &str, led, value, paint| RankingRow { name: name.to_owned(), led, value, paint };
     let rows = [
-        row("a, blocked", Some(864), Some(83.996), Some("var(--stop)")),
+        row("a, blocked", Some(864), Some(83.996), Some("var(--danger)")),
         row("h", Some(77), None, None),
         row("i", None, None, None),
     ];
@@ -468,7 +468,7 @@ fn rankings_share_an_order_and_show_state_by_label_and_colour() {
     };
     assert_eq!(values(0), [json!(864.0), json!(77.0), Value::Null]);
     assert_eq!(values(1), [json!(84.0), Value::Null, Value::Null]);
-    assert_eq!(option["series"][0]["data"][0]["itemStyle"]["color"], "var(--stop)");
+    assert_eq!(option["series"][0]["data"][0]["itemStyle"]["color"], "var(--danger)");
     assert_eq!(option["xAxis"][1]["name"], "local time (ms)");
     assert_eq!(option["aria"]["label"]["description"], "in words");
 }
@@ -636,7 +636,7 @@ fn bar_captions_show_the_applied_window_and_omitted_values() {
 
 /// Protanopia and deuteranopia by Machado, Oliveira and Fernandes 2009, distances by CIE 1976.
 #[test]
-fn the_first_eight_colours_differ_under_red_green_colour_blindness() {
+fn the_ten_colours_differ_under_red_green_colour_blindness() {
     const NO_RED: [[f64; 3]; 3] = [
         [0.152_286, 1.052_583, -0.204_868],
         [0.114_503, 0.786_281, 0.099_216],
@@ -673,7 +673,7 @@ fn the_first_eight_colours_differ_under_red_green_colour_blindness() {
     };
     let tokens = include_str!("../../style/tokens.css");
     for theme in [0, 1] {
-        let colours: Vec<&str> = (1..=8)
+        let colours: Vec<&str> = (1..=10)
             .map(|number| {
                 tokens.split(&format!("--series-{number}: light-dark(")).nth(1).unwrap()[..16]
                     .split(", ")

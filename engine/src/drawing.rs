@@ -212,7 +212,7 @@ pub fn to_themed_svg(drawing: &str) -> String {
     let Some(end) = drawing.find('>') else { return drawing.to_owned() };
     let (open, rest) = drawing.split_at(end + 1);
     // CDATA, because a comment in the style sheet contains a tag.
-    format!("{open}<style><![CDATA[{TOKENS}svg {{ background: var(--paper); }}]]></style>{rest}")
+    format!("{open}<style><![CDATA[{TOKENS}svg {{ background: var(--surface); }}]]></style>{rest}")
 }
 
 /// Adds a description and attribution below a chart, for use outside its page.
@@ -244,7 +244,7 @@ pub fn add_title_and_caption(
         for line in texts.iter().flat_map(|text| wrap_text(text, width / char_width)) {
             y += LINE_HEIGHT;
             let attributes = format!(
-                "font-size=\"12\" font-weight=\"{weight}\" font-family=\"sans-serif\" fill=\"var(--ink)\""
+                "font-size=\"12\" font-weight=\"{weight}\" font-family=\"sans-serif\" fill=\"var(--text)\""
             );
             markup.push_str(&format!(
                 "<text x=\"8\" y=\"{y}\" {attributes}>{}</text>",
@@ -260,7 +260,7 @@ pub fn add_title_and_caption(
     let drawing = drawing.replacen("<svg ", &format!("<svg y=\"{top}\" "), 1);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{total_height}\" viewBox=\"0 0 {width} {total_height}\">\
-        <rect width=\"100%\" height=\"100%\" fill=\"var(--paper)\"/>{above}{drawing}{below}</svg>"
+        <rect width=\"100%\" height=\"100%\" fill=\"var(--surface)\"/>{above}{drawing}{below}</svg>"
     )
 }
 
@@ -292,7 +292,7 @@ pub fn to_standalone_svg(drawing: &str) -> String {
             rest = named;
             break;
         };
-        out.push_str(find_light_colour(name).unwrap_or(if name == "--sans" {
+        out.push_str(find_light_colour(name).unwrap_or(if name == "--font-sans" {
             "sans-serif"
         } else {
             "#000000"
@@ -303,7 +303,7 @@ pub fn to_standalone_svg(drawing: &str) -> String {
     out
 }
 
-/// For example, `--ink: light-dark(#14181a, #e3e6e4);` gives `#14181a`.
+/// For example, `--text: light-dark(#171a21, #e9ebef);` gives `#171a21`.
 fn find_light_colour(name: &str) -> Option<&'static str> {
     TOKENS.lines().find_map(|line| {
         let value = line.trim().strip_prefix(name)?.strip_prefix(": light-dark(")?;
@@ -360,7 +360,7 @@ mod tests {
         let file = to_standalone_svg(
             &ChartRenderer::default().draw(OPTION.to_owned(), Size::WIDE).await.unwrap(),
         );
-        assert!(file.contains("#1d4380") && !file.contains("var("), "{file}");
+        assert!(file.contains("#3563e0") && !file.contains("var("), "{file}");
     }
 
     #[tokio::test]

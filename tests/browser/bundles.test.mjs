@@ -18,28 +18,28 @@ const option = {
   aria: { enabled: true },
   grid: { left: 48, right: 16, top: 16, bottom: 28 },
   tooltip: { trigger: "axis" },
-  xAxis: { type: "time", axisLine: { lineStyle: { color: "var(--rule-2)" } }, axisLabel: { color: "var(--ink-2)" } },
-  yAxis: { type: "value", splitLine: { lineStyle: { color: "var(--rule)" } }, axisLabel: { color: "var(--ink-2)" } },
+  xAxis: { type: "time", axisLine: { lineStyle: { color: "var(--border-input)" } }, axisLabel: { color: "var(--text-secondary)" } },
+  yAxis: { type: "value", splitLine: { lineStyle: { color: "var(--border)" } }, axisLabel: { color: "var(--text-secondary)" } },
   series: [
     {
       name: "idle",
       type: "line",
       lineStyle: { color: "var(--series-1)", width: 2 },
       itemStyle: { color: "var(--series-1)" },
-      areaStyle: { color: "var(--accent-wash)" },
+      areaStyle: { color: "var(--accent-bg)" },
       markArea: {
-        itemStyle: { color: "var(--paper-3)" },
+        itemStyle: { color: "var(--surface-muted)" },
         data: [[{ xAxis: start_ms + 18 * minute_ms }, { xAxis: start_ms + 40 * minute_ms }]],
       },
       markLine: {
         symbol: "none",
-        lineStyle: { color: "var(--ink)", type: "dashed" },
-        label: { color: "var(--ink)" },
+        lineStyle: { color: "var(--text)", type: "dashed" },
+        label: { color: "var(--text)" },
         data: [{ yAxis: 0.3 }],
       },
       data: Array.from({ length: 61 }, (_, index) => [start_ms + index * minute_ms, index < 18 || index > 40 ? 0.7 : 0]),
     },
-    { name: "errors", type: "bar", itemStyle: { color: "var(--stop-fill)" }, data: [[start_ms + 20 * minute_ms, 0.5]] },
+    { name: "errors", type: "bar", itemStyle: { color: "var(--danger-fill)" }, data: [[start_ms + 20 * minute_ms, 0.5]] },
   ],
 };
 
@@ -229,7 +229,7 @@ test("a mark under the pointer keeps its colour", () =>
     await page.locator("#chart").hover({ position: { x: 600, y: 150 } });
     await page.locator("#chart").getByText("idle").first().waitFor();
     const after = await coloursOf(page);
-    for (const colour of ["var(--series-1)", "var(--stop-fill)"]) assert.ok(after.has(await resolve(page, colour)), colour);
+    for (const colour of ["var(--series-1)", "var(--danger-fill)"]) assert.ok(after.has(await resolve(page, colour)), colour);
     assert.ok(before.has("rgb(0, 0, 0)") || !after.has("rgb(0, 0, 0)"), "no mark turned black");
   }));
 

@@ -28,7 +28,7 @@ function readDrawing(root, overTime) {
     if (!(value > axes.at(-1)?.at(-1).value)) axes.push([]);
     axes.at(-1).push({ value, at: numbers(text.getAttribute("transform"))[overTime ? 1 : 0] });
   }
-  const across = [...root.querySelectorAll('path[stroke="var(--rule)"]')].flatMap((path) => numbers(path.getAttribute("d")).filter((_, n) => n % 2 === 0));
+  const across = [...root.querySelectorAll('path[stroke="var(--border)"]')].flatMap((path) => numbers(path.getAttribute("d")).filter((_, n) => n % 2 === 0));
   const [left, right] = [Math.min(...across), Math.max(...across)];
   const colour = /\(--(series-\d+|stop|warn)\)/;
   const shapes = [...root.querySelectorAll("path:not([transform]), polygon")].filter((path) => colour.test(path.getAttribute("stroke")) || colour.test(path.getAttribute("fill")));
@@ -267,7 +267,7 @@ test("the cursor of one chart is a line at the same time on the others, which ha
   await charts[0].focus();
   await page.keyboard.press("ArrowRight");
   // Nothing else in these charts has this colour.
-  const line = 'path[stroke="var(--ink-2)"]';
+  const line = 'path[stroke="var(--text-secondary)"]';
   for (const chart of charts) await chart.locator(line).waitFor({ state: "attached" });
   const read = (host, line) => ({ line: host.querySelector(line).getAttribute("d"), tip: host.textContent.includes("2026-09-10 12:00:00") });
   const [used, other] = await Promise.all(charts.map((chart) => chart.evaluate(read, line)));

@@ -12,7 +12,7 @@ import { withDefaults } from "./echarts.js";
 globalThis.draw = (option, width, height) => {
   const chart = init(null, null, { renderer: "svg", ssr: true, width, height });
   try {
-    chart.setOption(withDefaults(JSON.parse(option), "var(--sans)"));
+    chart.setOption(withDefaults(JSON.parse(option), "var(--font-sans)"));
     // Without the rules for pointers: they would need a style element of their own.
     return chart.getZr().painter.renderToString({ useViewBox: true, cssEmphasis: false, cssAnimation: false });
   } finally {

@@ -37,17 +37,17 @@ export function withDefaults(option, fontFamily) {
     animation: false,
     ...option,
     useUTC: true, // Every time on a page is UTC, whatever the reader's clock says.
-    textStyle: { fontSize: 12, color: "var(--ink-2)", ...option.textStyle, fontFamily },
+    textStyle: { fontSize: 12, color: "var(--text-secondary)", ...option.textStyle, fontFamily },
     tooltip: {
       confine: true,
-      backgroundColor: "var(--paper)",
-      borderColor: "var(--rule-2)",
+      backgroundColor: "var(--surface)",
+      borderColor: "var(--border-input)",
       borderRadius: 2,
       // Of many lines those that find no room are the lowest.
       order: series.length > 12 ? "valueDesc" : "seriesAsc",
       extraCssText: "box-shadow: none; max-height: 20rem; overflow: hidden",
-      textStyle: { color: "var(--ink)", fontSize: 12 },
-      axisPointer: { lineStyle: { color: "var(--ink-2)", type: "solid" } },
+      textStyle: { color: "var(--text)", fontSize: 12 },
+      axisPointer: { lineStyle: { color: "var(--text-secondary)", type: "solid" } },
       ...option.tooltip,
     },
     series: series.map(withHatches).map(withPlainEmphasis),
@@ -56,7 +56,7 @@ export function withDefaults(option, fontFamily) {
 
 /** The texture of "nothing was there to read", by the name `hatch`. */
 const hatch = {
-  svgElement: { tag: "path", key: "hatch", attrs: { d: "M0 6L6 0", stroke: "var(--hatch)", "stroke-width": 1 } },
+  svgElement: { tag: "path", key: "hatch", attrs: { d: "M0 6L6 0", stroke: "var(--neutral-fill)", "stroke-width": 1 } },
   svgWidth: 6,
   svgHeight: 6,
 };

@@ -153,8 +153,8 @@ impl RankedRow {
 
     pub fn colour(&self) -> Option<&'static str> {
         match self.condition? {
-            Condition::Blocked => Some("var(--stop)"),
-            Condition::Elevated => Some("var(--warn)"),
+            Condition::Blocked => Some("var(--danger)"),
+            Condition::Elevated => Some("var(--warning)"),
             _ => None,
         }
     }

@@ -19,7 +19,7 @@ pub struct Links<'a> {
 
 pub const LEGEND: &str = "Circles and bars: what happened. Arrow: still going on. Line between two ends: some time in between. Squares: changes. Triangles: alerts. Diamonds with a dotted line: what people did.";
 
-const TEXT_STYLE: &str = "fill=\"var(--ink)\" stroke=\"none\"";
+const TEXT_STYLE: &str = "fill=\"var(--text)\" stroke=\"none\"";
 /// The longest text of an item, in characters.
 const MAX_TEXT_CHARS: usize = 120;
 /// In pixels, like all sizes below. Keeps click targets far enough apart.
@@ -51,7 +51,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let _ = write!(
         out,
         "<svg class=\"tl\" data-axis=\"{} {} {LEFT_MARGIN} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
-         font-size=\"12\" fill=\"var(--paper)\" stroke=\"var(--ink)\">",
+         font-size=\"12\" fill=\"var(--surface)\" stroke=\"var(--text)\">",
         layout.window.start.millis(),
         layout.window.end.millis(),
         LEFT_MARGIN + layout.width,
@@ -92,7 +92,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     }
     let _ = write!(
         out,
-        "<path d=\"{rules}\" stroke=\"var(--rule)\"/><g fill=\"var(--ink-2)\" stroke=\"none\" text-anchor=\"middle\">{times}</g>"
+        "<path d=\"{rules}\" stroke=\"var(--border)\"/><g fill=\"var(--text-secondary)\" stroke=\"none\" text-anchor=\"middle\">{times}</g>"
     );
     if let Some(zone) = links.zone {
         write_local_ticks(&mut out, layout, zone);
@@ -116,7 +116,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
 fn write_local_ticks(out: &mut String, layout: &Layout, zone: &Zone) {
     let mut last_day = layout.ticks.first().map(|tick| tick.at.day()).unwrap_or_default();
     let mut last_offset = String::new();
-    out.push_str("<g fill=\"var(--ink-3)\" stroke=\"none\" text-anchor=\"middle\">");
+    out.push_str("<g fill=\"var(--text-muted)\" stroke=\"none\" text-anchor=\"middle\">");
     for tick in &layout.ticks {
         let local = zone.to_local(tick.at);
         let (day, offset) = (local.day(), zone.offset(tick.at));
@@ -169,7 +169,7 @@ fn draw(
     // Actions and changes get a line across all lanes for comparison with other entries.
     let guide_color = match first.kind {
         Kind::Action => Some("var(--accent)"),
-        Kind::Change => Some("var(--ink-2)"),
+        Kind::Change => Some("var(--text-secondary)"),
         Kind::Moment | Kind::Alert | Kind::Retraction => None,
     };
     if let Some(stroke) = guide_color {
@@ -218,7 +218,7 @@ fn draw(
         // The exact time is unknown, so draw its range.
         let _ = write!(
             out,
-            "<path d=\"M{x:.1} {:.1}v12m0 -6h{:.1}m0 -6v12\" fill=\"none\" stroke=\"var(--ink)\" stroke-width=\"1.5\"{dashed}/>",
+            "<path d=\"M{x:.1} {:.1}v12m0 -6h{:.1}m0 -6v12\" fill=\"none\" stroke=\"var(--text)\" stroke-width=\"1.5\"{dashed}/>",
             middle - 6.0,
             mark.width
         );
@@ -226,13 +226,13 @@ fn draw(
         let (top, width) = (middle - BAR_HEIGHT / 2.0, mark.width);
         let _ = write!(
             out,
-            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{BAR_HEIGHT}\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"{dashed}/>"
+            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{BAR_HEIGHT}\" fill=\"var(--surface-muted)\" stroke=\"var(--text-secondary)\"{dashed}/>"
         );
         if first.open {
             // An arrowhead marks an ongoing span.
             let _ = write!(
                 out,
-                "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--paper-3)\" stroke=\"var(--ink-2)\"/>",
+                "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--surface-muted)\" stroke=\"var(--text-secondary)\"/>",
                 x + width
             );
         }
@@ -254,11 +254,11 @@ fn draw(
         }
     } else {
         let (fill, stroke) = match (first.kind, first.fallen) {
-            (_, true) => ("var(--paper)", "var(--stop)"),
-            (Kind::Moment | Kind::Change, _) => ("var(--ink)", "var(--ink)"),
-            (Kind::Alert, _) => ("var(--warn-fill)", "var(--ink)"),
+            (_, true) => ("var(--surface)", "var(--danger)"),
+            (Kind::Moment | Kind::Change, _) => ("var(--text)", "var(--text)"),
+            (Kind::Alert, _) => ("var(--warning-fill)", "var(--text)"),
             (Kind::Action, _) => ("var(--accent)", "var(--accent)"),
-            (Kind::Retraction, _) => ("var(--paper)", "var(--stop)"),
+            (Kind::Retraction, _) => ("var(--surface)", "var(--danger)"),
         };
         let shape = match first.kind {
             Kind::Moment => format!("<circle cx=\"{x:.1}\" cy=\"{middle:.1}\" r=\"5.5\""),
@@ -279,7 +279,7 @@ fn draw(
         if first.precision == Precision::About {
             let _ = write!(
                 out,
-                "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--ink-2)\" stroke-dasharray=\"2 2\"/>",
+                "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--text-secondary)\" stroke-dasharray=\"2 2\"/>",
                 x - 12.0,
                 middle + 9.0
             );
