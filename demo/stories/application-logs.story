@@ -1,4 +1,4 @@
-# Application logs: the owner of the stream that asks the publisher's log store, which is under load: one narrow query at a time.
+# The publisher's log store is overloaded, so this stream runs one narrow query at a time.
 application-logs asks app-logs by demo-application-logs
 
 2026-09-10T07:36:00Z join
@@ -49,8 +49,8 @@ application-logs asks app-logs by demo-application-logs
     lucene event:batch_failed AND NOT duration_ms:120000
 
 2026-09-10T08:03:00Z finding F-2 answers Q-1 on E-4 E-7 E-9
-    Every failed batch takes exactly its budget: 120,000 ms on 5 September, 240,000 ms on 9 September, since the budget was raised on
-    the 8th. On the 5th not one takes anything else.
+    Every failed batch hits its timeout exactly: 120 s at first, and 240 s since it was raised on 8
+    September.
 
 2026-09-10T08:04:00Z take Q-2
 
@@ -68,7 +68,7 @@ application-logs asks app-logs by demo-application-logs
       "aggs": {"datacenter": {"terms": {"field": "datacenter"}, "aggs": {"failed": {"sum": {"field": "count"}}}}}}
 
 2026-09-10T08:13:00Z finding F-5 answers Q-2 on E-11 E-14
-    All failures come from one data centre, dc-1, and they begin at 17:46 on 2 September.
+    Failures began on 2 September at 17:46, all in dc-1.
 
 2026-09-10T08:16:00Z run E-15
     from 2026-09-05T07:00:00Z to 2026-09-05T09:00:00Z
@@ -107,12 +107,12 @@ application-logs asks app-logs by demo-application-logs
     lucene event:batch_failed
 
 2026-09-10T16:55:00Z finding F-23 answers Q-19 on E-80 E-81 E-24 observed no
-    For 75 minutes after A was free, 22,500 batches still failed at exactly 240 seconds without an error of Kafka, the last one at
-    16:48. The timer of the publisher cancels the wait, not the produce, and sends the whole batch again: the amplifier alone.
+    Another 22,500 batches timed out over 75 minutes with no Kafka error. Each timeout re-sends the
+    whole batch.
 
 2026-09-10T16:56:00Z complete F-23
-    reasoning 60 messages of a batch, one after the other at 2 seconds each, are 120 seconds. On the worst day 1.74 messages were
-    delivered for each unique one (E-18).
+    reasoning 60 sequential messages at 2 s each use up a 120 s timeout. The worst day had 1.74
+    deliveries per message (E-18).
 
 2026-09-10T17:24:20Z see Q-22
 
@@ -123,7 +123,7 @@ application-logs asks app-logs by demo-application-logs
     lucene event:batch_failed
 
 2026-09-10T17:50:50Z finding F-26 answers Q-22 on E-99 E-81
-    No batch failed between 17:30 and 17:50; the same search finds the last one at 16:48.
+    No batch failed between 17:30 and 17:50. The last failure was at 16:48.
 
 2026-09-11T08:08:00Z run E-103
     from 2026-09-11T08:00:00Z to 2026-09-11T08:07:00Z
@@ -146,4 +146,4 @@ application-logs asks app-logs by demo-application-logs
     lucene event:batch_failed
 
 2026-09-11T09:05:00Z finding F-30 answers Q-28 on E-104 E-106
-    The rewritten producer makes batches of 240 messages instead of 60, each in about 1.2 seconds instead of 2.4, and none fails.
+    The rewritten producer sends 4× larger batches in half the time, with no failures.

@@ -1,4 +1,4 @@
-# Broker logs: the owner of the stream that asks the brokers' log store.
+# The Broker logs stream queries Elasticsearch.
 broker-logs asks broker-logs by demo-broker-logs
 
 2026-09-10T07:35:00Z join
@@ -20,7 +20,8 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene level:INFO
 
 2026-09-10T08:11:00Z finding F-4 answers Q-5 on E-12 E-13
-    From 3 to 7 September no broker logged a WARN or an ERROR. The same query finds 2,841 lines of level INFO, so it does reach the logs.
+    No broker logged a WARN or an ERROR from 3 to 7 September. The same query finds 2,841 INFO
+    lines.
 
 2026-09-10T12:58:00Z run E-30
     from 2026-09-10T12:40:00Z to 2026-09-10T12:57:00Z
@@ -29,7 +30,7 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene level:(WARN OR ERROR)
 
 2026-09-10T12:59:00Z complete F-4
-    reasoning A control for the query: after the machine was lost the same search finds warnings and errors (E-30).
+    reasoning The same query finds warnings and errors after the node failure (E-30).
 
 2026-09-10T13:06:30Z see Q-8
 
@@ -44,7 +45,7 @@ broker-logs asks broker-logs by demo-broker-logs
                "total_ms": {"max": {"field": "request.total_ms"}}}}
 
 2026-09-10T13:29:30Z answer Q-8 on E-38
-    Requests that A did read waited 2.5 to 4.2 seconds in its queue. The total stays below 7.5 seconds, as on the brokers' own timers.
+    Requests waited 2.5 to 4.2 s in the queue. Total time stayed below 7.5 s.
 
 2026-09-10T13:30:00Z run E-40
     from 2026-09-10T12:40:00Z to 2026-09-10T12:50:00Z
@@ -67,7 +68,7 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene message.keyword:*queued.max.requests*
 
 2026-09-10T13:42:00Z finding F-14 on E-46
-    The configuration line of broker A was never logged on 2 September.
+    The configuration line of broker-a was never logged.
 
 2026-09-10T13:45:20Z run E-49 for Q-13 control-of E-46
     from 2026-09-01T00:00:00Z to 2026-09-02T23:59:59Z
@@ -88,12 +89,11 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene message.keyword:*Rolled*
 
 2026-09-10T13:47:00Z retract R-2 of F-14 by E-50
-    It was logged. The line is longer than 256 characters, so its keyword field is dropped; a search in the text finds it. The control
-    had warned: over both days around the start of A, which logs its configuration, the query found nothing either (E-49).
+    The line is too long for the keyword field, which is why the control also failed (E-49). A match
+    query found it.
 
 2026-09-10T13:47:30Z finding F-15 answers Q-13 on E-50 E-51
-    Broker A runs with 36 request handlers and queued.max.requests 500. The keyword field finds short lines, such as 480 rolled segments,
-    and none above 256 characters.
+    broker-a runs 36 request handlers with queued.max.requests at 500.
 
 2026-09-10T13:51:00Z run E-53 for Q-12
     from 2026-08-12T00:00:00Z to 2026-08-12T23:59:59Z
@@ -102,7 +102,7 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene message:partitions
 
 2026-09-10T14:09:00Z question Q-16 to broker-logs component replicator
-    Does a broker's log show that a replication consumer opened again with a new client id on 2 September at 17:43?
+    Did a replication consumer reconnect with a new client ID on 2 September at 17:43?
 
 2026-09-10T14:13:00Z run E-64 for Q-16
     from 2026-09-02T17:30:00Z to 2026-09-02T18:00:00Z
@@ -117,7 +117,7 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene message:Stabilized AND message:replicator
 
 2026-09-10T14:15:00Z close Q-16 as unproven
-    No line names a client id (E-64). Group changes are logged (E-65), client ids are not, so the absence proves nothing.
+    Brokers log group changes (E-65) but not client IDs (E-64), so the logs cannot answer this.
 
 2026-09-10T17:24:40Z see Q-23
 
@@ -128,4 +128,4 @@ broker-logs asks broker-logs by demo-broker-logs
     lucene level:(WARN OR ERROR)
 
 2026-09-10T17:50:40Z finding F-25 answers Q-23 on E-97 E-30
-    No broker logged a WARN or an ERROR between 17:30 and 17:50. At 12:45 the same search found them.
+    No broker logged a WARN or an ERROR between 17:30 and 17:50.

@@ -1,4 +1,4 @@
-# Metrics: the owner of the stream that asks Prometheus.
+# The Metrics stream queries Prometheus.
 metrics asks prometheus-main by demo-metrics
 
 2026-09-10T07:34:00Z join
@@ -20,11 +20,11 @@ metrics asks prometheus-main by demo-metrics
     promql min_over_time(cluster:consumergroup_lag_seconds:min[119h]) / 3600
 
 2026-09-10T08:05:00Z finding F-3 answers Q-4 on E-5
-    In eight days no broker has reported a Produce p99 above 7.5 seconds, while the publisher gives up after 120 and 240 seconds.
+    No broker reported a Produce p99 above 7.5 s in eight days.
 
 2026-09-10T08:06:00Z complete F-3
-    reasoning A broker starts its clock when it has read a whole request. What waits before that is in none of its timers.
-    could-not-check How long a request waits in a socket that nobody reads: there is no metric for it.
+    reasoning A broker starts its timer after reading a request, so earlier waiting is not counted.
+    could-not-check Time spent in an unread socket. No metric covers it.
 
 2026-09-10T08:20:00Z run E-17
     at 2026-09-04T12:00:00Z
@@ -63,7 +63,7 @@ metrics asks prometheus-main by demo-metrics
     promql sum(rate(kafka_network_requestmetrics_errors_total{request="Produce",error="NOT_ENOUGH_REPLICAS"}[5m]))
 
 2026-09-10T12:55:00Z finding F-7 on E-19 E-20 E-21 E-22
-    The CPU bursts of a workload on the same machine are the cause: both evening episodes begin and end with them.
+    CPU bursts from a co-located workload are the root cause.
 
 2026-09-10T12:58:00Z see Q-6
 
@@ -94,18 +94,18 @@ metrics asks prometheus-main by demo-metrics
     promql kafka_network_requestchannel_requestqueuesize{pod="broker-a"}
 
 2026-09-10T13:23:30Z finding F-8 answers Q-7 on E-33 E-32
-    Exactly one listener is starved: the client listener of broker A, idle 0.00. The others keep up.
+    Only the client listener on broker-a is starved, at 0% idle.
 
 2026-09-10T13:24:00Z finding F-9 on E-35
-    The request queue of the stalled broker is fine: it is empty.
+    The request queue on broker-a is not backed up.
 
 2026-09-10T13:24:30Z run E-36 for Q-7
     at 2026-09-10T13:24:00Z
     promql avg by (pod) (kafka_server_socket_server_metrics_io_ratio) + avg by (pod) (kafka_server_socket_server_metrics_io_wait_ratio)
 
 2026-09-10T13:25:10Z amend F-8 as sharper_reading
-    Exactly one listener is starved: on the client listener of broker A all eight network threads (24 to 31) are at idle 0.00, and they
-    are blocked, not busy (E-36). The two other listeners keep up.
+    Only the client listener on broker-a is starved. Its 8 network threads are blocked, not busy
+    (E-36).
 
 2026-09-10T13:28:00Z see Q-9
 
@@ -124,10 +124,10 @@ metrics asks prometheus-main by demo-metrics
     promql count(count by (topic) (kafka_topic_partition_leader))
 
 2026-09-10T13:33:30Z finding F-11 answers Q-9 on E-42 E-43
-    Eight groups of one member each cover 4,742 partitions of 258 topics. A few hundred a member is a lot.
+    Each of the 8 replication consumers reads 4,742 partitions across 258 topics.
 
 2026-09-10T13:36:00Z amend F-11 as slip
-    Eight groups of one member each cover 4,742 partitions of 285 topics. A few hundred a member is a lot.
+    Each of the 8 replication consumers reads 4,742 partitions across 285 topics.
 
 2026-09-10T13:41:00Z take Q-11
 
@@ -156,8 +156,8 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T13:52:30Z take Q-14
 
 2026-09-10T13:52:40Z predict P-1 of H-4
-    about the partitions that each broker leads among the 4,742, and FetchFollower local time, at 13:30
-    expected Ranking of led partitions equals ranking of the stall: the blocked broker leads most, the clean ones least.
+    about Partitions led and FetchFollower local time per broker at 13:30
+    expected Brokers rank the same by partitions led and by stall severity.
 
 2026-09-10T13:53:00Z run E-55 for Q-14
     at 2026-09-10T13:30:00Z
@@ -176,16 +176,17 @@ metrics asks prometheus-main by demo-metrics
     promql max(kafka_server_replicamanager_leadercount) / avg(kafka_server_replicamanager_leadercount) > 1.3
 
 2026-09-10T13:56:00Z finding F-16 answers Q-14 on E-55 E-56 E-57 observed no
-    The order of led partitions is the order of the stall. Of the 4,742 A leads 864, then B 771, C 756, D 739, E 674, F 603, G 258 and
-    H 77; balanced would be about 470.
+    Brokers rank the same by partitions led and by stall severity. broker-a leads 864 of 4,742.
 
 2026-09-10T13:57:00Z complete F-16
-    reasoning A is blocked, B to F are elevated at 17 to 47 ms, G and H are clean below 2 ms. The order holds over all eight brokers.
-    ruled-out Leaders in all: A leads 35 % more than the average there too (E-58), but B to H are almost level and do not stall alike.
-    could-not-check Brokers I and J, which are down.
+    reasoning broker-a is blocked, b to f are elevated at 17 to 47 ms, and g and h are below 2 ms.
+    An even share is about 470 partitions.
+    ruled-out Total leader count. broker-a is 35% above average (E-58), but b to h are almost level
+    and stall differently.
+    could-not-check broker-i and broker-j, which are offline.
 
 2026-09-10T13:58:30Z score P-1 as hit on E-55 E-57
-    The order is the same for all eight brokers, A first and H last.
+    The ranking matches on all 8 brokers.
 
 2026-09-10T14:00:00Z take Q-10
 
@@ -195,7 +196,7 @@ metrics asks prometheus-main by demo-metrics
     promql client:produce_requests:rate1m{client_id="fleet-2"}
 
 2026-09-10T14:01:40Z answer Q-10 on E-60
-    Yes: about 900 a second before 2 September 06:00 and ever since the evening. The hours above 5,000 between them were a replay job.
+    Yes, about 900 req/s. The peak above 5,000 on 2 September was a replay job.
 
 2026-09-10T14:21:00Z run E-66
     from 2026-09-10T13:00:00Z to 2026-09-10T14:20:00Z
@@ -207,12 +208,11 @@ metrics asks prometheus-main by demo-metrics
     promql kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{pod=~"broker-[abc]"} > 1
 
 2026-09-10T14:24:00Z retract R-6 of F-9 by E-66 E-38
-    On the three pods that are broker and controller at once this metric always reads zero: the controller's bean takes its name. By
-    the request log requests wait for seconds in A's queue.
+    The metric always reads 0 on combined broker-controller pods.
 
 2026-09-10T14:25:00Z finding F-18 on E-38 E-67
-    Requests wait 2.5 to 4.2 seconds in A's request queue by the timers of the request log. On A, B and C the metrics of queue and
-    handlers cannot be used: idle there reads above 1.
+    Requests wait 2.5 to 4.2 s in broker-a's queue. Queue and handler metrics are unreliable on
+    combined pods.
 
 2026-09-10T14:48:30Z run E-70
     from 2026-09-10T12:40:00Z to 2026-09-10T14:48:00Z
@@ -229,13 +229,13 @@ metrics asks prometheus-main by demo-metrics
     promql max(kafka_network_processor_idle_percent{pod="broker-a",listener="client"})
 
 2026-09-10T14:55:00Z retract R-7 of F-7 by E-70 E-72
-    Broker A has been blocked for 90 minutes while neither it nor the other workload used much CPU.
+    broker-a was blocked for 90 minutes with no CPU pressure.
 
 2026-09-10T14:55:30Z look Q-6 observed yes on E-70 E-72
-    Blocked for 90 minutes, and CPU to spare.
+    broker-a was blocked for 90 minutes with no CPU pressure.
 
 2026-09-10T14:56:00Z finding F-19 on E-19 E-20 E-21 E-22 E-72
-    The bursts are a trigger, not the cause: they came with both evening episodes, and the block of today needs none.
+    CPU bursts are only a trigger. They coincide with both evening stalls but not with today's.
 
 2026-09-10T14:58:00Z see Q-18
 
@@ -253,8 +253,8 @@ metrics asks prometheus-main by demo-metrics
     promql round(avg(kafka_server_replicamanager_leadercount), 10)
 
 2026-09-10T15:56:30Z finding F-21 on E-74 E-76 E-77
-    A let go within two minutes of the change of leadership and of nothing else. It now leads 470 of the 4,742, and each broker about
-    980 partitions in all.
+    broker-a recovered within two minutes of the leader rebalance. It now leads 470 of the 4,742
+    partitions.
 
 2026-09-10T16:04:00Z run E-78
     at 2026-09-10T16:03:00Z
@@ -265,8 +265,7 @@ metrics asks prometheus-main by demo-metrics
     promql kafka_network_requestchannel_requestqueuesize{pod=~"broker-[d-j]"} >= 450
 
 2026-09-10T16:07:00Z finding F-22 on E-78 E-79
-    The same signature is now on D, weaker: its request queue is at its limit of 500 and its client threads are almost never idle. On D
-    the queue metric can be read, since D is no controller.
+    The stall moved to broker-d: its request queue is at the limit of 500.
 
 2026-09-10T17:03:00Z run E-83 for Q-20
     from 2026-09-10T16:30:00Z to 2026-09-10T17:02:00Z
@@ -296,11 +295,12 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T17:09:00Z measure A-1 on E-86 E-87
 
 2026-09-10T17:10:00Z finding F-24 answers Q-20 on E-83 E-84 E-85
-    More publishers do not help: from 11 to 30 instances the rate does not move beyond its noise, and the brokers get slightly slower.
+    Scaling publishers from 11 to 30 did not increase throughput.
 
 2026-09-10T17:23:00Z predict P-3 of H-4
-    about produce requests and FetchFollower local time on D, minute by minute from 17:40
-    expected Produce requests at least double within five minutes of the stop, local time on D falls to about 1 ms, no errors.
+    about Produce requests and FetchFollower local time on broker-d from 17:40
+    expected Throughput at least doubles within five minutes, and local time on broker-d falls to
+    about 1 ms.
 
 2026-09-10T17:24:00Z see Q-21
 
@@ -357,21 +357,20 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T17:50:50Z measure A-2 on E-100 E-101
 
 2026-09-10T17:51:00Z finding F-27 answers Q-21 on E-91 E-92 E-93 E-94 E-95 E-96 E-98 rank 1 observed no
-    With the eight consumers stopped, produce requests rise from 11,870 to 33,100 a second, 2.8 times, and the highest p99 falls from 354
-    to 71 ms within three minutes. On D FetchFollower local time goes from 12.9 to 1 ms and its queue from 500 to 4 in the same minute. No
-    errors.
+    Throughput rose 2.8× after the replication consumers were stopped, from 11,870 to 33,100 req/s.
 
 2026-09-10T17:51:30Z complete F-27
-    reasoning Messages on the brokers tripled at 1.02 messages per request, so this is delivery and not a storm of retries. One lever
-    was moved. The same query for errors finds 440 a second at 12:55 (E-94), so its zero can be believed.
-    ruled-out A change of load: the publisher had its whole backlog before and after.
-    could-not-check What a slower return of the consumers would do.
+    reasoning Appended messages tripled, so these are deliveries rather than retries. Produce p99
+    fell from 354 to 55 ms and broker-d's queue from 500 to 4. There were no errors; the same query
+    finds 440 a second at 12:55 (E-94).
+    ruled-out A change in load. The publisher had a full backlog throughout.
+    could-not-check The effect of restarting the consumers gradually.
 
 2026-09-10T17:52:30Z score P-3 as hit on E-91 E-95 E-93
-    2.8 times as many requests within three minutes, 12.9 to 1 ms, no errors.
+    Throughput rose 2.8× in three minutes, and local time fell from 12.9 to 1 ms.
 
 2026-09-10T17:53:00Z finding F-28 on E-92 E-90
-    Two readings differ for 17:43: the minute table says 344 ms, the spoken summary says 354 to 368 ms up to 17:43.
+    Two p99 readings for 17:43 disagree: 344 ms and at least 354 ms.
 
 2026-09-10T17:58:10Z rate H-1 on E-91 rating very_inconsistent
 
