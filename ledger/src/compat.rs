@@ -1,5 +1,7 @@
 //! Aliases that keep previously released paths compiling. Do not use them in new code.
 
+mod markup;
+
 pub(crate) mod root {
     pub mod docs {
         pub use crate::search::{SearchDocument as Doc, extract_document as doc};
@@ -59,6 +61,7 @@ pub(crate) mod state {
 }
 
 pub(crate) mod text {
+    pub use super::markup::{Block, Inline, parse, parse_inline};
     pub use crate::text::{escape_html as escaped, quote_unknown_ids as taken_over};
 }
 

@@ -1,60 +1,28 @@
-//! The markup for user-written text: bold, code, links, lists and IDs.
+//! User-written text: Markdown with citations (`E-17`), @mentions and screenshots (`![…](E-7)`).
 //!
-//! The server and the browser share this parser. It never fails: invalid markup is plain text.
-//! Headings, images, raw HTML and nested lists are deliberately unsupported.
+//! Pages and exports share one parser. It never fails, raw HTML stays text, links are limited to
+//! HTTP and HTTPS, and images to the incident's own evidence.
 
-use crate::id::AnyId;
+use crate::id::{AnyId, EvidenceId};
 use serde::{Deserialize, Serialize};
+use std::fmt;
+use tokens::{Element, Token, tokenize};
+
+mod html;
+mod markdown;
+pub(crate) mod scan;
+pub(crate) mod tokens;
+
+pub use html::{Resolver, to_html, to_inline_html};
+pub use markdown::{escape_markdown, to_markdown};
 
 #[doc(hidden)]
 pub use crate::compat::text::*;
 
-/// Markup source. It is sent unparsed and parsed when rendered.
+/// Markdown source. It is sent unparsed and parsed when rendered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Prose(pub String);
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "is", content = "of", rename_all = "snake_case")]
-pub enum Block {
-    /// Lines up to the next blank line.
-    Paragraph(Vec<Inline>),
-    /// Lines that begin with `- `, one item each.
-    List(Vec<Vec<Inline>>),
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "is", content = "of", rename_all = "snake_case")]
-pub enum Inline {
-    /// Plain text; a line break of the source is a `\n` in it.
-    Text(String),
-    /// `**strong**`.
-    Bold(Vec<Inline>),
-    /// `` `code` ``: nothing inside is parsed.
-    Code(String),
-    /// `[text](https://...)`; only http and https.
-    Link { text: String, url: String },
-    /// `E-17`, or one line of it: `E-28:4`.
-    Id {
-        id: AnyId,
-        /// Starts at 1.
-        line: Option<u32>,
-    },
-}
-
-/// Longer URLs are left as plain text.
-const MAX_URL_BYTES: usize = 2_048;
-
-impl Prose {
-    pub fn blocks(&self) -> Vec<Block> {
-        parse(&self.0)
-    }
-
-    /// Parses inline markup only. Line breaks and list markers stay text.
-    pub fn inline(&self) -> Vec<Inline> {
-        parse_inline(&self.0)
-    }
-}
 
 impl From<&str> for Prose {
     fn from(source: &str) -> Self {
@@ -62,49 +30,56 @@ impl From<&str> for Prose {
     }
 }
 
-/// Parses paragraphs and lists.
-pub fn parse(source: &str) -> Vec<Block> {
-    let mut blocks = Vec::new();
-    let mut paragraph: Vec<&str> = Vec::new();
-    for line in source.lines() {
-        let item = line.strip_prefix("- ").filter(|item| !item.trim().is_empty());
-        if (item.is_some() || line.trim().is_empty()) && !paragraph.is_empty() {
-            blocks.push(Block::Paragraph(parse_inline(&paragraph.join("\n"))));
-            paragraph.clear();
-        }
-        match (item, blocks.last_mut()) {
-            (Some(item), Some(Block::List(items))) => items.push(parse_inline(item)),
-            (Some(item), _) => blocks.push(Block::List(vec![parse_inline(item)])),
-            (None, _) if line.trim().is_empty() => {
-                // An empty paragraph keeps two lists with a blank line between them apart; it is
-                // dropped below.
-                blocks.push(Block::Paragraph(Vec::new()));
-            }
-            (None, _) => paragraph.push(line),
-        }
-    }
-    if !paragraph.is_empty() {
-        blocks.push(Block::Paragraph(parse_inline(&paragraph.join("\n"))));
-    }
-    blocks.retain(|block| *block != Block::Paragraph(Vec::new()));
-    blocks
+/// A reference to an item (`E-17`) or to one line of evidence (`E-28:4`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Citation {
+    pub id: AnyId,
+    /// Starts at 1.
+    pub line: Option<u32>,
 }
 
-/// Parses the content of one line or paragraph.
-pub fn parse_inline(source: &str) -> Vec<Inline> {
-    parse_spans(source, true)
+impl fmt::Display for Citation {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.id.fmt(formatter)?;
+        self.line.map_or(Ok(()), |line| write!(formatter, ":{line}"))
+    }
 }
 
-/// Lists the citations in order, without duplicates. IDs inside code spans are ignored.
+/// Whether IDs of this kind also occur in ordinary text, as in "P-99 latency" or "rack A-3". They
+/// are citations only if the item exists.
+pub fn is_ambiguous(id: AnyId) -> bool {
+    matches!(id.letter(), "A" | "P" | "U" | "X")
+}
+
+/// Lists the citations and screenshots in order, without duplicates. Code and links cite nothing.
 pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
     let mut found = Vec::new();
-    for block in parse(source) {
-        match block {
-            Block::Paragraph(inlines) => collect_ids(&inlines, &mut found),
-            Block::List(items) => items.iter().for_each(|item| collect_ids(item, &mut found)),
+    for token in tokenize(source) {
+        let cited = match token {
+            Token::Citation(Citation { id, line }) => (id, line),
+            Token::Image { id, .. } => (id.into(), None),
+            _ => continue,
+        };
+        if !found.contains(&cited) {
+            found.push(cited);
         }
     }
     found
+}
+
+/// Lists the evidence that is embedded as an image.
+pub fn images(source: &str) -> Vec<EvidenceId> {
+    let image = |token| if let Token::Image { id, .. } = token { Some(id) } else { None };
+    tokenize(source).into_iter().filter_map(image).collect()
+}
+
+/// Whether `text` mentions `name`. Carla Diaz is mentioned by `@Carla`, `@carla-diaz` and
+/// `@CarlaDiaz`.
+pub fn mentions(text: &str, name: &str) -> bool {
+    let fold = |name: &str| name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
+    let first_name = name.split_whitespace().next().unwrap_or_default();
+    let is_match = |token: &Token| matches!(token, Token::Mention(handle) if [name, first_name].map(fold).contains(&fold(handle)));
+    text.contains('@') && tokenize(text).iter().any(is_match)
 }
 
 /// Prepares imported text: removes its backticks, then wraps unknown IDs in backticks so they are
@@ -151,20 +126,24 @@ pub fn escape_html(text: &str) -> String {
 
 /// Strips markup and line breaks, and truncates to `limit` characters plus an ellipsis.
 pub fn one_line(source: &str, limit: usize) -> String {
-    // Fast path: most texts have no markup, and the timeline processes thousands per update.
-    if !source.contains(['*', '`', '[', '\n']) && !source.starts_with("- ") {
+    if tokens::is_plain(source) {
         return truncate_words(source, limit);
     }
     let mut plain = String::new();
-    for block in parse(source) {
-        match block {
-            Block::Paragraph(inlines) => write_plain(&inlines, &mut plain),
-            Block::List(items) => items.iter().for_each(|item| {
-                write_plain(item, &mut plain);
-                plain.push(' ');
-            }),
+    for token in tokens::flatten(tokenize(source)) {
+        match token {
+            Token::Text(text)
+            | Token::Code(text)
+            | Token::Mention(text)
+            | Token::Image { alt: text, .. } => plain.push_str(&text),
+            Token::Citation(citation) => plain.push_str(&citation.to_string()),
+            Token::LineBreak => plain.push(' '),
+            Token::Start(Element::Strikethrough) | Token::End(Element::Strikethrough) => {
+                // Without the markers, a struck-out statement would read as true.
+                plain.push_str("~~");
+            }
+            _ => {}
         }
-        plain.push(' ');
     }
     truncate_words(&plain, limit)
 }
@@ -188,128 +167,4 @@ fn truncate_words(text: &str, limit: usize) -> String {
         words.push('…');
     }
     words
-}
-
-fn collect_ids(inlines: &[Inline], found: &mut Vec<(AnyId, Option<u32>)>) {
-    for inline in inlines {
-        match inline {
-            Inline::Id { id, line } if !found.contains(&(*id, *line)) => found.push((*id, *line)),
-            Inline::Bold(inner) => collect_ids(inner, found),
-            Inline::Text(_) | Inline::Code(_) | Inline::Link { .. } | Inline::Id { .. } => {}
-        }
-    }
-}
-
-fn write_plain(inlines: &[Inline], plain: &mut String) {
-    for inline in inlines {
-        match inline {
-            Inline::Text(text) | Inline::Code(text) | Inline::Link { text, .. } => {
-                plain.push_str(text)
-            }
-            Inline::Bold(inner) => write_plain(inner, plain),
-            Inline::Id { id, line } => {
-                plain.push_str(&id.to_string());
-                if let Some(line) = line {
-                    plain.push_str(&format!(":{line}"));
-                }
-            }
-        }
-    }
-}
-
-/// Walks the source once; `strong_allowed` is false inside bold, so the depth is two.
-fn parse_spans(source: &str, bold_allowed: bool) -> Vec<Inline> {
-    let mut found = Vec::new();
-    let mut text = String::new();
-    let mut rest = source;
-    while let Some(letter) = rest.chars().next() {
-        let markup = match letter {
-            '`' => parse_code(rest),
-            '*' if bold_allowed => parse_bold(rest),
-            '[' => parse_link(rest),
-            'E' | 'F' | 'H' | 'Q' | 'R' | 'N' | 'M'
-                if !text.chars().next_back().is_some_and(joins_a_word) =>
-            {
-                parse_id(rest)
-            }
-            _ => None,
-        };
-        let (piece, after) = match markup {
-            Some((piece, after)) => (Some(piece), after),
-            None => (None, rest.get(letter.len_utf8()..).unwrap_or_default()),
-        };
-        match piece {
-            Some(piece) => {
-                if !text.is_empty() {
-                    found.push(Inline::Text(std::mem::take(&mut text)));
-                }
-                found.push(piece);
-            }
-            None => text.push(letter),
-        }
-        rest = after;
-    }
-    if !text.is_empty() {
-        found.push(Inline::Text(text));
-    }
-    found
-}
-
-/// Whether an adjacent `letter` makes `E-17` part of a longer word.
-fn joins_a_word(letter: char) -> bool {
-    letter.is_alphanumeric() || matches!(letter, '-' | '_' | '/')
-}
-
-fn parse_code(rest: &str) -> Option<(Inline, &str)> {
-    let (inside, after) = rest.strip_prefix('`')?.split_once('`')?;
-    (!inside.is_empty()).then(|| (Inline::Code(inside.to_owned()), after))
-}
-
-fn parse_bold(rest: &str) -> Option<(Inline, &str)> {
-    let (inside, after) = rest.strip_prefix("**")?.split_once("**")?;
-    (!inside.trim().is_empty()).then(|| (Inline::Bold(parse_spans(inside, false)), after))
-}
-
-fn parse_link(rest: &str) -> Option<(Inline, &str)> {
-    let inside = rest.strip_prefix('[')?;
-    // Stop at either bracket to avoid quadratic time on a run of `[`.
-    let (text, after) = inside.split_at(inside.find(['[', ']'])?);
-    let target = after.strip_prefix("](")?;
-    let end = target
-        .bytes()
-        .take(MAX_URL_BYTES)
-        .position(|byte| byte == b')' || byte.is_ascii_whitespace())?;
-    let (url, after) = target.split_at_checked(end)?;
-    let after = after.strip_prefix(')')?;
-    let known = url
-        .strip_prefix("https://")
-        .or_else(|| url.strip_prefix("http://"))
-        .is_some_and(|host| !host.is_empty());
-    (known && !text.trim().is_empty())
-        .then(|| (Inline::Link { text: text.to_owned(), url: url.to_owned() }, after))
-}
-
-fn parse_id(rest: &str) -> Option<(Inline, &str)> {
-    let digits = digits_at(rest, 2)?;
-    let (id, mut after) = rest.split_at_checked(2 + digits)?;
-    let id: AnyId = id.parse().ok()?;
-    let mut line = None;
-    if let (AnyId::EvidenceId(_), Some(digits)) =
-        (id, after.strip_prefix(':').and_then(|after| digits_at(after, 0)))
-        && let Some(number) = after.get(1..1 + digits).and_then(|digits| digits.parse().ok())
-    {
-        line = Some(number);
-        after = after.get(1 + digits..).unwrap_or_default();
-    }
-    (!after.chars().next().is_some_and(joins_a_word)).then_some((Inline::Id { id, line }, after))
-}
-
-/// Counts the digits at `start`. Returns `None` unless there are one to nine, without a leading
-/// zero.
-fn digits_at(text: &str, start: usize) -> Option<usize> {
-    let digits = text.get(start..)?.bytes().take_while(u8::is_ascii_digit).take(10).count();
-    (1..=9)
-        .contains(&digits)
-        .then_some(digits)
-        .filter(|_| text.as_bytes().get(start) != Some(&b'0'))
 }

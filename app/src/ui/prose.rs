@@ -1,96 +1,65 @@
-//! Texts that people wrote: the note's small grammar, with ids as chips.
+//! User-written Markdown, with citations as chips.
 
-use crate::ui::chip::Chip;
-use ledger::id::AnyId;
-use ledger::text::{Block, Inline, Prose as Text};
-use ledger::view::chip::Chips;
-use leptos::either::Either;
+use ledger::id::{EvidenceId, Slug};
+use ledger::text::{self, Citation, Prose as Text, Resolver, escape_html, is_ambiguous};
+use ledger::view::chip::{Chips, ItemStatus};
 use leptos::prelude::*;
 
-/// A text with its paragraphs and lists.
+/// Markdown with paragraphs, lists, tables and code blocks.
 #[component]
-pub fn Prose(
-    /// The text.
-    text: Text,
-    /// What its ids open into.
-    #[prop(into)]
-    chips: Signal<Chips>,
-) -> impl IntoView {
-    let blocks = text.blocks().into_iter().map(|block| match block {
-        Block::Paragraph(inline) => Either::Left(view! { <p>{pieces(inline, chips)}</p> }),
-        Block::List(items) => {
-            let items = items
-                .into_iter()
-                .map(|item| view! { <li>{pieces(item, chips)}</li> })
-                .collect_view();
-            Either::Right(view! { <ul class="items">{items}</ul> })
-        }
-    });
-    view! { <div class="prose">{blocks.collect_view()}</div> }
+pub fn Prose(text: Text, #[prop(into)] chips: Signal<Chips>) -> impl IntoView {
+    let html = render(text, chips, text::to_html);
+    view! { <div class="prose markdown" inner_html=html></div> }
 }
 
-/// A text in one line: for rows, where no block may stand.
+/// Markdown for places that allow no blocks, such as headings and list rows.
 #[component]
-pub fn InlineProse(
-    /// The text.
+pub fn InlineProse(text: Text, #[prop(into)] chips: Signal<Chips>) -> impl IntoView {
+    let html = render(text, chips, text::to_inline_html);
+    view! { <span class="markdown" inner_html=html></span> }
+}
+
+fn render(
     text: Text,
-    /// What its ids open into.
-    #[prop(into)]
     chips: Signal<Chips>,
-) -> impl IntoView {
-    pieces(text.inline(), chips)
+    to_html: fn(&str, &dyn Resolver) -> String,
+) -> impl Fn() -> String + Clone + Send + Sync + 'static {
+    let base = use_context::<Slug>().map_or_else(String::new, |slug| format!("/i/{slug}/"));
+    let resolver = PageResolver { base, chips };
+    move || to_html(&text.0, &resolver)
 }
 
-fn pieces(inline: Vec<Inline>, chips: Signal<Chips>) -> AnyView {
-    // Bold text holds pieces again: without an erased type the type of a piece would hold itself.
-    let mut views: Vec<AnyView> = Vec::with_capacity(inline.len());
-    let mut rest = inline.into_iter().peekable();
-    let mut before = String::new();
-    while let Some(piece) = rest.next() {
-        match piece {
-            Inline::Text(mut text) => {
-                if matches!(rest.peek(), Some(Inline::Id { .. })) {
-                    before = text.split_off(text.trim_end_matches(['(', '[', '"']).len());
-                }
-                // An empty text is a blank in a page.
-                if !text.is_empty() {
-                    views.push(text.into_any());
-                }
-            }
-            Inline::Id { id, line } => {
-                let after = match rest.peek_mut() {
-                    Some(Inline::Text(next)) => {
-                        let words = next
-                            .trim_start_matches([',', '.', ';', ':', '?', '!', ')', ']', '"'])
-                            .len();
-                        next.drain(..next.len() - words).collect()
-                    }
-                    _ => String::new(),
-                };
-                views.push(id_view(id, line, std::mem::take(&mut before), after, chips));
-            }
-            Inline::Bold(inner) => views.push(view! { <b>{pieces(inner, chips)}</b> }.into_any()),
-            Inline::Code(code) => views.push(view! { <code>{code}</code> }.into_any()),
-            Inline::Link { text, url } => views.push(
-                view! { <a href=url rel="external noopener noreferrer">{text}</a> }.into_any(),
-            ),
-        }
-    }
-    views.into_any()
+/// Reads `chips` on demand, so that a text without citations is rendered only once.
+#[derive(Clone)]
+struct PageResolver {
+    base: String,
+    chips: Signal<Chips>,
 }
 
-/// An id, and the marks on either side of it: a browser may break a line between them, and leave a bracket alone.
-fn id_view(
-    id: AnyId,
-    line: Option<u32>,
-    before: String,
-    after: String,
-    chips: Signal<Chips>,
-) -> AnyView {
-    let chip = view! { <Chip id line chips/> };
-    if before.is_empty() && after.is_empty() {
-        return chip.into_any();
+impl Resolver for PageResolver {
+    fn render_citation(&self, citation: Citation) -> String {
+        let Citation { id, line } = citation;
+        let status = self.chips.try_with(|chips| Some(chips.get(&id)?.standing)).flatten();
+        let (class, label) = match status {
+            None if is_ambiguous(id) => return citation.to_string(),
+            Some(ItemStatus::Fallen) => (" retracted", Some("retracted")),
+            Some(ItemStatus::Refuted) => (" refuted", Some("refuted")),
+            Some(ItemStatus::CitesFallen) => (" flagged", Some("depends on a retracted claim")),
+            _ => ("", None),
+        };
+        let label = label.map(|label| format!("<span class=\"sr-only\"> {label}</span>"));
+        let url = escape_html(&format!("{}{id}", self.base));
+        let target = match line {
+            Some(line) => format!("data-line=\"{line}\" href=\"{url}#line-{line}\""),
+            None => format!("href=\"{url}\""),
+        };
+        let label = label.unwrap_or_default();
+        format!("<a class=\"chip{class}\" data-item=\"{id}\" {target}>{citation}{label}</a>")
     }
-    let mark = |text: String| (!text.is_empty()).then_some(text);
-    view! { <span class="nobr">{mark(before)} {chip} {mark(after)}</span> }.into_any()
+
+    fn image_url(&self, id: EvidenceId) -> Option<String> {
+        let is_image =
+            self.chips.try_with(|chips| Some(chips.get(&id.into())?.kind == "image"))??;
+        is_image.then(|| format!("{}{id}/raw", self.base))
+    }
 }

@@ -5,7 +5,7 @@ use crate::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId, FindingId, ParagraphId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream};
-use crate::text::citations;
+use crate::text::{citations, is_ambiguous};
 use evidence::reading::Outcome;
 
 pub(super) const MAX_TITLE_CHARS: usize = 200;
@@ -216,6 +216,7 @@ impl Context<'_> {
         let mut cites = Vec::new();
         for (id, line) in citations(text) {
             let how = match id {
+                _ if is_ambiguous(id) && !self.state.has(id) => continue,
                 _ if self.state.fallen.contains_key(&id) => CitationKind::Mentions,
                 AnyId::EvidenceId(evidence) => self
                     .evidence(evidence)?

@@ -22,6 +22,7 @@ mod folding;
 mod golden;
 mod history;
 mod hypotheses;
+mod markdown;
 mod matrix;
 mod permits;
 mod predictions;

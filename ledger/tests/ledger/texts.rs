@@ -145,9 +145,11 @@ proptest! {
     }
 
     #[test]
-    fn one_line_keeps_all_text(source in "[ab EFQ0-9:*`\n\t-]{0,60}") {
-        let strip = |text: &str| text.split_whitespace().collect::<String>();
-        prop_assert_eq!(strip(&one_line(&source, 1_000)), strip(&leaves(&parse(&source))));
+    fn one_line_keeps_all_text(source in "[ab EFQ0-9:*`<>#\\[\\]\n\t-]{0,60}") {
+        // The word after a code fence names the language.
+        prop_assume!(!source.contains("```"));
+        let strip = |text: &str| text.replace(|letter: char| !letter.is_alphanumeric(), "");
+        prop_assert_eq!(strip(&one_line(&source, 1_000)), strip(&source));
     }
 
     #[test]

@@ -1,0 +1,310 @@
+//! Turns Markdown into tokens that are safe to render.
+
+use super::Citation;
+use super::scan::{is_web_url, scan};
+use crate::id::EvidenceId;
+use pulldown_cmark::{Alignment, CodeBlockKind, Event, OffsetIter, Options, Parser, Tag};
+use std::ops::Range;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Token {
+    Start(Element),
+    End(Element),
+    Text(String),
+    Code(String),
+    CodeBlock {
+        language: String,
+        code: String,
+    },
+    Citation(Citation),
+    /// Includes the `@`.
+    Mention(String),
+    Image {
+        id: EvidenceId,
+        alt: String,
+    },
+    LineBreak,
+    Rule,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Element {
+    Paragraph,
+    /// User headings have two levels, which fit below the headings of any page or export.
+    Heading {
+        is_minor: bool,
+    },
+    Quote,
+    /// Holds the first number of an ordered list.
+    List(Option<u64>),
+    /// Holds the item's number in an ordered list.
+    Item(Option<u64>),
+    Table,
+    Row {
+        is_header: bool,
+    },
+    Cell {
+        is_header: bool,
+        alignment: Alignment,
+    },
+    Emphasis,
+    Strong,
+    Strikethrough,
+    /// Holds an HTTP or HTTPS URL.
+    Link(String),
+}
+
+impl Element {
+    pub(super) fn is_inline(&self) -> bool {
+        matches!(self, Self::Emphasis | Self::Strong | Self::Strikethrough | Self::Link(_))
+    }
+}
+
+/// A noncharacter that is inserted to disable syntax, and removed after parsing.
+const GUARD: char = '\u{ffff}';
+
+/// Whether `source` has no Markdown syntax. Most texts have none, and the timeline processes
+/// thousands per update.
+pub(super) fn is_plain(source: &str) -> bool {
+    source.starts_with(char::is_alphabetic)
+        && !source.bytes().any(|byte| b"*_~`[<&\\\n\r".contains(&byte))
+}
+
+pub(crate) fn tokenize(source: &str) -> Vec<Token> {
+    if is_plain(source) {
+        let mut tokens = vec![Token::Start(Element::Paragraph)];
+        scan(source.trim_end(), &mut tokens);
+        tokens.push(Token::End(Element::Paragraph));
+        return tokens;
+    }
+    let source = guard(source);
+    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+    let mut events = Parser::new_ext(&source, options).into_offset_iter();
+    let mut builder = Builder { source: &source, ..Builder::default() };
+    while let Some((event, range)) = events.next() {
+        match event {
+            Event::Start(tag) => builder.start(tag, range, &mut events),
+            Event::End(_) => builder.end(),
+            Event::Text(text) => builder.text.push_str(&text),
+            Event::Code(code) => builder.push(Token::Code(unguard(&code))),
+            Event::SoftBreak | Event::HardBreak => builder.push(Token::LineBreak),
+            Event::Rule => builder.push(Token::Rule),
+            _ => builder.push_source(range),
+        }
+    }
+    builder.tokens
+}
+
+/// Disables raw HTML, and link definitions that would hide a line such as `[ERROR]: timeout`. The
+/// parser has no option for either.
+fn guard(source: &str) -> String {
+    let mut out = String::with_capacity(source.len());
+    let mut letters = source.chars();
+    while let Some(letter) = letters.next() {
+        out.push(letter);
+        let target = match letter {
+            '<' => Some(letters.as_str()),
+            ']' => letters.as_str().strip_prefix(':').map(str::trim_start),
+            _ => None,
+        };
+        if target.is_some_and(|target| !is_web_url(target)) {
+            out.push(GUARD);
+        }
+    }
+    out
+}
+
+fn unguard(text: &str) -> String {
+    text.replace(GUARD, "")
+}
+
+/// A tag that has not ended yet.
+enum Open<'a> {
+    Element(Element),
+    /// A delimiter that is kept as text.
+    Literal(&'a str),
+}
+
+#[derive(Default)]
+struct Builder<'a> {
+    source: &'a str,
+    tokens: Vec<Token>,
+    /// Adjacent text, collected so that it is scanned as a whole.
+    text: String,
+    open: Vec<Open<'a>>,
+    is_in_link: bool,
+    first_heading: Option<pulldown_cmark::HeadingLevel>,
+    /// The next item number of each open list.
+    numbers: Vec<Option<u64>>,
+    alignments: Vec<Alignment>,
+    /// Cells seen in the current table.
+    cells: usize,
+}
+
+impl<'a> Builder<'a> {
+    fn push(&mut self, token: Token) {
+        let text = unguard(&std::mem::take(&mut self.text));
+        if self.is_in_link {
+            self.tokens.push(Token::Text(text));
+        } else {
+            scan(&text, &mut self.tokens);
+        }
+        self.tokens.push(token);
+    }
+
+    fn push_source(&mut self, range: Range<usize>) {
+        self.text.push_str(self.source.get(range).unwrap_or_default());
+    }
+
+    fn start(&mut self, tag: Tag<'_>, range: Range<usize>, events: &mut OffsetIter<'_>) {
+        if let Some(delimiter) = self.literal_delimiter(&tag, range.start) {
+            self.text.push_str(delimiter);
+            return self.open.push(Open::Literal(delimiter));
+        }
+        if let Some(element) = self.convert(&tag) {
+            self.push(Token::Start(element.clone()));
+            self.is_in_link |= matches!(element, Element::Link(_));
+            return self.open.push(Open::Element(element));
+        }
+        let content = take_content(events);
+        match tag {
+            Tag::CodeBlock(kind) => self.push(code_block(&kind, &content)),
+            Tag::Image { dest_url, .. } if !self.is_in_link => match dest_url.parse() {
+                Ok(id) => self.push(Token::Image { id, alt: content }),
+                Err(_) => self.push_source(range),
+            },
+            _ => self.push_source(range),
+        }
+    }
+
+    fn end(&mut self) {
+        match self.open.pop() {
+            Some(Open::Literal(delimiter)) => self.text.push_str(delimiter),
+            Some(Open::Element(element)) => {
+                if let Some(Token::Start(Element::Link(url))) = self.tokens.last()
+                    && self.text.trim().is_empty()
+                {
+                    self.text.push_str(url);
+                }
+                self.push(Token::End(element.clone()));
+                self.is_in_link &= !matches!(element, Element::Link(_));
+                if matches!(element, Element::List(_)) {
+                    self.numbers.pop();
+                }
+            }
+            None => {}
+        }
+    }
+
+    /// Keeps the delimiters in unquoted technical text, such as `2*3*4`, `{__name__=~".*a.*"}` and
+    /// `~5 s~`.
+    fn literal_delimiter(&self, tag: &Tag<'_>, start: usize) -> Option<&'a str> {
+        let (before, text) = self.source.split_at_checked(start)?;
+        let is_attached = before.ends_with(|c: char| !c.is_whitespace() && !"([*_~|>“".contains(c));
+        match tag {
+            Tag::Emphasis if is_attached => text.get(..1),
+            Tag::Strong if is_attached && text.starts_with('_') => text.get(..2),
+            Tag::Strikethrough if !text.starts_with("~~") => text.get(..1),
+            _ => None,
+        }
+    }
+
+    /// Returns `None` for tags whose content is not rendered as Markdown.
+    fn convert(&mut self, tag: &Tag<'_>) -> Option<Element> {
+        Some(match tag {
+            Tag::Paragraph | Tag::HtmlBlock => Element::Paragraph,
+            Tag::Heading { level, .. } => {
+                Element::Heading { is_minor: *level > *self.first_heading.get_or_insert(*level) }
+            }
+            Tag::BlockQuote(_) => Element::Quote,
+            Tag::List(first) => {
+                self.numbers.push(*first);
+                Element::List(*first)
+            }
+            Tag::Item => {
+                let next = self.numbers.last_mut()?.as_mut();
+                Element::Item(next.map(|next| std::mem::replace(next, *next + 1)))
+            }
+            Tag::Table(alignments) => {
+                (self.alignments, self.cells) = (alignments.clone(), 0);
+                Element::Table
+            }
+            Tag::TableHead => Element::Row { is_header: true },
+            Tag::TableRow => Element::Row { is_header: false },
+            Tag::TableCell => {
+                let columns = self.alignments.len();
+                let alignment = *self.alignments.get(self.cells.checked_rem(columns)?)?;
+                self.cells += 1;
+                Element::Cell { is_header: self.cells <= columns, alignment }
+            }
+            Tag::Emphasis => Element::Emphasis,
+            Tag::Strong => Element::Strong,
+            Tag::Strikethrough => Element::Strikethrough,
+            // A remote image becomes a link, so that reading a text contacts no other server.
+            Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }
+                if is_web_url(dest_url) && !self.is_in_link =>
+            {
+                Element::Link(unguard(dest_url))
+            }
+            _ => return None,
+        })
+    }
+}
+
+/// Consumes the events up to the end of the current tag, and returns their text.
+fn take_content(events: &mut OffsetIter<'_>) -> String {
+    let mut content = String::new();
+    let mut depth = 0_usize;
+    for (event, _) in events {
+        match event {
+            Event::Start(_) => depth += 1,
+            Event::End(_) if depth == 0 => break,
+            Event::End(_) => depth -= 1,
+            Event::Text(text) | Event::Code(text) => content.push_str(&text),
+            _ => content.push(' '),
+        }
+    }
+    unguard(&content)
+}
+
+/// Text after the opening fence is code unless it looks like a language name, as in chat tools.
+fn code_block(kind: &CodeBlockKind<'_>, code: &str) -> Token {
+    let info = if let CodeBlockKind::Fenced(info) = kind { unguard(info) } else { String::new() };
+    let code = code.trim_end_matches('\n');
+    if info.chars().all(|letter| letter.is_ascii_alphanumeric() || "+-#".contains(letter)) {
+        Token::CodeBlock { language: info, code: code.to_owned() }
+    } else {
+        Token::CodeBlock { language: String::new(), code: format!("{info}\n{code}") }
+    }
+}
+
+/// Replaces blocks with line breaks, for list rows, captions and table cells.
+pub(crate) fn flatten(tokens: Vec<Token>) -> Vec<Token> {
+    let mut out = Vec::with_capacity(tokens.len());
+    let mut marker = String::new();
+    let mut separator = None;
+    for token in tokens {
+        match token {
+            Token::Start(Element::Quote) => marker.push_str("> "),
+            Token::Start(Element::Item(Some(number))) => marker.push_str(&format!("{number}. ")),
+            Token::Start(Element::Cell { .. }) => {}
+            Token::End(Element::Cell { .. }) => separator = Some(Token::Text(" · ".into())),
+            Token::Start(element) | Token::End(element) if !element.is_inline() => {
+                separator = Some(Token::LineBreak);
+            }
+            Token::Rule => separator = Some(Token::LineBreak),
+            Token::CodeBlock { code, .. } => {
+                out.extend((!out.is_empty()).then_some(Token::LineBreak));
+                out.push(Token::Code(code));
+                separator = Some(Token::LineBreak);
+            }
+            inline => {
+                out.extend(separator.take().filter(|_| !out.is_empty()));
+                out.extend((!marker.is_empty()).then(|| Token::Text(std::mem::take(&mut marker))));
+                out.push(inline);
+            }
+        }
+    }
+    out.extend((!marker.is_empty()).then(|| Token::Text(marker.trim_end().to_owned())));
+    out
+}
