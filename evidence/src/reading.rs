@@ -5,6 +5,7 @@ mod export;
 mod headline;
 mod outcome;
 mod range;
+mod rounding;
 mod sentence;
 mod summary;
 

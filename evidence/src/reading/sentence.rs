@@ -2,6 +2,7 @@
 
 use super::range::Range;
 use super::{Data, Line, Point, Reading, Series, Table, Total};
+use crate::number::format_rounded;
 use crate::time::Micros;
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ impl Reading {
     /// Describes the data and any missing parts in at most a few hundred characters.
     pub fn sentence(&self) -> String {
         let mut text = match (&self.reason, &self.data) {
-            (Some(reason), _) => format!("Could not ask: {}", reason.what),
+            (Some(reason), _) => format!("Query failed: {}", reason.what),
             (None, Data::Series { series }) if !series.is_empty() => describe_series(series),
             (None, Data::Table(table)) if !table.rows.is_empty() => describe_table(table),
             (None, Data::Lines { total, lines }) => describe_lines(*total, lines),
@@ -57,7 +58,7 @@ fn describe_series(series: &[Series]) -> String {
     match (range.lowest, range.highest) {
         (Some((_, low)), Some((_, high))) if low.value.value() == high.value.value() => {
             text.push_str(if most > 1 || series.len() > 1 { "; all " } else { "; " });
-            text.push_str(low.value.text());
+            text.push_str(&format_rounded(low.value.value()));
         }
         (Some(low), Some(high)) => {
             let label_keys = pick_distinguishing_labels(series);
@@ -87,11 +88,8 @@ fn describe_series(series: &[Series]) -> String {
 fn describe_extreme((series, point): (&Series, &Point), label_keys: &[&str]) -> String {
     let labels: Vec<String> =
         label_keys.iter().filter_map(|key| Some(format!("{key}={}", series.label(key)?))).collect();
-    if labels.is_empty() {
-        point.value.text().to_owned()
-    } else {
-        format!("{} ({})", point.value.text(), labels.join(", "))
-    }
+    let value = format_rounded(point.value.value());
+    if labels.is_empty() { value } else { format!("{value} ({})", labels.join(", ")) }
 }
 
 /// Picks up to two labels that distinguish the series, preferring well-known ones.

@@ -27,7 +27,7 @@ fn sentence_adds_a_second_label_when_needed() {
     let sentence =
         read(Endpoint::QueryRange, 200, None, &load("prometheus2/33-purgatory.json")).sentence();
     assert!(
-        sentence.contains("highest 25166 (instance=broker-3.example:7071, delayedOperation="),
+        sentence.contains("highest 25,166 (instance=broker-3.example:7071, delayedOperation="),
         "{sentence}"
     );
 }
@@ -71,7 +71,7 @@ fn sentence_describes_no_data_and_failures() {
     );
     assert_eq!(
         read(Endpoint::Query, 404, None, &load("prometheus3/not-found.json")).sentence(),
-        "Could not ask: the URL was not found."
+        "Query failed: the URL was not found."
     );
 }
 

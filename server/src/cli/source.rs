@@ -68,7 +68,7 @@ fn describe(card: &SourceCard) -> String {
     match &card.health.state {
         HealthState::Answers { millis } => lines.push(format!("answers in {millis} ms")),
         HealthState::Fails { reason, .. } => {
-            lines.push(format!("could not ask: {}", reason.what));
+            lines.push(format!("check failed: {}", reason.what));
             lines.extend(
                 [&reason.detail, &reason.todo].into_iter().filter(|text| !text.is_empty()).cloned(),
             );

@@ -733,8 +733,7 @@ mod source {
     async fn an_unreachable_source_exits_with_2_and_a_reason() {
         let result = check(prometheus_at(dead_address().await)).await;
         assert!(
-            result.code == 2
-                && result.out.contains("could not ask: metrics refused the connection"),
+            result.code == 2 && result.out.contains("check failed: metrics refused the connection"),
             "{}{}",
             result.out,
             result.err

@@ -1,0 +1,71 @@
+//! Rounds a headline for display. The stored headline keeps the source's digits.
+
+use super::Headline;
+use crate::number::{SIGNIFICANT_DIGITS, format_with_digits};
+
+/// Enough to tell any two `f64` values apart.
+const MAX_DIGITS: usize = 17;
+
+impl Headline {
+    /// Rounds the numbers and picks a readable unit: `0.04403 to 0.23637 s` becomes `44 to 236 ms`.
+    /// A phrase is returned unchanged.
+    #[must_use]
+    pub fn rounded(&self) -> Self {
+        let numbers = self.text.split_once(" series, ").map_or(&*self.text, |(_, rest)| rest);
+        let prefix = self.text.strip_suffix(numbers).unwrap_or_default();
+        let (low, high) = numbers.split_once(" to ").unwrap_or((numbers, numbers));
+        let parse = |text: &str| text.parse::<f64>().ok().filter(|value| value.is_finite());
+        let (Some(low), Some(high)) = (parse(low), parse(high)) else { return self.clone() };
+        let (divisor, unit) = scale_unit(&self.unit, low.abs().max(high.abs()));
+        Self { text: format!("{prefix}{}", format_range(low / divisor, high / divisor)), unit }
+    }
+}
+
+/// Adds digits until the two ends differ.
+fn format_range(low: f64, high: f64) -> String {
+    (SIGNIFICANT_DIGITS..=MAX_DIGITS)
+        .map(|digits| (format_with_digits(low, digits), format_with_digits(high, digits)))
+        .find(|(low, high)| low != high)
+        .map_or_else(
+            || format_with_digits(low, SIGNIFICANT_DIGITS),
+            |(low, high)| format!("{low} to {high}"),
+        )
+}
+
+/// Returns the divisor and the unit that suit values up to `largest`.
+fn scale_unit(unit: &str, largest: f64) -> (f64, String) {
+    let (base, scales): (&str, &[(f64, &str)]) = match unit {
+        "s" => ("s", &[(1.0, "s"), (1e-3, "ms"), (1e-6, "µs")]),
+        "bytes" | "bytes per second" => {
+            ("bytes", &[(1e12, "TB"), (1e9, "GB"), (1e6, "MB"), (1e3, "kB")])
+        }
+        _ => (unit, &[]),
+    };
+    match scales.iter().find(|(divisor, _)| largest >= *divisor) {
+        Some((divisor, scaled)) => (*divisor, unit.replacen(base, scaled, 1)),
+        None => (1.0, unit.to_owned()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn headlines_are_rounded_and_scaled() {
+        for (text, unit, expected) in [
+            ("0.04403144151345591 to 0.23637652962888883", "", "0.044 to 0.236"),
+            ("8 series, 0.04403 to 0.23637", "s", "8 series, 44 to 236 ms"),
+            ("73400320", "bytes per second", "73.4 MB per second"),
+            ("1234567", "hits", "1,234,567 hits"),
+            ("-1234.56 to 99.96", "ms", "-1,235 to 100 ms"),
+            ("0.99912 to 0.99934", "", "0.9991 to 0.9993"),
+            ("0.000000012345", "", "1.23e-8"),
+            ("-0", "s", "0 s"),
+            ("+Inf, NaN", "", "+Inf, NaN"),
+            ("no series matched", "", "no series matched"),
+        ] {
+            assert_eq!(Headline::new(text, unit).rounded().phrase(), expected);
+        }
+    }
+}
