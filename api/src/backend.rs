@@ -11,6 +11,7 @@ use super::records::{
     RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
+use evidence::query::Query;
 use evidence::time::{Micros, Window, Zone};
 use http::{HeaderMap, header};
 use ledger::actor::{AuthMethod, Names};
@@ -141,6 +142,15 @@ pub trait Backend: Send + Sync + 'static {
         evidence: EvidenceId,
         windows: (Window, Window),
     ) -> Result<String, ApiError>;
+    /// Lists the queries that a stream's source can replay. Empty for a live source.
+    async fn list_recorded_queries(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _stream: &StreamKey,
+    ) -> Result<Vec<Query>, ApiError> {
+        Ok(Vec::new())
+    }
     /// Cancels a queued or running query.
     async fn cancel(
         &self,

@@ -104,7 +104,7 @@ impl Plan {
         let window = self.window.text();
         match (self.step, self.points()) {
             (Step::Every { secs, chosen, piece_secs }, Some(points)) => {
-                let chosen = if chosen { " (chosen)" } else { "" };
+                let chosen = if chosen { " (auto)" } else { "" };
                 let noun = if points == 1 { "point" } else { "points" };
                 let pieces = piece_secs.map_or_else(String::new, |secs| {
                     format!(", in pieces of {}", duration_text(secs))
@@ -148,7 +148,7 @@ mod tests {
     fn an_automatic_step_is_labelled() {
         assert_eq!(
             sentence("promql", "2026-09-10 13:00", "2026-09-10 16:00", ""),
-            "10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s (chosen), 181 points"
+            "10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s (auto), 181 points"
         );
     }
 

@@ -14,6 +14,7 @@ use api::records::{
 };
 use async_trait::async_trait;
 use evidence::paste::Pasted;
+use evidence::query::Query;
 use evidence::time::{Micros, Window, Zone};
 use ledger::actor::Names;
 use ledger::command::{ActionCommand, Command, CommandResult};
@@ -272,6 +273,17 @@ impl Backend for Engine {
     ) -> Result<ResultView, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         Engine::result(self, &ledger, &state, evidence, &slug.0).await
+    }
+
+    async fn list_recorded_queries(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<Vec<Query>, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        let source = state.stream(stream).and_then(|stream| stream.source.as_deref());
+        Ok(source.map(|name| self.sources.list_recorded_queries(name)).unwrap_or_default())
     }
 
     async fn timed(

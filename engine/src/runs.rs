@@ -232,12 +232,12 @@ impl Engine {
                 QueryOutcome::Cancelled => SystemCommand::EndQuery {
                     evidence,
                     how: QueryEnd::Cancelled,
-                    why: "stopped before an answer came".to_owned(),
+                    why: "stopped before the source responded".to_owned(),
                 },
                 QueryOutcome::ServerStopped => SystemCommand::EndQuery {
                     evidence,
                     how: QueryEnd::ServerStopped,
-                    why: "the server was stopped before an answer came".to_owned(),
+                    why: "the server stopped before the source responded".to_owned(),
                 },
                 QueryOutcome::Refused(reason) => {
                     let why = [reason.what, reason.detail, reason.todo].join(". ");

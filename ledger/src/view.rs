@@ -10,6 +10,7 @@ pub mod chat;
 pub mod chip;
 pub(crate) mod context;
 pub mod contradiction;
+pub mod discussion;
 pub mod evidence;
 pub mod finding;
 pub mod follow_up;
@@ -28,6 +29,7 @@ pub mod room;
 pub mod row;
 pub mod stream;
 pub mod timeline;
+pub mod workspace;
 
 pub use context::describe_result;
 

@@ -202,6 +202,16 @@ impl Sources {
         }
     }
 
+    /// Lists the successful queries of a recording. Empty for a live or unknown source.
+    pub fn list_recorded_queries(&self, source: &str) -> Vec<Query> {
+        let connection = self.target(source).ok().map(|target| &target.config.reach);
+        let Some(Connection::Recorded(recording)) = connection else { return Vec::new() };
+        (recording.answers().iter())
+            .filter(|answer| answer.source == source && answer.status == 200)
+            .map(|answer| answer.query.clone())
+            .collect()
+    }
+
     pub fn is_stressed(&self, source: &str) -> bool {
         self.target(source).is_ok_and(|target| target.config.policy.stressed)
     }

@@ -179,7 +179,7 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
         AnyId::MomentId(id) => {
             let moment = state.moments.get(&id)?;
             (
-                "moment",
+                "timeline entry",
                 moment.stream.as_ref(),
                 moment.recorded.at,
                 moment.text.as_str(),

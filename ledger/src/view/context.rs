@@ -212,7 +212,7 @@ pub(crate) fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&St
         }
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|record| {
             let shown = describe_result(state, record);
-            let Headline { text, unit } = &shown.headline;
+            let Headline { text, unit } = shown.headline.rounded();
             // A code span keeps the query from being parsed as markup or IDs.
             let description =
                 format!("`{}` {text} {unit}", evidence_title(record).replace('`', "'"));

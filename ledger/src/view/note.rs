@@ -252,7 +252,7 @@ fn paragraph_entry(context: &ViewContext<'_>, paragraph: &Paragraph) -> NoteEntr
     }
 }
 
-fn comments_on(context: &ViewContext<'_>, id: AnyId) -> Vec<CommentView> {
+pub(super) fn comments_on(context: &ViewContext<'_>, id: AnyId) -> Vec<CommentView> {
     let comments = context.state.comments.get(&id).into_iter().flatten();
     comments
         .map(|comment| CommentView {

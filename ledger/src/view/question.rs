@@ -112,6 +112,9 @@ pub fn question_page(
     let chain = chains(&context, |_, question| question == Some(id))
         .into_iter()
         .find(|chain| chain.question == Some(id));
+    for run in chain.iter().flat_map(|chain| chain.earlier.iter().chain([&chain.latest])) {
+        referenced.ids(run.id.as_slice());
+    }
     Some(QuestionPage { row, answers, chain, chips: context.chips(&referenced) })
 }
 

@@ -279,7 +279,7 @@ fn chain_key(state: &State, record: &Evidence) -> ChainKey {
     }
 }
 
-fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
+pub(super) fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
     let run = match &record.what {
         EvidenceKind::Run(run) => Some(run),
         EvidenceKind::Material { .. } => None,
@@ -305,7 +305,7 @@ fn evidence_row(context: &ViewContext<'_>, record: &Evidence) -> TryRow {
     }
 }
 
-fn try_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> TryRow {
+pub(super) fn try_row(context: &ViewContext<'_>, attempt: &UnsentQuery) -> TryRow {
     TryRow {
         id: None,
         by: context.attribution(&attempt.stamp),
