@@ -1,0 +1,3 @@
+//! Charts, their menu, the time range picker and the overview's chart cards.
+
+pub mod chart;

@@ -1,0 +1,62 @@
+//! The interactive chart.
+
+use crate::glue;
+use crate::live::Live;
+use ledger::id::{AnyId, Slug};
+use leptos::html;
+use leptos::prelude::*;
+
+/// The server's image of a chart, which the browser replaces with an interactive one.
+#[component]
+pub fn Chart(
+    /// The URL without a file extension; see [`chart_url`].
+    address: String,
+    /// The URL's query string.
+    #[prop(optional)]
+    query: String,
+    /// The text alternative.
+    sentence: String,
+    /// For one chart in a grid.
+    #[prop(optional)]
+    small: bool,
+    /// Whether `query` fixes the incident's state, so that later markers cannot appear.
+    #[prop(optional)]
+    dated: bool,
+    /// The chart is reloaded when this changes.
+    #[prop(optional, into)]
+    noted: Signal<usize>,
+) -> impl IntoView {
+    let element = NodeRef::<html::Div>::new();
+    let live = use_context::<Live>().unwrap_or_default();
+    let omit_markers = Memo::new(move |_| live.past.is_on() && !dated);
+    Effect::new(move |_| {
+        noted.track();
+        omit_markers.track();
+        if let Some(element) = element.get() {
+            glue::enhance("charts", &element);
+        }
+    });
+    let (width, height) = if small { (300, 120) } else { (900, 280) };
+    let url = move |extension: &str, omit_markers: bool| {
+        let alone = if omit_markers { "alone=true&" } else { "" };
+        format!("{address}.{extension}?{alone}{query}").trim_end_matches(['?', '&']).to_owned()
+    };
+    let image = url("svg", omit_markers.get_untracked());
+    view! {
+        <div
+            class="chart"
+            class:small=small
+            role="img"
+            aria-label=sentence
+            node_ref=element
+            data-spec=move || url("json", omit_markers.get())
+        >
+            <img src=image alt="" width=width height=height loading="lazy"/>
+        </div>
+    }
+}
+
+/// The URL, without a file extension, of the chart of evidence or of a measured action.
+pub fn chart_url(slug: &Slug, id: impl Into<AnyId>) -> String {
+    format!("/i/{slug}/{}/chart", id.into())
+}

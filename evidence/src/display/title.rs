@@ -1,0 +1,254 @@
+//! Derives a readable title from a query. The browser needs titles too, so this scans the text
+//! instead of using the PromQL parser.
+
+use crate::query::Ask;
+
+const MAX_TITLE_CHARS: usize = 80;
+const MAX_FILTERS: usize = 2;
+
+/// Keywords that are followed by a list of labels.
+const LABEL_LISTS: [&str; 6] = ["by", "without", "on", "ignoring", "group_left", "group_right"];
+const KEYWORDS: [&str; 5] = ["bool", "offset", "atan2", "inf", "nan"];
+const ACRONYMS: [&str; 12] =
+    ["api", "cpu", "db", "dns", "gc", "http", "io", "jvm", "sql", "tcp", "tls", "tsdb"];
+/// Trailing words that give a metric's type or unit.
+const SUFFIXES: [&str; 5] = ["total", "bucket", "value", "seconds", "milliseconds"];
+
+/// Parts of Kafka metric names, whose words the JMX exporter runs together.
+const KAFKA_NAMES: [(&str, &str); 19] = [
+    ("leadercount", "partitions led"),
+    ("underreplicatedpartitions", "under-replicated partitions"),
+    ("offlinepartitionscount", "offline partitions"),
+    ("requestqueuetimems", "request queue time"),
+    ("responsequeuetimems", "response queue time"),
+    ("responsesendtimems", "response send time"),
+    ("localtimems", "local time"),
+    ("remotetimems", "remote time"),
+    ("totaltimems", "total request time"),
+    ("requestqueuesize", "request queue size"),
+    ("requestmetrics_requests", "requests"),
+    ("requesthandleravgidle", "request handler idle ratio"),
+    ("processoravgidle", "network thread idle ratio"),
+    ("processor_idlepercent", "network thread idle ratio"),
+    ("purgatorysize", "purgatory size"),
+    ("messagesin", "messages in"),
+    ("_bytesin", "bytes in"),
+    ("_bytesout", "bytes out"),
+    ("consumergroup_lag", "consumer lag"),
+];
+
+/// A title such as "HTTP requests per second by code".
+pub fn query_title(ask: &Ask) -> String {
+    let title = match ask {
+        Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } => {
+            Outline::scan(text).title().unwrap_or_else(|| text.clone())
+        }
+        Ask::QueryString { text, .. } => format!("Logs matching {text}"),
+        Ask::QueryDsl { index, .. } => format!("Search of {index}"),
+        Ask::Esql { text, .. } => text.clone(),
+    };
+    let mut title = title.split_whitespace().collect::<Vec<_>>().join(" ");
+    if let Some((end, _)) = title.char_indices().nth(MAX_TITLE_CHARS) {
+        title.replace_range(end.., "…");
+    }
+    title
+}
+
+/// The parts of a PromQL query before its first set operator.
+#[derive(Default)]
+struct Outline<'a> {
+    metrics: Vec<&'a str>,
+    functions: Vec<&'a str>,
+    groups: Vec<&'a str>,
+    /// The first selector's label, operator and value triples.
+    matchers: Vec<[&'a str; 3]>,
+    quantile: Option<&'a str>,
+    /// The first arithmetic operator between two metrics.
+    operator: Option<&'a str>,
+    /// Whether the result is subtracted from a constant, which inverts its meaning.
+    is_inverted: bool,
+}
+
+impl<'a> Outline<'a> {
+    fn scan(text: &'a str) -> Self {
+        let mut outline = Self::default();
+        let mut tokens = tokenize(text).peekable();
+        while let Some(token) = tokens.next() {
+            let next = tokens.peek().copied().unwrap_or_default();
+            let mut until =
+                |end: &str| tokens.by_ref().take_while(|token| *token != end).collect::<Vec<_>>();
+            match token {
+                "or" | "and" | "unless" => break,
+                "[" => drop(until("]")),
+                "{" => outline.add_matchers(&until("}")),
+                "histogram_quantile" => outline.quantile = until(",").last().copied(),
+                "-" if outline.metrics.is_empty() => outline.is_inverted = true,
+                "+" | "-" | "*" | "/" if outline.metrics.len() == 1 => {
+                    outline.operator = Some(token)
+                }
+                _ if LABEL_LISTS.contains(&token) => {
+                    let mut labels = if next == "(" { until(")") } else { Vec::new() };
+                    labels.retain(|label| is_name(label) && *label != "le");
+                    if token == "by" && outline.groups.is_empty() {
+                        outline.groups = labels;
+                    }
+                }
+                _ if !is_name(token) || KEYWORDS.contains(&token.to_lowercase().as_str()) => {}
+                _ if ["(", "by", "without"].contains(&next) => outline.functions.push(token),
+                _ => outline.metrics.push(token),
+            }
+        }
+        outline
+    }
+
+    fn add_matchers(&mut self, tokens: &[&'a str]) {
+        for matcher in tokens.split(|token| *token == ",") {
+            let &[label, operator, value] = matcher else { continue };
+            let value = value.trim_matches(['"', '\'', '`']);
+            match (label, operator) {
+                ("__name__", "=") => self.metrics.push(value),
+                ("quantile", "=") => self.quantile = Some(value),
+                _ if self.metrics.len() == 1 => self.matchers.push([label, operator, value]),
+                _ => {}
+            }
+        }
+    }
+
+    fn calls(&self, names: &[&str]) -> bool {
+        self.functions.iter().any(|function| names.contains(function))
+    }
+
+    fn title(&self) -> Option<String> {
+        if self.calls(&["count_values"]) && self.metrics.first()?.ends_with("partition_leader") {
+            return Some("Partitions led per broker".to_owned());
+        }
+        let mut title = self.describe_measure()?;
+        if self.is_inverted {
+            title.push_str(", inverted");
+        }
+        if let Some(digits) = self.quantile.and_then(|quantile| quantile.strip_prefix("0.")) {
+            let (whole, fraction) = digits.split_at_checked(2).unwrap_or((digits, ""));
+            title.push_str(format!(", p{whole:0<2}.{fraction}").trim_end_matches('.'));
+        }
+        if !self.groups.is_empty() {
+            title.push_str(&format!(" by {}", self.groups.join(", ")));
+        }
+        let filters: Vec<String> =
+            self.matchers.iter().take(MAX_FILTERS).map(describe_matcher).collect();
+        if !filters.is_empty() {
+            title.push_str(&format!(" ({})", filters.join(", ")));
+        }
+        title.get_mut(..1)?.make_ascii_uppercase();
+        Some(title)
+    }
+
+    fn describe_measure(&self) -> Option<String> {
+        let first = *self.metrics.first()?;
+        let name = describe_metric(first);
+        Some(match self.metrics.get(1).copied().zip(self.operator) {
+            Some((second, "/")) if second == first => format!("ratio of {name}"),
+            Some((second, "/")) if first.ends_with("_sum") && second.ends_with("_count") => {
+                format!("average {}", describe_metric(first.trim_end_matches("_sum")))
+            }
+            Some((second, operator)) => format!("{name} {operator} {}", describe_metric(second)),
+            None if self.quantile.is_some() => name,
+            None if self.calls(&["absent", "absent_over_time"]) => format!("absence of {name}"),
+            None if self.calls(&["count", "count_values"]) => format!("series of {name}"),
+            None if self.calls(&["count_over_time"]) => format!("samples of {name}"),
+            None if self.calls(&["delta", "deriv", "changes"]) => format!("change in {name}"),
+            None if self.calls(&["increase"]) => format!("increase in {name}"),
+            None if self.calls(&["rate", "irate"]) => match self.operator {
+                Some(_) => format!("rate of {name}"),
+                None => format!("{name} per second"),
+            },
+            None => name,
+        })
+    }
+}
+
+fn describe_matcher(&[label, operator, value]: &[&str; 3]) -> String {
+    let negation = if operator.starts_with('!') { "not " } else { "" };
+    if is_name(value) { format!("{negation}{value}") } else { format!("{label} {negation}{value}") }
+}
+
+fn describe_metric(metric: &str) -> String {
+    let metric = metric.to_lowercase();
+    let is_known = |(part, _): &&(&str, &str)| metric.contains("kafka") && metric.contains(part);
+    if let Some((_, name)) = KAFKA_NAMES.iter().find(is_known) {
+        let suffix = if metric.ends_with("_count") { " count" } else { "" };
+        return format!("{name}{suffix}");
+    }
+    let mut words: Vec<&str> = metric.split(['_', ':', '.']).collect();
+    while words.len() > 1 && words.pop_if(|word| SUFFIXES.contains(word)).is_some() {}
+    let spell =
+        |word: &str| if ACRONYMS.contains(&word) { word.to_uppercase() } else { word.to_owned() };
+    words.into_iter().map(spell).collect::<Vec<_>>().join(" ")
+}
+
+fn is_name(token: &str) -> bool {
+    token.starts_with(|first: char| first.is_alphabetic() || first == '_')
+}
+
+/// Splits PromQL into words, strings and punctuation, and drops comments.
+fn tokenize(mut rest: &str) -> impl Iterator<Item = &str> {
+    let is_word = |letter: char| letter.is_alphanumeric() || "_:.".contains(letter);
+    let tokens = std::iter::from_fn(move || {
+        rest = rest.trim_start();
+        let length = match rest.chars().next()? {
+            quote @ ('"' | '\'' | '`') => find_string_end(rest, quote),
+            '#' => rest.find('\n'),
+            '=' | '!' => rest.find(|letter| !"=!~".contains(letter)),
+            first if is_word(first) => rest.find(|letter| !is_word(letter)),
+            first => Some(first.len_utf8()),
+        };
+        let token;
+        (token, rest) = rest.split_at(length.unwrap_or(rest.len()));
+        Some(token)
+    });
+    tokens.filter(|token| !token.starts_with('#'))
+}
+
+fn find_string_end(text: &str, quote: char) -> Option<usize> {
+    let mut letters = text.char_indices().skip(1);
+    while let Some((position, letter)) = letters.next() {
+        if letter == quote {
+            return Some(position + 1);
+        }
+        if letter == '\\' {
+            letters.next();
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_title_names_the_measure_its_groups_and_its_filters() {
+        for (text, expected) in [
+            ("sum by (code) (rate(http_requests_total[1m]))", "HTTP requests per second by code"),
+            ("sum(rate(orders_total[5m])) by (shop) * 60", "Rate of orders by shop"),
+            (
+                "histogram_quantile(0.999, sum by (le) (rate(db_wait_seconds_bucket[5m])))",
+                "DB wait, p99.9",
+            ),
+            (
+                r#"sum(rate(calls{code=~"5.."}[1m])) / sum(rate(calls[1m]))"#,
+                "Ratio of calls (code 5..)",
+            ),
+            ("rate(wait_seconds_sum[1m]) / rate(wait_seconds_count[1m])", "Average wait"),
+            (
+                r#"kafka_network_requestmetrics_localtimems{request="Produce",quantile="0.5"} or up"#,
+                "Local time, p50 (Produce)",
+            ),
+            ("# a comment\nup{job!=\"a}\"} offset 5m", "Up (not a})"),
+            ("1 - disk_free / disk_size", "Disk free / disk size, inverted"),
+            ("vector(1)", "vector(1)"),
+            ("up{job=\"é", "Up (é)"),
+        ] {
+            assert_eq!(query_title(&Ask::PromqlInstant { text: text.to_owned() }), expected);
+        }
+    }
+}

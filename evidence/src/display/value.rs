@@ -1,0 +1,97 @@
+//! Rounds values and scales their units.
+
+const TIME_UNITS: [(f64, &str); 6] =
+    [(86_400.0, " d"), (3_600.0, " h"), (60.0, " min"), (1.0, " s"), (1e-3, " ms"), (1e-6, " µs")];
+const BYTE_UNITS: [(f64, &str); 5] =
+    [(1e12, " TB"), (1e9, " GB"), (1e6, " MB"), (1e3, " kB"), (1.0, " B")];
+const MULTIPLES: [(f64, &str); 4] = [(1e12, "T"), (1e9, "B"), (1e6, "M"), (1e3, "k")];
+
+/// Formats a value with its unit: `0.044`, `33,100/s`, `4.3 s`, `1.85M`. The unit may be empty.
+pub fn format_value(value: f64, unit: &str) -> String {
+    scale_known_unit(value, unit).unwrap_or_else(|| {
+        let number = if value.abs() < 1e6 { round(value) } else { scale(value, &MULTIPLES) };
+        let space = if unit.is_empty() || unit.starts_with(['/', '%']) { "" } else { " " };
+        format!("{number}{space}{unit}")
+    })
+}
+
+/// Formats an axis label: `20k`, `500 ms`. Only times and sizes keep their unit.
+pub fn format_tick(value: f64, unit: &str) -> String {
+    if value == 0.0 {
+        return "0".to_owned();
+    }
+    scale_known_unit(value, unit)
+        .unwrap_or_else(|| if value.abs() < 1e4 { round(value) } else { scale(value, &MULTIPLES) })
+}
+
+fn scale_known_unit(value: f64, unit: &str) -> Option<String> {
+    match unit {
+        _ if value == 0.0 || !value.is_finite() => None,
+        "ms" if value.abs() < 1_000.0 => Some(format!("{} ms", round(value))),
+        "ms" => Some(scale(value / 1_000.0, &TIME_UNITS)),
+        "s" => Some(scale(value, &TIME_UNITS)),
+        "bytes" => Some(scale(value, &BYTE_UNITS)),
+        "bytes/s" => Some(format!("{}/s", scale(value, &BYTE_UNITS))),
+        _ => None,
+    }
+}
+
+/// Uses the largest of `units` that the value reaches, or else the smallest.
+fn scale(value: f64, units: &[(f64, &str)]) -> String {
+    match units.iter().find(|(size, _)| value.abs() >= *size).or(units.last()) {
+        Some((size, suffix)) if value.is_finite() => format!("{}{suffix}", round(value / size)),
+        _ => round(value),
+    }
+}
+
+/// Keeps three significant digits and every digit before the point.
+fn round(value: f64) -> String {
+    let size = value.abs();
+    if size == 0.0 || !size.is_finite() {
+        return (value + 0.0).to_string();
+    }
+    if !(1e-5..1e15).contains(&size) {
+        return format!("{value:.1e}");
+    }
+    let decimals = (0..8).take_while(|digits| size * 10_f64.powi(*digits) < 100.0).count();
+    let mut text = format!("{size:.decimals$}");
+    if decimals > 0 {
+        text.truncate(text.trim_end_matches('0').trim_end_matches('.').len());
+    } else {
+        for position in (1..text.len().saturating_sub(2)).rev().step_by(3) {
+            text.insert(position, ',');
+        }
+    }
+    if value < 0.0 { format!("-{text}") } else { text }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_are_rounded_and_scaled() {
+        for (value, unit, expected) in [
+            (0.044_031_441, "", "0.044"),
+            (33_100.4, "/s", "33,100/s"),
+            (-123_456.0, "", "-123,456"),
+            (99.97, "%", "100%"),
+            (1_850_000.0, "hits", "1.85M hits"),
+            (4_300.0, "ms", "4.3 s"),
+            (0.2, "ms", "0.2 ms"),
+            (0.248, "s", "248 ms"),
+            (5_400.0, "s", "1.5 h"),
+            (2_500_000.0, "bytes/s", "2.5 MB/s"),
+            (-0.0, "s", "0 s"),
+            (3e-9, "", "3.0e-9"),
+            (f64::NAN, "", "NaN"),
+        ] {
+            assert_eq!(format_value(value, unit), expected);
+        }
+    }
+
+    #[test]
+    fn ticks_are_compact() {
+        assert_eq!([0.0, 1_500.0, 20_000.0].map(|at| format_tick(at, "/s")), ["0", "1,500", "20k"]);
+    }
+}
