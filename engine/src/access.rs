@@ -105,6 +105,7 @@ fn participants(state: &State) -> BTreeSet<&ActorId> {
     state
         .members
         .keys()
+        .chain(state.assigned_roles.keys())
         .chain(coordinator)
         .chain(owners)
         .chain(uploaders)

@@ -69,7 +69,9 @@ impl Engine {
     /// Checks the rules that depend on accounts or source settings, which `decide` cannot see.
     async fn check_external_rules(&self, state: &State, command: &Command) -> Result<(), ApiError> {
         match command {
-            Command::HandOver { to } => self.check_can_coordinate(to).await,
+            Command::HandOver { to } | Command::TransferCommand { to, .. } => {
+                self.check_can_coordinate(to).await
+            }
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
             }

@@ -18,8 +18,10 @@ use std::sync::Arc;
 mod action;
 mod contradiction;
 mod document;
+mod edit;
 mod entry;
 mod hypothesis;
+mod lifecycle;
 mod links;
 mod moment;
 mod prediction;
@@ -52,12 +54,13 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
     state.seq = entry.seq;
     state.at = state.at.max(entry.at);
     let folded = match &entry.event {
-        Content::Event(event) => apply_event(
-            state,
-            &Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() },
-            event,
-        )
-        .unwrap_or_else(|what| report_problem(state, entry.seq, event.kind(), what)),
+        Content::Event(event) => {
+            let stamp = Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() };
+            match apply_event(state, &stamp, event) {
+                Ok(touched) => touched | lifecycle::record(state, &stamp, event),
+                Err(what) => report_problem(state, entry.seq, event.kind(), what),
+            }
+        }
         Content::Redacted => report_problem(
             state,
             entry.seq,
@@ -153,7 +156,28 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
             for (member, role) in [(from, Role::Investigator), (to, Role::Coordinator)] {
                 let entry = state.members.entry(member.clone());
                 entry.or_insert(Member { role, by_link: false, since: stamp.at }).role = role;
+                if let Some(assigned) = state.assigned_roles.get_mut(member) {
+                    *assigned = Some(role);
+                }
             }
+            Ok(Touched::HEADER)
+        }
+        Event::RoleAssigned { member, role } => {
+            let previous = state.members.remove(member);
+            if let Some(role) = *role {
+                let (by_link, since) =
+                    previous.map_or((false, stamp.at), |known| (known.by_link, known.since));
+                state.members.insert(member.clone(), Member { role, by_link, since });
+            }
+            state.assigned_roles.insert(member.clone(), *role);
+            Ok(Touched::ALL)
+        }
+        Event::StatusBackdated { at } => lifecycle::backdate_status(state, *at),
+        Event::AttributeSet { .. } | Event::TextEdited { .. } | Event::ChartPinned { .. } => {
+            edit::apply(state, stamp, event)
+        }
+        Event::SoloStarted {} => {
+            incident_mut(state)?.solo = true;
             Ok(Touched::HEADER)
         }
         Event::SoloEnded {} => {
@@ -353,6 +377,7 @@ fn apply_event(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touche
         }
         Event::ActionProposed { .. }
         | Event::ActionExpects { .. }
+        | Event::MetricChosen { .. }
         | Event::ActionDecided { .. }
         | Event::ActionDone { .. }
         | Event::ActionCorrected { .. }

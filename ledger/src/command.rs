@@ -1,8 +1,8 @@
 //! The commands that clients can submit.
 
 use crate::event::{
-    Amendment, BodyRef, IncidentState, Material, Observed, QuestionEnd, Rating, Relation, Role,
-    Score,
+    Amendment, Attribute, BodyRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
+    Relation, Role, Score,
 };
 use crate::id::{
     ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
@@ -60,7 +60,8 @@ pub enum Command {
     Join {
         role: Role,
     },
-    /// Makes another member the coordinator. The previous coordinator becomes an investigator.
+    /// Makes another member the coordinator. The previous coordinator becomes an investigator and
+    /// takes over the successor's source streams.
     HandOver {
         to: ActorId,
     },
@@ -300,4 +301,63 @@ pub enum Command {
     AddMoments {
         moments: Vec<NewMoment>,
     },
+    /// Sets optional fields of an item, or of the incident if `item` is `None`. An empty value
+    /// clears its field.
+    SetAttributes {
+        item: Option<AnyId>,
+        values: Vec<(Attribute, String)>,
+    },
+    /// Rewords a hypothesis, hunch or action.
+    EditText {
+        item: AnyId,
+        text: String,
+    },
+    /// Adds a chart or image to the overview, or removes it.
+    PinChart {
+        pin: Pin,
+        pinned: bool,
+    },
+    /// Adds a member or changes their role. `None` removes them.
+    SetMember {
+        member: ActorId,
+        role: Option<Role>,
+    },
+    /// Makes `to` the coordinator. Their source streams go to `streams_to` or become unowned.
+    TransferCommand {
+        to: ActorId,
+        streams_to: Option<ActorId>,
+    },
+    /// Lets a coordinator without investigators run queries.
+    StartSolo,
+    /// Resolves the incident as of `at`, which defaults to now.
+    Resolve {
+        summary: String,
+        at: Option<Micros>,
+    },
+    /// Replaces the incident's details. The onset is kept if omitted.
+    EditIncident {
+        title: String,
+        onset: Option<Micros>,
+        description: String,
+        call_link: String,
+    },
+    /// Like [`Self::RetractClaim`], but a reason can also be a finding, which stands for its
+    /// evidence.
+    RetractWithReasons {
+        claim: AnyId,
+        reasons: Vec<AnyId>,
+        why: String,
+        believed: String,
+    },
+}
+
+impl Command {
+    /// Builds a [`Self::SetAttributes`] for one field.
+    pub fn set_attribute(
+        item: Option<AnyId>,
+        attribute: Attribute,
+        value: impl Into<String>,
+    ) -> Self {
+        Self::SetAttributes { item, values: vec![(attribute, value.into())] }
+    }
 }

@@ -22,8 +22,10 @@ mod check;
 mod claim;
 mod contradiction;
 mod document;
+mod edit;
 mod hypothesis;
 mod incident;
+mod member;
 mod moment;
 mod note;
 mod prediction;
@@ -143,6 +145,13 @@ fn is_allowed_while_closed(command: &Command) -> bool {
             | Command::Join { .. }
             | Command::OwnStream { .. }
             | Command::HandOver { .. }
+            | Command::TransferCommand { .. }
+            | Command::SetMember { .. }
+            | Command::SetAttributes { .. }
+            | Command::EditText { .. }
+            | Command::EditIncident { .. }
+            | Command::PinChart { .. }
+            | Command::RetractWithReasons { .. }
             | Command::SeeQuestion { .. }
             | Command::CloseQuestion { .. }
             | Command::AskQuery { .. }
@@ -160,6 +169,7 @@ fn is_allowed_while_closed(command: &Command) -> bool {
                 ActionCommand::Done { .. }
                     | ActionCommand::Correct { .. }
                     | ActionCommand::Confirm { .. }
+                    | ActionCommand::ChooseMetric { .. }
                     | ActionCommand::Measure { .. }
             )
             | Command::ReviseParagraph { .. }
@@ -185,7 +195,19 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::CloseIncident { why } => incident::close(context, why),
         Command::ReopenIncident { why } => incident::reopen(context, why),
         Command::Join { role } => incident::join(context, *role),
-        Command::HandOver { to } => incident::hand_over(context, to),
+        Command::HandOver { to } => member::swap_roles(context, to),
+        Command::TransferCommand { to, streams_to } => {
+            member::transfer_command(context, to, streams_to.as_ref())
+        }
+        Command::SetMember { member, role } => member::set_member(context, member, *role),
+        Command::StartSolo => member::start_solo(context),
+        Command::Resolve { summary, at } => incident::resolve(context, summary, *at),
+        Command::EditIncident { title, onset, description, call_link } => {
+            incident::edit_details(context, title, *onset, description, call_link)
+        }
+        Command::SetAttributes { item, values } => edit::set_attributes(context, *item, values),
+        Command::EditText { item, text } => edit::edit_text(context, *item, text),
+        Command::PinChart { pin, pinned } => edit::pin_chart(context, pin, *pinned),
         Command::EndSolo { streams_to } => incident::end_solo(context, streams_to.as_ref()),
         Command::OpenStream(stream) => incident::open_stream(context, stream),
         Command::OwnStream { stream, owner } => {
@@ -264,6 +286,9 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::Mend(command) => claim::decide_fix(context, command),
         Command::RetractClaim { claim, killed_by, why, believed } => {
             retraction::retract(context, *claim, killed_by, why, believed)
+        }
+        Command::RetractWithReasons { claim, reasons, why, believed } => {
+            retraction::retract_with_reasons(context, *claim, reasons, why, believed)
         }
         Command::AffirmClaims { claims, why } => retraction::affirm(context, claims, why),
         Command::NoteHunch { text } => hypothesis::note(context, text),
@@ -423,6 +448,8 @@ fn cites(event: &Event) -> &[Cite] {
         | Event::FindingMended { cites, .. }
         | Event::MendChecked { cites, .. }
         | Event::PartWritten { cites, .. }
+        | Event::AttributeSet { cites, .. }
+        | Event::TextEdited { cites, .. }
         | Event::FollowUpRecorded { cites, .. } => cites,
         _ => &[],
     }

@@ -13,11 +13,13 @@ use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+mod attribute;
 mod document;
 mod kinds;
 mod occurred;
 mod parts;
 
+pub use attribute::{Attribute, EntryType, Pin, StatedOutcome};
 pub use document::{Part, Profile, RewrittenEvent};
 pub use occurred::{Milestone, MomentKind, Occurred, Precision, Provenance, format_time_range};
 pub use parts::{
@@ -559,4 +561,30 @@ pub enum Event {
         /// Does not repeat the redacted text.
         why: String,
     },
+    #[serde(rename = "attribute.set")]
+    AttributeSet {
+        /// `None` for the incident itself.
+        item: Option<AnyId>,
+        attribute: Attribute,
+        /// An empty string clears the field.
+        value: String,
+        cites: Vec<Cite>,
+    },
+    /// A hypothesis or action was reworded. The previous text is kept.
+    #[serde(rename = "text.edited")]
+    TextEdited { item: AnyId, text: String, cites: Vec<Cite> },
+    /// A chart or image was added to the overview or removed from it.
+    #[serde(rename = "chart.pinned")]
+    ChartPinned { pin: Pin, pinned: bool },
+    /// The coordinator set a member's role, or removed the member if `role` is `None`.
+    #[serde(rename = "role.assigned")]
+    RoleAssigned { member: ActorId, role: Option<Role> },
+    #[serde(rename = "solo.started")]
+    SoloStarted {},
+    /// The latest status change took effect before it was recorded.
+    #[serde(rename = "status.backdated")]
+    StatusBackdated { at: Micros },
+    /// The metric for an action was chosen after the action was done.
+    #[serde(rename = "action.metric_chosen")]
+    MetricChosen { action: ActionId, effect: Box<Effect> },
 }

@@ -8,8 +8,8 @@ use crate::command::{
     ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream,
     WatchCommand,
 };
-use crate::event::{Material, Role};
-use crate::id::{ActorId, EvidenceId, MomentId, QuestionId, StreamKey};
+use crate::event::{Attribute, Material, Role};
+use crate::id::{ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::{EvidenceKind, State};
 
@@ -63,6 +63,8 @@ enum AccessLevel {
     System,
     /// An upload token.
     Upload,
+    /// A guest or agent whom the coordinator removed.
+    Removed,
     Reader,
     Responder {
         /// Signed in with an account rather than a join link.
@@ -73,6 +75,8 @@ enum AccessLevel {
         account: bool,
     },
     Coordinator,
+    /// An agent that directs the investigation while a person stays in command.
+    CoordinatingAgent,
     /// An administrator who is not this incident's coordinator.
     Admin,
 }
@@ -80,13 +84,15 @@ enum AccessLevel {
 /// Who may perform an operation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Rule<'a> {
-    /// Any authenticated caller except an upload token.
+    /// Any authenticated caller except an upload token or a removed guest.
     Anybody,
     Account,
     PersonWithAccount,
     Admin,
     /// The coordinator or an administrator.
     Coordinate,
+    /// Like [`Rule::Coordinate`], or a coordinating agent.
+    Direct,
     /// Any member except readers.
     Contribute,
     /// Like [`Rule::Contribute`], but excludes agents because it needs human judgement.
@@ -136,16 +142,24 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::ChangeSeverity { .. }
             | Command::CloseIncident { .. }
             | Command::ReopenIncident { .. }
-            | Command::StartPass { .. }
-            | Command::EndPass(_)
-            | Command::ReassignQuestion { .. }
-            | Command::WriteImpact { .. }
-            | Command::WriteStand { .. }
-            | Command::SetUpdateDue { .. }
+            | Command::EditIncident { .. }
+            | Command::Resolve { .. }
+            | Command::SetMember { .. }
+            | Command::TransferCommand { .. }
+            | Command::StartSolo
             | Command::HandOver { .. }
             | Command::EndSolo { .. }
             | Command::Document(DocumentCommand::SetAlias { .. })
             | Command::Action(ActionCommand::Decide { .. }) => Rule::Coordinate,
+            Command::StartPass { .. }
+            | Command::EndPass(_)
+            | Command::ReassignQuestion { .. }
+            | Command::WriteImpact { .. }
+            | Command::WriteStand { .. }
+            | Command::SetUpdateDue { .. } => Rule::Direct,
+            Command::SetAttributes { values, .. } => rule_for_attributes(values),
+            // Rewording an action would let an agent change what a person approved.
+            Command::EditText { item: AnyId::ActionId(_), .. } => Rule::Judge,
             Command::AffirmClaims { .. }
             | Command::DemoteHypothesis { .. }
             | Command::ProposeCause { .. }
@@ -177,6 +191,9 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::AmendFinding { .. }
             | Command::Mend(FixCommand::Mend { .. })
             | Command::RetractClaim { .. }
+            | Command::RetractWithReasons { .. }
+            | Command::EditText { .. }
+            | Command::PinChart { .. }
             | Command::NoteHunch { .. }
             | Command::ProposeHypothesis { .. }
             | Command::AddRefuters { .. }
@@ -189,6 +206,7 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::Action(
                 ActionCommand::Propose { .. }
                 | ActionCommand::Expect { .. }
+                | ActionCommand::ChooseMetric { .. }
                 | ActionCommand::Measure { .. },
             )
             | Command::Document(
@@ -206,16 +224,40 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
     }
 }
 
+/// Returns a rule that is strict enough for every field.
+fn rule_for_attributes(values: &[(Attribute, String)]) -> Rule<'static> {
+    use Attribute::{CallLink, KafkaViews, NextStep, Outcome, OutcomeNote, RootCause};
+    let sets = |group: &[Attribute]| values.iter().any(|(attribute, _)| group.contains(attribute));
+    let needs_coordinator = sets(&[CallLink, KafkaViews, NextStep]);
+    let needs_person = sets(&[CallLink, KafkaViews, Outcome, OutcomeNote, RootCause]);
+    match (needs_coordinator, needs_person) {
+        (true, true) => Rule::Coordinate,
+        (true, false) => Rule::Direct,
+        (false, true) => Rule::Judge,
+        (false, false) => Rule::Contribute,
+    }
+}
+
 /// Agents never get coordinator or administrator access.
 fn access_level(state: &State, actor: &Actor) -> AccessLevel {
     let person = actor.nature == ActorKind::Person;
     let recorded = state.members.get(&actor.id).map(|member| member.role);
     let coordinates = recorded == Some(Role::Coordinator)
         || state.incident.as_ref().is_some_and(|incident| incident.coordinator == actor.id);
+    let assigned = state.assigned_roles.get(&actor.id).copied();
+    let removed = assigned == Some(None);
     match (&actor.via, actor.nature) {
         (_, ActorKind::System) => AccessLevel::System,
         (AuthMethod::Upload { .. }, _) => AccessLevel::Upload,
-        (AuthMethod::Link { role }, _) => match role {
+        (AuthMethod::Link { .. }, _) if removed => AccessLevel::Removed,
+        // A role assignment can restrict an agent's token but cannot extend it.
+        (AuthMethod::Link { role: Role::Reader }, ActorKind::Agent) => AccessLevel::Reader,
+        (AuthMethod::Link { role: Role::Coordinator }, ActorKind::Agent)
+            if recorded != Some(Role::Reader) =>
+        {
+            AccessLevel::CoordinatingAgent
+        }
+        (AuthMethod::Link { role }, _) => match assigned.flatten().unwrap_or(*role) {
             Role::Reader => AccessLevel::Reader,
             Role::Coordinator if person => AccessLevel::Coordinator,
             Role::Investigator | Role::Responder | Role::Coordinator if person && coordinates => {
@@ -231,7 +273,7 @@ fn access_level(state: &State, actor: &Actor) -> AccessLevel {
             AccessLevel::Admin
         }
         (AuthMethod::Account { .. } | AuthMethod::CommandLine, _)
-            if recorded == Some(Role::Reader) =>
+            if removed || recorded == Some(Role::Reader) =>
         {
             AccessLevel::Reader
         }
@@ -250,7 +292,8 @@ fn access_level(state: &State, actor: &Actor) -> AccessLevel {
 pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'a>, Refusal> {
     let access = access_level(state, actor);
     let coordinates = matches!(access, AccessLevel::Coordinator | AccessLevel::Admin);
-    let contributes = coordinates
+    let directs = coordinates || access == AccessLevel::CoordinatingAgent;
+    let contributes = directs
         || matches!(access, AccessLevel::Investigator { .. } | AccessLevel::Responder { .. });
     let account = coordinates && !matches!(actor.via, AuthMethod::Link { .. })
         || matches!(
@@ -262,7 +305,7 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
 
     let allowed = match rule_for(act) {
-        Rule::Anybody => access != AccessLevel::Upload,
+        Rule::Anybody => !matches!(access, AccessLevel::Upload | AccessLevel::Removed),
         Rule::Account => {
             account
                 || access == AccessLevel::Reader && !matches!(actor.via, AuthMethod::Link { .. })
@@ -276,6 +319,7 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
                 )
         }
         Rule::Coordinate => coordinates,
+        Rule::Direct => directs,
         Rule::Contribute => contributes,
         Rule::Judge => contributes && actor.nature == ActorKind::Person,
         Rule::AddEvidence(stream, material) => match &actor.via {
@@ -331,7 +375,7 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         }
         Rule::CloseQuestion(question) => {
             let asked = state.questions.get(&question).ok_or_else(|| no_question(question))?;
-            coordinates
+            directs
                 || contributes
                     && (asked.asked.by == actor.id || is_me(owner(&asked.stream).flatten()))
         }
@@ -350,12 +394,16 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             }
         }
         Rule::Join(role) => match (&actor.via, access) {
-            (_, AccessLevel::System | AccessLevel::Upload) => false,
+            (_, AccessLevel::System | AccessLevel::Upload | AccessLevel::Removed) => false,
+            (_, AccessLevel::CoordinatingAgent) => role == Role::Responder,
             (_, AccessLevel::Coordinator) => role == Role::Coordinator,
+            (_, AccessLevel::Admin) => true,
+            _ if state.assigned_roles.contains_key(&actor.id) => {
+                state.assigned_roles.get(&actor.id) == Some(&Some(role))
+            }
             (AuthMethod::Link { role: given }, _) => {
                 role == *given && (role != Role::Coordinator || actor.nature == ActorKind::Person)
             }
-            (_, AccessLevel::Admin) => true,
             (
                 _,
                 AccessLevel::Reader
@@ -369,8 +417,8 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
     }
     let role = match access {
         AccessLevel::Coordinator => Role::Coordinator,
-        AccessLevel::Reader => Role::Reader,
-        AccessLevel::Responder { .. } => Role::Responder,
+        AccessLevel::Reader | AccessLevel::Removed => Role::Reader,
+        AccessLevel::Responder { .. } | AccessLevel::CoordinatingAgent => Role::Responder,
         AccessLevel::System
         | AccessLevel::Upload
         | AccessLevel::Investigator { .. }
@@ -388,6 +436,8 @@ fn may_query(access: AccessLevel, solo: bool) -> bool {
         AccessLevel::System
         | AccessLevel::Upload
         | AccessLevel::Reader
+        | AccessLevel::Removed
+        | AccessLevel::CoordinatingAgent
         | AccessLevel::Responder { .. } => false,
     }
 }
@@ -418,6 +468,12 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "this token can only add files and timeline entries to its own stream",
             "Sign in, or make a token for the other stream on its page.",
         ),
+        (_, AccessLevel::Removed) => {
+            ("you were removed from this incident", "Ask the coordinator for a new invitation.")
+        }
+        (Rule::Coordinate, AccessLevel::CoordinatingAgent) => {
+            ("only the person in command may do this", "Propose it in the running note.")
+        }
         (Rule::Join(_), AccessLevel::Coordinator) => (
             "the coordinator cannot switch to another role",
             "Hand over the coordinator role first.",
@@ -426,13 +482,16 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
             "your account or link does not allow this role",
             "Join with the role you were given, or ask the coordinator for a link with that role.",
         ),
-        (Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_), AccessLevel::Coordinator) => (
+        (
+            Rule::Ask(_) | Rule::Watch(_) | Rule::Cancel(_),
+            AccessLevel::Coordinator | AccessLevel::CoordinatingAgent,
+        ) => (
             "the coordinator evaluates evidence and cannot run queries",
             "Ask the stream a question; its owner runs the query.",
         ),
         (_, AccessLevel::Reader) => (
             "you have read-only access to this incident",
-            "Ask the coordinator for a link that lets you write.",
+            "Ask the coordinator to change your role.",
         ),
         (Rule::Ask(_) | Rule::Watch(_), AccessLevel::Responder { .. }) => (
             "responders record actions and cannot run queries",
@@ -487,6 +546,7 @@ fn explain_denial(act: Act<'_>, access: AccessLevel, actor: &Actor) -> Refusal {
         (
             Rule::Anybody
             | Rule::Coordinate
+            | Rule::Direct
             | Rule::Contribute
             | Rule::AddEvidence(..)
             | Rule::AddMoments(_)

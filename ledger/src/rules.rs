@@ -15,8 +15,11 @@ mod absence;
 mod corroboration;
 mod effect;
 mod feed;
+mod kafka;
+mod leading;
 mod milestone;
 mod prediction;
+mod team;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
@@ -26,8 +29,11 @@ pub use effect::{
 };
 pub(crate) use effect::{latest_possible_time, stated_afterwards};
 pub use feed::{Feed, feeds};
+pub use kafka::{shows_kafka_views, uses_kafka};
+pub use leading::{leading_hypothesis, passed_tests, root_cause};
 pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
+pub use team::{can_start_solo, streams_to_release};
 
 #[doc(hidden)]
 pub use crate::compat::rules::*;

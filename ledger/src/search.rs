@@ -89,6 +89,10 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         Event::CommentMade { on, text } => (Some(*on), vec![text]),
         Event::FollowUpRecorded { follow_up, text, .. } => (Some((*follow_up).into()), vec![text]),
         Event::PassEnded { believed, fell, next, .. } => (None, vec![believed, fell, next]),
+        Event::AttributeSet { item, attribute, value, .. } if attribute.is_searchable() => {
+            (*item, vec![value])
+        }
+        Event::TextEdited { item, text, .. } => (Some(*item), vec![text]),
         _ => return None,
     };
     let text = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n");

@@ -3,7 +3,7 @@
 //! Items are shared through `Arc`, so a snapshot costs only a few maps of pointers.
 
 use crate::event::{
-    Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Provenance, QuestionEnd, Role,
+    Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Pin, Provenance, QuestionEnd, Role,
 };
 use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
@@ -17,17 +17,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 mod action;
+mod attribute;
 mod claim;
 mod document;
 mod hypothesis;
+mod lifecycle;
 mod prediction;
 mod run;
 mod watch;
 
 pub use action::{Action, Done};
+pub use attribute::Attributes;
+pub(crate) use attribute::{is_web_url, parse_key_figure};
 pub use claim::{Affirmation, Finding, Fix, Retraction};
 pub use document::{Comment, FollowUp, Published, Redaction};
 pub use hypothesis::{Hypothesis, Refuter, RefuterTest};
+pub use lifecycle::{LifecycleChange, LifecycleEntry};
 pub use prediction::{Contradiction, Explanation, Prediction, PredictionScore};
 pub use run::{Answered, Evidence, EvidenceKind, Progress, Run};
 pub use watch::{MAX_WATCH_READINGS, Watch, WatchReading};
@@ -96,6 +101,24 @@ pub struct State {
     pub problems: Vec<Problem>,
     /// Number of events this build cannot decode. If nonzero, the incident is read-only.
     pub unreadable: u64,
+    /// Optional fields of the incident.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub attributes: Attributes,
+    /// Optional fields of items.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub item_attributes: BTreeMap<AnyId, Attributes>,
+    /// Previous texts of hypotheses and actions, each with the edit that replaced it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub edits: BTreeMap<AnyId, Vec<(Stamp, String)>>,
+    /// Oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub overview_pins: Vec<Pin>,
+    /// Roles set by the coordinator, which override join links. `None` marks a removed member.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub assigned_roles: BTreeMap<ActorId, Option<Role>>,
+    /// Automatic timeline entries, in recording order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lifecycle: Vec<LifecycleEntry>,
 }
 
 /// The sequence number, recording time and author of an event.

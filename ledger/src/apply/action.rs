@@ -35,6 +35,10 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             }
             action.expects = Some((stamp.clone(), (**effect).clone()));
         }
+        Event::MetricChosen { action, effect } => {
+            get_mut(&mut state.actions, action)?.expects =
+                Some((stamp.clone(), (**effect).clone()));
+        }
         Event::ActionDecided { action, approved, why } => {
             get_mut(&mut state.actions, action)?.decided =
                 Some((stamp.clone(), *approved, why.clone()));

@@ -43,4 +43,6 @@ pub enum ActionCommand {
     /// Records the metric before and after an action. The server computes the values; no endpoint
     /// accepts them from a client.
     Measure { action: ActionId, before: Measurement, after: Measurement },
+    /// Like [`Self::Expect`], but also accepts a completed action that has no measurement.
+    ChooseMetric { action: ActionId, effect: Effect },
 }

@@ -27,6 +27,7 @@ pub(super) fn decide(context: &Context<'_>, command: &ActionCommand) -> Result<D
             propose(context, text, how, effect.as_ref())
         }
         ActionCommand::Expect { action, effect } => expect(context, *action, effect),
+        ActionCommand::ChooseMetric { action, effect } => choose_metric(context, *action, effect),
         ActionCommand::Decide { action, approve, why } => {
             approve_or_decline(context, *action, *approve, why)
         }
@@ -67,6 +68,27 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
         ));
     }
     Ok(expectation_event(context, action, effect)?.into())
+}
+
+/// A measured action keeps its metric, so that an unwelcome result cannot be replaced.
+fn choose_metric(
+    context: &Context<'_>,
+    action: ActionId,
+    effect: &Effect,
+) -> Result<Decision, Refusal> {
+    let existing = context.action(action)?;
+    if existing.done.is_none() {
+        return expect(context, action, effect);
+    }
+    if existing.measured.is_some() {
+        return Err(context.refuse(
+            RefusalKind::Conflict,
+            format!("{action} has already been measured"),
+            "Describe any other effect in a finding, with evidence.",
+        ));
+    }
+    check_effect(context, effect)?;
+    Ok(Event::MetricChosen { action, effect: Box::new(effect.clone()) }.into())
 }
 
 fn approve_or_decline(
@@ -287,6 +309,11 @@ fn expectation_event(
     action: ActionId,
     effect: &Effect,
 ) -> Result<Event, Refusal> {
+    check_effect(context, effect)?;
+    Ok(Event::ActionExpects { action, effect: Box::new(effect.clone()) })
+}
+
+fn check_effect(context: &Context<'_>, effect: &Effect) -> Result<(), Refusal> {
     context.stream(&effect.stream)?;
     context.text("the metric", effect.ask.text(), MAX_PARAGRAPH_CHARS)?;
     let fits = |secs: u32| (60..=MAX_WINDOW_SECS).contains(&secs);
@@ -299,7 +326,7 @@ fn expectation_event(
             "Ten minutes before and ten minutes after are usual.",
         ));
     }
-    Ok(Event::ActionExpects { action, effect: Box::new(effect.clone()) })
+    Ok(())
 }
 
 fn next_id(context: &Context<'_>) -> ActionId {
@@ -311,7 +338,7 @@ impl Context<'_> {
         self.state.actions.get(&id).map(AsRef::as_ref).ok_or_else(|| self.not_found(id.into()))
     }
 
-    fn done(&self, id: ActionId) -> Result<&Done, Refusal> {
+    pub(super) fn done(&self, id: ActionId) -> Result<&Done, Refusal> {
         let not_done = || {
             self.refuse(
                 RefusalKind::Conflict,

@@ -1,12 +1,13 @@
 //! Decides commands for incident details, members and streams.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision};
+use super::{Context, Decision, edit};
 use crate::actor::AuthMethod;
 use crate::command::{NewIncident, NewStream};
-use crate::event::{Event, IncidentState, Role};
+use crate::event::{Attribute, Event, IncidentState, Part, Role};
 use crate::id::{ActorId, StreamKey, slug_of};
 use crate::refusal::{Refusal, RefusalKind};
+use crate::rules::milestone_times;
 use evidence::time::Micros;
 
 /// Applies separately to the labels and the initial streams of a new incident.
@@ -83,6 +84,60 @@ pub(super) fn describe(
     .into())
 }
 
+pub(super) fn edit_details(
+    context: &Context<'_>,
+    title: &str,
+    onset: Option<Micros>,
+    description: &str,
+    call_link: &str,
+) -> Result<Decision, Refusal> {
+    let Some(incident) = &context.state.incident else { return Ok(Decision::default()) };
+    let mut decision = describe(
+        context,
+        (title.trim() != incident.title).then_some(title),
+        onset.filter(|_| onset != incident.onset),
+        (description.trim() != incident.description).then_some(description),
+    )?;
+    decision.events.extend(edit::set_attribute(context, None, Attribute::CallLink, call_link)?);
+    Ok(decision)
+}
+
+/// The summary replaces the status summary and starts the post-mortem.
+pub(super) fn resolve(
+    context: &Context<'_>,
+    summary: &str,
+    at: Option<Micros>,
+) -> Result<Decision, Refusal> {
+    let state = context.state;
+    let text = context.text("the summary", summary, MAX_PARAGRAPH_CHARS)?;
+    let cites = context.resolve_citations(&text)?;
+    check_resolution_time(context, at)?;
+    let mut events = change_state(context, IncidentState::Resolved, "")?.events;
+    events.extend(at.map(|at| Event::StatusBackdated { at }));
+    // A summary from an earlier resolution is replaced, but one written in the editor is kept.
+    let is_copy = |text: &str| state.stand.iter().any(|status| status.text == text);
+    if state.parts.get(&Part::Summary).is_none_or(|summary| is_copy(&summary.text)) {
+        events.push(Event::PartWritten {
+            part: Part::Summary,
+            text: text.clone(),
+            cites: cites.clone(),
+        });
+    }
+    events.push(Event::StandWritten { text, cites });
+    events.extend(edit::set_attribute(context, None, Attribute::NextStep, "")?);
+    events.extend(set_update_due(context, None)?.events);
+    Ok(Decision { events, hint: None })
+}
+
+fn check_resolution_time(context: &Context<'_>, at: Option<Micros>) -> Result<(), Refusal> {
+    let [onset, ..] = milestone_times(context.state);
+    if let Some((_, onset)) = at.zip(onset.at).filter(|(at, onset)| at < onset) {
+        let why = format!("the impact only began on {} UTC", onset.day_time());
+        return Err(context.refuse(RefusalKind::Invalid, why, "Enter a later time."));
+    }
+    check_past(context, "the resolution time", at)
+}
+
 pub(super) fn change_state(
     context: &Context<'_>,
     state: IncidentState,
@@ -142,43 +197,6 @@ pub(super) fn join(context: &Context<'_>, role: Role) -> Result<Decision, Refusa
         return Ok(Decision::default());
     }
     Ok(Event::MemberJoined { member: actor.id.clone(), role, by_link }.into())
-}
-
-/// The new coordinator must be a member with write access.
-pub(super) fn hand_over(context: &Context<'_>, to: &ActorId) -> Result<Decision, Refusal> {
-    let Some(incident) = &context.state.incident else { return Ok(Decision::default()) };
-    if incident.coordinator == *to {
-        return Ok(Decision::default());
-    }
-    match context.state.members.get(to).map(|member| member.role) {
-        None => Err(context.refuse(
-            RefusalKind::Missing,
-            "that person is not a member of this incident",
-            "Let them join the incident first.",
-        )),
-        Some(Role::Reader) => Err(context.refuse(
-            RefusalKind::Invalid,
-            "that person has read-only access",
-            "Ask them to join with a role that has write access.",
-        )),
-        Some(Role::Coordinator | Role::Investigator | Role::Responder) => {
-            let from = &incident.coordinator;
-            let mut decision =
-                Decision::from(Event::CommandHandedOver { from: from.clone(), to: to.clone() });
-            // A coordinator cannot run queries, so their streams go to the previous coordinator.
-            let owned = context
-                .state
-                .streams
-                .iter()
-                .filter(|stream| stream.source.is_some() && stream.owner.as_ref() == Some(to));
-            let transfers = owned.map(|stream| Event::StreamOwned {
-                stream: stream.key.clone(),
-                owner: Some(from.clone()),
-            });
-            decision.events.extend(transfers.filter(|_| !incident.solo));
-            Ok(decision)
-        }
-    }
 }
 
 /// Outside solo mode the coordinator cannot run queries, so their streams are reassigned or

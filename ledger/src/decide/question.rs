@@ -111,7 +111,7 @@ pub(super) fn close(
             ));
         }
         QuestionEnd::Unproven | QuestionEnd::CouldNotLook if why.is_empty() => {
-            let next_step = "Describe what was checked, or why it could not be checked.";
+            let next_step = "Describe what was checked, or what would be needed to answer it.";
             return Err(context.refuse(
                 RefusalKind::Invalid,
                 "an unanswered question can only be closed with a reason",

@@ -79,6 +79,13 @@ impl LedgerEvent for Event {
         ("post_mortem.published", 1),
         ("post_mortem.signed", 1),
         ("text.redacted", 1),
+        ("attribute.set", 1),
+        ("text.edited", 1),
+        ("chart.pinned", 1),
+        ("role.assigned", 1),
+        ("solo.started", 1),
+        ("status.backdated", 1),
+        ("action.metric_chosen", 1),
     ];
 
     fn kind(&self) -> &'static str {
@@ -156,6 +163,13 @@ impl LedgerEvent for Event {
             Self::PostMortemPublished { .. } => "post_mortem.published",
             Self::PostMortemSigned { .. } => "post_mortem.signed",
             Self::TextRedacted { .. } => "text.redacted",
+            Self::AttributeSet { .. } => "attribute.set",
+            Self::TextEdited { .. } => "text.edited",
+            Self::ChartPinned { .. } => "chart.pinned",
+            Self::RoleAssigned { .. } => "role.assigned",
+            Self::SoloStarted { .. } => "solo.started",
+            Self::StatusBackdated { .. } => "status.backdated",
+            Self::MetricChosen { .. } => "action.metric_chosen",
         }
     }
 }

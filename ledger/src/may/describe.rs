@@ -23,13 +23,27 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
     };
     match command {
         Command::OpenIncident(_) => "opening the incident".to_owned(),
-        Command::DescribeIncident { .. } => "describing the incident".to_owned(),
+        Command::DescribeIncident { .. } | Command::EditIncident { .. } => {
+            "describing the incident".to_owned()
+        }
         Command::ChangeState { .. } => "changing the state of the incident".to_owned(),
         Command::ChangeSeverity { .. } => "changing the severity".to_owned(),
         Command::CloseIncident { .. } => "closing the incident".to_owned(),
         Command::ReopenIncident { .. } => "reopening the incident".to_owned(),
         Command::Join { .. } => "joining the incident".to_owned(),
-        Command::HandOver { .. } => "handing over command".to_owned(),
+        Command::HandOver { .. } | Command::TransferCommand { .. } => {
+            "handing over command".to_owned()
+        }
+        Command::Resolve { .. } => "resolving the incident".to_owned(),
+        Command::SetAttributes { item: None, .. } => "editing the incident".to_owned(),
+        Command::SetAttributes { item: Some(item), .. } | Command::EditText { item, .. } => {
+            format!("editing {item}")
+        }
+        Command::PinChart { pin, pinned: true } => format!("pinning {}", pin.evidence),
+        Command::PinChart { pin, pinned: false } => format!("unpinning {}", pin.evidence),
+        Command::SetMember { role: Some(_), .. } => "assigning a role".to_owned(),
+        Command::SetMember { role: None, .. } => "removing a member".to_owned(),
+        Command::StartSolo => "starting solo mode".to_owned(),
         Command::EndSolo { .. } => "ending solo mode".to_owned(),
         Command::OpenStream(stream) => format!("opening the stream \"{}\"", stream.name),
         Command::OwnStream { stream, .. } => format!("giving stream {stream} an owner"),
@@ -54,7 +68,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::Mend(FixCommand::Check { finding, .. }) => {
             format!("checking the fix for {finding}")
         }
-        Command::RetractClaim { claim, .. } => format!("retracting {claim}"),
+        Command::RetractClaim { claim, .. } | Command::RetractWithReasons { claim, .. } => {
+            format!("retracting {claim}")
+        }
         Command::AffirmClaims { claims, .. } => {
             let names: Vec<String> = claims.iter().map(ToString::to_string).collect();
             format!("reaffirming {}", names.join(", "))
@@ -102,7 +118,9 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
 fn describe_action(command: &ActionCommand) -> String {
     match command {
         ActionCommand::Propose { .. } => "proposing an action".to_owned(),
-        ActionCommand::Expect { action, .. } => format!("setting the expected effect of {action}"),
+        ActionCommand::Expect { action, .. } | ActionCommand::ChooseMetric { action, .. } => {
+            format!("setting the expected effect of {action}")
+        }
         ActionCommand::Decide { action, approve: true, .. } => format!("approving {action}"),
         ActionCommand::Decide { action, approve: false, .. } => format!("declining {action}"),
         ActionCommand::Done { action: Some(action), .. } => format!("recording {action} as done"),

@@ -120,11 +120,9 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
 /// Whether the expected effect was recorded after the action, when it could have been
 /// cherry-picked.
 pub(crate) fn stated_afterwards(action: &Action) -> bool {
-    action
-        .done
-        .as_ref()
-        .zip(action.expects.as_ref())
-        .is_some_and(|(done, (stated, _))| stated.at > latest_possible_time(done.at))
+    action.done.as_ref().zip(action.expects.as_ref()).is_some_and(|(done, (stated, _))| {
+        stated.seq > done.recorded.seq || stated.at > latest_possible_time(done.at)
+    })
 }
 
 /// A time with zero seconds is assumed to have minute precision, so this returns the end of that

@@ -2,7 +2,7 @@
 
 use crate::event::{IncidentState, Milestone};
 use crate::id::MomentId;
-use crate::state::State;
+use crate::state::{LifecycleChange, State};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,7 @@ pub struct MilestoneTime {
     pub milestone: Milestone,
     /// The timeline entry assigned to the milestone.
     pub moment: Option<MomentId>,
-    /// Without an entry, the onset milestone falls back to the incident's onset.
+    /// Without an entry, falls back to the incident's onset, opening or status change.
     pub at: Option<Micros>,
     /// `None` for the onset itself, or if either time is unknown.
     pub since_onset_secs: Option<i64>,
@@ -44,12 +44,25 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
         state.moments.get(id)
     };
     let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
+    let time_of = |milestone| {
+        assigned(milestone)
+            .map(|moment| moment.occurred.at)
+            .or_else(|| automatic_time(state, milestone))
+    };
     Milestone::ALL.map(|milestone| {
         let moment = assigned(milestone);
         let at = if milestone == Milestone::Onset {
             onset
         } else {
-            moment.map(|moment| moment.occurred.at)
+            // An incident that is recorded afterwards is opened later than it was resolved.
+            let is_in_order = |at: &Micros| {
+                let mut later = Milestone::ALL
+                    .into_iter()
+                    .filter(|other| *other > milestone)
+                    .filter_map(time_of);
+                onset.is_none_or(|onset| onset <= *at) && later.all(|later| *at <= later)
+            };
+            time_of(milestone).filter(|at| moment.is_some() || is_in_order(at))
         };
         let since = at.zip(onset).map(|(at, onset)| at.secs() - onset.secs());
         MilestoneTime {
@@ -58,6 +71,18 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
             at,
             since_onset_secs: since.filter(|_| milestone != Milestone::Onset),
         }
+    })
+}
+
+/// When the incident reached a milestone, unless its status has since gone back.
+fn automatic_time(state: &State, milestone: Milestone) -> Option<Micros> {
+    state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {
+        _ if entry.milestone() == Some(milestone) => reached.or(Some(entry.at)),
+        (LifecycleChange::Status(IncidentState::Resolved), Milestone::Mitigated) => {
+            Some(reached.unwrap_or(entry.at).min(entry.at))
+        }
+        (LifecycleChange::Status(_), Milestone::Mitigated | Milestone::Resolved) => None,
+        _ => reached,
     })
 }
 

@@ -137,6 +137,7 @@ fn describe(context: &ViewContext<'_>, content: &Content) -> Description {
         .or_else(|| describe_claim_event(context, event))
         .or_else(|| describe_test_event(context, event))
         .or_else(|| describe_report_event(event))
+        .or_else(|| describe_edit_event(context, event))
 }
 
 fn row(id: Option<AnyId>, did: impl Into<String>, text: &str) -> Description {
@@ -375,7 +376,7 @@ fn describe_test_event(context: &ViewContext<'_>, event: &Event) -> Description 
             row(Some((*contradiction).into()), "explained", text)
         }
         Event::ActionProposed { action, text, .. } => row(Some((*action).into()), "proposed", text),
-        Event::ActionExpects { action, effect } => {
+        Event::ActionExpects { action, effect } | Event::MetricChosen { action, effect } => {
             let label = match effect.direction {
                 Direction::Up => "expected to raise",
                 Direction::Down => "expected to lower",
@@ -440,6 +441,32 @@ fn describe_report_event(event: &Event) -> Description {
         }
         Event::PostMortemSigned { version } => row(None, format!("version {version} signed"), ""),
         Event::TextRedacted { why, .. } => row(None, "redacted", why),
+        _ => None,
+    }
+}
+
+/// Optional fields, rewording, pins and roles.
+fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description {
+    match event {
+        Event::AttributeSet { item, attribute, value, .. } => {
+            let change = if value.is_empty() { "cleared" } else { "set" };
+            row(*item, format!("{} {change}", attribute.label()), value)
+        }
+        Event::TextEdited { item, text, .. } => row(Some(*item), "edited", text),
+        Event::ChartPinned { pin, pinned } => row(
+            Some(pin.evidence.into()),
+            if *pinned { "pinned to the overview" } else { "unpinned from the overview" },
+            "",
+        ),
+        Event::RoleAssigned { member, role } => row(
+            None,
+            if role.is_some() { "role assigned" } else { "member removed" },
+            &context.person(member).name,
+        ),
+        Event::SoloStarted {} => row(None, "solo mode started", ""),
+        Event::StatusBackdated { at } => {
+            row(None, format!("status backdated to {} UTC", at.short()), "")
+        }
         _ => None,
     }
 }

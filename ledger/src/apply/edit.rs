@@ -1,0 +1,70 @@
+//! Applies changes to optional fields, texts and overview pins.
+
+use super::links::{link_all, unlink_all};
+use super::{Touched, get_mut, not_found};
+use crate::event::{Cite, Event};
+use crate::id::AnyId;
+use crate::retraction_impact;
+use crate::state::{AuthoredText, Stamp, State};
+use std::mem::replace;
+use std::sync::Arc;
+
+pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
+    match event {
+        Event::AttributeSet { item, attribute, value, cites } => {
+            let attributes = match item {
+                Some(id) if !state.has(*id) => return Err(not_found(id)),
+                Some(id) => state.item_attributes.entry(*id).or_default(),
+                None => &mut state.attributes,
+            };
+            attributes.retain(|(name, _)| name != attribute);
+            if !value.is_empty() {
+                let value = AuthoredText {
+                    stamp: stamp.clone(),
+                    text: value.clone(),
+                    cites: cites.clone(),
+                };
+                attributes.push((*attribute, Arc::new(value)));
+            }
+        }
+        Event::TextEdited { item, text, cites } => edit_text(state, stamp, *item, text, cites)?,
+        Event::ChartPinned { pin, pinned } => {
+            if !state.has(pin.evidence.into()) {
+                return Err(not_found(&pin.evidence));
+            }
+            state.overview_pins.retain(|existing| existing != pin);
+            state.overview_pins.extend(pinned.then(|| pin.clone()));
+        }
+        _ => return Ok(Touched::NOTHING),
+    }
+    // Any view can show an item's title or text in a citation.
+    Ok(Touched::ALL)
+}
+
+fn edit_text(
+    state: &mut State,
+    stamp: &Stamp,
+    item: AnyId,
+    text: &str,
+    cites: &[Cite],
+) -> Result<(), String> {
+    let (current_text, current_cites) = match item {
+        AnyId::HypothesisId(id) => {
+            let hypothesis = get_mut(&mut state.hypotheses, &id)?;
+            (&mut hypothesis.text, &mut hypothesis.cites)
+        }
+        AnyId::ActionId(id) => {
+            let action = get_mut(&mut state.actions, &id)?;
+            (&mut action.text, &mut action.cites)
+        }
+        _ => return Err(format!("{item} is not a hypothesis or an action")),
+    };
+    let old_text = replace(current_text, text.to_owned());
+    let old_cites = replace(current_cites, cites.to_vec());
+    state.edits.entry(item).or_default().push((stamp.clone(), old_text));
+    unlink_all(state, item, &old_cites);
+    // An action also depends on its measurements, which the old text may have cited.
+    let remaining = retraction_impact::cites(state, item).into_owned();
+    link_all(state, item, &remaining);
+    Ok(())
+}

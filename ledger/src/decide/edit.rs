@@ -1,0 +1,153 @@
+//! Decides changes to optional fields, texts and overview pins.
+
+use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
+use super::{Context, Decision};
+use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
+use crate::id::AnyId;
+use crate::refusal::{Refusal, RefusalKind};
+use crate::state::{is_web_url, parse_key_figure};
+use evidence::time::parse_timestamp;
+
+const MAX_KEY_FIGURES: usize = 4;
+const MAX_PINS: usize = 12;
+
+pub(super) fn set_attributes(
+    context: &Context<'_>,
+    item: Option<AnyId>,
+    values: &[(Attribute, String)],
+) -> Result<Decision, Refusal> {
+    if let Some(id) = item.filter(|id| !context.state.has(*id)) {
+        return Err(context.not_found(id));
+    }
+    let mut decision = Decision::default();
+    for (attribute, value) in values {
+        decision.events.extend(set_attribute(context, item, *attribute, value)?);
+    }
+    Ok(decision)
+}
+
+/// Returns `None` if the value is unchanged.
+pub(super) fn set_attribute(
+    context: &Context<'_>,
+    item: Option<AnyId>,
+    attribute: Attribute,
+    value: &str,
+) -> Result<Option<Event>, Refusal> {
+    let label = attribute.label();
+    if !attribute.applies_to(item) {
+        let target = item.map_or_else(|| "the incident".to_owned(), |id| id.to_string());
+        return Err(context.refuse(
+            RefusalKind::Invalid,
+            format!("the {label} cannot be set on {target}"),
+            "Choose another item.",
+        ));
+    }
+    let value = context.optional_text(&format!("the {label}"), value, max_chars(attribute))?;
+    if !value.is_empty() {
+        check_format(context, attribute, &value).map_err(|hint| {
+            context.refuse(
+                RefusalKind::Invalid,
+                format!("\"{value}\" is not a valid {label}"),
+                hint,
+            )
+        })?;
+        if let (Attribute::Outcome, Some(AnyId::ActionId(action))) = (attribute, item) {
+            context.done(action)?;
+        }
+    }
+    let cites = if attribute.is_prose() { context.resolve_citations(&value)? } else { Vec::new() };
+    let current = context.state.authored_attribute(item, attribute);
+    let unchanged =
+        current.map_or(value.is_empty(), |current| current.text == value && current.cites == cites);
+    Ok((!unchanged).then_some(Event::AttributeSet { item, attribute, value, cites }))
+}
+
+fn max_chars(attribute: Attribute) -> usize {
+    match attribute {
+        Attribute::RootCause | Attribute::Resolution => MAX_PARAGRAPH_CHARS,
+        Attribute::NextStep
+        | Attribute::CallLink
+        | Attribute::KeyFigures
+        | Attribute::OutcomeNote => MAX_SENTENCE_CHARS,
+        _ => MAX_TITLE_CHARS,
+    }
+}
+
+/// The error says what to enter instead.
+fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Result<(), String> {
+    let one_of =
+        |names: &[&str]| (names.contains(&value), format!("Choose one of: {}.", names.join(", ")));
+    let (valid, hint) = match attribute {
+        Attribute::KafkaViews => one_of(&["show", "hide"]),
+        Attribute::EntryType => one_of(&EntryType::ALL.map(EntryType::as_str)),
+        Attribute::Outcome => one_of(&StatedOutcome::ALL.map(StatedOutcome::as_str)),
+        Attribute::CallLink => {
+            (is_web_url(value), "Enter a URL that starts with https://.".to_owned())
+        }
+        Attribute::CaptureTime => (
+            parse_timestamp(value, context.now).is_ok_and(|at| at <= context.now),
+            "Enter a date and time in the past.".to_owned(),
+        ),
+        Attribute::KeyFigures => {
+            let figures: Option<Vec<_>> = value
+                .lines()
+                .filter(|line| !line.trim().is_empty())
+                .map(parse_key_figure)
+                .collect();
+            (
+                figures.is_some_and(|figures| figures.len() <= MAX_KEY_FIGURES),
+                format!("Enter up to {MAX_KEY_FIGURES} lines such as \"12% | Failed requests\"."),
+            )
+        }
+        _ => return Ok(()),
+    };
+    if valid { Ok(()) } else { Err(hint) }
+}
+
+pub(super) fn edit_text(
+    context: &Context<'_>,
+    item: AnyId,
+    text: &str,
+) -> Result<Decision, Refusal> {
+    let state = context.state;
+    let current = match item {
+        AnyId::HypothesisId(id) => {
+            state.hypotheses.get(&id).map(|found| (&found.text, &found.cites))
+        }
+        AnyId::ActionId(id) => state.actions.get(&id).map(|found| (&found.text, &found.cites)),
+        _ => {
+            let why = format!("{item} is not a hypothesis or an action");
+            return Err(context.refuse(RefusalKind::Invalid, why, "Correct it on its own page."));
+        }
+    };
+    let current = current.ok_or_else(|| context.not_found(item))?;
+    context.require_active(item)?;
+    let text = context.text("the text", text, MAX_SENTENCE_CHARS)?;
+    let mut cites = context.resolve_citations(&text)?;
+    cites.retain(|cite| cite.id != item);
+    if current == (&text, &cites) {
+        return Ok(Decision::default());
+    }
+    Ok(Event::TextEdited { item, text, cites }.into())
+}
+
+pub(super) fn pin_chart(
+    context: &Context<'_>,
+    pin: &Pin,
+    pinned: bool,
+) -> Result<Decision, Refusal> {
+    let view = context.optional_text("the chart name", &pin.view, MAX_SENTENCE_CHARS)?;
+    let pin = Pin { evidence: context.evidence(pin.evidence)?.id, view };
+    let pins = &context.state.overview_pins;
+    if pins.contains(&pin) == pinned {
+        return Ok(Decision::default());
+    }
+    if pinned {
+        context.usable_evidence(pin.evidence)?;
+        if pins.len() >= MAX_PINS {
+            let why = format!("the overview already has {MAX_PINS} charts");
+            return Err(context.refuse(RefusalKind::Conflict, why, "Unpin one first."));
+        }
+    }
+    Ok(Event::ChartPinned { pin, pinned }.into())
+}

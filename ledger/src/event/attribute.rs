@@ -1,0 +1,177 @@
+//! Optional fields of an incident and its items.
+
+use crate::id::{AnyId, EvidenceId};
+use serde::{Deserialize, Serialize};
+
+/// An optional field. Values are stored as text; [`State`](crate::state::State) has typed getters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Attribute {
+    NextStep,
+    CallLink,
+    /// `show` or `hide`. Overrides [`uses_kafka`](crate::rules::uses_kafka).
+    KafkaViews,
+    /// The post-mortem's headline numbers, one `value | label` per line.
+    KeyFigures,
+    RootCause,
+    Resolution,
+    PostMortemOwner,
+    /// A short name for lists and chart headings.
+    Title,
+    /// An [`EntryType`].
+    EntryType,
+    Priority,
+    /// A [`StatedOutcome`].
+    Outcome,
+    OutcomeNote,
+    /// The reader to use instead of the detected one.
+    FileKind,
+    /// In RFC 3339 format.
+    CaptureTime,
+    /// Applies to a file's timestamps that have no offset.
+    TimeZone,
+}
+
+impl Attribute {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::NextStep => "next step",
+            Self::CallLink => "call link",
+            Self::KafkaViews => "Kafka views setting",
+            Self::KeyFigures => "list of key figures",
+            Self::RootCause => "root cause",
+            Self::Resolution => "resolution",
+            Self::PostMortemOwner => "post-mortem owner",
+            Self::Title => "title",
+            Self::EntryType => "entry type",
+            Self::Priority => "priority",
+            Self::Outcome => "outcome",
+            Self::OutcomeNote => "outcome note",
+            Self::FileKind => "file kind",
+            Self::CaptureTime => "capture time",
+            Self::TimeZone => "time zone",
+        }
+    }
+
+    /// `None` stands for the incident itself.
+    pub(crate) fn applies_to(self, item: Option<AnyId>) -> bool {
+        match self {
+            Self::NextStep
+            | Self::CallLink
+            | Self::KafkaViews
+            | Self::KeyFigures
+            | Self::RootCause
+            | Self::Resolution
+            | Self::PostMortemOwner => item.is_none(),
+            Self::Title => item.is_some(),
+            Self::EntryType => matches!(item, Some(AnyId::MomentId(_))),
+            Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
+            Self::Outcome | Self::OutcomeNote => matches!(item, Some(AnyId::ActionId(_))),
+            Self::FileKind | Self::CaptureTime | Self::TimeZone => {
+                matches!(item, Some(AnyId::EvidenceId(_)))
+            }
+        }
+    }
+
+    /// Whether the value is Markdown that can cite items.
+    pub(crate) fn is_prose(self) -> bool {
+        matches!(self, Self::NextStep | Self::RootCause | Self::Resolution | Self::OutcomeNote)
+    }
+
+    pub(crate) fn is_searchable(self) -> bool {
+        self.is_prose() || matches!(self, Self::Title | Self::KeyFigures)
+    }
+}
+
+/// The category of a timeline entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EntryType {
+    Impact,
+    Change,
+    Alert,
+    Investigation,
+    Mitigation,
+    Recovery,
+}
+
+impl EntryType {
+    pub const ALL: [Self; 6] = [
+        Self::Impact,
+        Self::Change,
+        Self::Alert,
+        Self::Investigation,
+        Self::Mitigation,
+        Self::Recovery,
+    ];
+
+    /// The stored name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Impact => "impact",
+            Self::Change => "change",
+            Self::Alert => "alert",
+            Self::Investigation => "investigation",
+            Self::Mitigation => "mitigation",
+            Self::Recovery => "recovery",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Impact => "Impact",
+            Self::Change => "Change",
+            Self::Alert => "Alert",
+            Self::Investigation => "Investigation",
+            Self::Mitigation => "Mitigation",
+            Self::Recovery => "Recovery",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|entry_type| entry_type.as_str() == name)
+    }
+}
+
+/// The effect of an action according to a person, without a measurement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StatedOutcome {
+    Improved,
+    NoEffect,
+    Worse,
+}
+
+impl StatedOutcome {
+    pub const ALL: [Self; 3] = [Self::Improved, Self::NoEffect, Self::Worse];
+
+    /// The stored name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Improved => "improved",
+            Self::NoEffect => "no_effect",
+            Self::Worse => "worse",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Improved => "Improved",
+            Self::NoEffect => "No effect",
+            Self::Worse => "Worse",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|outcome| outcome.as_str() == name)
+    }
+}
+
+/// A chart or image on the overview.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Pin {
+    pub evidence: EvidenceId,
+    /// Names a derived chart, such as leadership. Empty for the evidence's own chart or image.
+    pub view: String,
+}

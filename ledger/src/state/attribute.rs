@@ -1,0 +1,69 @@
+//! Getters for optional fields.
+
+use super::{AuthoredText, State};
+use crate::event::{Attribute, EntryType, StatedOutcome};
+use crate::id::{ActionId, AnyId, EvidenceId, MomentId};
+use evidence::time::{Micros, parse_timestamp};
+use std::sync::Arc;
+
+/// The fields that are set on an item or on the incident.
+pub type Attributes = Vec<(Attribute, Arc<AuthoredText>)>;
+
+impl State {
+    /// Looks up a field of `item`, or of the incident if `item` is `None`.
+    pub fn attribute(&self, item: Option<AnyId>, attribute: Attribute) -> Option<&str> {
+        self.authored_attribute(item, attribute).map(|value| value.text.as_str())
+    }
+
+    /// Like [`Self::attribute`], with the author and citations.
+    pub fn authored_attribute(
+        &self,
+        item: Option<AnyId>,
+        attribute: Attribute,
+    ) -> Option<&AuthoredText> {
+        let attributes = match item {
+            Some(id) => self.item_attributes.get(&id)?,
+            None => &self.attributes,
+        };
+        attributes.iter().find(|(name, _)| *name == attribute).map(|(_, value)| value.as_ref())
+    }
+
+    pub fn title(&self, id: impl Into<AnyId>) -> Option<&str> {
+        self.attribute(Some(id.into()), Attribute::Title)
+    }
+
+    /// Checks the scheme again because imported events are not validated.
+    pub fn call_link(&self) -> Option<&str> {
+        self.attribute(None, Attribute::CallLink).filter(|link| is_web_url(link))
+    }
+
+    /// Returns each figure's value and label.
+    pub fn key_figures(&self) -> Vec<(&str, &str)> {
+        let text = self.attribute(None, Attribute::KeyFigures).unwrap_or_default();
+        text.lines().filter_map(parse_key_figure).collect()
+    }
+
+    pub fn entry_type(&self, id: MomentId) -> Option<EntryType> {
+        EntryType::parse(self.attribute(Some(id.into()), Attribute::EntryType)?)
+    }
+
+    pub fn stated_outcome(&self, id: ActionId) -> Option<StatedOutcome> {
+        StatedOutcome::parse(self.attribute(Some(id.into()), Attribute::Outcome)?)
+    }
+
+    pub fn capture_time(&self, id: EvidenceId) -> Option<Micros> {
+        let value = self.authored_attribute(Some(id.into()), Attribute::CaptureTime)?;
+        parse_timestamp(&value.text, value.stamp.at).ok()
+    }
+}
+
+pub(crate) fn parse_key_figure(line: &str) -> Option<(&str, &str)> {
+    let (value, label) = line.split_once('|')?;
+    Some((value.trim(), label.trim()))
+        .filter(|(value, label)| !value.is_empty() && !label.is_empty())
+}
+
+pub(crate) fn is_web_url(text: &str) -> bool {
+    let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
+    rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_whitespace))
+}

@@ -1,0 +1,63 @@
+//! Timeline entries that are derived from changes to the incident itself.
+
+use super::Stamp;
+use crate::actor::Names;
+use crate::event::{IncidentState, Milestone};
+use crate::id::ActorId;
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+
+/// An automatic timeline entry. It has no ID and cannot be edited or retracted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LifecycleEntry {
+    pub stamp: Stamp,
+    /// When the change took effect, which may be before it was recorded.
+    pub at: Micros,
+    pub change: LifecycleChange,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LifecycleChange {
+    Opened,
+    HandedOver { to: ActorId },
+    Status(IncidentState),
+    Severity(u8),
+    Closed,
+    Reopened,
+}
+
+impl LifecycleEntry {
+    /// Returns plain text that mentions only the people in `names`.
+    pub fn describe(&self, names: &Names) -> String {
+        let name = |actor| names.0.get(actor).map(|known| known.name.as_str());
+        match &self.change {
+            LifecycleChange::Opened => match name(&self.stamp.by) {
+                Some(name) => format!("{name} opened the incident"),
+                None => "Incident opened".to_owned(),
+            },
+            LifecycleChange::HandedOver { to } => match name(to) {
+                Some(name) => format!("{name} took over coordination"),
+                None => "Coordination handed over".to_owned(),
+            },
+            LifecycleChange::Status(IncidentState::Investigating) => {
+                "Investigation resumed".to_owned()
+            }
+            LifecycleChange::Status(IncidentState::Mitigated) => "Incident mitigated".to_owned(),
+            LifecycleChange::Status(IncidentState::Resolved) => "Incident resolved".to_owned(),
+            LifecycleChange::Severity(severity) => format!("Severity changed to SEV {severity}"),
+            LifecycleChange::Closed => "Incident closed".to_owned(),
+            LifecycleChange::Reopened => "Incident reopened".to_owned(),
+        }
+    }
+
+    /// The milestone that this kind of change reaches.
+    pub fn milestone(&self) -> Option<Milestone> {
+        match self.change {
+            LifecycleChange::Opened => Some(Milestone::Responding),
+            LifecycleChange::Status(IncidentState::Mitigated) => Some(Milestone::Mitigated),
+            LifecycleChange::Status(IncidentState::Resolved) => Some(Milestone::Resolved),
+            _ => None,
+        }
+    }
+}
