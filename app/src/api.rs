@@ -8,6 +8,7 @@ pub mod actions;
 pub mod codec;
 pub mod document;
 pub mod hypotheses;
+pub mod incident;
 pub mod leadership;
 pub mod proofs;
 pub mod queue_map;

@@ -1,0 +1,89 @@
+//! Endpoints for an incident's details and its overview.
+
+use api::error::ApiError;
+use ledger::command::CommandResult;
+use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
+use leptos::prelude::*;
+
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, now, parse_event_time};
+#[cfg(feature = "ssr")]
+use ledger::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::event::{Attribute, Pin};
+
+/// Replaces the incident's details. An empty `onset` keeps the current one.
+#[server(prefix = "/rpc", endpoint = "edit-incident")]
+pub async fn edit_incident(
+    slug: Slug,
+    command_id: CommandId,
+    title: String,
+    #[server(default)] onset: String,
+    #[server(default)] description: String,
+    #[server(default)] call_link: String,
+) -> Result<CommandResult, ApiError> {
+    let onset = parse_event_time(&onset, now()?)?;
+    execute(slug, command_id, Command::EditIncident { title, onset, description, call_link }).await
+}
+
+/// Resolves the incident. An empty `at` means now.
+#[server(prefix = "/rpc", endpoint = "resolve-incident")]
+pub async fn resolve_incident(
+    slug: Slug,
+    command_id: CommandId,
+    summary: String,
+    #[server(default)] at: String,
+) -> Result<CommandResult, ApiError> {
+    let at = parse_event_time(&at, now()?)?;
+    execute(slug, command_id, Command::Resolve { summary, at }).await
+}
+
+/// Shows or hides the Kafka pages for all members.
+#[server(prefix = "/rpc", endpoint = "show-kafka-views")]
+pub async fn show_kafka_views(
+    slug: Slug,
+    command_id: CommandId,
+    show: bool,
+) -> Result<CommandResult, ApiError> {
+    let choice = if show { "show" } else { "hide" };
+    execute(slug, command_id, Command::set_attribute(None, Attribute::KafkaViews, choice)).await
+}
+
+/// Sets an item's short title, or clears it if `title` is empty.
+#[server(prefix = "/rpc", endpoint = "set-title")]
+pub async fn set_title(
+    slug: Slug,
+    command_id: CommandId,
+    id: AnyId,
+    #[server(default)] title: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::set_attribute(Some(id), Attribute::Title, title)).await
+}
+
+/// Sets the next step, or clears it if `text` is empty.
+#[server(prefix = "/rpc", endpoint = "set-next-step")]
+pub async fn set_next_step(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::set_attribute(None, Attribute::NextStep, text)).await
+}
+
+/// Adds a chart or image to the overview, or removes it.
+#[server(prefix = "/rpc", endpoint = "pin-chart")]
+pub async fn pin_chart(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+    #[server(default)] view: String,
+    pinned: bool,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::PinChart { pin: Pin { evidence, view }, pinned }).await
+}
+
+/// Lets a coordinator without investigators run queries.
+#[server(prefix = "/rpc", endpoint = "start-solo")]
+pub async fn start_solo(slug: Slug, command_id: CommandId) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::StartSolo).await
+}

@@ -1,0 +1,85 @@
+//! Evidence other than query results.
+
+use api::error::ApiError;
+use ledger::command::CommandResult;
+use ledger::id::{CommandId, Slug, StreamKey};
+use leptos::prelude::*;
+
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, now, parse_event_time, parse_id, parse_lines, request_context};
+#[cfg(feature = "ssr")]
+use ledger::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::event::Material;
+
+/// Adds a link, code reference or statement as evidence. `is` selects the kind.
+#[server(prefix = "/rpc", endpoint = "add-material")]
+pub async fn add_material(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    title: String,
+    is: String,
+    #[server(default)] url: String,
+    #[server(default)] repository: String,
+    #[server(default)] commit: String,
+    #[server(default)] path: String,
+    #[server(default)] lines: String,
+    #[server(default)] who: String,
+    #[server(default)] said_at: String,
+    #[server(default)] first_hand: Option<String>,
+    #[server(default)] question: String,
+) -> Result<CommandResult, ApiError> {
+    let clock = now()?;
+    let material = match is.as_str() {
+        "code" => Material::Code { repository, commit, path, lines: parse_lines(&lines)? },
+        "statement" => Material::Statement {
+            who,
+            said_at: parse_event_time(&said_at, clock)?.unwrap_or(clock),
+            first_hand: first_hand.is_some(),
+        },
+        _ => Material::Link { url, why: "not asked here".to_owned() },
+    };
+    execute(
+        slug,
+        command_id,
+        Command::AddEvidence { stream, title, material, raw: None, question: parse_id(&question)? },
+    )
+    .await
+}
+
+/// Adds pasted text as evidence.
+#[server(prefix = "/rpc", endpoint = "add-paste")]
+pub async fn add_paste(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    title: String,
+    text: String,
+    #[server(default)] question: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let command = Command::AddEvidence {
+        stream,
+        title,
+        material: Material::Paste,
+        raw: None,
+        question: parse_id(&question)?,
+    };
+    backend.add_bytes(&session, &slug, command_id, command, "text/plain", text.as_bytes()).await
+}
+
+/// Adds pasted text with the time it was captured, which may be empty.
+#[server(prefix = "/rpc", endpoint = "add-paste-dated")]
+pub async fn add_dated_paste(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    title: String,
+    text: String,
+    #[server(default)] question: String,
+    #[server(default)] taken_at: String,
+) -> Result<CommandResult, ApiError> {
+    let title = evidence::capture_time::append(title, parse_event_time(&taken_at, now()?)?);
+    add_paste(slug, command_id, stream, title, text, question).await
+}

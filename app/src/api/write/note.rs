@@ -1,0 +1,107 @@
+//! The status, the running note and timeline entries.
+
+use api::error::ApiError;
+use ledger::command::CommandResult;
+use ledger::event::{Milestone, MomentKind, Precision};
+use ledger::id::{CommandId, ParagraphId, Slug};
+use leptos::prelude::*;
+
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, non_blank, now, parse_due_time, parse_timeline_entry};
+#[cfg(feature = "ssr")]
+use ledger::command::{Command, NewMoment};
+#[cfg(feature = "ssr")]
+use ledger::event::Provenance;
+#[cfg(feature = "ssr")]
+use ledger::id::StreamKey;
+
+#[server(prefix = "/rpc", endpoint = "start-pass")]
+pub async fn start_pass(
+    slug: Slug,
+    command_id: CommandId,
+    title: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::StartPass { title }).await
+}
+
+#[server(prefix = "/rpc", endpoint = "write-impact")]
+pub async fn write_impact(
+    slug: Slug,
+    command_id: CommandId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::WriteImpact { text }).await
+}
+
+/// Writes the status summary.
+#[server(prefix = "/rpc", endpoint = "write-stand")]
+pub async fn write_stand(
+    slug: Slug,
+    command_id: CommandId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::WriteStand { text }).await
+}
+
+/// Sets when the next update is due: a time, `now+30m`, or empty to clear it.
+#[server(prefix = "/rpc", endpoint = "set-update-due")]
+pub async fn set_update_due(
+    slug: Slug,
+    command_id: CommandId,
+    at: String,
+) -> Result<CommandResult, ApiError> {
+    let at = parse_due_time(&at, now()?)?;
+    execute(slug, command_id, Command::SetUpdateDue { at }).await
+}
+
+/// Adds a paragraph to the current pass.
+#[server(prefix = "/rpc", endpoint = "write-paragraph")]
+pub async fn write_paragraph(
+    slug: Slug,
+    command_id: CommandId,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::WriteParagraph { text }).await
+}
+
+/// Revises a paragraph. `bases` lists the sequence numbers of the edited versions, comma-separated.
+#[server(prefix = "/rpc", endpoint = "revise-paragraph")]
+pub async fn revise_paragraph(
+    slug: Slug,
+    command_id: CommandId,
+    paragraph: ParagraphId,
+    bases: String,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    let bases = bases.split(',').filter_map(|base| base.trim().parse().ok()).collect();
+    execute(slug, command_id, Command::ReviseParagraph { paragraph, bases, text }).await
+}
+
+/// Adds a timeline entry.
+#[server(prefix = "/rpc", endpoint = "add-moment")]
+pub async fn add_moment(
+    slug: Slug,
+    command_id: CommandId,
+    at: String,
+    #[server(default)] until: String,
+    precision: Precision,
+    text: String,
+    #[server(default)] stream: String,
+    #[server(default)] evidence: String,
+    #[server(default)] kind: MomentKind,
+    #[server(default)] milestone: Option<Milestone>,
+    #[server(default)] series: String,
+) -> Result<CommandResult, ApiError> {
+    let (moment, stream) = (
+        parse_timeline_entry(&at, &until, precision, text, &evidence)?,
+        non_blank(stream).map(StreamKey),
+    );
+    let moments = vec![NewMoment {
+        stream,
+        kind,
+        milestone,
+        told: Provenance { series, ..Provenance::default() },
+        ..moment
+    }];
+    execute(slug, command_id, Command::AddMoments { moments }).await
+}

@@ -1,0 +1,98 @@
+//! Questions to streams.
+
+use api::error::ApiError;
+use ledger::command::CommandResult;
+use ledger::event::QuestionEnd;
+use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
+use leptos::prelude::*;
+
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, non_blank, now, parse_evidence_ids, parse_optional_window};
+#[cfg(feature = "ssr")]
+use ledger::command::Command;
+
+/// Sends a question to a stream.
+#[server(prefix = "/rpc", endpoint = "ask-question")]
+pub async fn ask_question(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    text: String,
+    #[server(default)] from: String,
+    #[server(default)] to: String,
+    #[server(default)] component: String,
+    #[server(default)] metric: String,
+) -> Result<CommandResult, ApiError> {
+    let window = parse_optional_window(&from, &to, now()?)?;
+    execute(
+        slug,
+        command_id,
+        Command::AskQuestion {
+            stream,
+            text,
+            window,
+            component: non_blank(component),
+            metric: non_blank(metric),
+        },
+    )
+    .await
+}
+
+/// Records that the stream's owner has seen the question.
+#[server(prefix = "/rpc", endpoint = "see-question")]
+pub async fn see_question(
+    slug: Slug,
+    command_id: CommandId,
+    question: QuestionId,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::SeeQuestion { question }).await
+}
+
+/// Marks a question as in progress.
+#[server(prefix = "/rpc", endpoint = "take-question")]
+pub async fn take_question(
+    slug: Slug,
+    command_id: CommandId,
+    question: QuestionId,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::TakeQuestion { question }).await
+}
+
+/// Sends a question to another stream.
+#[server(prefix = "/rpc", endpoint = "reassign-question")]
+pub async fn reassign_question(
+    slug: Slug,
+    command_id: CommandId,
+    question: QuestionId,
+    stream: StreamKey,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::ReassignQuestion { question, stream }).await
+}
+
+/// Answers a question with evidence.
+#[server(prefix = "/rpc", endpoint = "answer-question")]
+pub async fn answer_question(
+    slug: Slug,
+    command_id: CommandId,
+    question: QuestionId,
+    evidence: String,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    execute(
+        slug,
+        command_id,
+        Command::AnswerQuestion { question, evidence: parse_evidence_ids(&evidence)?, text },
+    )
+    .await
+}
+
+#[server(prefix = "/rpc", endpoint = "close-question")]
+pub async fn close_question(
+    slug: Slug,
+    command_id: CommandId,
+    question: QuestionId,
+    how: QuestionEnd,
+    why: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::CloseQuestion { question, how, why }).await
+}

@@ -1,0 +1,98 @@
+//! Streams and their queries.
+
+use api::error::ApiError;
+use api::records::RunStarted;
+use ledger::command::CommandResult;
+use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+use leptos::prelude::*;
+
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, non_blank, parse_expectation, parse_id, request_context};
+#[cfg(feature = "ssr")]
+use api::records::RunForm;
+#[cfg(feature = "ssr")]
+use ledger::command::{Command, NewStream};
+#[cfg(feature = "ssr")]
+use ledger::id::ActorId;
+
+/// Opens a stream. With an empty `source` it holds only manually added evidence.
+#[server(prefix = "/rpc", endpoint = "open-stream")]
+pub async fn open_stream(
+    slug: Slug,
+    command_id: CommandId,
+    name: String,
+    source: String,
+) -> Result<CommandResult, ApiError> {
+    execute(
+        slug,
+        command_id,
+        Command::OpenStream(NewStream { name, source: non_blank(source), owner: None }),
+    )
+    .await
+}
+
+/// Assigns a stream; an empty `owner` releases it.
+#[server(prefix = "/rpc", endpoint = "own-stream")]
+pub async fn own_stream(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    owner: String,
+) -> Result<CommandResult, ApiError> {
+    execute(slug, command_id, Command::OwnStream { stream, owner: non_blank(owner).map(ActorId) })
+        .await
+}
+
+/// Queues a query for the stream's source.
+#[server(prefix = "/rpc", endpoint = "run-query")]
+pub async fn run_query(
+    slug: Slug,
+    command_id: CommandId,
+    stream: StreamKey,
+    language: String,
+    text: String,
+    from: String,
+    to: String,
+    #[server(default)] step: String,
+    #[server(default)] index: String,
+    #[server(default)] time_field: String,
+    #[server(default)] size: String,
+    #[server(default)] question: String,
+    #[server(default)] rerun_of: String,
+    #[server(default)] control_of: String,
+    #[server(default)] expects: String,
+    #[server(default)] follows_from: String,
+) -> Result<RunStarted, ApiError> {
+    let (backend, session) = request_context().await?;
+    let expects =
+        non_blank(expects).map(|text| parse_expectation(&text, &follows_from)).transpose()?;
+    let (question, rerun_of, control_of) =
+        (parse_id(&question)?, parse_id(&rerun_of)?, parse_id(&control_of)?);
+    let form = RunForm {
+        stream,
+        language,
+        text,
+        from,
+        to,
+        step,
+        index,
+        time_field,
+        size,
+        question,
+        rerun_of,
+        control_of,
+        expects,
+    };
+    backend.run(&session, &slug, command_id, form).await
+}
+
+/// Cancels a queued or running query.
+#[server(prefix = "/rpc", endpoint = "cancel-query")]
+pub async fn cancel_query(
+    slug: Slug,
+    command_id: CommandId,
+    evidence: EvidenceId,
+) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.cancel(&session, &slug, command_id, evidence).await
+}
