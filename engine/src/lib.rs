@@ -8,8 +8,10 @@
 //! expect them to come from [`Engine::authorize_read`].
 
 mod access;
+mod admission;
 pub mod auth;
 mod backend;
+mod changes;
 mod charts;
 mod clusters;
 mod compat;
@@ -33,6 +35,7 @@ mod queue_map;
 mod readers;
 mod redact;
 mod refusal;
+mod responses;
 mod results;
 mod runs;
 mod search;
@@ -46,6 +49,8 @@ mod upload;
 mod watch;
 mod zones;
 
+pub use admission::is_queue_busy;
+pub use changes::{Change, ChangeFeed};
 pub use charts::draw_all;
 pub use effects::{compare_windows, series_of};
 pub use execute::Executed;

@@ -17,7 +17,7 @@ use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, Strea
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{Evidence, EvidenceKind, Progress, State};
-use sources::{QueryOutcome, QueryRejection, QueryRequest, SourceCard};
+use sources::{Admission, QueryOutcome, QueryRejection, QueryRequest, SourceCard};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -156,6 +156,7 @@ impl Engine {
                 .collect();
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
+        let admission = self.admit_query(actor, &source)?;
         let Executed { made, repeated } = self.execute(actor, ledger, command_id, &ask).await?;
         let created = made.ids.iter().find_map(|id| {
             if let AnyId::EvidenceId(evidence) = id { Some(*evidence) } else { None }
@@ -172,7 +173,7 @@ impl Engine {
                 stream,
                 who: actor.id.clone(),
             };
-            self.start(evidence, request, then);
+            self.start(evidence, request, admission, then);
         }
         Ok(RunStarted::InLine { evidence, query })
     }
@@ -206,7 +207,13 @@ impl Engine {
         Ok(())
     }
 
-    fn start(&self, evidence: EvidenceId, request: QueryRequest, then: Option<PendingImport>) {
+    fn start(
+        &self,
+        evidence: EvidenceId,
+        request: QueryRequest,
+        admission: Admission,
+        then: Option<PendingImport>,
+    ) {
         let key = (request.ledger.clone(), evidence);
         let cancel = CancellationToken::new();
         let run = OpenRun {
@@ -244,6 +251,7 @@ impl Engine {
                     SystemCommand::EndQuery { evidence, how: QueryEnd::Refused, why }
                 }
             };
+            drop(admission);
             engine.record_end(&key, &command).await;
             engine.0.runs.open().remove(&key);
             if let Some(then) = then {

@@ -2,9 +2,11 @@
 //!
 //! The file refers to secrets by environment variable, so it is safe to display, commit and hash.
 
+mod automation;
 mod file;
 mod secret;
 
+pub use automation::AutomationConfig;
 pub use secret::Secret;
 
 #[doc(hidden)]

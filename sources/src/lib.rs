@@ -4,6 +4,7 @@
 //! queue. Autocompletion and health checks run only when a permit is free, and never on a stressed
 //! source. Failures become results with an explanation and are not retried.
 
+mod admission;
 pub mod clock;
 mod compat;
 mod completion;
@@ -20,6 +21,7 @@ mod reading;
 pub mod recording;
 mod request;
 
+pub use admission::Admission;
 pub use completion::{CompletionItem, CompletionRequest};
 pub use execute::{Answer, QueryOutcome, QueryRequest};
 pub use health::{Health, HealthState};
@@ -33,6 +35,7 @@ pub use crate::compat::root::*;
 
 use crate::clock::Clock;
 use crate::config::{ConfigError, Connection, SourceConfig};
+use admission::AdmissionControl;
 use completion::CacheEntry;
 use drivers::{SourceDriver, driver_for};
 use evidence::paste::KnownSource;
@@ -41,6 +44,7 @@ use evidence::reading::Reason;
 use evidence::time::Micros;
 use fetch::Fetcher;
 use futures::future::join_all;
+use ledger::actor::ActorKind;
 use ledger::id::{LedgerId, StreamKey};
 use queue::QueryQueue;
 use serde::{Deserialize, Serialize};
@@ -72,6 +76,7 @@ struct Target {
     /// `None` for a recording.
     fetcher: Option<Fetcher>,
     queue: Arc<QueryQueue>,
+    admission: Arc<AdmissionControl>,
     health: Mutex<Health>,
     completions: Mutex<HashMap<CompletionRequest, CacheEntry>>,
 }
@@ -153,6 +158,7 @@ impl Sources {
                 config: config.clone(),
                 fetcher,
                 queue,
+                admission: AdmissionControl::new(config.policy.permits),
                 health: Mutex::new(Health::unknown()),
                 completions: Mutex::default(),
             })
@@ -186,6 +192,12 @@ impl Sources {
     /// [`QueryRejection`] for an unknown source, a wrong language, a syntax error or an exceeded limit.
     pub fn check(&self, source: &str, query: &Query) -> Result<(), QueryRejection> {
         policy::check(&self.target(source)?.config, query)
+    }
+
+    /// Accepts a query that is about to be queued. Returns `None` for an unknown source, and for an
+    /// agent while the queue is nearly full.
+    pub fn admit(&self, source: &str, actor: ActorKind) -> Option<Admission> {
+        self.target(source).ok()?.admission.admit(actor)
     }
 
     /// Queues and runs a query, storing the response in `bodies`. Dropping the future frees its

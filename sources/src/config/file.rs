@@ -8,6 +8,7 @@ use reqwest::header::{
     PROXY_AUTHORIZATION,
 };
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
@@ -24,6 +25,11 @@ struct FileTable {
     server: ServerTable,
     #[serde(default)]
     source: Vec<Spanned<SourceTable>>,
+    // Read by `AutomationConfig`.
+    #[serde(default, rename = "api")]
+    _api: IgnoredAny,
+    #[serde(default, rename = "webhook")]
+    _webhook: IgnoredAny,
 }
 
 #[derive(Default, Deserialize)]

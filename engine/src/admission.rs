@@ -1,0 +1,26 @@
+//! Refuses agents' queries while a source's queue is nearly full.
+
+use crate::Engine;
+use api::error::ApiError;
+use ledger::actor::Actor;
+use ledger::refusal::{Refusal, RefusalKind};
+use sources::Admission;
+
+const QUEUE_BUSY: &str = "the source's queue is nearly full, and the rest is reserved for people";
+
+impl Engine {
+    /// Counts a query towards the source's load until the result is dropped.
+    pub fn admit_query(&self, actor: &Actor, source: &str) -> Result<Admission, ApiError> {
+        self.find_source(source)?;
+        self.sources.admit(source, actor.nature).ok_or_else(|| {
+            let hint = "Retry in a few seconds, one query at a time. Nothing was sent.";
+            Refusal::new(RefusalKind::Conflict, "could not queue the query", QUEUE_BUSY, hint)
+                .into()
+        })
+    }
+}
+
+/// Whether a query was refused only because of backpressure, so that a retry can succeed.
+pub fn is_queue_busy(error: &ApiError) -> bool {
+    matches!(error, ApiError::Refused { refusal } if refusal.why == QUEUE_BUSY)
+}

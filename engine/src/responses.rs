@@ -1,0 +1,31 @@
+//! The complete data of a stored query response.
+
+use crate::parsing::parse_body;
+use crate::results::parse_measurement;
+use crate::{Engine, is_redacted, raw_of};
+use api::error::ApiError;
+use evidence::reading::Data;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::state::State;
+
+impl Engine {
+    /// Parses a response and reduces it on a blocking thread. Returns `None` if no response is
+    /// stored.
+    pub async fn reduce_response<T: Send + 'static>(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        evidence: EvidenceId,
+        reduce: impl FnOnce(Data) -> T + Send + 'static,
+    ) -> Result<Option<T>, ApiError> {
+        let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
+        let Some(raw) = raw_of(record).filter(|raw| !is_redacted(state, &raw.body)) else {
+            return Ok(None);
+        };
+        let record = record.clone();
+        parse_body(self.bodies.as_ref(), ledger, raw, move |bytes| {
+            parse_measurement(&record, bytes).map(|(_, reading)| reduce(reading.data))
+        })
+        .await
+    }
+}

@@ -1,0 +1,73 @@
+//! Backpressure that keeps part of each source's queue free for people.
+
+use crate::queue::MAX_WAITING;
+use ledger::actor::ActorKind;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Agents are refused once the queue is 80% full.
+const HIGH_WATER: usize = (MAX_WAITING * 4).div_ceil(5);
+/// They are accepted again once it has drained to 20%.
+const LOW_WATER: usize = MAX_WAITING / 5;
+
+/// Counts queries from the moment they are accepted. A query reaches the queue only after it is
+/// recorded, so a burst would slip past a check of the queue's own length.
+pub(crate) struct AdmissionControl {
+    permits: usize,
+    load: Mutex<Load>,
+}
+
+#[derive(Default)]
+struct Load {
+    queries: usize,
+    is_congested: bool,
+}
+
+/// Counts towards a source's load until dropped.
+pub struct Admission(Arc<AdmissionControl>);
+
+impl AdmissionControl {
+    pub fn new(permits: usize) -> Arc<Self> {
+        Arc::new(Self { permits, load: Mutex::default() })
+    }
+
+    pub fn admit(self: &Arc<Self>, actor: ActorKind) -> Option<Admission> {
+        let mut load = self.lock();
+        if load.is_congested && actor == ActorKind::Agent {
+            return None;
+        }
+        load.queries += 1;
+        load.is_congested |= load.queries >= self.permits + HIGH_WATER;
+        Some(Admission(self.clone()))
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Load> {
+        self.load.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for Admission {
+    fn drop(&mut self) {
+        let mut load = self.0.lock();
+        load.queries -= 1;
+        load.is_congested &= load.queries > self.0.permits + LOW_WATER;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn agents_are_refused_from_80_percent_until_20_percent() {
+        let control = AdmissionControl::new(4);
+        let mut admitted: Vec<_> =
+            (0..100).filter_map(|_| control.admit(ActorKind::Agent)).collect();
+        // Of 64 places, 80% is 51.2 and 20% is 12.8.
+        assert_eq!(admitted.len(), 4 + 52);
+        assert!(control.admit(ActorKind::Person).is_some());
+        admitted.truncate(4 + 13);
+        assert!(control.admit(ActorKind::Agent).is_none());
+        admitted.truncate(4 + 12);
+        assert!(control.admit(ActorKind::Agent).is_some());
+    }
+}
