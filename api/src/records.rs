@@ -6,6 +6,7 @@ mod queue_map;
 mod search;
 mod secrets;
 mod timeline_import;
+mod tokens;
 
 pub use history::{AsOf, LogEnd};
 pub use leadership::{
@@ -16,6 +17,7 @@ pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSub
 pub use search::{Hit, Hits, RedactForm, RedactionScope};
 pub use secrets::{ActiveLink, JoinLink, UploadToken};
 pub use timeline_import::{TimelineImportForm, TimestampedEntries, TimestampedRow};
+pub use tokens::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
 
 #[doc(hidden)]
 pub use crate::compat::records::*;

@@ -1,15 +1,24 @@
 //! Resolves credentials to callers, and limits what a guest can see to their own incident.
 
 use super::backend::signed_in;
+use super::refusal::{forbid, refuse};
 use super::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Me, SourceCard};
 use evidence::paste::KnownSource;
-use ledger::actor::{Actor, Names};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::state::State;
 use std::collections::BTreeSet;
+
+/// The session of an operator with access to the data folder. It has an administrator's rights.
+pub fn command_line_session() -> Session {
+    let id = crate::ids::SYSTEM.into();
+    let actor = Actor { id, nature: ActorKind::Person, via: AuthMethod::CommandLine };
+    let name = Name { name: "Command line".to_owned(), by_link: false, agent: false };
+    Session { me: Some(Me { actor, name }), only: None, zone: None }
+}
 
 impl Engine {
     /// Resolves a session token. A missing, expired or revoked token gives an anonymous session.
@@ -33,6 +42,38 @@ impl Engine {
         let session = self.authenticate(token).await?;
         signed_in(&session)?;
         Ok(session)
+    }
+
+    /// Acts as an account without its password. Only for the command line.
+    pub async fn impersonate(&self, name: &str) -> Result<Session, ApiError> {
+        let unusable =
+            |reason| refuse("sign in", reason, "`inquest user list` shows the accounts.");
+        let person = self.auth.people.find_person_by_name(name.trim()).await.map_err(failed)?;
+        let person = person.ok_or_else(|| unusable("no account has this name"))?;
+        match self.identify_account(&person.actor).await {
+            Err(ApiError::SignIn) => Err(unusable("the account is disabled")),
+            me => Ok(Session { me: Some(me?), only: None, zone: None }),
+        }
+    }
+
+    /// Fails with `SignIn` if the account is disabled.
+    pub(crate) async fn identify_account(&self, actor: &ActorId) -> Result<Me, ApiError> {
+        let account = self.auth.find_account(actor).await.map_err(failed)?;
+        account.map(|found| Me { actor: found.actor, name: found.name }).ok_or(ApiError::SignIn)
+    }
+
+    /// Refuses guests and API tokens.
+    pub(crate) fn require_account<'a>(
+        &self,
+        session: &'a Session,
+        operation: &str,
+    ) -> Result<&'a Me, ApiError> {
+        let me = signed_in(session)?;
+        self.reject_token(operation)?;
+        match me.actor.via {
+            AuthMethod::Account { .. } | AuthMethod::CommandLine => Ok(me),
+            _ => Err(forbid(operation, "this needs an account", "Sign in with an account.")),
+        }
     }
 
     /// Identifies who uploads to an incident: the holder of the upload token if there is one,

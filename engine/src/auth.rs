@@ -1,9 +1,10 @@
-//! Authentication: passwords, sessions, join links and upload tokens. Permissions are in
+//! Authentication: passwords, sessions, join links and tokens. Permissions are in
 //! `ledger::may`.
 //!
 //! No credential may be readable on disk. Secrets are random and returned once; the store keeps
 //! only their SHA-256.
 
+mod api_tokens;
 mod backoff;
 mod error;
 mod links;
@@ -37,7 +38,7 @@ const EXTEND_INTERVAL_US: i64 = 5 * 60_000_000;
 /// Issues and verifies credentials. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Auth {
-    people: People,
+    pub(crate) people: People,
     passwords: Passwords,
     backoff: Arc<Backoff>,
 }
@@ -137,7 +138,7 @@ impl Auth {
         Ok(self.people.set_password_hash(actor, &hash).await?)
     }
 
-    /// The display names of all accounts and guests.
+    /// The display names of all accounts, guests and agents.
     pub async fn names(&self) -> Result<Names, AuthError> {
         Ok(self.people.list_names().await?)
     }
@@ -376,7 +377,7 @@ impl Auth {
         Ok(cookie)
     }
 
-    async fn find_account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
+    pub(crate) async fn find_account(&self, actor: &ActorId) -> Result<Option<Visitor>, AuthError> {
         Ok(self.people.find_enabled_person(actor).await?.map(|person| Visitor {
             actor: Actor {
                 id: person.actor.clone(),

@@ -452,6 +452,7 @@ impl Backend for Engine {
         let actor = &signed_in(session)?.actor;
         state.stream(stream).ok_or(ApiError::Missing)?;
         may(&state, actor, Act::MakeUploadToken(stream))?;
+        self.reject_token("manage upload tokens")?;
         if !(1..=MAX_TOKEN_HOURS).contains(&hours) {
             return Err(refuse(
                 "create the token",
@@ -490,6 +491,7 @@ impl Backend for Engine {
     ) -> Result<u64, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
+        self.reject_token("manage upload tokens")?;
         self.auth.revoke_upload_tokens(&ledger, stream, self.clock.now()).await.map_err(failed)
     }
 

@@ -40,7 +40,7 @@ impl Engine {
         check_command_id(command_id)?;
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
-        for _ in 0..MAX_ATTEMPTS {
+        for attempt in 0..MAX_ATTEMPTS {
             if let Some(span) = self.store.find_command(ledger, command_id).await.map_err(failed)? {
                 return Ok(Executed {
                     made: self.load_previous_result(ledger, &folded.state, span).await?,
@@ -49,8 +49,13 @@ impl Engine {
             }
             let at = folded.state.at.max(self.clock.now());
             let permit = may(&folded.state, actor, Act::Write(command))?;
+            self.check_token_scope(actor, command)?;
             self.check_external_rules(&folded.state, command).await?;
             let decision = decide(&folded.state, &permit, command, at)?;
+            self.check_new_owners(ledger, &decision.events).await?;
+            if attempt == 0 {
+                self.charge_budget(command).await?;
+            }
             // A command that changes nothing produces no events.
             if decision.events.is_empty()
                 || self
@@ -148,15 +153,24 @@ impl Engine {
     /// Executes a server-issued command, such as recording a query result. It needs no
     /// authorization.
     pub async fn record(&self, ledger: &LedgerId, command: &SystemCommand) -> Result<(), ApiError> {
+        self.record_events(ledger, &system_actor().id, |state| decide_system(state, command)).await
+    }
+
+    /// Appends the events that `derive` returns for the current state. The caller authorizes them.
+    pub(crate) async fn record_events(
+        &self,
+        ledger: &LedgerId,
+        author: &ActorId,
+        derive: impl Fn(&State) -> Vec<Event> + Send,
+    ) -> Result<(), ApiError> {
         let incident = self.load_incident(ledger).await?;
         let mut folded = incident.lock().await;
-        let actor = system_actor();
         let command_id = crate::ids::command();
         loop {
             let at = folded.state.at.max(self.clock.now());
-            let events = decide_system(&folded.state, command);
+            let events = derive(&folded.state);
             if events.is_empty()
-                || self.append(&incident, &mut folded, &actor.id, &command_id, at, &events).await?
+                || self.append(&incident, &mut folded, author, &command_id, at, &events).await?
             {
                 return Ok(());
             }

@@ -143,7 +143,7 @@ impl Engine {
         let state = folded.state.clone();
         drop(folded);
         self.0.watches.sync(ledger, &state);
-        if fresh {
+        if fresh && self.0.is_server {
             self.end_orphans(ledger, &state);
         }
         self.evict_idle_incidents(ledger);

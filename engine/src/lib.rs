@@ -45,10 +45,12 @@ mod sign_in;
 mod startup;
 mod subscription;
 pub mod system_ledger;
+mod tokens;
 mod upload;
 mod watch;
 mod zones;
 
+pub use access::command_line_session;
 pub use admission::is_queue_busy;
 pub use changes::{Change, ChangeFeed};
 pub use charts::draw_all;
@@ -58,13 +60,14 @@ pub use incident_cache::{CachedIncident, Tail};
 pub use redact::is_redacted;
 pub use results::raw_of;
 pub use subscription::{LiveStatus, Subscription, SubscriptionEnd};
+pub use tokens::{Caller, is_budget_exhausted};
 pub use upload::{NewUpload, UploadError, UploadReceipt};
 
 use crate::auth::Auth;
 use crate::drawing::ChartRenderer;
 use api::error::ApiError;
 use api::records::DemoPerson;
-use api::records::ResultView;
+use api::records::{ResultView, TokenInfo};
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use sources::Sources;
@@ -78,7 +81,7 @@ pub use crate::compat::root::*;
 
 /// The entry point for all requests. Cheap to clone.
 #[derive(Clone)]
-pub struct Engine(Arc<Inner>);
+pub struct Engine(Arc<Inner>, Option<Arc<TokenInfo>>);
 
 /// The dependencies and settings of an [`Engine`].
 pub struct Parts {
@@ -99,6 +102,8 @@ pub struct Parts {
 
 struct Inner {
     parts: Parts,
+    /// Whether no other process runs queries on this data folder.
+    is_server: bool,
     cache: incident_cache::IncidentCache,
     purge: redact::PurgeStatus,
     runs: runs::Runs,
@@ -123,8 +128,18 @@ impl std::ops::Deref for Engine {
 impl Engine {
     /// Performs no I/O: incidents are loaded on first use.
     pub fn new(parts: Parts) -> Self {
-        Self(Arc::new(Inner {
+        Self::from_parts(parts, true)
+    }
+
+    /// Creates an engine that can work beside a running server: it leaves pending queries alone.
+    pub fn for_command_line(parts: Parts) -> Self {
+        Self::from_parts(parts, false)
+    }
+
+    fn from_parts(parts: Parts, is_server: bool) -> Self {
+        let inner = Arc::new(Inner {
             parts,
+            is_server,
             cache: incident_cache::IncidentCache::default(),
             purge: redact::PurgeStatus::default(),
             runs: runs::Runs::default(),
@@ -136,7 +151,13 @@ impl Engine {
             charts: parsing::ParseCache::new(),
             summaries: listing::Summaries::default(),
             leadership: leadership::Views::default(),
-        }))
+        });
+        Self(inner, None)
+    }
+
+    /// The API token that this handle is bound to. See [`Caller`].
+    fn token(&self) -> Option<&TokenInfo> {
+        self.1.as_deref()
     }
 
     /// Sets the users that visitors may act as in demo mode. Only the first call has an effect.

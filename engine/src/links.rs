@@ -158,6 +158,7 @@ impl Engine {
     ) -> Result<LedgerId, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeLink)?;
+        self.reject_token("manage invite links")?;
         Ok(ledger)
     }
 }

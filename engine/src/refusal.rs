@@ -1,4 +1,4 @@
-//! The error for invalid input.
+//! The errors for invalid input and missing permission.
 
 use api::error::ApiError;
 use ledger::refusal::{Refusal, RefusalKind};
@@ -10,4 +10,9 @@ pub(crate) fn refuse(
     hint: &str,
 ) -> ApiError {
     Refusal::new(RefusalKind::Invalid, operation, reason, hint).into()
+}
+
+/// Like [`refuse`], for a caller who lacks permission.
+pub(crate) fn forbid(operation: impl Into<String>, reason: &str, hint: &str) -> ApiError {
+    Refusal::new(RefusalKind::Forbidden, operation, reason, hint).into()
 }

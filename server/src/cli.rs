@@ -15,6 +15,7 @@ mod read;
 mod reindex;
 mod serve;
 mod source;
+mod token;
 mod user;
 mod verify;
 
@@ -56,6 +57,7 @@ enum Command {
     Read(read::Arguments),
     Add(add::Arguments),
     User(user::Arguments),
+    Token(token::Arguments),
     Source(source::Arguments),
     Export(export::Arguments),
     Import(import::Arguments),
@@ -95,6 +97,7 @@ async fn dispatch(command: Command) -> Result<u8, CliError> {
         Command::Read(arguments) => read::run(&arguments),
         Command::Add(arguments) => add::run(arguments).await,
         Command::User(arguments) => user::run(arguments).await,
+        Command::Token(arguments) => token::run(arguments).await,
         Command::Source(arguments) => source::run(arguments).await,
         Command::Export(arguments) => export::run(arguments).await,
         Command::Import(arguments) => import::run(arguments).await,

@@ -16,6 +16,7 @@ mod postgres;
 mod revocation;
 mod rows;
 mod sqlite;
+pub mod tokens;
 
 pub use error::StoreError;
 pub use error::is_disk_full;

@@ -6,7 +6,7 @@ use sqlx::migrate::{Migration, MigrationType, Migrator};
 /// Number, name and SQL.
 type Script = (i64, &'static str, &'static str);
 
-const SQLITE: [Script; 4] = [
+const SQLITE: [Script; 5] = [
     (1, "ledgers", include_str!("../../migrations/sqlite/0001_ledgers.sql")),
     (2, "people", include_str!("../../migrations/sqlite/0002_people.sql")),
     (
@@ -15,9 +15,10 @@ const SQLITE: [Script; 4] = [
         include_str!("../../migrations/sqlite/0003_redaction_and_search.sql"),
     ),
     (4, "disabled_accounts", include_str!("../../migrations/sqlite/0004_disabled_accounts.sql")),
+    (5, "api_tokens", include_str!("../../migrations/sqlite/0005_api_tokens.sql")),
 ];
 
-const POSTGRES: [Script; 4] = [
+const POSTGRES: [Script; 5] = [
     (1, "ledgers", include_str!("../../migrations/postgres/0001_ledgers.sql")),
     (2, "people", include_str!("../../migrations/postgres/0002_people.sql")),
     (
@@ -26,6 +27,7 @@ const POSTGRES: [Script; 4] = [
         include_str!("../../migrations/postgres/0003_redaction_and_search.sql"),
     ),
     (4, "disabled_accounts", include_str!("../../migrations/postgres/0004_disabled_accounts.sql")),
+    (5, "api_tokens", include_str!("../../migrations/postgres/0005_api_tokens.sql")),
 ];
 
 pub(super) fn sqlite() -> Migrator {
@@ -68,6 +70,31 @@ mod tests {
     #[test]
     fn every_file_for_postgres_is_listed() {
         check("postgres", &POSTGRES);
+    }
+
+    #[tokio::test]
+    async fn accounts_survive_the_upgrade_from_every_earlier_schema() {
+        use crate::{DataFolder, SqliteStore};
+        use sqlx::{SqlitePool, sqlite::SqliteConnectOptions};
+
+        for version in 2..SQLITE.len() {
+            let directory = tempfile::tempdir().unwrap();
+            let folder = DataFolder::create(directory.path()).unwrap();
+            let options = SqliteConnectOptions::new().filename(folder.database());
+            let old = SqlitePool::connect_with(options.create_if_missing(true)).await.unwrap();
+            migrator(&SQLITE[..version]).run(&old).await.unwrap();
+            let insert = "insert into people \
+                (actor_id, name, name_key, password_hash, admin, agent, created_at_us) \
+                values ('a', 'Ada', 'ada', 'hash', 1, 0, 7)";
+            sqlx::query(insert).execute(&old).await.unwrap();
+            old.close().await;
+
+            let people = SqliteStore::open(&folder).await.unwrap().people();
+            let ada = people.find_enabled_person(&"a".into()).await.unwrap().unwrap();
+            assert_eq!((ada.password_hash.as_str(), ada.admin), ("hash", true));
+            assert_eq!(people.list_names().await.unwrap().0[&ada.actor].name, "Ada");
+            assert_eq!(people.list_active_tokens(ada.created_at).await.unwrap(), []);
+        }
     }
 
     #[test]

@@ -7,10 +7,11 @@ use ledger::id::ActorId;
 use sqlx::SqlitePool;
 use std::fmt;
 
-/// The store for accounts, sessions, join links and upload tokens.
+/// The store for accounts, sessions, join links and tokens.
 #[derive(Clone, Debug)]
 pub struct People {
     pub(super) writer: SqlitePool,
+    pub(super) unsynced_writer: SqlitePool,
     pub(super) reader: SqlitePool,
 }
 
@@ -55,10 +56,6 @@ pub struct SessionRow {
 type PersonRow = (String, String, String, bool, bool, i64);
 
 impl People {
-    pub(super) fn new(writer: SqlitePool, reader: SqlitePool) -> Self {
-        Self { writer, reader }
-    }
-
     /// Returns `false` if the name is taken, ignoring case.
     pub async fn add_person(&self, person: &Person) -> Result<bool, StoreError> {
         let inserted = sqlx::query(
@@ -121,13 +118,16 @@ impl People {
         Ok(found.into_iter().map(to_person).collect())
     }
 
-    /// Returns the display names of all accounts and guests.
+    /// Returns the display names of all accounts, guests and agents.
     pub async fn list_names(&self) -> Result<Names, StoreError> {
-        let found: Vec<(String, String, bool, bool)> =
-            sqlx::query_as("select actor_id, name, agent, 0 as by_link from people union all select actor_id, name, 0, 1 from guests")
-                .fetch_all(&self.reader)
-                .await
-                .map_err(StoreError::database("list the names"))?;
+        let found: Vec<(String, String, bool, bool)> = sqlx::query_as(
+            "select actor_id, name, agent, 0 as by_link from people \
+             union all select actor_id, name, 0, 1 from guests \
+             union all select actor_id, name, 1, 0 from tokens where scope <> 'personal'",
+        )
+        .fetch_all(&self.reader)
+        .await
+        .map_err(StoreError::database("list the names"))?;
         let to_name =
             |(actor, name, agent, by_link)| (ActorId(actor), Name { name, by_link, agent });
         Ok(Names(found.into_iter().map(to_name).collect()))

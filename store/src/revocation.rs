@@ -10,6 +10,8 @@ use sqlx::sqlite::{Sqlite, SqliteArguments};
 type Statement<'a> = sqlx::query::Query<'a, Sqlite, SqliteArguments>;
 
 const END_SESSIONS: &str = "delete from sessions where actor_id = $1";
+const REVOKE_LINKS: &str = "update links set expires_at_us = 0 where made_by = $1";
+const REVOKE_UPLOADS: &str = "delete from uploads where made_by = $1";
 
 impl People {
     /// Replaces an account's password hash and ends its sessions.
@@ -22,14 +24,15 @@ impl People {
             .map_err(StoreError::database("change a password"))
     }
 
-    /// Disables an account and revokes every secret its owner has seen: sessions, upload tokens and
+    /// Disables an account and revokes every secret its owner has seen: sessions, tokens and
     /// join links.
     pub async fn disable(&self, actor: &ActorId) -> Result<(), StoreError> {
         let statements = [
             "update people set disabled = 1 where actor_id = $1",
             END_SESSIONS,
-            "delete from uploads where made_by = $1",
-            "update links set expires_at_us = 0 where made_by = $1",
+            REVOKE_UPLOADS,
+            REVOKE_LINKS,
+            "update tokens set expires_at_us = 0 where created_by = $1",
         ];
         let statements = statements.map(|sql| query(sql).bind(&actor.0));
         self.execute_atomically(statements.into())
@@ -45,6 +48,25 @@ impl People {
             .await
             .map(drop)
             .map_err(StoreError::database("enable an account"))
+    }
+
+    pub async fn set_admin(&self, actor: &ActorId, admin: bool) -> Result<(), StoreError> {
+        query("update people set admin = $2 where actor_id = $1")
+            .bind(&actor.0)
+            .bind(i64::from(admin))
+            .execute(&self.writer)
+            .await
+            .map(drop)
+            .map_err(StoreError::database("change an account's type"))
+    }
+
+    /// Ends the access of a guest or an agent, with the links and upload tokens they issued.
+    pub async fn revoke_visitor(&self, actor: &ActorId) -> Result<(), StoreError> {
+        let revoke_token = "update tokens set expires_at_us = 0 where actor_id = $1";
+        let statements = [END_SESSIONS, REVOKE_UPLOADS, REVOKE_LINKS, revoke_token];
+        self.execute_atomically(statements.map(|sql| query(sql).bind(&actor.0)).into())
+            .await
+            .map_err(StoreError::database("revoke a member's access"))
     }
 
     /// Returns `false` if the ledger has no such link.

@@ -24,6 +24,9 @@ pub struct SqliteStore {
     folder: DataFolder,
     /// A single connection, because SQLite allows one writer at a time.
     writer: SqlitePool,
+    /// For counters. Its commits become durable with the next commit of `writer`, which syncs the
+    /// shared write-ahead log.
+    unsynced_writer: SqlitePool,
     reader: SqlitePool,
     /// Runs checkpoints and reads `data_version`, whose values are only comparable on one
     /// connection.
@@ -69,6 +72,9 @@ impl SqliteStore {
             database: folder.database().display().to_string(),
             source,
         })?;
+        let unsynced_writer = single_connection()
+            .min_connections(0)
+            .connect_lazy_with(options.clone().synchronous(SqliteSynchronous::Normal));
         let maintenance = single_connection()
             .connect_with(options.clone().busy_timeout(CHECKPOINT_TIMEOUT))
             .await
@@ -81,11 +87,15 @@ impl SqliteStore {
             .connect_with(options.pragma("query_only", "on"))
             .await
             .map_err(StoreError::database("open the database of the data folder for reading"))?;
-        Ok(Self { folder: folder.clone(), writer, reader, maintenance })
+        Ok(Self { folder: folder.clone(), writer, unsynced_writer, reader, maintenance })
     }
 
     pub fn people(&self) -> People {
-        People::new(self.writer.clone(), self.reader.clone())
+        People {
+            writer: self.writer.clone(),
+            unsynced_writer: self.unsynced_writer.clone(),
+            reader: self.reader.clone(),
+        }
     }
 
     /// Counts the redactions in all ledgers.
@@ -387,6 +397,7 @@ impl Ledgers for SqliteStore {
         // Close the writer last, so that it checkpoints the WAL.
         self.reader.close().await;
         self.maintenance.close().await;
+        self.unsynced_writer.close().await;
         self.writer.close().await;
     }
 }

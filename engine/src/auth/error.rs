@@ -1,5 +1,8 @@
 //! Authentication errors.
 
+use crate::failed;
+use crate::refusal::refuse;
+use api::error::ApiError;
 use ledger::id::ActorId;
 use store::StoreError;
 
@@ -23,4 +26,14 @@ pub enum AuthError {
     Stopping,
     #[error(transparent)]
     Store(#[from] StoreError),
+}
+
+impl AuthError {
+    /// Shows invalid input to the user, and logs everything else as an internal error.
+    pub(crate) fn into_api_error(self, operation: &str) -> ApiError {
+        match self {
+            Self::Store(_) | Self::Random(_) | Self::Hash(_) => failed(self),
+            _ => refuse(operation, self.to_string(), "Correct it and try again."),
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! Error reports of the command line.
 
+use engine::auth::AuthError;
 use std::error::Error;
 use std::fmt;
 use store::{StoreError, is_disk_full};
@@ -39,6 +40,18 @@ impl CliError {
         hint: impl Into<String>,
     ) -> Self {
         Self { context: context.into(), causes: vec![cause.into()], hint: hint.into() }
+    }
+
+    pub(super) fn from_auth(context: &str, error: &AuthError) -> Self {
+        match error {
+            AuthError::Store(store) => Self::from_store(context, store),
+            AuthError::BadPassword { .. } => Self::new(
+                context,
+                error,
+                "Give another password on standard input or with --password-file.",
+            ),
+            _ => Self::new(context, error, "Correct that and try again."),
+        }
     }
 
     /// Chooses the hint that fits the store error.

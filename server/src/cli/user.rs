@@ -43,7 +43,7 @@ enum Command {
         #[arg(long, default_value = "-", value_name = "FILE")]
         password_file: PathBuf,
     },
-    /// Block an account, and revoke its sessions, upload tokens and join links.
+    /// Block an account, and revoke its sessions, tokens and join links.
     ///
     /// Guests who joined through those links lose access too. Everything the account recorded keeps
     /// its name.
@@ -56,6 +56,16 @@ enum Command {
         after_help = "Example:\n  inquest user enable Ada --data ./inquest-data\n\nExit codes: 0 enabled, 1 failed."
     )]
     Enable(Account),
+    /// Make an account an administrator.
+    #[command(
+        after_help = "Example:\n  inquest user promote Ada --data ./inquest-data\n\nExit codes: 0 changed, 1 failed."
+    )]
+    Promote(Account),
+    /// Remove an account's administrator rights.
+    #[command(
+        after_help = "Example:\n  inquest user demote Ada --data ./inquest-data\n\nExit codes: 0 changed, 1 failed."
+    )]
+    Demote(Account),
 }
 
 #[derive(Args)]
@@ -112,13 +122,23 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         Command::Disable(account) => {
             account.update(async |people, actor| Ok(people.disable(&actor).await?)).await?;
             println!(
-                "{} is disabled; their sessions, upload tokens and join links are revoked",
+                "{} is disabled; their sessions, tokens and join links are revoked",
                 account.name
             );
         }
         Command::Enable(account) => {
             account.update(async |people, actor| Ok(people.enable(&actor).await?)).await?;
             println!("{} can sign in now", account.name);
+        }
+        Command::Promote(account) => {
+            account.update(async |people, actor| Ok(people.set_admin(&actor, true).await?)).await?;
+            println!("{} is an administrator", account.name);
+        }
+        Command::Demote(account) => {
+            account
+                .update(async |people, actor| Ok(people.set_admin(&actor, false).await?))
+                .await?;
+            println!("{} is not an administrator", account.name);
         }
     }
     Ok(EXIT_SUCCESS)
@@ -136,7 +156,7 @@ impl Account {
                 None => Ok(None),
             }
         });
-        let changed = changed.await.map_err(|error| explain(&context, &error))?;
+        let changed = changed.await.map_err(|error| CliError::from_auth(&context, &error))?;
         changed.ok_or_else(|| {
             CliError::with_cause(
                 context,
@@ -149,8 +169,9 @@ impl Account {
 
 async fn list_accounts(data: &Path) -> Result<(), CliError> {
     let context = "could not list the accounts";
-    let table =
-        with_people(data, format_accounts).await.map_err(|error| explain(context, &error))?;
+    let table = with_people(data, format_accounts)
+        .await
+        .map_err(|error| CliError::from_auth(context, &error))?;
     writeln!(io::stdout(), "{table}")
         .map_err(|error| CliError::new(context, &error, "Check where standard output goes."))
 }
@@ -208,21 +229,9 @@ async fn add_account(add: Add) -> Result<(), CliError> {
             "The account exists but is missing from the system ledger. Check the data folder.",
         )
     })?;
-    added.map_err(|error| explain(&context, &error))?;
+    added.map_err(|error| CliError::from_auth(&context, &error))?;
     println!("{} can sign in now", add.name.trim());
     Ok(())
-}
-
-fn explain(context: &str, error: &AuthError) -> CliError {
-    match error {
-        AuthError::Store(store) => CliError::from_store(context, store),
-        AuthError::BadPassword { .. } => CliError::new(
-            context,
-            error,
-            "Give another password on standard input or with --password-file.",
-        ),
-        _ => CliError::new(context, error, "Correct that and try again."),
-    }
 }
 
 fn read_password(file: &Path) -> Result<String, CliError> {

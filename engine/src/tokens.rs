@@ -1,0 +1,158 @@
+//! Creates, authenticates and revokes API tokens.
+
+mod limits;
+
+pub use limits::is_budget_exhausted;
+
+use crate::backend::signed_in;
+use crate::refusal::{forbid, refuse};
+use crate::{Engine, failed, ids};
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{AgentRole, IssuedToken, Me, NewToken, TokenInfo, TokenScope};
+use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
+use ledger::command::Command;
+use ledger::event::{Event, Role};
+use ledger::id::ActorId;
+use ledger::may::{Act, may};
+use ledger::state::State;
+use std::sync::Arc;
+
+const MAX_HOURS: u32 = 365 * 24;
+const CREATE: &str = "create the token";
+
+/// The holder of an API token, for the duration of one request.
+#[derive(Clone)]
+pub struct Caller {
+    /// Enforces the token's scope and query budget. Make all calls on this handle.
+    pub engine: Engine,
+    pub session: Session,
+    pub token: TokenInfo,
+}
+
+impl Engine {
+    /// Resolves a bearer token; `SignIn` if it is unknown, expired or revoked.
+    pub async fn authenticate_token(&self, bearer: &str) -> Result<Caller, ApiError> {
+        let token = self.auth.find_token(bearer, self.clock.now()).await.map_err(failed)?;
+        let token = token.ok_or(ApiError::SignIn)?;
+        let me = match &token.scope {
+            TokenScope::Agent { role, .. } => identify_agent(&token, role),
+            TokenScope::Personal => self.identify_account(&token.actor).await?,
+        };
+        let session = Session { me: Some(me), only: token.scope.incident().cloned(), zone: None };
+        Ok(Caller { engine: self.bind(&token), session, token })
+    }
+
+    /// Creates a token. An agent joins its incident at once and becomes the owner of its stream.
+    pub async fn create_token(
+        &self,
+        session: &Session,
+        new: NewToken,
+    ) -> Result<IssuedToken, ApiError> {
+        let issuer = &signed_in(session)?.actor;
+        if let TokenScope::Agent { incident, role } = &new.scope {
+            let (_, state, _) = self.authorize_read(session, incident).await?;
+            check_can_connect(&state, issuer, role)?;
+        }
+        self.require_account(session, CREATE)?;
+        if !(1..=MAX_HOURS).contains(&new.hours) {
+            let reason = format!("a token is valid for 1 to {MAX_HOURS} hours");
+            return Err(refuse(CREATE, reason, "Choose another duration."));
+        }
+        let issued = self.auth.issue_token(new, &issuer.id, self.clock.now()).await;
+        let (secret, info) = issued.map_err(|error| error.into_api_error(CREATE))?;
+        if let Err(error) = self.admit_agent(&info).await {
+            self.auth.people.revoke_token(&info.id).await.map_err(failed)?;
+            return Err(error);
+        }
+        Ok(IssuedToken { secret, info, server_url: self.public_url.clone() })
+    }
+
+    /// Allowed for the token's creator, an administrator, and the coordinator of its incident.
+    pub async fn revoke_token(&self, session: &Session, id: &str) -> Result<(), ApiError> {
+        let actor = &signed_in(session)?.actor;
+        self.reject_token("revoke the token")?;
+        let token = self.list_tokens().await?.into_iter().find(|token| token.id == id);
+        let token = token.ok_or(ApiError::Missing)?;
+        match token.scope.incident() {
+            _ if token.created_by == actor.id => {}
+            Some(slug) => {
+                let (_, state, _) = self.authorize_read(session, slug).await?;
+                if may(&state, actor, Act::MakeLink).is_err() {
+                    let reason = "only its creator or the coordinator may do this";
+                    return Err(forbid("revoke the token", reason, "Ask one of them."));
+                }
+            }
+            None => {
+                may(&State::default(), actor, Act::RunHouse).map_err(|_| ApiError::Missing)?;
+            }
+        }
+        self.auth.people.revoke_token(id).await.map_err(failed)?;
+        self.release_stream(&token, &actor.id).await
+    }
+
+    pub(crate) async fn list_tokens(&self) -> Result<Vec<TokenInfo>, ApiError> {
+        self.auth.list_tokens(self.clock.now()).await.map_err(failed)
+    }
+
+    fn bind(&self, token: &TokenInfo) -> Self {
+        Self(self.0.clone(), Some(Arc::new(token.clone())))
+    }
+
+    async fn admit_agent(&self, token: &TokenInfo) -> Result<(), ApiError> {
+        let TokenScope::Agent { incident, role } = &token.scope else { return Ok(()) };
+        let ledger = self.ledger_at(incident).await?;
+        let agent = identify_agent(token, role).actor;
+        let join = Command::Join { role: role.into() };
+        self.bind(token).execute(&agent, &ledger, &ids::command(), &join).await?;
+        let Some(stream) = token.scope.stream() else { return Ok(()) };
+        let assigned = Event::StreamOwned { stream: stream.clone(), owner: Some(agent.id) };
+        self.record_events(&ledger, &token.created_by, |_| vec![assigned.clone()]).await
+    }
+
+    /// Leaves a revoked agent's stream unowned, or returns it to a coordinator who works solo.
+    async fn release_stream(&self, token: &TokenInfo, revoker: &ActorId) -> Result<(), ApiError> {
+        let Some(slug) = token.scope.incident() else { return Ok(()) };
+        let release = |state: &State| {
+            let solo = state.incident.as_ref().filter(|incident| incident.solo);
+            let streams = state.streams.iter();
+            streams
+                .filter(|stream| stream.owner.as_ref() == Some(&token.actor))
+                .map(|stream| Event::StreamOwned {
+                    stream: stream.key.clone(),
+                    owner: solo.map(|incident| incident.coordinator.clone()),
+                })
+                .collect()
+        };
+        self.record_events(&self.ledger_at(slug).await?, revoker, release).await
+    }
+}
+
+fn identify_agent(token: &TokenInfo, role: &AgentRole) -> Me {
+    let via = AuthMethod::Link { role: role.into() };
+    Me {
+        actor: Actor { id: token.actor.clone(), nature: ActorKind::Agent, via },
+        name: Name { name: token.name.clone(), by_link: false, agent: true },
+    }
+}
+
+/// The coordinator may connect any agent. An investigator may connect one to a stream that is
+/// theirs or unowned.
+fn check_can_connect(state: &State, issuer: &Actor, role: &AgentRole) -> Result<(), ApiError> {
+    let mut allowed = may(state, issuer, Act::MakeLink).is_ok();
+    if let AgentRole::Investigator { stream } = role {
+        if state.stream(stream).is_none() {
+            let keys: Vec<&str> = state.streams.iter().map(|known| known.key.0.as_str()).collect();
+            let hint = format!("Choose one of its streams: {}.", keys.join(", "));
+            return Err(refuse(CREATE, format!("the incident has no stream \"{stream}\""), &hint));
+        }
+        let take = Command::OwnStream { stream: stream.clone(), owner: Some(issuer.id.clone()) };
+        allowed |= may(state, issuer, Act::Write(&take))
+            .is_ok_and(|permit| permit.role() == Role::Investigator);
+    }
+    if allowed && issuer.nature == ActorKind::Person {
+        return Ok(());
+    }
+    let reason = "only the coordinator or the stream's owner can connect an agent";
+    Err(forbid(CREATE, reason, "Ask one of them."))
+}

@@ -1,0 +1,95 @@
+//! The limits that a token adds to its holder's role: one stream and a query budget.
+
+use crate::refusal::{forbid, refuse};
+use crate::{Engine, failed};
+use api::error::ApiError;
+use api::records::TokenScope;
+use ledger::actor::{Actor, ActorKind, AuthMethod};
+use ledger::command::{Command, WatchCommand};
+use ledger::event::Event;
+use ledger::id::{ActorId, LedgerId, StreamKey};
+
+const BUDGET_EXHAUSTED: &str = "the token's query budget is used up";
+
+/// Whether a query was refused because its token has no queries left. Retrying cannot help.
+pub fn is_budget_exhausted(error: &ApiError) -> bool {
+    matches!(error, ApiError::Refused { refusal } if refusal.why == BUDGET_EXHAUSTED)
+}
+
+impl Engine {
+    /// Refuses an operation whose effect would outlast a token's expiry or budget.
+    pub(crate) fn reject_token(&self, operation: &str) -> Result<(), ApiError> {
+        if self.token().is_some() {
+            let hint = "A person can do it in the browser.";
+            return Err(forbid(operation, "an API token cannot do this", hint));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn check_token_scope(
+        &self,
+        actor: &Actor,
+        command: &Command,
+    ) -> Result<(), ApiError> {
+        let Some(token) = self.token() else {
+            let needs_token =
+                actor.nature == ActorKind::Agent && matches!(actor.via, AuthMethod::Link { .. });
+            return if needs_token { Err(ApiError::SignIn) } else { Ok(()) };
+        };
+        let stream = match command {
+            Command::Watch(WatchCommand::Pin { .. }) => return self.reject_token("start a watch"),
+            Command::AskQuery { stream, .. } | Command::KeepTry { stream, .. } => stream,
+            Command::AddEvidence { stream, .. } | Command::RecordFinding { stream, .. }
+                if token.scope.stream().is_some() =>
+            {
+                stream
+            }
+            _ => return Ok(()),
+        };
+        if token.scope == TokenScope::Personal || token.scope.stream() == Some(stream) {
+            return Ok(());
+        }
+        let operation = format!("write to the stream {stream}");
+        let hint = "Use your own stream, or ask this one a question.";
+        Err(forbid(operation, "the token does not cover this stream", hint))
+    }
+
+    /// Owning a stream grants access to its source, so an agent may own only its token's stream.
+    pub(crate) async fn check_new_owners(
+        &self,
+        ledger: &LedgerId,
+        events: &[Event],
+    ) -> Result<(), ApiError> {
+        for event in events {
+            if let Event::StreamOwned { stream, owner: Some(owner) }
+            | Event::StreamOpened { stream, owner: Some(owner), .. } = event
+                && !self.can_own(owner, ledger, stream).await?
+            {
+                let reason = "the agent's token does not cover this stream";
+                return Err(refuse("assign the stream", reason, "Connect another agent to it."));
+            }
+        }
+        Ok(())
+    }
+
+    async fn can_own(
+        &self,
+        owner: &ActorId,
+        ledger: &LedgerId,
+        stream: &StreamKey,
+    ) -> Result<bool, ApiError> {
+        let scope = self.auth.people.find_agent_scope(owner).await.map_err(failed)?;
+        Ok(scope.is_none_or(|scope| scope == (ledger.clone(), Some(stream.clone()))))
+    }
+
+    /// Counts `command` against the token's budget if it is a query.
+    pub(crate) async fn charge_budget(&self, command: &Command) -> Result<(), ApiError> {
+        if let (Some(token), Command::AskQuery { .. }) = (self.token(), command)
+            && !self.auth.people.charge_query(&token.id).await.map_err(failed)?
+        {
+            let hint = "Work with the existing evidence, or ask a person for a new token.";
+            return Err(forbid("run the query", BUDGET_EXHAUSTED, hint));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,229 @@
+//! `inquest token`.
+
+use super::EXIT_SUCCESS;
+use super::error::CliError;
+use api::error::ApiError;
+use api::records::{AgentRole, NewToken, TokenInfo, TokenScope};
+use clap::{ArgGroup, Args, Subcommand, ValueEnum};
+use engine::auth::Auth;
+use engine::{Engine, Parts, command_line_session};
+use ledger::actor::Names;
+use ledger::id::{Slug, StreamKey};
+use sources::Sources;
+use sources::clock::Clock;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use store::blobs::FileBlobStore;
+use store::{DataFolder, SqliteStore};
+
+/// Manage API tokens for agents and scripts. Changes apply at once, also while a server is running.
+#[derive(Args)]
+pub(super) struct Arguments {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    Create(Create),
+    /// List the active tokens, without their secrets.
+    #[command(after_help = "\
+Example:
+  inquest token list --data ./inquest-data --incident checkout-errors
+
+Exit codes: 0 listed, 1 failed.")]
+    List {
+        /// Data folder
+        #[arg(long, value_name = "DIR")]
+        data: PathBuf,
+        /// List only this incident's agents
+        #[arg(long, value_name = "SLUG")]
+        incident: Option<String>,
+    },
+    /// Revoke a token. Everything its agent recorded keeps the agent's name.
+    #[command(after_help = "\
+Example:
+  inquest token revoke 3f9c01d2a47b --data ./inquest-data
+
+Exit codes: 0 revoked, 1 failed.")]
+    Revoke {
+        /// The token's ID, or its name if that is unique
+        token: String,
+        /// Data folder
+        #[arg(long, value_name = "DIR")]
+        data: PathBuf,
+    },
+}
+
+/// Create a token and print it. It cannot be shown again.
+#[derive(Args)]
+#[command(group(ArgGroup::new("scope").required(true).args(["stream", "role", "user"])))]
+#[command(after_help = "\
+Examples:
+  inquest token create --data ./inquest-data --incident checkout-errors --name 'Log agent' --stream logs
+  inquest token create --data ./inquest-data --incident checkout-errors --name Planner --role coordinator
+  inquest token create --data ./inquest-data --user Ada --name Alertmanager
+
+Exit codes: 0 created, 1 failed.")]
+struct Create {
+    /// Data folder
+    #[arg(long, value_name = "DIR")]
+    data: PathBuf,
+    /// The agent's name, shown on everything it writes, or a label for a personal token
+    #[arg(long)]
+    name: String,
+    /// The only incident the agent can access
+    #[arg(long, value_name = "SLUG", required_unless_present = "user")]
+    incident: Option<String>,
+    /// Make the agent the owner of this stream
+    #[arg(long, value_name = "KEY")]
+    stream: Option<String>,
+    /// Give the agent a role that cannot run queries
+    #[arg(long, value_enum)]
+    role: Option<RoleArgument>,
+    /// Create a personal token that acts as this account
+    #[arg(long, value_name = "ACCOUNT", conflicts_with = "incident")]
+    user: Option<String>,
+    /// Lifetime; 24 by default, or 720 for a personal token
+    #[arg(long, value_name = "N")]
+    hours: Option<u32>,
+    /// Number of queries the token may run
+    #[arg(long, value_name = "N", default_value_t = NewToken::DEFAULT_QUERY_BUDGET)]
+    budget: u32,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum RoleArgument {
+    Coordinator,
+    Reader,
+}
+
+pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
+    let (Command::Create(Create { data, .. })
+    | Command::List { data, .. }
+    | Command::Revoke { data, .. }) = &arguments.command;
+    let engine = open_engine(data).await?;
+    let output = match arguments.command {
+        Command::Create(arguments) => create(&engine, arguments).await,
+        Command::List { incident, .. } => list(&engine, incident.map(Slug)).await,
+        Command::Revoke { token, .. } => revoke(&engine, &token).await,
+    };
+    engine.store.close().await;
+    writeln!(io::stdout(), "{}", output?).map_err(|error| {
+        CliError::new("could not print the result", &error, "Check where standard output goes.")
+    })?;
+    Ok(EXIT_SUCCESS)
+}
+
+async fn open_engine(data: &Path) -> Result<Engine, CliError> {
+    let context = "could not open the data folder";
+    let explain = |error| CliError::from_store(context, &error);
+    let folder = DataFolder::existing(data).map_err(explain)?;
+    let store = SqliteStore::open(&folder).await.map_err(explain)?;
+    let sources = Sources::new(&[], Clock::system())
+        .map_err(|error| CliError::new(context, &error, "Try again."))?;
+    Ok(Engine::for_command_line(Parts {
+        auth: Auth::new(store.people()),
+        store: Arc::new(store),
+        bodies: Arc::new(FileBlobStore::new(folder.bodies())),
+        sources,
+        clock: Clock::system(),
+        build: String::new(),
+        public_url: String::new(),
+        demo: false,
+    }))
+}
+
+async fn create(engine: &Engine, arguments: Create) -> Result<String, CliError> {
+    let explain = |error| explain("could not create the token", error);
+    let session = match &arguments.user {
+        Some(name) => engine.impersonate(name).await.map_err(explain)?,
+        None => command_line_session(),
+    };
+    let role = match (arguments.stream, arguments.role) {
+        (Some(key), _) => AgentRole::Investigator { stream: StreamKey(key) },
+        (None, Some(RoleArgument::Coordinator)) => AgentRole::Coordinator,
+        (None, Some(RoleArgument::Reader) | None) => AgentRole::Reader,
+    };
+    let scope = match arguments.incident {
+        Some(slug) => TokenScope::Agent { incident: Slug(slug), role },
+        None => TokenScope::Personal,
+    };
+    let defaults = NewToken::new(&arguments.name, scope);
+    let hours = arguments.hours.unwrap_or(defaults.hours);
+    let new = NewToken { hours, query_budget: arguments.budget, ..defaults };
+    let issued = engine.create_token(&session, new).await.map_err(explain)?;
+    eprintln!("Created token {}, valid until {}.", issued.info.id, format_expiry(&issued.info));
+    Ok(issued.secret)
+}
+
+async fn list(engine: &Engine, incident: Option<Slug>) -> Result<String, CliError> {
+    let context = "could not list the tokens";
+    let mut tokens = load_tokens(engine, context).await?;
+    if let Some(slug) = &incident {
+        engine.ledger_at(slug).await.map_err(|error| explain(context, error))?;
+        tokens.retain(|token| token.scope.incident() == Some(slug));
+    }
+    let names = engine.auth.names().await.map_err(|error| CliError::from_auth(context, &error))?;
+    let header = ["ID", "EXPIRES", "QUERIES", "SCOPE", "NAME"].map(str::to_owned);
+    let mut rows = vec![header];
+    rows.extend(tokens.into_iter().map(|token| {
+        let usage = format!("{}/{}", token.queries_used, token.query_budget);
+        [token.id.clone(), format_expiry(&token), usage, format_scope(&token, &names), token.name]
+    }));
+    let width = rows.iter().map(|[.., scope, _]| scope.chars().count()).max().unwrap_or(0);
+    let lines = rows.iter().map(|[id, expires, usage, scope, name]| {
+        format!("{id:<12}  {expires:<20}  {usage:<11}  {scope:<width$}  {name}")
+    });
+    Ok(lines.collect::<Vec<_>>().join("\n"))
+}
+
+async fn revoke(engine: &Engine, id_or_name: &str) -> Result<String, CliError> {
+    let context = "could not revoke the token";
+    let mut tokens = load_tokens(engine, context).await?;
+    tokens.retain(|token| token.id == id_or_name || token.name == id_or_name);
+    let [token] = tokens.as_slice() else {
+        let cause = match tokens.len() {
+            0 => "no active token has this ID or name".to_owned(),
+            count => format!("{count} tokens have this name"),
+        };
+        return Err(CliError::with_cause(context, cause, "`inquest token list` shows the IDs."));
+    };
+    let revoked = engine.revoke_token(&command_line_session(), &token.id).await;
+    revoked.map_err(|error| explain(context, error))?;
+    Ok(format!("{} ({}) is revoked", token.id, token.name))
+}
+
+async fn load_tokens(engine: &Engine, context: &str) -> Result<Vec<TokenInfo>, CliError> {
+    let tokens = engine.auth.list_tokens(engine.clock.now()).await;
+    tokens.map_err(|error| CliError::from_auth(context, &error))
+}
+
+fn format_expiry(token: &TokenInfo) -> String {
+    evidence::time::Micros::from_secs(token.expires.secs()).rfc3339()
+}
+
+fn format_scope(token: &TokenInfo, names: &Names) -> String {
+    let TokenScope::Agent { incident, role } = &token.scope else {
+        let account = names.0.get(&token.actor).map_or(&token.actor.0, |name| &name.name);
+        return format!("user:{account}");
+    };
+    match role {
+        AgentRole::Investigator { stream } => format!("{incident}/{stream}"),
+        AgentRole::Coordinator => format!("{incident}:coordinator"),
+        AgentRole::Reader => format!("{incident}:reader"),
+    }
+}
+
+fn explain(context: &str, error: ApiError) -> CliError {
+    match error {
+        ApiError::Refused { refusal } => CliError::with_cause(context, refusal.why, refusal.todo),
+        ApiError::Missing => CliError::with_cause(
+            context,
+            "the data folder contains no such incident",
+            "Check the slug: it follows /i/ in the incident's URL.",
+        ),
+        _ => CliError::new(context, &error, "Check the data folder with `inquest verify`."),
+    }
+}
