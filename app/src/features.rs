@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod actions;
+pub(crate) mod charts;
 pub(crate) mod evidence;
 pub(crate) mod files;
 pub(crate) mod findings;

@@ -20,6 +20,12 @@ pub fn format_tick(value: f64, unit: &str) -> String {
     if value == 0.0 {
         return "0".to_owned();
     }
+    // A round number of seconds is not a round number of minutes.
+    match unit {
+        "s" if value.abs() >= 60.0 => return format!("{} s", format_tick(value, "")),
+        "ms" if value.abs() >= 60_000.0 => return format_tick(value / 1_000.0, "s"),
+        _ => {}
+    }
     scale_known_unit(value, unit)
         .unwrap_or_else(|| if value.abs() < 1e4 { round(value) } else { scale(value, &MULTIPLES) })
 }

@@ -273,6 +273,17 @@ impl Source<'_> {
         parts.join(" or ")
     }
 
+    /// Adds the number of scrapes in each step, which `up` only samples.
+    fn add_scrape_counts(&self, query: String, step_secs: Option<u32>) -> String {
+        let Some(secs) = step_secs else { return query };
+        let up = self.select("up", "");
+        let [total, succeeded] =
+            [("count", "total"), ("sum", "succeeded")].map(|(function, tag)| {
+                add_label(&format!("{function}_over_time({up}[{secs}s])"), "scrapes", tag)
+            });
+        format!("{query} or ({total} or {succeeded}) and on (job) ({query})")
+    }
+
     /// Selects a leadership metric from either kafka_exporter or the brokers.
     fn select_any_leaders(&self) -> Option<String> {
         self.select_first("", |name| name.ends_with(LEADER)).or_else(|| self.select_leader_count())
@@ -299,6 +310,7 @@ pub fn build_queries(
         Wanted::FollowerLocalTime | Wanted::ProcessorIdle | Wanted::RequestQueue => {
             vec![source.add_signal_context(wanted, &query, step_secs)]
         }
+        Wanted::Scrapes => vec![source.add_scrape_counts(query, step_secs)],
         _ => vec![query],
     }
 }
