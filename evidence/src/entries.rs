@@ -12,12 +12,15 @@ mod table;
 mod timestamp;
 
 pub use links::slack_channel;
+pub use log::LogTimeParser;
 pub use overview::Overview;
+pub use timestamp::Timestamp;
 
 use crate::number::Number;
 use crate::reading::{Cell, Line, Series, Table};
 use crate::search::message_of;
 use crate::time::Micros;
+use overview::Collector;
 use timestamp::TimestampParser;
 
 /// Entry text is truncated to this length; the evidence keeps the full text.
@@ -90,12 +93,13 @@ impl Entries {
 
     /// States the number of entries, their time span and their zone.
     pub fn sentence(&self) -> String {
-        self.summarize().describe()
+        let overview = self.summarize();
+        [vec![overview.describe()], overview.describe_omissions()].concat().join(" ")
     }
 
     /// Computes the totals that [`scan_entries`] returns.
     pub fn summarize(&self) -> Overview {
-        let mut overview = Overview::new(self.form);
+        let mut overview = Overview::new(self.form, "row");
         overview.left_out = self.left_out;
         self.entries.iter().for_each(|entry| overview.add(entry));
         overview
@@ -156,13 +160,15 @@ impl Entry {
     }
 }
 
-/// Visits the entries of a text and returns how many rows it skipped. Returns `None` for another
-/// format, having visited nothing.
-type Reader = fn(&str, TimestampParser, &mut dyn FnMut(Entry)) -> Option<usize>;
+/// Returns `None` for another format, having added no entry.
+type Reader = fn(&str, TimestampParser, &mut Collector<'_>) -> Option<()>;
 
-/// The formats, in the order in which they are tried.
-const READERS: [(&str, Reader); 3] =
-    [("chat export or list", json::read), ("CSV", table::read), ("log", log::read)];
+/// The formats with their units, in the order in which they are tried.
+const READERS: [(&str, &str, Reader); 3] = [
+    ("chat export or list", "message", json::read),
+    ("CSV", "row", table::read),
+    ("log", "line", log::read),
+];
 
 /// Parses a text. A date without a year resolves to its last occurrence before `recorded`.
 ///
@@ -172,11 +178,11 @@ pub fn entries(text: &str, recorded: Micros) -> Result<Entries, Unread> {
     let mut entries = Vec::new();
     let Overview { form, left_out, .. } =
         scan_entries(text, recorded, |entry| entries.push(entry))?;
-    Ok(Entries { form, entries, left_out })
+    if entries.is_empty() { Err(Unread::Untimed) } else { Ok(Entries { form, entries, left_out }) }
 }
 
 /// Like [`entries`], but passes each entry to `visit`, so that memory does not grow with their
-/// number.
+/// number. An empty table succeeds, with a warning.
 ///
 /// # Errors
 /// The same as [`entries`]. Nothing has been visited then.
@@ -185,44 +191,41 @@ pub fn scan_entries(
     recorded: Micros,
     mut visit: impl FnMut(Entry),
 ) -> Result<Overview, Unread> {
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim_start_matches('\u{feff}');
     let parser = TimestampParser::new(text, recorded);
-    let read = READERS.into_iter().find_map(|(form, read)| {
-        let mut overview = Overview::new(form);
-        overview.left_out = read(text, parser, &mut |entry| {
-            overview.add(&entry);
-            visit(entry);
-        })?;
-        (overview.count > 0).then_some(overview)
+    let read = READERS.into_iter().find_map(|(form, unit, read)| {
+        let mut out = Collector { overview: Overview::new(form, unit), visit: &mut visit };
+        read(text, parser, &mut out).map(|()| out.overview)
     });
-    read.ok_or_else(|| {
+    read.filter(|overview| overview.count > 0 || !overview.warnings.is_empty()).ok_or_else(|| {
         parser
             .find_ambiguous_date(text)
             .map_or(Unread::Untimed, |day| Unread::Unsure(day.to_owned()))
     })
 }
 
-/// Converts a sentence to an entry at its leading timestamp, or else at `recorded`. `None` if it
-/// starts with an ambiguous date.
+/// Converts a sentence to an entry at the timestamp in it, or else at `recorded`. `None` for JSON,
+/// and for a time that is incomplete or ambiguous.
 pub fn of_sentence(text: &str, recorded: Micros) -> Option<Entries> {
     let text = text.trim();
     let parser = TimestampParser::new(text, recorded);
-    let is_ambiguous = parser.find_ambiguous_date(text).is_some_and(|day| text.starts_with(day));
-    let is_sentence = !text.is_empty()
-        && text.len() <= MAX_TEXT_CHARS
-        && text.lines().count() == 1
-        && !is_ambiguous;
-    let timed = parser.parse_prefix(text).and_then(|(timestamp, rest)| {
-        let content = shorten(rest.trim_start_matches([' ', ':', '-', ',', '\t']));
-        (!content.is_empty()).then(|| Entry { index: 1, text: content, ..timestamp.to_entry() })
-    });
-    let entry = timed.unwrap_or_else(|| Entry {
-        index: 1,
-        at: recorded,
-        text: shorten(text),
-        ..Entry::default()
-    });
-    is_sentence.then(|| Entries { form: "sentence", entries: vec![entry], left_out: 0 })
+    let is_json = text.starts_with('{') || text.starts_with("[{") || text == "[]";
+    if is_json || text.len() > MAX_TEXT_CHARS || text.lines().count() != 1 {
+        return None;
+    }
+    let has_partial_time =
+        parser.starts_like_time(text) || parser.find_ambiguous_date(text).is_some();
+    let entry = match log::LogLine::parse(text, parser) {
+        Some(line) if line.timestamp.ambiguous_zone.is_none() => line.timestamp.to_entry(),
+        None if !has_partial_time => Entry { at: recorded, ..Entry::default() },
+        _ => return None,
+    };
+    let content = parser
+        .parse_prefix(text)
+        .map(|(_, rest)| rest.trim_start_matches([' ', ':', '-', ',', '\t']))
+        .filter(|content| !content.is_empty());
+    let entry = Entry { index: 1, text: shorten(content.unwrap_or(text)), ..entry };
+    Some(Entries { form: "sentence", entries: vec![entry], left_out: 0 })
 }
 
 /// The documents of a search that have a time.

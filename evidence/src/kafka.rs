@@ -84,7 +84,9 @@ pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]
 pub use replicas::{Missing, largest};
 #[cfg(feature = "readers")]
-pub use request_log::{LoggedRequest, describe_requests, logged_requests, stages_table};
+pub use request_log::{
+    LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests, logged_requests, stages_table,
+};
 #[cfg(feature = "readers")]
 pub use roles::has_context;
 #[cfg(feature = "readers")]
@@ -96,7 +98,7 @@ pub use signal::{Signal, worst_per_broker};
 #[cfg(feature = "readers")]
 pub use stalls::{Stall, describe_stalls, stalls};
 #[cfg(feature = "readers")]
-pub use topics::{Partition, partitions};
+pub use topics::{Partition, count_announced_partitions, partitions};
 
 /// Labels that identify a broker, in order of preference.
 const BROKER_LABELS: [&str; 9] = [

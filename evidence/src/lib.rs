@@ -39,6 +39,8 @@ pub mod request;
 #[cfg(feature = "readers")]
 pub mod search;
 mod shape;
+#[cfg(feature = "readers")]
+pub mod skipped;
 pub mod time;
 pub mod timeline;
 pub mod transport;

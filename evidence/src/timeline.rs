@@ -1,6 +1,8 @@
 //! Parses timeline entries pasted from a chat or notes as `HH:MM text` lines.
 
-use crate::time::written::{self, AMBIGUOUS_ZONES, Clock, DateOrder};
+mod layout;
+
+use crate::time::written::{self, Clock, DateOrder};
 use crate::time::{Micros, Zone};
 use chrono::{DateTime, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike};
 
@@ -13,7 +15,7 @@ const MAX_ZONE_LEAD_SECS: i64 = 14 * 3_600;
 /// Bullets and brackets that may precede a time.
 const BULLETS: [char; 5] = ['[', '-', '*', ' ', '\u{2022}'];
 /// Characters that may separate a time from its text.
-const SEPARATORS: [char; 7] = [']', ':', '-', '\u{2013}', '\u{2014}', ' ', ','];
+const SEPARATORS: [char; 8] = ['|', ']', ':', '-', '\u{2013}', '\u{2014}', ' ', ','];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PastedEntry {
@@ -43,7 +45,8 @@ pub struct BadLine {
 ///
 /// A line starts with `HH:MM`, `HH:MM:SS` or a range (`13:18-15:49`), optionally preceded by
 /// `about` and a date (`2026-09-10 13:18`, `10 Sep 13:18`). Times are in `zone` unless the line
-/// specifies another (`13:18 UTC`, `15:18 +02:00`). Blank lines are skipped.
+/// specifies another (`13:18 UTC`, `15:18 +02:00`). If `zone` is UTC and the first line names a
+/// zone, later lines inherit it. Markdown and messages copied from a chat are accepted too.
 ///
 /// A time more than three hours before the previous line belongs to the next day. A smaller step
 /// back is treated as out of order and does not change the date. A line with only a date sets the
@@ -58,8 +61,24 @@ pub fn parse_entries(
     zone: &Zone,
     now: Micros,
 ) -> Result<Vec<PastedEntry>, Vec<BadLine>> {
+    let entries = parse_entries_with_authors(text, day, zone, now)?;
+    Ok(entries.into_iter().map(|(entry, _)| entry).collect())
+}
+
+/// Like [`parse_entries`], with the author of each chat message. Other entries have an empty one.
+///
+/// # Errors
+/// The same as [`parse_entries`].
+pub fn parse_entries_with_authors(
+    text: &str,
+    day: Option<NaiveDate>,
+    zone: &Zone,
+    now: Micros,
+) -> Result<Vec<(PastedEntry, String)>, Vec<BadLine>> {
     let mut parser = LineParser {
         zone,
+        stated_offset: None,
+        inherits_offset: zone.name == "UTC",
         order: DateOrder::of(text),
         now,
         base_date: day,
@@ -68,12 +87,8 @@ pub fn parse_entries(
     };
     let mut entries = Vec::new();
     let mut errors = Vec::new();
-    for (line, text) in (1..).zip(text.lines()) {
-        // Pasted tables contain tabs, and many programs put a narrow no-break space in `3:18 PM`.
-        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        if text.is_empty() {
-            continue;
-        }
+    let blocks = layout::split_blocks(text, |line| parser.starts_entry(line));
+    for layout::Block { line, text, author, is_heading } in blocks {
         if entries.len() >= MAX_LINES {
             errors.push(BadLine {
                 line,
@@ -81,8 +96,13 @@ pub fn parse_entries(
             });
             break;
         }
-        match parser.parse(&text) {
-            Ok(entry) => entries.extend(entry),
+        let parsed = if is_heading {
+            parser.read_heading(&text).map(|()| None)
+        } else {
+            parser.parse(&text)
+        };
+        match parsed {
+            Ok(entry) => entries.extend(entry.map(|entry| (entry, author))),
             Err(why) => errors.push(BadLine { line, why }),
         }
     }
@@ -98,6 +118,10 @@ enum Meridiem {
 /// Carries the date and AM/PM context from one line to the next.
 struct LineParser<'a> {
     zone: &'a Zone,
+    /// The offset that a heading or an earlier line has set for the following lines.
+    stated_offset: Option<i32>,
+    /// Whether the next zone on a line also applies to later lines.
+    inherits_offset: bool,
     order: Option<DateOrder>,
     now: Micros,
     /// The most recent explicit date.
@@ -108,16 +132,42 @@ struct LineParser<'a> {
 }
 
 impl LineParser<'_> {
+    fn starts_entry(&self, line: &str) -> bool {
+        let (_, rest) = strip_approximation(line);
+        let day = written::day(rest, self.latest_day(), self.order);
+        let time = day.map_or(rest, |(_, rest)| written::after_day(rest).unwrap_or(rest));
+        // A malformed time such as `25:00` starts an entry too, so that it is reported.
+        written::number::<u8>(time, 1..=2).is_some_and(|(_, rest)| rest.starts_with(':'))
+            || day.is_some() && time.trim_start_matches(SEPARATORS).is_empty()
+    }
+
+    /// Applies the date and zone that a heading mentions.
+    fn read_heading(&mut self, heading: &str) -> Result<(), String> {
+        let starts = heading.match_indices([' ', '(']).map(|(offset, _)| offset + 1);
+        let tails =
+            || [0].into_iter().chain(starts.clone()).filter_map(|start| heading.get(start..));
+        if let Some((day, _)) =
+            tails().find_map(|tail| written::day(tail, self.latest_day(), self.order))
+        {
+            (self.base_date, self.previous) = (Some(day), None);
+        }
+        if let Some((mins, _)) = tails().find_map(written::zone) {
+            (self.stated_offset, self.inherits_offset) = (Some(mins), false);
+        } else if self.zone.name == "UTC" {
+            tails().try_for_each(reject_unresolved_zone)?;
+            if heading.to_ascii_lowercase().contains("times ") {
+                return Err(format!(
+                    "\"{}\" names no known time zone; enter the zone",
+                    excerpt(heading)
+                ));
+            }
+        }
+        Ok(())
+    }
+
     /// Returns `None` for a line that contains only a date.
     fn parse(&mut self, line: &str) -> Result<Option<PastedEntry>, String> {
-        let lowercase = line.to_ascii_lowercase();
-        let about = ["about ", "ca. ", "ca ", "~", "circa "]
-            .into_iter()
-            .find(|word| lowercase.starts_with(word));
-        let rest = about
-            .and_then(|word| line.get(word.len()..))
-            .unwrap_or(line)
-            .trim_start_matches(BULLETS);
+        let (about, rest) = strip_approximation(line);
         let day = written::day(rest, self.latest_day(), self.order);
         if let Some((day, rest)) = day
             && rest.trim_start_matches(SEPARATORS).is_empty()
@@ -160,7 +210,11 @@ impl LineParser<'_> {
         if text.is_empty() {
             return Err(format!("\"{}\" has a time but no description", excerpt(line)));
         }
-        let explicit_zone = time.offset_mins.map(Zone::fixed);
+        let offset_mins = time.offset_mins.or(self.stated_offset);
+        if self.inherits_offset {
+            (self.stated_offset, self.inherits_offset) = (offset_mins, offset_mins.is_some());
+        }
+        let explicit_zone = offset_mins.map(Zone::fixed);
         let zone = explicit_zone.as_ref().unwrap_or(self.zone);
         let start = match (day, self.base_date) {
             (Some(day), _) => day.and_time(time.start.time),
@@ -178,8 +232,7 @@ impl LineParser<'_> {
         let until =
             time.end.map(|end| to_utc(next_occurrence(start, end.time), zone)).transpose()?;
         (self.base_date, self.previous) = (day.or(self.base_date), Some(at));
-        let (about, seconds, zoned) =
-            (about.is_some(), time.start.within_secs == 1, explicit_zone.is_some());
+        let (seconds, zoned) = (time.start.within_secs == 1, explicit_zone.is_some());
         Ok(Some(PastedEntry { at, until, about, seconds, zoned, text: text.to_owned() }))
     }
 
@@ -251,13 +304,10 @@ impl<'a> TimePrefix<'a> {
 
 /// Parses an optional zone after a time. Returns its UTC offset in minutes and the remaining text.
 fn parse_zone(time: Clock, text: &str, is_iso: bool) -> Result<(Option<i32>, &str), String> {
-    let rest = text.trim_start();
-    let word = rest.split(|ch: char| !ch.is_alphanumeric()).next().unwrap_or_default();
-    if AMBIGUOUS_ZONES.contains(&word) {
-        return Err(format!(
-            "{word} is an ambiguous time zone; write the offset instead, such as +02:00"
-        ));
-    }
+    // In `[02:14] PDT`, the zone follows the bracket.
+    let outside = text.strip_prefix("] ").filter(|rest| !rest.starts_with(['+', '-']));
+    let rest = outside.unwrap_or(text).trim_start();
+    reject_unresolved_zone(rest)?;
     // `+1000 requests` is a count, `13:18-15:49` is a range, and `09:18:05-04:00` has an offset.
     let is_count = !is_iso
         && rest
@@ -277,6 +327,31 @@ fn parse_zone(time: Clock, text: &str, is_iso: bool) -> Result<(Option<i32>, &st
         ));
     }
     Ok((Some(mins), remaining))
+}
+
+/// Fails if `text` starts with a zone whose offset is not known here.
+fn reject_unresolved_zone(text: &str) -> Result<(), String> {
+    const REGIONS: [&str; 7] =
+        ["Africa/", "America/", "Asia/", "Australia/", "Europe/", "Pacific/", "US/"];
+    if let Some((name, _)) = written::ambiguous_zone(text) {
+        return Err(format!(
+            "{name} is an ambiguous time zone; write the offset instead, such as +02:00"
+        ));
+    }
+    let word = text.trim_start_matches('(').split([' ', ')', ':']).next().unwrap_or_default();
+    if REGIONS.iter().any(|region| word.starts_with(region)) {
+        return Err(format!("enter {word} as the time zone, and remove it from the line"));
+    }
+    Ok(())
+}
+
+/// Returns whether a line is marked as approximate, and its text from the time on.
+fn strip_approximation(line: &str) -> (bool, &str) {
+    let rest = ["about ", "ca. ", "ca ", "~", "circa "].into_iter().find_map(|word| {
+        let (start, rest) = line.split_at_checked(word.len())?;
+        start.eq_ignore_ascii_case(word).then_some(rest)
+    });
+    (rest.is_some(), rest.unwrap_or(line).trim_start_matches(BULLETS))
 }
 
 /// The first occurrence of `time` at or after `earliest`.

@@ -6,7 +6,7 @@ use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
 use evidence::time::{Micros, Window, Zone, parse_timestamp, parse_window, read_offset, read_zone};
-use evidence::timeline::{PastedEntry, parse_entries};
+use evidence::timeline::{PastedEntry, parse_entries_with_authors};
 use ledger::command::{Command, CommandResult, Expectation, NewMoment, NewRefuter};
 use ledger::event::{Direction, Observed, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug, StreamKey};
@@ -345,14 +345,14 @@ pub(super) fn parse_pasted_entries(
     let clock = read_zone(zone, |name| backend.zone(name, around))
         .ok_or_else(|| invalid("read the zone of the lines", &why))?;
     let zone = if clock.name == "UTC" { String::new() } else { clock.name.clone() };
-    let read = parse_entries(text, first, &clock, backend.now()).map_err(|bad| {
+    let read = parse_entries_with_authors(text, first, &clock, backend.now()).map_err(|bad| {
         let lines: Vec<String> =
             bad.iter().take(5).map(|bad| format!("line {}: {}", bad.line, bad.why)).collect();
         let more =
             if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
         invalid("read the lines", &format!("{}{more}", lines.join("; ")))
     })?;
-    let moment = |read: PastedEntry| {
+    let moment = |(read, who): (PastedEntry, String)| {
         let precision = match (read.about, read.seconds) {
             (true, _) => Precision::About,
             (false, true) => Precision::Second,
@@ -361,7 +361,7 @@ pub(super) fn parse_pasted_entries(
         let occurred = Occurred { at: read.at, until: read.until, open: false, precision };
         let zone = if read.zoned { String::new() } else { zone.clone() };
         NewMoment {
-            told: Provenance { zone, ..Provenance::default() },
+            told: Provenance { who, zone, ..Provenance::default() },
             ..NewMoment::at(occurred, quote_unknown_ids(&read.text, |id| state.has(id)))
         }
     };

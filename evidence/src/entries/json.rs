@@ -5,6 +5,7 @@
 //! preference.
 
 use super::messages::{Messages, parse_bounded};
+use super::overview::Collector;
 use super::timestamp::{Timestamp, TimestampParser};
 use super::{Entry, format_labels, links, sanitize_url, shorten};
 use crate::json::Json;
@@ -13,7 +14,7 @@ use std::collections::BTreeMap;
 
 /// Even with markup, this is more text than an entry keeps.
 const MAX_INPUT_CHARS: usize = 8_000;
-const TIMES: [&str; 15] = [
+const TIMES: &[&str] = &[
     "ts",
     "createdDateTime",
     "create_at",
@@ -22,6 +23,8 @@ const TIMES: [&str; 15] = [
     "@timestamp",
     "timestamp",
     "startsAt",
+    "activeAt",
+    "timeMillis",
     "lastTimestamp",
     "created_at",
     "createdAt",
@@ -30,8 +33,8 @@ const TIMES: [&str; 15] = [
     "at",
     "start",
 ];
-const ENDS: [&str; 5] = ["endsAt", "timeEnd", "ended_at", "until", "end"];
-const TEXTS: [&str; 10] = [
+const ENDS: &[&str] = &["endsAt", "timeEnd", "ended_at", "resolved_at", "until", "end"];
+const TEXTS: &[&str] = &[
     "text",
     "message",
     "msg",
@@ -42,11 +45,14 @@ const TEXTS: [&str; 10] = [
     "title",
     "annotations.summary",
     "annotations.description",
+    "log",
 ];
-const AUTHORS: [&str; 15] = [
+const AUTHORS: &[&str] = &[
     "user_profile.real_name",
     "user_profile.display_name",
     "from.user.displayName",
+    "from.application.displayName",
+    "props.override_username",
     "author.nickname",
     "author.name",
     "u.name",
@@ -59,9 +65,12 @@ const AUTHORS: [&str; 15] = [
     "from",
     "user",
     "author",
+    "user_id",
 ];
-const LINKS: [&str; 5] = ["permalink", "webUrl", "html_url", "url", "link"];
-const EDITS: [&str; 6] = [
+/// Where bots put their content.
+const ATTACHMENTS: &[&str] = &["attachments", "props.attachments", "embeds"];
+const LINKS: &[&str] = &["permalink", "webUrl", "html_url", "url", "link"];
+const EDITS: &[&str] = &[
     "edited.ts",
     "lastEditedDateTime",
     "timestampEdited",
@@ -70,35 +79,106 @@ const EDITS: [&str; 6] = [
     "editedAt",
 ];
 
-pub(super) fn read(
-    text: &str,
-    parser: TimestampParser,
-    visit: &mut dyn FnMut(Entry),
-) -> Option<usize> {
-    let messages = Messages::locate(text)?;
+pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>) -> Option<()> {
+    let messages = Messages::locate(text.trim())?;
     let channel = links::build_discord_url(&messages.envelope);
     let names = collect_names(&messages);
-    let (mut index, mut skipped) = (0, 0);
-    messages.for_each(|text| {
+    if let Some(count @ 1..) = messages.envelope.get("truncatedAlerts").and_then(Json::count) {
+        out.overview
+            .warnings
+            .push(format!("{count} alerts are missing: the sender truncated the list."));
+    }
+    let mut index = 0;
+    let mut add = |object: &Json| {
         index += 1;
-        let parsed = parse_bounded(text);
-        match parsed
-            .as_ref()
-            .and_then(unwrap_message)
-            .and_then(|object| Some((object, parse_entry(object, &names, parser)?)))
-        {
-            Some((object, mut entry)) => {
+        match parse_entry(object, &names, parser) {
+            Ok((timestamp, mut entry)) => {
                 if let Some((channel, id)) =
                     channel.as_ref().zip(object.get("id").and_then(Json::text))
                 {
                     entry.link = format!("{channel}/{id}");
                 }
-                visit(Entry { index, ..entry });
+                out.add(timestamp, Entry { index, ..entry });
             }
-            None => skipped += 1,
+            Err(reason) => out.skip(index, reason),
         }
+    };
+    messages.for_each(|text| {
+        add(parse_bounded(text).as_ref().and_then(unwrap_message).unwrap_or(&Json::Null))
     });
-    Some(skipped)
+    // Replies are numbered last, so that a citation of a message is its position in the list.
+    if text.contains("\"replies\"") {
+        messages.for_each(|text| {
+            let parsed = parse_bounded(text);
+            let replies =
+                parsed.as_ref().and_then(unwrap_message).and_then(|post| post.get("replies"));
+            // Slack lists only references here, and the replies themselves as messages.
+            let is_reply = |reply: &&Json| TEXTS.iter().any(|key| reply.get(key).is_some());
+            replies.into_iter().flat_map(Json::items).filter(is_reply).for_each(&mut add);
+        });
+    }
+    Some(())
+}
+
+fn is_system_event(object: &Json) -> bool {
+    let mut kinds =
+        ["subtype", "type", "messageType"].into_iter().filter_map(|key| object.get(key)?.text());
+    kinds.any(|kind| {
+        kind.ends_with("_join")
+            || kind.ends_with("_leave")
+            || kind.starts_with("system_")
+            || matches!(kind, "systemEventMessage" | "GuildMemberJoin")
+    })
+}
+
+/// Joins the text of a message and of its attachments. `None` if there is none.
+fn extract_content(object: &Json, names: &BTreeMap<String, String>) -> Option<String> {
+    let text = find_first(object, TEXTS, |json| {
+        Some(extract_text(json, names)).filter(|text| !text.trim().is_empty())
+    });
+    let mut parts = Vec::new();
+    // Slack's blocks repeat the text, if there is one.
+    let blocks = object.get("blocks").filter(|_| text.is_none());
+    let attachments =
+        ATTACHMENTS.iter().filter_map(|path| path.split('.').try_fold(object, Json::get));
+    for attachment in attachments.chain(blocks).flat_map(Json::items) {
+        // Link previews are not part of the message.
+        if attachment.get("from_url").is_none() {
+            // Teams stores a card as JSON inside a string.
+            let card = attachment.get("content").and_then(Json::text).and_then(parse_bounded);
+            collect_card_text(card.as_ref().unwrap_or(attachment), &mut parts);
+            if parts.is_empty() {
+                parts.extend(attachment.get("fallback").map(Json::plain));
+            }
+        }
+    }
+    let mut parts: Vec<String> =
+        text.into_iter().chain(parts.iter().map(|part| strip_markup(part, names))).collect();
+    parts.dedup();
+    Some(parts.join(": ")).filter(|content| !content.trim().is_empty())
+}
+
+fn collect_card_text(card: &Json, parts: &mut Vec<String>) {
+    const KEYS: &[&str] = &[
+        "pretext",
+        "title",
+        "text",
+        "description",
+        "value",
+        "fields",
+        "blocks",
+        "body",
+        "sections",
+        "items",
+        "elements",
+    ];
+    match card {
+        Json::Text(text) if !text.trim().is_empty() => parts.push(text.clone()),
+        Json::List(items) => items.iter().for_each(|item| collect_card_text(item, parts)),
+        _ => {
+            KEYS.iter().filter_map(|key| card.get(key)).for_each(|it| collect_card_text(it, parts))
+        }
+    }
 }
 
 /// Unwraps a message. Bulk exports wrap each one and mix in other records, such as users.
@@ -109,35 +189,32 @@ fn unwrap_message(object: &Json) -> Option<&Json> {
     }
 }
 
+/// Fails with the reason for skipping the message.
 fn parse_entry(
     object: &Json,
     names: &BTreeMap<String, String>,
     parser: TimestampParser,
-) -> Option<Entry> {
+) -> Result<(Timestamp, Entry), &'static str> {
     let parse_time = |json: &Json| parse_time(json, parser);
-    let subtype = object.get("subtype").and_then(Json::text).unwrap_or_default();
-    // Skip join and leave notices, and deleted messages.
-    if subtype.ends_with("_join")
-        || subtype.ends_with("_leave")
-        || find_first(object, &["deletedDateTime"], parse_time).is_some()
-    {
-        return None;
+    if is_system_event(object) {
+        return Err("generated by the chat system");
     }
-    let timestamp = find_first(object, &TIMES, parse_time)?;
-    let summary = find_first(object, &TEXTS, |json| {
-        Some(extract_text(json, names)).filter(|text| !text.trim().is_empty())
-    });
+    if find_first(object, &["deletedDateTime"], parse_time).is_some() {
+        return Err("marked as deleted");
+    }
+    let timestamp = find_first(object, TIMES, parse_time).ok_or("without a readable time")?;
+    let summary = extract_content(object, names);
     let alert = describe_alert(object, summary.as_deref());
     let who =
-        find_first(object, &AUTHORS, |json| json.text().map(str::to_owned)).unwrap_or_default();
+        find_first(object, AUTHORS, |json| json.text().map(str::to_owned)).unwrap_or_default();
     let who = names.get(&who).cloned().unwrap_or(who);
     let until =
-        find_first(object, &ENDS, parse_time).map(|end| end.at).filter(|end| *end > timestamp.at);
-    let link = find_first(object, &LINKS, |json| {
+        find_first(object, ENDS, parse_time).map(|end| end.at).filter(|end| *end > timestamp.at);
+    let link = find_first(object, LINKS, |json| {
         Some(sanitize_url(json.text()?)).filter(|link| !link.is_empty())
     })
     .unwrap_or_default();
-    let edited = find_first(object, &EDITS, parse_time).map(|edited| edited.at);
+    let edited = find_first(object, EDITS, parse_time).map(|edited| edited.at);
     let open = alert.is_some() && is_firing(object, until);
     let id = object
         .get("fingerprint")
@@ -145,9 +222,9 @@ fn parse_entry(
         .filter(|_| alert.is_some())
         .unwrap_or_default()
         .to_owned();
-    let text = shorten(&alert.or(summary)?);
+    let text = shorten(&alert.or(summary).ok_or("without text")?);
     let place = links::build_slack_path(object).unwrap_or_default();
-    Some(Entry {
+    let entry = Entry {
         until: until.filter(|_| !open),
         open,
         text,
@@ -157,7 +234,8 @@ fn parse_entry(
         edited,
         id,
         ..timestamp.to_entry()
-    })
+    };
+    Ok((timestamp, entry))
 }
 
 /// Describes an Alertmanager or Grafana alert. Labels distinguish alerts with the same summary.
@@ -237,13 +315,15 @@ fn strip_markup(text: &str, names: &BTreeMap<String, String>) -> String {
                 || inside.starts_with("mailto:")
         };
         match inside.split_once('|').filter(|(target, _)| is_link(target)) {
+            Some((target, "")) => out.push_str(target),
+            Some((target, label)) if target.starts_with('#') => out.extend(["#", label]),
             Some((_, label)) => out.push_str(label),
             None if inside.starts_with("http") || inside.starts_with("mailto:") => {
                 out.push_str(inside)
             }
             None => match inside.strip_prefix(['@', '#', '!']) {
                 Some(name) => {
-                    out.push('@');
+                    out.push(if inside.starts_with('#') { '#' } else { '@' });
                     out.push_str(names.get(name).map_or(name, String::as_str));
                 }
                 None if is_element(inside) => out.push(' '),
@@ -270,7 +350,7 @@ fn strip_markup(text: &str, names: &BTreeMap<String, String>) -> String {
 
 /// Whether the text between angle brackets is an HTML tag that chats use for formatting.
 fn is_element(inside: &str) -> bool {
-    const NAMES: [&str; 27] = [
+    const NAMES: &[&str] = &[
         "a",
         "at",
         "attachment",
@@ -296,6 +376,12 @@ fn is_element(inside: &str) -> bool {
         "span",
         "strong",
         "table",
+        "tbody",
+        "td",
+        "th",
+        "thead",
+        "tr",
+        "systemeventmessage",
         "u",
         "ul",
     ];

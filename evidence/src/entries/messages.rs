@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// Top-level keys that may hold the messages, in order of preference.
-const LISTS: [&str; 8] =
-    ["messages", "value", "posts", "events", "items", "alerts", "annotations", "data"];
-/// Top-level keys that say where the messages were posted.
-const ENVELOPE: [&str; 2] = ["guild", "channel"];
+const LISTS: [&str; 9] =
+    ["messages", "value", "posts", "events", "items", "alerts", "annotations", "incidents", "data"];
+/// Top-level keys that describe the list as a whole.
+const ENVELOPE: [&str; 3] = ["guild", "channel", "truncatedAlerts"];
 /// An object with more values than this is a data dump, not a message.
 const MAX_VALUES: usize = 200_000;
 
@@ -46,6 +46,14 @@ impl<'a> Messages<'a> {
                 members.entry(known).or_insert(value);
             }
         });
+        // Prometheus nests its list one level deeper.
+        if let Some(data) = members.get("data").copied().filter(|data| data.starts_with('{')) {
+            visit_children(data, |key, value| {
+                if key == "alerts" {
+                    members.insert("alerts", value);
+                }
+            });
+        }
         // Mattermost keeps its posts in an object, by ID.
         let find_list = |key: &str| {
             members

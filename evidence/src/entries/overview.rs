@@ -1,6 +1,7 @@
 //! Totals over entries, gathered without keeping them.
 
-use super::Entry;
+use super::{Entry, Timestamp};
+use crate::skipped::Skipped;
 use crate::time::Micros;
 
 /// Totals over all entries of a text.
@@ -12,6 +13,14 @@ pub struct Overview {
     pub count: usize,
     /// Rows or messages that were skipped.
     pub left_out: usize,
+    /// The reasons for [`Self::left_out`].
+    pub skipped: Skipped,
+    /// What a position in the text counts: `line`, `row` or `message`.
+    pub unit: &'static str,
+    /// Sentences about content that the text itself lacks.
+    pub warnings: Vec<String>,
+    /// A zone abbreviation in the text whose offset the user must supply.
+    pub ambiguous_zone: Option<&'static str>,
     /// Whether every time names its zone or is a Unix time.
     pub zoned: bool,
     /// The earliest and the latest time.
@@ -19,8 +28,18 @@ pub struct Overview {
 }
 
 impl Overview {
-    pub(super) fn new(form: &'static str) -> Self {
-        Self { form, count: 0, left_out: 0, zoned: true, span: None }
+    pub(super) fn new(form: &'static str, unit: &'static str) -> Self {
+        Self {
+            form,
+            count: 0,
+            left_out: 0,
+            skipped: Skipped::default(),
+            unit,
+            warnings: Vec::new(),
+            ambiguous_zone: None,
+            zoned: true,
+            span: None,
+        }
     }
 
     pub(super) fn add(&mut self, entry: &Entry) {
@@ -35,12 +54,40 @@ impl Overview {
         let span = self.span.map_or_else(String::new, |(first, last)| {
             format!(", {} to {}", first.day_time(), last.day_time())
         });
-        let clock = if self.zoned { " UTC" } else { " by a clock whose zone it does not name" };
-        let left_out = if self.left_out > 0 {
-            format!(" {} without a time or a text are left out.", self.left_out)
-        } else {
-            String::new()
+        let zone = match (self.count, self.zoned, self.ambiguous_zone) {
+            (0, ..) => String::new(),
+            (_, true, _) => " UTC".to_owned(),
+            (_, false, Some(name)) => format!(" {name}"),
+            (_, false, None) => ", time zone not stated".to_owned(),
         };
-        format!("{} entries ({}){span}{clock}.{left_out}", self.count, self.form)
+        let noun = if self.count == 1 { "entry" } else { "entries" };
+        format!("{} {noun} ({}){span}{zone}.", self.count, self.form)
+    }
+
+    /// States what is missing or was skipped, and why.
+    pub fn describe_omissions(&self) -> Vec<String> {
+        let unexplained = self.left_out.saturating_sub(self.skipped.count());
+        let rest =
+            (unexplained > 0).then(|| format!("Skipped {unexplained} without a time or text."));
+        self.warnings.iter().cloned().chain(self.skipped.describe(self.unit)).chain(rest).collect()
+    }
+}
+
+/// Receives the output of a reader.
+pub(super) struct Collector<'a> {
+    pub overview: Overview,
+    pub visit: &'a mut dyn FnMut(Entry),
+}
+
+impl Collector<'_> {
+    pub fn add(&mut self, timestamp: Timestamp, entry: Entry) {
+        self.overview.ambiguous_zone = self.overview.ambiguous_zone.or(timestamp.ambiguous_zone);
+        self.overview.add(&entry);
+        (self.visit)(entry);
+    }
+
+    pub fn skip(&mut self, position: u32, reason: &'static str) {
+        self.overview.left_out += 1;
+        self.overview.skipped.add(position, reason);
     }
 }

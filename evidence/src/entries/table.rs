@@ -1,15 +1,18 @@
 //! Parses CSV and similar delimited text with a header row.
 
+use super::overview::Collector;
 use super::timestamp::{Timestamp, TimestampParser};
 use super::{Entry, sanitize_url, shorten};
-use crate::time::{Micros, read_offset};
-use csv::{ReaderBuilder, StringRecord};
+use crate::time::{Zone, read_offset, written};
+use csv::{Reader, ReaderBuilder, StringRecord};
 
-const MAX_HEADER_BYTES: usize = 1024 * 1024;
+/// A longer line, such as compact JSON, would become millions of column names.
+const MAX_HEADER_BYTES: usize = 64 * 1024;
+/// How far down the header may be, below titles and notes.
+const MAX_TITLE_LINES: usize = 20;
 
-/// Column names, in lower case and without bracketed suffixes.
-const TIMES: [&str; 13] = [
-    "@timestamp",
+/// Column names as [`split_header`] normalizes them, in order of preference.
+const TIMES: &[&str] = &[
     "timestamp",
     "time",
     "datetime",
@@ -17,112 +20,194 @@ const TIMES: [&str; 13] = [
     "at",
     "start",
     "started",
-    "started at",
+    "startedat",
+    "starttime",
+    "startsat",
     "begin",
     "occurred",
+    "occurredat",
     "created",
-    "created_at",
+    "createdat",
+    "createdon",
+    "createdatdate",
+    "triggeredat",
+    "opened",
+    "openedat",
+    "eventtime",
+    "ts",
 ];
-const ENDS: [&str; 8] =
-    ["until", "end", "ended", "ended at", "finish", "finished", "to", "end time"];
-const TEXTS: [&str; 10] = [
+const DAYS: &[&str] = &["date", "day", "startdate"];
+const ENDS: &[&str] = &[
+    "until",
+    "end",
+    "ended",
+    "endedat",
+    "endsat",
+    "finish",
+    "finished",
+    "to",
+    "endtime",
+    "enddate",
+    "resolved",
+    "resolvedat",
+    "resolvedon",
+    "closed",
+    "closedat",
+];
+const TEXTS: &[&str] = &[
     "text",
     "message",
     "event",
     "what",
-    "what happened",
+    "whathappened",
     "summary",
     "description",
     "title",
     "note",
     "action",
+    "content",
+    "shortdescription",
 ];
-const AUTHORS: [&str; 7] = ["author", "who", "user", "by", "from", "owner", "name"];
-const LINKS: [&str; 4] = ["link", "url", "permalink", "address"];
+const AUTHORS: &[&str] = &["author", "who", "user", "by", "from", "owner", "name"];
+const LINKS: &[&str] = &["link", "url", "permalink", "address"];
 
-pub(super) fn read(
-    text: &str,
-    parser: TimestampParser,
-    visit: &mut dyn FnMut(Entry),
-) -> Option<usize> {
-    let header = text.lines().next()?;
-    let separator = [b',', b';', b'\t']
-        .into_iter()
-        .max_by_key(|byte| header.bytes().filter(|found| found == byte).count())?;
-    // A large one-line file, such as compact JSON, would become millions of column names.
-    if header.len() > MAX_HEADER_BYTES {
-        return None;
-    }
-    let mut reader =
-        ReaderBuilder::new().delimiter(separator).flexible(true).from_reader(text.as_bytes());
-    let names: Vec<String> = reader.headers().ok()?.iter().map(normalize_header).collect();
-    let column =
-        |known: &[&str]| known.iter().find_map(|known| names.iter().position(|name| name == known));
-    let (time, day) = (column(&TIMES), column(&["date", "day"]));
-    let first = time.or(day)?;
-    let (end, text, who, link) = (column(&ENDS), column(&TEXTS), column(&AUTHORS), column(&LINKS));
-    // A header such as `time (UTC)` sets the zone for all rows.
-    let zone = reader.headers().ok()?.get(first).and_then(|name| name.split(['(', ')']).nth(1));
-    let offset_mins = zone.filter(|zone| !zone.trim().is_empty()).and_then(read_offset);
-
-    let mut skipped = 0;
-    for (index, row) in (1..).zip(reader.records()) {
+pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>) -> Option<()> {
+    let (columns, body) = find_header(text, parser)?;
+    for (index, row) in (1..).zip(open(body, columns.separator).records()) {
         let Ok(row) = row else {
-            skipped += 1;
+            out.skip(index, "with invalid CSV");
             continue;
         };
+        // Empty rows, and the rules and fences of Markdown.
+        if row.as_slice().chars().all(|ch| "-:` \t".contains(ch)) {
+            continue;
+        }
+        match columns.parse_row(&row, parser) {
+            Ok((timestamp, entry)) => out.add(timestamp, Entry { index, ..entry }),
+            Err(reason) => out.skip(index, reason),
+        }
+    }
+    let is_empty = out.overview.count + out.overview.left_out == 0;
+    if is_empty {
+        out.overview.warnings.push("The table has no rows.".to_owned());
+    }
+    (is_empty || out.overview.count > 0).then_some(())
+}
+
+fn open(text: &str, separator: u8) -> Reader<&[u8]> {
+    ReaderBuilder::new()
+        .delimiter(separator)
+        .has_headers(false)
+        .flexible(true)
+        .from_reader(text.as_bytes())
+}
+
+/// Returns the columns and the text below the header.
+fn find_header(text: &str, parser: TimestampParser) -> Option<(Columns, &str)> {
+    let mut end = 0;
+    text.split_inclusive('\n').take(MAX_TITLE_LINES).find_map(|line| {
+        end += line.len();
+        let line = Some(line).filter(|line| line.len() <= MAX_HEADER_BYTES)?;
+        let candidates =
+            b"|\t;,".iter().filter_map(|separator| Columns::parse(line, *separator, parser));
+        Some((candidates.max_by_key(|columns| columns.names.len())?, text.get(end..)?))
+    })
+}
+
+/// The positions of the known columns.
+struct Columns {
+    separator: u8,
+    names: Vec<String>,
+    /// The zone in a header such as `time (UTC)`; may be empty.
+    zone: String,
+    zone_column: Option<usize>,
+    start: usize,
+    day: Option<usize>,
+    end: Option<usize>,
+    text: Option<usize>,
+    author: Option<usize>,
+    link: Option<usize>,
+}
+
+impl Columns {
+    fn parse(line: &str, separator: u8, parser: TimestampParser) -> Option<Self> {
+        let header = open(line, separator).into_records().next()?.ok()?;
+        // `Date,2026-09-10` is a note above the table.
+        if header.len() < 2 || header.iter().any(|cell| parser.starts_like_time(cell.trim())) {
+            return None;
+        }
+        let (keys, zones): (Vec<String>, Vec<String>) = header.iter().map(split_header).unzip();
+        let find = |known: &[&str]| {
+            known.iter().find_map(|known| keys.iter().position(|key| key == known))
+        };
+        let start = find(TIMES).or(find(DAYS))?;
+        let name =
+            |cell: &str| cell.split('(').next().unwrap_or_default().trim().to_ascii_lowercase();
+        Some(Self {
+            separator,
+            names: header.iter().map(name).collect(),
+            zone: zones.get(start)?.clone(),
+            zone_column: find(&["timezone", "tz"]),
+            start,
+            day: find(DAYS),
+            end: find(ENDS),
+            text: find(TEXTS),
+            author: find(AUTHORS),
+            link: find(LINKS),
+        })
+    }
+
+    /// Fails with the reason for skipping the row.
+    fn parse_row(
+        &self,
+        row: &StringRecord,
+        parser: TimestampParser,
+    ) -> Result<(Timestamp, Entry), &'static str> {
         let cell = |position: Option<usize>| {
             position.and_then(|position| row.get(position)).unwrap_or_default().trim()
         };
-        let parse_time = |position: Option<usize>| {
-            let value = cell(position);
+        let parse_time = |value: &str| {
             // The date and time may be in separate columns.
-            let timestamp =
-                parser.parse(value).or_else(|| parser.parse(&format!("{} {value}", cell(day))))?;
-            match offset_mins.filter(|_| !timestamp.zoned) {
-                Some(mins) => Some(Timestamp {
-                    at: timestamp.at.plus_secs(-60 * i64::from(mins)),
-                    zoned: true,
-                    ..timestamp
-                }),
-                None => Some(timestamp),
-            }
+            let timestamp = parser
+                .parse(value)
+                .or_else(|| parser.parse(&format!("{} {value}", cell(self.day))))?;
+            Some(timestamp.apply_zone(cell(self.zone_column)).0.apply_zone(&self.zone).0)
         };
-        let content = if text.is_some() {
-            cell(text).to_owned()
-        } else {
-            format_other_columns(&names, &row, &[time, day, end, who, link])
+        let timestamp = parse_time(cell(Some(self.start))).ok_or("without a readable time")?;
+        let known = [Some(self.start), self.day, self.end, self.author, self.link];
+        let text = match self.text {
+            Some(_) => shorten(cell(self.text)),
+            None => shorten(&format_other_columns(&self.names, row, &known)),
         };
-        match parse_time(Some(first)).filter(|_| !content.trim().is_empty()) {
-            Some(timestamp) => {
-                // An end without a date that precedes the start is on the next day.
-                let next_day = |at: Micros| {
-                    if at < timestamp.at && parser.parse(cell(end)).is_none() {
-                        at.plus_secs(86_400)
-                    } else {
-                        at
-                    }
-                };
-                let until =
-                    parse_time(end).map(|end| next_day(end.at)).filter(|end| *end > timestamp.at);
-                let (who, link) = (shorten(cell(who)), sanitize_url(cell(link)));
-                visit(Entry {
-                    index,
-                    until,
-                    text: shorten(&content),
-                    who,
-                    link,
-                    ..timestamp.to_entry()
-                });
-            }
-            None => skipped += 1,
+        if text.is_empty() {
+            return Err("without text");
         }
+        let end = Some(cell(self.end)).filter(|end| !end.is_empty());
+        let until = end.and_then(|text| {
+            let end = parse_time(text)?.at;
+            // An end without a date that precedes the start is on the next day.
+            let is_next_day = end < timestamp.at && parser.parse(text).is_none();
+            Some(if is_next_day { end.plus_secs(86_400) } else { end })
+        });
+        let until = until.filter(|until| *until > timestamp.at);
+        let (who, link) = (shorten(cell(self.author)), sanitize_url(cell(self.link)));
+        Ok((timestamp, Entry { until, text, who, link, ..timestamp.to_entry() }))
     }
-    Some(skipped)
 }
 
-fn normalize_header(name: &str) -> String {
-    name.split('(').next().unwrap_or_default().trim().to_ascii_lowercase()
+/// Splits `Created At (UTC)` or `created_at_utc` into the key `createdat` and a zone.
+fn split_header(name: &str) -> (String, String) {
+    let is_zone =
+        |text: &str| written::zone(text).is_some() || written::ambiguous_zone(text).is_some();
+    let name = name.trim();
+    let (name, zone) = name
+        .split_once(['(', '['])
+        .or_else(|| name.rsplit_once([' ', '_']).filter(|(_, last)| is_zone(last)))
+        .unwrap_or((name, ""));
+    let zone = zone.trim_end_matches([')', ']']).trim();
+    let offset = read_offset(zone).filter(|_| !zone.is_empty());
+    let key = name.chars().filter(|ch| ch.is_alphanumeric()).collect::<String>().to_lowercase();
+    (key, offset.map_or_else(|| zone.to_owned(), |mins| Zone::fixed(mins).name))
 }
 
 /// Formats the unrecognised columns of a row with their names.

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 
 /// Precedes the request in every line, after any collector prefix.
-const REQUEST_MARKER: &str = "Completed request:";
+pub const REQUEST_MARKER: &str = "Completed request:";
 
 /// A request as the broker logged it. Times in ms.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -35,6 +35,14 @@ pub struct LoggedRequest {
     pub send: Option<f64>,
 }
 
+impl LoggedRequest {
+    /// Parses the text after [`REQUEST_MARKER`], which has no timestamp.
+    pub fn parse(text: &str) -> Option<Self> {
+        // Kafka 0.10 also opens its text form with a brace.
+        from_json(text).or_else(|| from_text(text))
+    }
+}
+
 /// Parses a log. Empty if the text has no request lines.
 pub fn logged_requests(text: &str) -> Vec<LoggedRequest> {
     text.lines().filter_map(parse_request).collect()
@@ -42,7 +50,7 @@ pub fn logged_requests(text: &str) -> Vec<LoggedRequest> {
 
 fn parse_request(line: &str) -> Option<LoggedRequest> {
     let (before, rest) = line.split_once(REQUEST_MARKER)?;
-    let found = if rest.trim_start().starts_with('{') { from_json(rest) } else { from_text(rest) }?;
+    let found = LoggedRequest::parse(rest)?;
     Some(LoggedRequest { at: find_timestamp(before), ..found })
 }
 
@@ -108,8 +116,7 @@ fn from_text(text: &str) -> Option<LoggedRequest> {
     let kind = word_after(text, "apiKey=")
         .or_else(|| word_after(text, "api_key="))
         .or_else(|| word_after(text, "Name:"))?;
-    let (_, times) = text.rsplit_once(";totalTime:")?;
-    let times = format!("totalTime:{times}");
+    let times = text.get(text.rfind("totalTime:")?..)?;
     let value = |name: &str| {
         let pairs = times.split([',', ';', ' ']).filter_map(|pair| pair.split_once(':'));
         pairs.filter(|(key, _)| *key == name).find_map(|(_, value)| value.parse().ok())
@@ -150,34 +157,52 @@ const STAGES: [Stage; 6] = [
 /// One row per request type: count, total p50 and p99, and each stage's p99, in ms. Percentiles use
 /// the nearest rank and cannot be summed, because they describe different requests.
 pub fn stages_table(requests: &[LoggedRequest]) -> Table {
-    let mut kinds: BTreeMap<&str, Vec<&LoggedRequest>> = BTreeMap::new();
-    for request in requests {
-        kinds.entry(&request.kind).or_default().push(request);
+    let mut times = StageTimes::default();
+    requests.iter().for_each(|request| times.add(request));
+    times.into_table()
+}
+
+/// Builds a [`stages_table`] one request at a time.
+#[derive(Debug, Default)]
+pub struct StageTimes(BTreeMap<String, Samples>);
+
+#[derive(Debug, Default)]
+struct Samples {
+    count: u64,
+    total: Vec<f64>,
+    stages: [Vec<f64>; STAGES.len()],
+}
+
+impl StageTimes {
+    pub fn add(&mut self, request: &LoggedRequest) {
+        let samples = self.0.entry(request.kind.clone()).or_default();
+        samples.count += 1;
+        samples.total.extend(request.total);
+        for (times, (_, time)) in samples.stages.iter_mut().zip(STAGES) {
+            times.extend(time(request));
+        }
     }
-    let mut columns = vec![
-        Column::new("request", ColumnRole::Key),
-        Column::new("lines", ColumnRole::Count),
-        Column::new("total p50, ms", ColumnRole::Value),
-        Column::new("total p99, ms", ColumnRole::Value),
-    ];
-    columns.extend(
-        STAGES.iter().map(|(name, _)| Column::new(format!("{name} p99, ms"), ColumnRole::Value)),
-    );
-    let row = |(kind, requests): (&str, Vec<&LoggedRequest>)| {
-        let cell = |time: fn(&LoggedRequest) -> Option<f64>, percent: usize| {
-            let value =
-                quantile(requests.iter().filter_map(|request| time(request)).collect(), percent);
-            value
-                .and_then(|value| Number::parse(&value.to_string()))
-                .map_or(Cell::None, Cell::Number)
+
+    pub fn into_table(self) -> Table {
+        let mut columns = vec![
+            Column::new("request", ColumnRole::Key),
+            Column::new("lines", ColumnRole::Count),
+            Column::new("total p50, ms", ColumnRole::Value),
+            Column::new("total p99, ms", ColumnRole::Value),
+        ];
+        columns.extend(
+            STAGES
+                .iter()
+                .map(|(name, _)| Column::new(format!("{name} p99, ms"), ColumnRole::Value)),
+        );
+        let row = |(kind, mut samples): (String, Samples)| {
+            let mut row = vec![Cell::Text(kind), Cell::count(Some(samples.count))];
+            row.extend([50, 99].map(|percent| find_percentile(&mut samples.total, percent)));
+            row.extend(samples.stages.iter_mut().map(|times| find_percentile(times, 99)));
+            row
         };
-        let mut row =
-            vec![Cell::Text(kind.to_owned()), Cell::count(u64::try_from(requests.len()).ok())];
-        row.extend([cell(|request| request.total, 50), cell(|request| request.total, 99)]);
-        row.extend(STAGES.iter().map(|(_, time)| cell(*time, 99)));
-        row
-    };
-    Table { columns, rows: kinds.into_iter().map(row).collect(), total: None }
+        Table { columns, rows: self.0.into_iter().map(row).collect(), total: None }
+    }
 }
 
 /// States the request count, the time span, and where the slowest request spent its time.
@@ -214,8 +239,11 @@ pub fn describe_requests(requests: &[LoggedRequest]) -> String {
     )
 }
 
-/// The nearest-rank percentile; `None` for empty input.
-fn quantile(mut numbers: Vec<f64>, percent: usize) -> Option<f64> {
-    numbers.sort_by(f64::total_cmp);
-    numbers.get((numbers.len() * percent).div_ceil(100).saturating_sub(1)).copied()
+/// The nearest-rank percentile; an empty cell for empty input.
+fn find_percentile(numbers: &mut [f64], percent: usize) -> Cell {
+    let Some(rank) = (numbers.len() * percent).div_ceil(100).checked_sub(1) else {
+        return Cell::None;
+    };
+    let (_, value, _) = numbers.select_nth_unstable_by(rank, f64::total_cmp);
+    Number::parse(&value.to_string()).map_or(Cell::None, Cell::Number)
 }

@@ -35,14 +35,20 @@ pub fn rpk_leadership(text: &str) -> Option<Leadership> {
     })
 }
 
-/// Counts the table with the column LEADER-ID, which is all that earlier versions print.
+/// Counts a table with one row per partition, which `rpk topic describe` prints too.
 fn count_partition_table(text: &str) -> Option<Leadership> {
-    let mut lines = text.lines();
-    let column = lines
-        .by_ref()
-        .filter(|line| line.contains("PARTITION"))
-        .find_map(|line| line.split_whitespace().position(|name| name == "LEADER-ID"))?;
-    let rows: BTreeMap<_, _> = lines.filter_map(|line| parse_row(line, column)).collect();
+    let (mut column, mut topic) = (None, "");
+    let mut rows = BTreeMap::new();
+    for line in text.lines() {
+        if line.contains("PARTITION") {
+            column =
+                line.split_whitespace().position(|name| matches!(name, "LEADER-ID" | "LEADER"));
+        } else if let Some(name) = find_topic_name(line) {
+            topic = name;
+        } else if let Some((key, row)) = column.and_then(|column| parse_row(line, column)) {
+            rows.insert((topic, key), row);
+        }
+    }
     let mut counts: BTreeMap<u32, (u64, u64)> = BTreeMap::new();
     for row in rows.values() {
         if let Some(leader) = row.leader {
@@ -64,6 +70,13 @@ fn count_partition_table(text: &str) -> Option<Leadership> {
         no_leader,
         only_leaders: false,
     })
+}
+
+/// `rpk topic describe` names its topic only in the summary and on the command line.
+fn find_topic_name(line: &str) -> Option<&str> {
+    let rest =
+        line.strip_prefix("NAME ").or_else(|| Some(line.split_once("topic describe ")?.1))?;
+    rest.split_whitespace().find(|word| !word.starts_with('-'))
 }
 
 struct PartitionRow {

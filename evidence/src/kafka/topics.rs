@@ -1,6 +1,7 @@
 //! `kafka-topics --describe`, of any version, with or without a reassignment or eligible leader
 //! replicas.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A partition as the tool prints it. Broker IDs are kept as text.
@@ -25,14 +26,47 @@ pub struct Partition {
 /// Parses describe output. Empty if the text has no partition lines.
 ///
 /// A partition line is a list of `Name: value` separated by tabs or spaces. Topic headers and shell
-/// output are skipped. If a partition is listed twice, the last line wins.
+/// output are skipped. If a partition is listed twice, the last line wins. Wrapped lines are joined,
+/// and lines that were cut off are ignored.
 pub fn partitions(text: &str) -> Vec<Partition> {
     let mut seen = BTreeSet::new();
-    let listed = text.lines().rev().filter_map(parse_partition);
+    let mut lines = join_wrapped_lines(text);
+    // Excerpts may omit the last columns, but then on every line.
+    if lines.iter().any(|line| line.contains("Isr:")) {
+        lines.retain(|line| line.contains("Isr:") && !line.trim_end().ends_with(','));
+    }
+    let listed = lines.iter().rev().filter_map(|line| parse_partition(line));
     let mut unique: Vec<Partition> =
         listed.filter(|one| seen.insert((one.topic.clone(), one.partition))).collect();
     unique.reverse();
     unique
+}
+
+/// Returns the lines that name a topic, each with its continuation lines.
+fn join_wrapped_lines(text: &str) -> Vec<Cow<'_, str>> {
+    let mut lines: Vec<Cow<'_, str>> = Vec::new();
+    let mut is_open = false;
+    for line in text.lines() {
+        let first = line.trim_start().split([' ', '\t', ':', ',']).next().unwrap_or_default();
+        let continues =
+            is_broker(first) || ["Partition", "Leader", "Replicas", "Isr", "none"].contains(&first);
+        match lines.last_mut() {
+            Some(last) if is_open && continues && !line.contains("Topic:") => {
+                last.to_mut().extend([" ", line])
+            }
+            _ => {
+                is_open = line.contains("Topic:");
+                lines.extend(is_open.then_some(Cow::Borrowed(line)));
+            }
+        }
+    }
+    lines
+}
+
+/// The number of partitions that the topic headers in describe output announce.
+pub fn count_announced_partitions(text: &str) -> usize {
+    let declared: BTreeMap<String, usize> = text.lines().filter_map(parse_header).collect();
+    declared.into_values().fold(0, usize::saturating_add)
 }
 
 pub(super) fn has_partitions(text: &str) -> bool {
@@ -73,12 +107,15 @@ fn parse_partition(line: &str) -> Option<Partition> {
     let list = |name: &str| value(name).map(parse_brokers).unwrap_or_default();
     // A topic header has `PartitionCount: 24` instead.
     let number = value("Partition")?.parse().ok()?;
+    // A line that ends after `Leader:` was cut off.
+    let leader =
+        value("Leader").filter(|leader| !leader.is_empty() || value("Replicas").is_some())?;
     let known =
         ["Topic", "Partition", "Leader", "Replicas", "Isr", "AddingReplicas", "RemovingReplicas"];
     Some(Partition {
         topic: value("Topic")?.to_owned(),
         partition: number,
-        leader: Some(value("Leader")?).filter(|leader| is_broker(leader)).map(str::to_owned),
+        leader: Some(leader).filter(|leader| is_broker(leader)).map(str::to_owned),
         replicas: list("Replicas"),
         in_sync: list("Isr"),
         adding: list("AddingReplicas"),
@@ -101,8 +138,8 @@ fn parse_fields(line: &str) -> Vec<(String, String)> {
         .replace("ing Replicas:", "ingReplicas:")
         .split_whitespace()
     {
-        if let Some(name) = word.strip_suffix(':') {
-            fields.push((name.to_owned(), String::new()));
+        if let Some((name, value)) = word.split_once(':') {
+            fields.push((name.to_owned(), value.to_owned()));
         } else if let Some((_, value)) =
             fields.last_mut().filter(|(_, value)| value.is_empty() || value.ends_with(','))
         {

@@ -29,6 +29,8 @@ pub(super) fn read(data: &RawValue) -> Option<Reading> {
                 rows.unwrap_or_default().into_iter().map(Row::into_series).collect(),
             ))
         }
+        // Old versions of Cortex omit the type of an empty result.
+        "" if matches!(result.get(), "null" | "[]") => Some(build_reading(Vec::new())),
         "scalar" => {
             let Sample(point) = serde_json::from_str(result.get()).ok()?;
             Some(build_reading(vec![Series::new(Vec::new(), vec![point], 0)]))

@@ -80,6 +80,13 @@ impl Reader {
                     &mut row,
                     &mut nested,
                 );
+            } else if let Json::Number(number) = value {
+                self.table.put(
+                    &mut row,
+                    &join(path, name),
+                    ColumnRole::Value,
+                    Cell::Number(number.clone()),
+                );
             }
         }
         self.table.fill(index, row);
@@ -176,6 +183,12 @@ impl Reader {
         if let Some(bound) = count("doc_count_error_upper_bound") {
             self.remarks
                 .push(Remark::warning(format!("counts of {path} may be too low by up to {bound}")));
+        }
+        let bound = aggregation.get("doc_count_error_upper_bound").and_then(Json::number);
+        if bound.is_some_and(|bound| bound.value() < 0.0) {
+            self.remarks.push(Remark::warning(format!(
+                "counts of {path} may be too low by an unknown amount"
+            )));
         }
         if let Some(after) = aggregation.get("after_key") {
             self.truncations.push(format!("more buckets of {path} may follow after {after}"));

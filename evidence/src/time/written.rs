@@ -9,7 +9,7 @@ use std::str::FromStr;
 /// Unambiguous zone abbreviations with their UTC offsets in minutes: daylight saving times (the
 /// American ones per RFC 5322, section 4.3) and zones without daylight saving. MSK is omitted
 /// because, in a Kafka context, it usually means Amazon's service rather than Moscow.
-const ZONE_OFFSETS: [(&str, i32); 9] = [
+const ZONE_OFFSETS: &[(&str, i32)] = &[
     ("CEST", 120),
     ("MESZ", 120),
     ("EDT", -240),
@@ -19,11 +19,24 @@ const ZONE_OFFSETS: [(&str, i32); 9] = [
     ("HKT", 480),
     ("SGT", 480),
     ("JST", 540),
+    ("KST", 540),
+    ("EEST", 180),
+    ("SAST", 120),
+    ("AWST", 480),
+    ("ACDT", 630),
+    ("AEDT", 660),
+    ("NZDT", 780),
+    ("AKDT", -480),
+    ("HST", -600),
+    ("BRT", -180),
 ];
 
 /// Abbreviations shared by several zones, or commonly used all year despite daylight saving.
-pub(crate) const AMBIGUOUS_ZONES: [&str; 14] = [
-    "AEST", "BST", "CET", "CST", "CT", "EET", "EST", "ET", "IST", "MEZ", "MST", "PST", "PT", "WET",
+const AMBIGUOUS_ZONES: &[&str] = &[
+    "ACST", "ADT", "AEST", "AET", "AKST", "ART", "AST", "BST", "CAT", "CET", "CLST", "CLT", "COT",
+    "CST", "CT", "EAT", "EET", "EST", "ET", "GST", "ICT", "IDT", "IST", "MEZ", "MST", "MT", "MYT",
+    "NDT", "NPT", "NST", "NZST", "NZT", "PHT", "PKT", "PST", "PT", "TRT", "WAT", "WEST", "WET",
+    "WIB",
 ];
 
 /// The field order of a date such as `09/10/2026`.
@@ -77,8 +90,9 @@ pub(crate) fn day(
         return Some((NaiveDate::from_ymd_opt(year, month, day)?, rest));
     }
     let (first, rest) = number(text, 1..=2)?;
-    if let Some((month, rest)) = rest.strip_prefix(' ').and_then(name::<Month>) {
-        return resolve_year(month, first, rest, latest);
+    if let Some((month, rest)) = rest.strip_prefix([' ', '-', '/']).and_then(name::<Month>) {
+        // Tomcat writes `10-Sep-2026`, and access logs `10/Sep/2026`.
+        return resolve_year(month, first, rest.strip_prefix(['-', '/']).unwrap_or(rest), latest);
     }
     let sign = if rest.starts_with('/') { '/' } else { '.' };
     let (second, rest) = number(rest.strip_prefix(sign)?, 1..=2)?;
@@ -133,18 +147,44 @@ pub(crate) fn clock(text: &str) -> Option<(Clock, &str)> {
 }
 
 /// Parses a zone into its UTC offset in minutes: `Z`, ` UTC`, ` UTC+2`, `+02:00`, ` +0200`,
-/// ` CEST`.
+/// ` CEST`, ` (PDT)`.
 pub(crate) fn zone(text: &str) -> Option<(i32, &str)> {
-    let at_word_boundary = |rest: &str| !rest.starts_with(char::is_alphanumeric);
+    parse_maybe_bracketed(text, parse_bare_zone)
+}
+
+/// Parses a zone abbreviation that does not determine an offset.
+pub(crate) fn ambiguous_zone(text: &str) -> Option<(&'static str, &str)> {
+    parse_maybe_bracketed(text, |text| {
+        let length = text.bytes().take_while(u8::is_ascii_alphanumeric).count();
+        let (word, rest) =
+            text.split_at_checked(length).filter(|it| it.0.ends_with(['T', 'Z', 'B']))?;
+        Some((*AMBIGUOUS_ZONES.iter().find(|name| **name == word)?, rest))
+    })
+}
+
+fn parse_maybe_bracketed<T>(
+    text: &str,
+    parse: impl Fn(&str) -> Option<(T, &str)>,
+) -> Option<(T, &str)> {
     let text = text.trim_start();
+    let Some(inside) = text.strip_prefix(['(', '[']) else { return parse(text) };
+    let (value, rest) = parse(inside)?;
+    Some((value, rest.strip_prefix([')', ']'])?))
+}
+
+fn parse_bare_zone(text: &str) -> Option<(i32, &str)> {
+    let at_word_boundary = |rest: &str| !rest.starts_with(char::is_alphanumeric);
     let (name, after) =
         text.split_at_checked(text.bytes().take_while(u8::is_ascii_alphabetic).count())?;
-    let is_utc = matches!(name, "UTC" | "GMT");
+    let is_utc = matches!(name, "UTC" | "utc" | "GMT");
     if !is_utc && !name.is_empty() {
         let named = if name == "Z" {
             Some(0)
         } else {
-            ZONE_OFFSETS.into_iter().find(|(known, _)| *known == name).map(|(_, mins)| mins)
+            ZONE_OFFSETS
+                .iter()
+                .find(|(known, _)| known.eq_ignore_ascii_case(name))
+                .map(|(_, mins)| *mins)
         };
         return named.filter(|_| at_word_boundary(after)).map(|mins| (mins, after));
     }
@@ -152,6 +192,8 @@ pub(crate) fn zone(text: &str) -> Option<(i32, &str)> {
         .bytes()
         .take_while(|byte| byte.is_ascii_digit() || matches!(byte, b'+' | b'-' | b':'))
         .count();
+    // A colon after the offset separates it from the message.
+    let length = after.get(..length)?.trim_end_matches(':').len();
     let offset = after.split_at_checked(length).and_then(|(offset, rest)| {
         // Without a `UTC` prefix, require the form `+02:00` or `+0200`, so that other numbers are
         // not mistaken for offsets.
@@ -231,13 +273,14 @@ fn parse_fraction(text: &str) -> Option<(u32, &str)> {
     let text = text.strip_prefix(['.', ','])?;
     let (digits, rest) =
         text.split_at_checked(text.bytes().take_while(u8::is_ascii_digit).count())?;
-    let micros = format!("{digits:0<6}").get(..6)?.parse().ok()?;
+    let padded = digits.bytes().chain(std::iter::repeat(b'0')).take(6);
+    let micros = padded.fold(0, |micros, digit| 10 * micros + u32::from(digit - b'0'));
     (!digits.is_empty()).then_some((micros, rest))
 }
 
 /// Parses a marker such as `AM` or `p.m.` into an hour offset of 0 or 12.
 fn parse_meridiem(text: &str) -> Option<(u32, &str)> {
-    let text = text.trim_start();
+    let text = Some(text.trim_start()).filter(|text| text.starts_with(['a', 'A', 'p', 'P']))?;
     let (word, rest) = text.split_at_checked(
         text.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'.').count(),
     )?;
