@@ -395,7 +395,9 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         }
         Rule::Join(role) => match (&actor.via, access) {
             (_, AccessLevel::System | AccessLevel::Upload | AccessLevel::Removed) => false,
-            (_, AccessLevel::CoordinatingAgent) => role == Role::Responder,
+            (_, AccessLevel::CoordinatingAgent) => {
+                matches!(role, Role::Coordinator | Role::Responder)
+            }
             (_, AccessLevel::Coordinator) => role == Role::Coordinator,
             (_, AccessLevel::Admin) => true,
             _ if state.assigned_roles.contains_key(&actor.id) => {

@@ -75,12 +75,13 @@ pub(super) fn record(
     }];
     if let Some(question) = question {
         let asked = context.open_question(question)?;
-        events.push(Event::QuestionAnswered {
+        let lacks_verdict = asked.refutes.is_some() && observed.is_none();
+        events.extend((!lacks_verdict).then(|| Event::QuestionAnswered {
             question,
             finding: Some(finding),
             evidence: supporting.clone(),
             text: String::new(),
-        });
+        }));
         match (asked.refutes, observed) {
             (Some(_), Some(observed)) => {
                 if observed == Observed::Yes {
@@ -94,7 +95,7 @@ pub(super) fn record(
             }
             (Some(hypothesis), None) => {
                 hint = Some(format!(
-                    "{question} would refute {hypothesis}: say on its page whether that was observed."
+                    "{question} stays open until you say whether this rules out {hypothesis}."
                 ));
             }
             (None, _) => {}

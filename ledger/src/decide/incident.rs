@@ -2,7 +2,7 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, edit};
-use crate::actor::AuthMethod;
+use crate::actor::{ActorKind, AuthMethod};
 use crate::command::{NewIncident, NewStream};
 use crate::event::{Attribute, Event, IncidentState, Part, Role};
 use crate::id::{ActorId, StreamKey, slug_of};
@@ -187,6 +187,9 @@ pub(super) fn reopen(context: &Context<'_>, why: &str) -> Result<Decision, Refus
 
 pub(super) fn join(context: &Context<'_>, role: Role) -> Result<Decision, Refusal> {
     let actor = context.permit.actor();
+    // Recording a coordinating agent as the coordinator would take command from the person.
+    let is_agent = actor.nature == ActorKind::Agent;
+    let role = if is_agent && role == Role::Coordinator { Role::Responder } else { role };
     let by_link = matches!(actor.via, AuthMethod::Link { .. });
     if context
         .state

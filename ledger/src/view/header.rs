@@ -156,7 +156,8 @@ fn watch_view(context: &ViewContext<'_>, watch: &Watch) -> WatchView {
 
 fn viewer_role(state: &State, viewer: &ActorId) -> Me {
     let member = state.members.get(viewer);
-    let role = member.map(|member| member.role);
+    let removed = state.assigned_roles.get(viewer) == Some(&None);
+    let role = member.map(|member| member.role).or(removed.then_some(Role::Reader));
     let solo = state.incident.as_ref().is_some_and(|incident| incident.solo);
     let coordinates = role == Some(Role::Coordinator)
         || state.incident.as_ref().is_some_and(|incident| incident.coordinator == *viewer);

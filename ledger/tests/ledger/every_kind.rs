@@ -4,10 +4,10 @@ use evidence::query::{Ask, Query};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
 use evidence::time::{Micros, Window};
 use ledger::event::{
-    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, Event, IncidentState,
-    Material, Measurement, Milestone, MomentKind, Observed, Occurred, Part, Precision,
-    PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation, Replayed,
-    RewrittenEvent, Role, Score,
+    AffirmedClaim, Amendment, Attribute, BodyRef, CitationKind, Cite, Direction, Effect, Event,
+    IncidentState, Material, Measurement, Milestone, MomentKind, Observed, Occurred, Part, Pin,
+    Precision, PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation,
+    Replayed, RewrittenEvent, Role, Score,
 };
 use ledger::id::{
     ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
@@ -26,6 +26,18 @@ fn query(text: &str) -> Query {
             start: Micros::from_secs(1_789_045_200),
             end: Micros::from_secs(1_789_056_000),
         },
+    }
+}
+
+fn expected_effect() -> Effect {
+    Effect {
+        stream: "metrics".into(),
+        source: "prometheus".into(),
+        ask: query("produce").ask,
+        direction: Direction::Up,
+        before_secs: 600,
+        settle_secs: 120,
+        after_secs: 600,
     }
 }
 
@@ -288,18 +300,7 @@ pub fn events(shift: u32) -> Vec<Event> {
             command: "kubectl scale deployment replicator --replicas 0".into(),
             cites: vec![support(e3)],
         },
-        Event::ActionExpects {
-            action: ActionId(1 + shift),
-            effect: Box::new(Effect {
-                stream: "metrics".into(),
-                source: "prometheus".into(),
-                ask: query("produce").ask,
-                direction: Direction::Up,
-                before_secs: 600,
-                settle_secs: 120,
-                after_secs: 600,
-            }),
-        },
+        Event::ActionExpects { action: ActionId(1 + shift), effect: Box::new(expected_effect()) },
         Event::ActionDecided { action: ActionId(1 + shift), approved: true, why: String::new() },
         Event::ActionDone {
             action: ActionId(1 + shift),
@@ -406,6 +407,22 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::IncidentClosed { why: "rewritten producer deployed".into() },
         Event::IncidentReopened { why: "one more episode".into() },
+        Event::AttributeSet {
+            item: Some(e1.into()),
+            attribute: Attribute::Title,
+            value: "Request queue".into(),
+            cites: Vec::new(),
+        },
+        Event::TextEdited {
+            item: h2.into(),
+            text: "Wide fetches hold a lock.".into(),
+            cites: vec![support(e1)],
+        },
+        Event::ChartPinned { pin: Pin { evidence: e1, view: String::new() }, pinned: true },
+        Event::RoleAssigned { member: "rita".into(), role: Some(Role::Reader) },
+        Event::SoloStarted {},
+        Event::StatusBackdated { at },
+        Event::MetricChosen { action: ActionId(1 + shift), effect: Box::new(expected_effect()) },
         // Correcting the time moves both windows, so the effect is measured again.
         Event::ActionCorrected { action: ActionId(1 + shift), at: at.plus_secs(-600) },
         effect,

@@ -21,8 +21,11 @@ fn check(name: &str, broken_at: Option<u64>) {
     let records = read(name);
     assert_eq!(verify(&records).err().map(|broken| broken.seq), broken_at, "{name}");
     let entries: Vec<Entry> = records.iter().map(decode).collect();
+    // The snapshots hold the released fields only.
+    let mut state = fold(entries);
+    state.lifecycle.clear();
     insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
-        insta::assert_json_snapshot!(name.replace('/', "-"), fold(entries));
+        insta::assert_json_snapshot!(name.replace('/', "-"), state);
     });
 }
 

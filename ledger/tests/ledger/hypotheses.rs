@@ -7,7 +7,7 @@ use ledger::event::{Observed, Relation};
 use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
 use ledger::post_mortem::{Lint, lint};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::rules::{HypothesisState, state_of};
+use ledger::rules::{HypothesisState, leading_hypothesis, state_of};
 use ledger::view::chip::{ItemStatus, chip};
 use ledger::view::hypothesis::{NextQuestionReason, hypotheses_page};
 
@@ -446,4 +446,41 @@ fn next_question_separates_the_most_hypothesis_pairs() {
         (next.question, next.why),
         (QuestionId(4), NextQuestionReason::Splits { pairs: 2, of: 3 })
     );
+}
+
+#[test]
+fn the_unrefuted_hypothesis_with_the_most_passed_tests_leads() {
+    let mut fixture = proposed();
+    fixture.execute(&person("carla"), propose("A lock convoy."));
+    let refuters = vec![refuter("Idle handlers."), refuter("No waiting threads.")];
+    fixture.execute(&person("carla"), Command::AddRefuters { hypothesis: H2, refuters });
+    assert_eq!(leading_hypothesis(&fixture.state), None);
+    let evidence = fixture.run_query(Outcome::Value, "1");
+    for (question, observed, leader) in [
+        (2, Observed::No, H2),
+        (1, Observed::No, H1),
+        (3, Observed::No, H2),
+        (4, Observed::Yes, H1),
+    ] {
+        fixture
+            .execute(&person("max"), test_refuter(QuestionId(question), observed, vec![evidence]));
+        assert_eq!(leading_hypothesis(&fixture.state).map(|found| found.id), Some(leader));
+    }
+}
+
+#[test]
+fn a_finding_without_a_verdict_leaves_the_test_open() {
+    let mut fixture = proposed();
+    let finding = Command::RecordFinding {
+        stream: "metrics".into(),
+        text: "CPU is idle.".into(),
+        evidence: vec![fixture.run_query(Outcome::Value, "1")],
+        question: Some(Q1),
+        severity: None,
+        observed: None,
+    };
+    let result = fixture.execute(&person("max"), finding);
+    assert_eq!(ids(&result), ["F-1"]);
+    assert!(result.hint.expect("a hint").starts_with("Q-1 stays open"));
+    assert_eq!(fixture.state.questions[&Q1].answers, []);
 }

@@ -9,6 +9,7 @@
 
 mod absences;
 mod actions;
+mod attributes;
 mod chain;
 mod contradictions;
 mod corroboration;
@@ -22,8 +23,10 @@ mod folding;
 mod golden;
 mod history;
 mod hypotheses;
+mod lifecycle;
 mod markdown;
 mod matrix;
+mod members;
 mod permits;
 mod predictions;
 mod retractions;

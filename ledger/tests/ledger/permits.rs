@@ -9,8 +9,8 @@ use ledger::command::{
     MomentCommand, NewMoment, NewPrediction, NewRefuter, NewStream, PassEnd, WatchCommand,
 };
 use ledger::event::{
-    Amendment, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed,
-    Occurred, Part, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
+    Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone,
+    Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
 };
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
@@ -129,6 +129,46 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
         (Command::ReassignQuestion { question: q1, stream: "war-room".into() }, "nnnnynnyyn"),
         (Command::HandOver { to: someone.clone() }, "nnnnynnyyn"),
         (Command::EndSolo { streams_to: None }, "nnnnynnyyn"),
+        (Command::StartSolo, "nnnnynnyyn"),
+        (Command::TransferCommand { to: me.clone(), streams_to: None }, "nnnnynnyyn"),
+        (Command::SetMember { member: someone.clone(), role: None }, "nnnnynnyyn"),
+        (Command::Resolve { summary: text(), at: None }, "nnnnynnyyn"),
+        (
+            Command::EditIncident {
+                title: text(),
+                onset: None,
+                description: text(),
+                call_link: text(),
+            },
+            "nnnnynnyyn",
+        ),
+        (Command::set_attribute(None, Attribute::NextStep, text()), "nnnnynnyyn"),
+        (Command::set_attribute(None, Attribute::KafkaViews, text()), "nnnnynnyyn"),
+        // Contributors make corrections, but agents cannot change the record of an action.
+        (Command::set_attribute(Some(h1.into()), Attribute::Title, text()), "nnnyyyyyyy"),
+        (
+            Command::set_attribute(Some(ActionId(1).into()), Attribute::Outcome, text()),
+            "nnnyyyyyyn",
+        ),
+        (Command::EditText { item: h1.into(), text: text() }, "nnnyyyyyyy"),
+        (Command::EditText { item: ActionId(1).into(), text: text() }, "nnnyyyyyyn"),
+        (
+            Command::PinChart { pin: Pin { evidence: EvidenceId(1), view: text() }, pinned: true },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::RetractWithReasons {
+                claim: h1.into(),
+                reasons: Vec::new(),
+                why: text(),
+                believed: text(),
+            },
+            "nnnyyyyyyy",
+        ),
+        (
+            Command::Action(ActionCommand::ChooseMetric { action: ActionId(1), effect: effect() }),
+            "nnnyyyyyyy",
+        ),
         // The account or link limits the role. The coordinator cannot switch roles.
         (Command::Join { role: Role::Reader }, "nnynnyyyny"),
         (Command::Join { role: Role::Investigator }, "nnnynyyyny"),
@@ -491,7 +531,7 @@ fn the_table_has_every_command() {
         format!("{} {}", wire["command"], wire["act"])
     });
     // The number of `Command` variants, with nested command enums expanded.
-    assert_eq!(names.collect::<BTreeSet<_>>().len(), 70);
+    assert_eq!(names.collect::<BTreeSet<_>>().len(), 80);
 }
 
 #[test]

@@ -1,0 +1,173 @@
+//! Optional fields, rewording, pins and the outcome of an action that was recorded afterwards.
+
+use crate::fixture::{Fixture, START, person, query, record};
+use evidence::reading::Outcome;
+use ledger::command::{ActionCommand, Command};
+use ledger::event::{Attribute, Direction, Effect, Measurement, Pin, StatedOutcome};
+use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId};
+use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
+use ledger::view::chip::{ItemStatus, chip};
+
+const ROLLBACK: ActionId = ActionId(1);
+
+fn set(fixture: &mut Fixture, item: Option<AnyId>, attribute: Attribute, value: &str) {
+    fixture.execute(&person("carla"), Command::set_attribute(item, attribute, value));
+}
+
+fn refuse(fixture: &mut Fixture, command: &Command) -> String {
+    fixture.try_execute(&person("carla"), command).expect_err("a refusal").why
+}
+
+fn retract(claim: FindingId, reason: impl Into<AnyId>) -> Command {
+    Command::RetractWithReasons {
+        claim: claim.into(),
+        reasons: vec![reason.into()],
+        why: "Wrong pool.".into(),
+        believed: String::new(),
+    }
+}
+
+fn with_rollback() -> Fixture {
+    let mut fixture = Fixture::open();
+    let done = ActionCommand::Done {
+        action: None,
+        text: "Roll back".into(),
+        by: String::new(),
+        at: START,
+        how: String::new(),
+    };
+    fixture.execute(&person("max"), Command::Action(done));
+    fixture
+}
+
+#[test]
+fn a_field_is_set_once_and_cleared_by_an_empty_value() {
+    let mut fixture = Fixture::open();
+    let before = fixture.state.seq;
+    for _ in 0..2 {
+        set(&mut fixture, None, Attribute::KeyFigures, "12% | Failed\r\n\r\n40 min|Outage");
+    }
+    assert_eq!(fixture.state.key_figures(), [("12%", "Failed"), ("40 min", "Outage")]);
+    assert_eq!(fixture.state.seq, before + 1);
+    set(&mut fixture, None, Attribute::KeyFigures, " ");
+    assert_eq!(fixture.state.attribute(None, Attribute::KeyFigures), None);
+}
+
+#[test]
+fn an_invalid_field_is_refused_with_its_cause() {
+    let mut fixture = with_rollback();
+    fixture.run_query(Outcome::Value, "1");
+    for (item, attribute, value, cause) in [
+        ("", Attribute::CallLink, "javascript:alert(1)", "is not a valid call link"),
+        ("", Attribute::KeyFigures, "12%", "is not a valid list of key figures"),
+        ("", Attribute::NextStep, "See F-9", "F-9 is not in this incident"),
+        ("", Attribute::Title, "Short", "cannot be set on the incident"),
+        ("E-2", Attribute::Title, "Short", "E-2 is not in this incident"),
+        ("E-1", Attribute::EntryType, "impact", "cannot be set on E-1"),
+        ("E-1", Attribute::CaptureTime, "2030-01-01T00:00:00Z", "is not a valid capture time"),
+        ("A-1", Attribute::Outcome, "great", "is not a valid outcome"),
+    ] {
+        let why =
+            refuse(&mut fixture, &Command::set_attribute(item.parse().ok(), attribute, value));
+        assert!(why.contains(cause), "{why}");
+    }
+}
+
+#[test]
+fn kafka_views_follow_the_evidence_until_the_coordinator_chooses() {
+    let mut fixture = Fixture::open();
+    fixture.run_past_query("http_requests_total", 1, None, Outcome::Value);
+    assert!(!shows_kafka_views(&fixture.state));
+    fixture.run_past_query("kafka_server_replicamanager_leadercount", 1, None, Outcome::Value);
+    assert!(shows_kafka_views(&fixture.state));
+    set(&mut fixture, None, Attribute::KafkaViews, "hide");
+    assert!(!shows_kafka_views(&fixture.state));
+}
+
+#[test]
+fn pins_keep_their_order_and_need_a_result() {
+    let mut fixture = Fixture::open();
+    let pin = |number, pinned| Command::PinChart {
+        pin: Pin { evidence: EvidenceId(number), view: String::new() },
+        pinned,
+    };
+    for _ in 0..3 {
+        fixture.run_query(Outcome::Value, "1");
+    }
+    for command in [pin(3, true), pin(2, true), pin(1, true), pin(3, true), pin(2, false)] {
+        fixture.execute(&person("max"), command);
+    }
+    let pinned: Vec<u32> = fixture.state.overview_pins.iter().map(|pin| pin.evidence.0).collect();
+    assert_eq!(pinned, [3, 1]);
+    fixture.submit_query();
+    assert_eq!(refuse(&mut fixture, &pin(4, true)), "E-4 has no result yet");
+}
+
+#[test]
+fn rewording_keeps_the_old_text_and_moves_the_dependencies() {
+    let mut fixture = Fixture::open();
+    let [old, new] =
+        ["Pool A is full.", "Pool B is full."].map(|text| fixture.record_finding(text));
+    let item = HypothesisId(1).into();
+    fixture.execute(&person("max"), Command::NoteHunch { text: "A leak, F-1".into() });
+    fixture.execute(&person("max"), Command::EditText { item, text: "A leak, F-2".into() });
+    assert_eq!(fixture.state.edits[&item][0].1, "A leak, F-1");
+    for (finding, flagged) in [(old, false), (new, true)] {
+        fixture.execute(&person("max"), retract(finding, EvidenceId(1)));
+        let status = chip(&fixture.state, item).expect("the hunch").standing;
+        assert_eq!(status == ItemStatus::CitesFallen, flagged);
+    }
+}
+
+#[test]
+fn a_finding_given_as_a_reason_stands_for_its_evidence() {
+    let mut fixture = Fixture::open();
+    let wrong = fixture.record_finding("The pool is full.");
+    fixture.record_finding("The pool is idle.");
+    fixture.execute(&person("max"), record("F-2 contradicts F-1.", Vec::new()));
+    assert!(refuse(&mut fixture, &retract(wrong, wrong)).contains("cannot be the reason"));
+    fixture.execute(&person("max"), retract(wrong, FindingId(3)));
+    let retraction = fixture.state.retraction_of(wrong).expect("a retraction");
+    assert_eq!(retraction.killed_by, [EvidenceId(2)]);
+    assert_eq!(retraction.why, "Wrong pool. (F-3)");
+}
+
+#[test]
+fn a_stated_outcome_is_not_a_measurement() {
+    let mut fixture = with_rollback();
+    set(&mut fixture, Some(ROLLBACK.into()), Attribute::Outcome, "improved");
+    assert_eq!(fixture.state.stated_outcome(ROLLBACK), Some(StatedOutcome::Improved));
+    assert!(matches!(verdict_of(&fixture.state.actions[&ROLLBACK]), Some(Verdict::Unmeasured(_))));
+}
+
+#[test]
+fn a_metric_chosen_afterwards_is_labelled_and_final_once_measured() {
+    let mut fixture = with_rollback();
+    let effect = Effect {
+        stream: "metrics".into(),
+        source: "prometheus".into(),
+        ask: query("errors").ask,
+        direction: Direction::Down,
+        before_secs: 3_600,
+        settle_secs: 0,
+        after_secs: 3_600,
+    };
+    let choose = Command::Action(ActionCommand::ChooseMetric { action: ROLLBACK, effect });
+    fixture.execute(&person("max"), choose.clone());
+    fixture.advance_secs(3_600);
+    let [before, after] = [(1, "50"), (0, "1")].map(|(hours_before, value)| Measurement {
+        evidence: fixture.run_past_query("errors", hours_before, None, Outcome::Value),
+        points: 60,
+        low: value.into(),
+        median: value.into(),
+        high: value.into(),
+        median_range: None,
+        series: Default::default(),
+    });
+    fixture.execute(
+        &person("max"),
+        Command::Action(ActionCommand::Measure { action: ROLLBACK, before, after }),
+    );
+    assert_eq!(verdict_of(&fixture.state.actions[&ROLLBACK]), Some(Verdict::StatedAfterwards));
+    assert_eq!(refuse(&mut fixture, &choose), "A-1 has already been measured");
+}

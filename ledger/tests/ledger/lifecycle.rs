@@ -1,0 +1,110 @@
+//! Automatic timeline entries and milestones, and resolving an incident.
+
+use crate::fixture::{Fixture, START, names, person};
+use ledger::actor::Names;
+use ledger::command::{Command, DocumentCommand};
+use ledger::event::IncidentState::{self, Investigating, Mitigated, Resolved};
+use ledger::event::{Attribute, Part};
+use ledger::rules::milestone_times;
+
+/// Runs each command as the coordinator, ten minutes after the previous one.
+fn play(commands: impl IntoIterator<Item = Command>) -> Fixture {
+    let mut fixture = Fixture::open();
+    for command in commands {
+        fixture.advance_secs(600);
+        fixture.execute(&person("carla"), command);
+    }
+    fixture
+}
+
+fn change(state: IncidentState) -> Command {
+    Command::ChangeState { state, why: String::new() }
+}
+
+fn resolve(summary: &str, minute: Option<i64>) -> Command {
+    Command::Resolve {
+        summary: summary.into(),
+        at: minute.map(|minute| START.plus_secs(minute * 60)),
+    }
+}
+
+/// Minutes from opening to the response, the mitigation and the resolution.
+fn minutes(fixture: &Fixture) -> [Option<i64>; 3] {
+    let [_, _, rest @ ..] = milestone_times(&fixture.state);
+    rest.map(|time| time.at.map(|at| (at.secs() - START.secs()) / 60))
+}
+
+#[test]
+fn opening_status_and_handover_reach_the_timeline_without_taking_ids() {
+    let state = play([change(Mitigated), Command::HandOver { to: "max".into() }]).state;
+    let texts = |names: &Names| {
+        state.lifecycle.iter().map(|entry| entry.describe(names)).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        texts(&names()),
+        ["Carla opened the incident", "Incident mitigated", "Max took over coordination"]
+    );
+    assert_eq!(
+        texts(&Names::default()),
+        ["Incident opened", "Incident mitigated", "Coordination handed over"]
+    );
+    assert!(state.moments.is_empty());
+}
+
+#[test]
+fn milestones_follow_the_status_and_are_withdrawn_after_a_relapse() {
+    for (statuses, mitigated, resolved) in [
+        (&[Mitigated, Resolved][..], Some(10), Some(20)),
+        (&[Resolved], Some(10), Some(10)),
+        (&[Mitigated, Resolved, Mitigated], Some(10), None),
+        (&[Resolved, Investigating], None, None),
+        (&[Mitigated, Investigating, Mitigated], Some(30), None),
+    ] {
+        let fixture = play(statuses.iter().copied().map(change));
+        assert_eq!(minutes(&fixture), [Some(0), mitigated, resolved], "{statuses:?}");
+    }
+}
+
+#[test]
+fn a_backdated_resolution_keeps_the_milestones_in_order() {
+    assert_eq!(
+        minutes(&play([change(Mitigated), resolve("Fixed.", Some(5))])),
+        [Some(0), Some(5), Some(5)]
+    );
+    assert_eq!(minutes(&play([resolve("Fixed.", Some(-60))])), [None, Some(-60), Some(-60)]);
+}
+
+#[test]
+fn resolving_replaces_the_stale_status_and_next_step() {
+    let state = play([
+        resolve("Restarted.", None),
+        change(Investigating),
+        Command::set_attribute(None, Attribute::NextStep, "Roll back."),
+        resolve("Rolled back.", None),
+    ])
+    .state;
+    assert_eq!(state.stand.last().expect("a status").text, "Rolled back.");
+    assert_eq!(state.parts[&Part::Summary].text, "Rolled back.");
+    assert_eq!(state.attribute(None, Attribute::NextStep), None);
+}
+
+#[test]
+fn resolving_keeps_a_summary_written_in_the_editor() {
+    let write = DocumentCommand::Write { part: Part::Summary, text: "Draft.".into() };
+    let state = play([Command::Document(write), resolve("Fixed.", None)]).state;
+    assert_eq!(state.parts[&Part::Summary].text, "Draft.");
+}
+
+#[test]
+fn resolving_needs_a_summary_and_a_time_between_the_onset_and_now() {
+    let mut fixture =
+        play([Command::DescribeIncident { title: None, onset: Some(START), description: None }]);
+    for (command, cause) in [
+        (resolve(" ", None), "the summary is empty"),
+        (resolve("Fixed.", Some(11)), "in the future"),
+        (resolve("Fixed.", Some(-1)), "only began"),
+    ] {
+        let refusal = fixture.try_execute(&person("carla"), &command).expect_err(cause);
+        assert!(refusal.why.contains(cause), "{refusal}");
+    }
+}
