@@ -3,12 +3,13 @@
 #[doc(hidden)]
 pub use crate::compat::backend::*;
 
+use super::administration::Administration;
 use super::error::ApiError;
 use super::records::{
-    ActiveLink, DemoPerson, EffectForm, Frame, Hits, Incidents, JoinLink, LeadershipPage,
-    LeadershipParams, LeadershipQueryForm, Me, ParsedPaste, QueueMapPage, QueueMapParams,
-    QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView, RunForm,
-    RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
+    ActiveLink, DemoPerson, EffectForm, Frame, Hits, IncidentSummary, Incidents, JoinLink,
+    LeadershipPage, LeadershipParams, LeadershipQueryForm, Me, ParsedPaste, QueueMapPage,
+    QueueMapParams, QueueMapQueryForm, QueueMapSubmission, RedactForm, RedactionScope, ResultView,
+    RunForm, RunStarted, TimelineImportForm, TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
 use evidence::query::Query;
@@ -66,6 +67,19 @@ pub trait Backend: Send + Sync + 'static {
     fn zone(&self, name: &str, around: Micros) -> Option<Zone>;
     fn now(&self) -> Micros;
     async fn incidents(&self, session: &Session) -> Result<Incidents, ApiError>;
+    /// Lists the incidents visible to the caller, newest first.
+    async fn summarize_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<IncidentSummary>, ApiError> {
+        let summaries = self.incidents(session).await?.rows.into_iter().map(|(_, row)| {
+            IncidentSummary { ended: row.closed, row, coordinator: None, chips: Default::default() }
+        });
+        Ok(summaries.collect())
+    }
+    fn administration(&self) -> Result<&dyn Administration, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Loads an incident's current state, or its state as of `at`.
     async fn enter(
         &self,

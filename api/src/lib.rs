@@ -2,6 +2,8 @@
 //! `Backend` trait.
 
 #[cfg(feature = "backend")]
+pub mod administration;
+#[cfg(feature = "backend")]
 pub mod backend;
 mod compat;
 pub mod error;

@@ -2,6 +2,7 @@
 
 mod history;
 mod leadership;
+mod people;
 mod queue_map;
 mod search;
 mod secrets;
@@ -12,6 +13,10 @@ pub use history::{AsOf, LogEnd};
 pub use leadership::{
     Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection,
     MissingMinute, NOTHING, SectionChart,
+};
+pub use people::{
+    Account, AccountChange, Colleague, InvitationPreview, MemberKind, Roster, RosterMember,
+    SourceStatus,
 };
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
 pub use search::{Hit, Hits, RedactForm, RedactionScope};
@@ -29,6 +34,7 @@ use ledger::actor::{Actor, Name};
 use ledger::command::Expectation;
 use ledger::event::Direction;
 use ledger::id::{ActorId, EvidenceId, QuestionId, Slug, StreamKey};
+use ledger::view::chip::Chips;
 use ledger::view::header::Header;
 use ledger::view::hypothesis::HypothesesPage;
 use ledger::view::matrix::Matrix;
@@ -95,14 +101,26 @@ pub struct Incidents {
 /// One page of the list of incidents.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IncidentPage {
-    /// Holds only this page's rows.
+    /// The user, sources and clock. Holds no rows.
     pub list: Incidents,
-    /// The position of those rows among the ones that pass the filter.
+    pub incidents: Vec<IncidentSummary>,
+    /// The position of `incidents` among the ones that pass the filter.
     pub paging: Paging,
     /// How many incidents the reader may see.
     pub all: usize,
     /// How many of those are open.
     pub open: usize,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct IncidentSummary {
+    pub row: IncidentRow,
+    /// The coordinator's name.
+    pub coordinator: Option<String>,
+    /// When the incident was resolved or closed.
+    pub ended: Option<Micros>,
+    /// The items that the status summary cites.
+    pub chips: Chips,
 }
 
 /// A user that a demo visitor can switch to.

@@ -5,11 +5,13 @@
 
 pub mod account;
 pub mod actions;
+pub mod admin;
 pub mod codec;
 pub mod document;
 pub mod hypotheses;
 pub mod incident;
 pub mod leadership;
+pub mod people;
 pub mod proofs;
 pub mod queue_map;
 pub mod read;

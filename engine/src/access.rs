@@ -8,6 +8,7 @@ use api::error::ApiError;
 use api::records::{Me, SourceCard};
 use evidence::paste::KnownSource;
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::state::State;
 use std::collections::BTreeSet;
@@ -95,7 +96,15 @@ impl Engine {
             .map_err(failed)?
             .ok_or(ApiError::SignIn)?;
         let ledger = self.ledger_at(slug).await?;
-        if upload.ledger == ledger { Ok((ledger, upload.actor)) } else { Err(ApiError::Missing) }
+        if upload.ledger != ledger {
+            return Err(ApiError::Missing);
+        }
+        // A token cannot outlast its issuer's permission to write.
+        let assigned = self.state(&ledger).await?.assigned_roles.get(&upload.actor.id).copied();
+        match assigned {
+            Some(None | Some(Role::Reader)) => Err(ApiError::SignIn),
+            _ => Ok((ledger, upload.actor)),
+        }
     }
 
     /// Every name for an account; only the incident's participants for a guest.

@@ -6,11 +6,11 @@ use crate::zones::zone;
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::error::ApiError;
 use api::records::{
-    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, Incidents, JoinLink,
-    LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd, Me, ParsedPaste, QueueMapPage,
-    QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery, RedactForm, RedactionScope,
-    ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm, TimestampedEntries,
-    UploadToken,
+    ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, IncidentSummary, Incidents,
+    JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd, Me, ParsedPaste,
+    QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission, QueuedQuery, RedactForm,
+    RedactionScope, ResultView, RunForm, RunStarted, SourceCard, TimelineImportForm,
+    TimestampedEntries, UploadToken,
 };
 use async_trait::async_trait;
 use evidence::paste::Pasted;
@@ -56,6 +56,20 @@ impl Backend for Engine {
             now: self.clock.now(),
             demo,
         })
+    }
+
+    async fn summarize_incidents(
+        &self,
+        session: &Session,
+    ) -> Result<Vec<IncidentSummary>, ApiError> {
+        signed_in(session)?;
+        let names = self.auth.names().await.map_err(failed)?;
+        let summaries = self.list_summaries(session).await?;
+        Ok(summaries.iter().map(|summary| summary.to_record(&names)).collect())
+    }
+
+    fn administration(&self) -> Result<&dyn api::administration::Administration, ApiError> {
+        Ok(self)
     }
 
     async fn enter(

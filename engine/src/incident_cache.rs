@@ -51,6 +51,8 @@ pub(super) struct FoldedState {
     pub state: Arc<State>,
     /// Kept outside the state, because each user may see only some ratings.
     pub ratings: Arc<Ratings>,
+    /// The time of each author's last event.
+    pub last_writes: HashMap<ActorId, Micros>,
     /// The hash of the last record.
     pub hash: [u8; 32],
 }
@@ -126,6 +128,7 @@ impl CachedIncident {
             bytes += record.body.as_ref().map_or(0, Vec::len) + 256;
             apply(state, &entry);
             ratings.add(&entry);
+            folded.last_writes.insert(record.actor.clone(), record.at);
             self.tail.push(entry);
         }
         folded.hash = last.hash;

@@ -8,6 +8,7 @@
 //! expect them to come from [`Engine::authorize_read`].
 
 mod access;
+mod administration;
 mod admission;
 pub mod auth;
 mod backend;
@@ -37,6 +38,7 @@ mod redact;
 mod refusal;
 mod responses;
 mod results;
+mod roster;
 mod runs;
 mod search;
 mod selection;

@@ -4,9 +4,10 @@ use super::backend::signed_in;
 use super::refusal::refuse;
 use super::{Engine, failed};
 use crate::auth::AuthError;
+use crate::roster::display_name;
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{ActiveLink, JoinLink};
+use api::records::{ActiveLink, InvitationPreview, JoinLink};
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::Command;
 use ledger::event::Role;
@@ -52,8 +53,7 @@ impl Engine {
         let links = self.auth.list_active_links(&ledger, self.clock.now()).await.map_err(failed)?;
         let names = self.auth.names().await.map_err(failed)?;
         let links = links.into_iter().map(|(link, guests)| {
-            let created_by =
-                names.0.get(&link.made_by).map_or(&link.made_by.0, |name| &name.name).clone();
+            let created_by = display_name(&names, &link.made_by);
             ActiveLink {
                 id: link.link,
                 role: link.role,
@@ -77,6 +77,25 @@ impl Engine {
         } else {
             Err(ApiError::Missing)
         }
+    }
+
+    /// Fails if the link would not admit the caller.
+    pub(super) async fn describe_link(
+        &self,
+        session: &Session,
+        secret: &str,
+    ) -> Result<InvitationPreview, ApiError> {
+        let link = self.require_active_link(secret).await?;
+        if session.account().is_none() {
+            self.check_admits_guests(&link).await?;
+        }
+        let state = self.state(&link.ledger).await?;
+        let names = self.auth.names().await.map_err(failed)?;
+        Ok(InvitationPreview {
+            title: state.incident.as_ref().ok_or(ApiError::Missing)?.title.clone(),
+            role: link.role,
+            invited_by: display_name(&names, &link.made_by),
+        })
     }
 
     /// Creates a guest with the link's role. Returns their session token and the incident.
@@ -119,7 +138,10 @@ impl Engine {
         let link = self.require_active_link(secret).await?;
         let state = self.state(&link.ledger).await?;
         let role = may(&state, actor, Act::ReadIncident)?.role();
-        if link.role != Role::Reader && !state.members.contains_key(&actor.id) {
+        if link.role != Role::Reader
+            && role != Role::Reader
+            && !state.members.contains_key(&actor.id)
+        {
             self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role })
                 .await?;
         }

@@ -1,10 +1,18 @@
 //! A small summary of every incident, so that listing them does not load their states.
 
 use super::{Engine, failed};
+use crate::roster::display_name;
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::id::{AnyId, LedgerId};
+use api::records::IncidentSummary;
+use evidence::time::Micros;
+use ledger::actor::Names;
+use ledger::event::IncidentState;
+use ledger::id::{ActorId, AnyId, LedgerId};
+use ledger::rules::state_since;
 use ledger::state::State;
+use ledger::text::citations;
+use ledger::view::chip::{Chips, chip};
 use ledger::view::row::{IncidentRow, incident_row};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -16,12 +24,24 @@ use store::{LedgerKind, LedgerRow};
 pub(super) struct Summary {
     pub ledger: LedgerId,
     pub row: IncidentRow,
+    coordinator: Option<ActorId>,
+    resolved: Option<Micros>,
+    chips: Chips,
     seq: u64,
     /// The highest ID of each kind.
     last_ids: Vec<AnyId>,
 }
 
 impl Summary {
+    pub fn to_record(&self, names: &Names) -> IncidentSummary {
+        IncidentSummary {
+            row: self.row.clone(),
+            coordinator: self.coordinator.as_ref().map(|id| display_name(names, id)),
+            ended: self.resolved.or(self.row.closed),
+            chips: self.chips.clone(),
+        }
+    }
+
     /// Whether the incident's numbering has reached `id`.
     pub fn may_contain(&self, id: AnyId) -> bool {
         self.last_ids.iter().any(|last| discriminant(last) == discriminant(&id) && id <= *last)
@@ -72,8 +92,12 @@ impl Engine {
     async fn summarize(&self, stored: LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
         let state = self.state(&stored.ledger).await?;
         let Some(row) = incident_row(&stored.slug, &state) else { return Ok(None) };
+        let cited = row.stand.iter().flat_map(|text| citations(&text.0));
         let summary = Arc::new(Summary {
             ledger: stored.ledger.clone(),
+            coordinator: state.incident.as_ref().map(|incident| incident.coordinator.clone()),
+            resolved: state_since(&state).filter(|_| row.state == IncidentState::Resolved),
+            chips: cited.filter_map(|(id, _)| Some((id, chip(&state, id)?))).collect(),
             row,
             seq: state.seq,
             last_ids: find_last_ids(&state),

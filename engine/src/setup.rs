@@ -2,9 +2,8 @@
 
 use crate::auth::{AuthError, NewPerson};
 use crate::refusal::refuse;
-use crate::{Engine, failed, ids, system_ledger};
+use crate::{Engine, failed, ids};
 use api::error::ApiError;
-use ledger::system::SystemEvent;
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 
@@ -43,22 +42,8 @@ impl Engine {
                 "Sign in, or use the link that the server printed last.",
             ));
         }
-        let now = self.clock.now();
-        let created = self
-            .auth
-            .add_person(NewPerson { name, admin: true, agent: false }, password, now)
-            .await;
-        let actor = created.map_err(|error| match error {
-            AuthError::Store(_) | AuthError::Random(_) => failed(error),
-            _ => refuse(ACTION, error.to_string(), "Correct it and try again."),
-        })?;
-        system_ledger::append(
-            self.store.as_ref(),
-            now,
-            &SystemEvent::PersonAdded { actor: actor.clone() },
-        )
-        .await
-        .map_err(failed)?;
-        self.auth.session_for(&actor, now).await.map_err(failed)
+        let new = NewPerson { name, admin: true, agent: false };
+        let actor = self.add_account(new, password, ACTION).await?;
+        self.auth.session_for(&actor, self.clock.now()).await.map_err(failed)
     }
 }

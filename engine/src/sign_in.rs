@@ -17,7 +17,7 @@ impl Engine {
             SignIn::No => Err(refuse(
                 "sign in",
                 "the name or password is incorrect",
-                "Check both. `inquest user add` creates an account.",
+                "Check both. An administrator can reset your password.",
             )),
         }
     }

@@ -103,7 +103,8 @@ impl Engine {
         let TokenScope::Agent { incident, role } = &token.scope else { return Ok(()) };
         let ledger = self.ledger_at(incident).await?;
         let agent = identify_agent(token, role).actor;
-        let join = Command::Join { role: role.into() };
+        let role = may(&*self.state(&ledger).await?, &agent, Act::ReadIncident)?.role();
+        let join = Command::Join { role };
         self.bind(token).execute(&agent, &ledger, &ids::command(), &join).await?;
         let Some(stream) = token.scope.stream() else { return Ok(()) };
         let assigned = Event::StreamOwned { stream: stream.clone(), owner: Some(agent.id) };

@@ -118,6 +118,14 @@ impl People {
         Ok(found.into_iter().map(to_person).collect())
     }
 
+    pub async fn list_disabled(&self) -> Result<Vec<ActorId>, StoreError> {
+        let found = sqlx::query_scalar("select actor_id from people where disabled = 1")
+            .fetch_all(&self.reader)
+            .await
+            .map_err(StoreError::database("list the disabled accounts"))?;
+        Ok(found.into_iter().map(ActorId).collect())
+    }
+
     /// Returns the display names of all accounts, guests and agents.
     pub async fn list_names(&self) -> Result<Names, StoreError> {
         let found: Vec<(String, String, bool, bool)> = sqlx::query_as(

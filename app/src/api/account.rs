@@ -7,7 +7,7 @@ use super::request::{
     set_zone,
 };
 use api::error::ApiError;
-use api::records::ActiveLink;
+use api::records::{ActiveLink, InvitationPreview};
 use ledger::id::Slug;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -51,6 +51,28 @@ pub async fn sign_out() -> Result<(), ApiError> {
 pub async fn account_name() -> Result<Option<String>, ApiError> {
     let (_, session) = request_context().await?;
     Ok(session.account().map(|me| me.name.name.clone()))
+}
+
+/// Signs the account out everywhere else.
+#[server(prefix = "/rpc", endpoint = "change-password")]
+pub async fn change_password(
+    current: String,
+    password: String,
+    confirmation: String,
+) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    if password != confirmation {
+        return Err(invalid("change the password", "the two new passwords differ"));
+    }
+    let cookie = backend.administration()?.change_password(&session, &current, &password).await?;
+    set_session_cookie(&cookie)
+}
+
+/// A POST request, to keep the secret out of access logs.
+#[server(prefix = "/rpc", endpoint = "preview-invitation", output = Text)]
+pub async fn preview_invitation(secret: String) -> Result<InvitationPreview, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.preview_invitation(&session, &secret).await
 }
 
 /// Follows a join link. An account stays signed in; anyone else becomes a guest called `name`.

@@ -36,17 +36,18 @@ pub async fn incident_page(
     #[server(default)] page: usize,
 ) -> Result<IncidentPage, ApiError> {
     const PAGE_SIZE: usize = 20;
-    let mut list = incidents().await?;
-    list.rows.sort_by_key(|(_, row)| row.closed.is_some());
-    let (all, open) = (list.rows.len(), list.rows.partition_point(|(_, row)| row.closed.is_none()));
+    let (backend, session) = super::request::request_context().await?;
+    let list = Incidents { rows: Vec::new(), ..backend.incidents(&session).await? };
+    let mut incidents = backend.summarize_incidents(&session).await?;
+    incidents.sort_by_key(|incident| incident.ended.is_some());
+    let (all, open) = (incidents.len(), incidents.partition_point(|one| one.ended.is_none()));
     let paging = PageRequest::new(page, PAGE_SIZE).locate(if only_open { open } else { all });
-    list.rows = paging.select(list.rows).collect();
-    Ok(IncidentPage { list, paging, all, open })
+    Ok(IncidentPage { list, incidents: paging.select(incidents).collect(), paging, all, open })
 }
 
 /// Loads the user, sources and clock for pages that list no incidents.
 pub(crate) async fn load_site_frame() -> Result<Incidents, ApiError> {
-    Ok(Incidents { rows: Vec::new(), ..incident_page(true, 1).await?.list })
+    Ok(incident_page(true, 1).await?.list)
 }
 
 #[server(name = ReadWarRoom, prefix = "/rpc", endpoint = "war-room", input = GetUrl, output = Text)]

@@ -89,7 +89,7 @@ pub fn PlainTop(
 
 #[component]
 fn List(page: IncidentPage, only_open: Memo<bool>) -> impl IntoView {
-    let IncidentPage { mut list, paging, all, open } = page;
+    let IncidentPage { mut list, paging, all, open, .. } = page;
     provide_clock(list.now);
     let (open_rows, closed_rows): (Vec<_>, Vec<_>) =
         list.rows.drain(..).partition(|(_, row)| row.closed.is_none());

@@ -1,0 +1,79 @@
+//! The operations that manage members, accounts, tokens and sources.
+
+use crate::backend::Session;
+use crate::error::ApiError;
+use crate::records::{
+    Account, AccountChange, Colleague, InvitationPreview, IssuedToken, NewToken, Roster,
+    SourceStatus, TokenInfo,
+};
+use async_trait::async_trait;
+use evidence::time::Micros;
+use ledger::command::CommandResult;
+use ledger::event::Role;
+use ledger::id::{ActorId, CommandId, Slug};
+
+/// Each method authorizes against the session it is given.
+#[async_trait]
+pub trait Administration: Send + Sync {
+    /// Lists an incident's members, now or as of `at`.
+    async fn load_roster(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        at: Option<Micros>,
+    ) -> Result<Roster, ApiError>;
+    /// Adds an account or changes a member's role. `None` removes the member.
+    async fn set_member(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        member: ActorId,
+        role: Option<Role>,
+    ) -> Result<CommandResult, ApiError>;
+    /// Lists the enabled accounts. Empty for a guest.
+    async fn list_colleagues(&self, session: &Session) -> Result<Vec<Colleague>, ApiError>;
+    async fn preview_invitation(
+        &self,
+        session: &Session,
+        secret: &str,
+    ) -> Result<InvitationPreview, ApiError>;
+
+    async fn create_token(&self, session: &Session, new: NewToken)
+    -> Result<IssuedToken, ApiError>;
+    async fn revoke_token(&self, session: &Session, id: &str) -> Result<(), ApiError>;
+    async fn list_personal_tokens(&self, session: &Session) -> Result<Vec<TokenInfo>, ApiError>;
+    /// Ends all of the caller's sessions and returns the cookie value of a new one.
+    async fn change_password(
+        &self,
+        session: &Session,
+        current: &str,
+        new: &str,
+    ) -> Result<String, ApiError>;
+
+    async fn list_accounts(&self, session: &Session) -> Result<Vec<Account>, ApiError>;
+    async fn create_account(
+        &self,
+        session: &Session,
+        name: &str,
+        password: &str,
+        admin: bool,
+    ) -> Result<(), ApiError>;
+    async fn change_account(
+        &self,
+        session: &Session,
+        account: &ActorId,
+        change: AccountChange,
+    ) -> Result<(), ApiError>;
+    /// Also signs the account out everywhere.
+    async fn reset_password(
+        &self,
+        session: &Session,
+        account: &ActorId,
+        password: &str,
+    ) -> Result<(), ApiError>;
+
+    async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError>;
+    /// Repeats the health check of every source that is not busy.
+    async fn check_sources(&self, session: &Session) -> Result<(), ApiError>;
+}

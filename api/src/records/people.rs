@@ -1,0 +1,92 @@
+//! Members of an incident, accounts, and the administrator's view of sources.
+
+use super::{ActiveLink, SourceCard, TokenInfo};
+use evidence::time::Micros;
+use ledger::event::Role;
+use ledger::id::{ActorId, StreamKey};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Roster {
+    /// The coordinator first, then people and agents in order of joining.
+    pub members: Vec<RosterMember>,
+    /// Whether the viewer may change the roster. If not, the lists below are empty.
+    pub can_manage: bool,
+    /// The enabled accounts that are not members.
+    pub candidates: Vec<Colleague>,
+    pub links: Vec<ActiveLink>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RosterMember {
+    pub id: ActorId,
+    pub name: String,
+    pub kind: MemberKind,
+    pub role: Role,
+    /// The key and name of each stream they own.
+    pub streams: Vec<(StreamKey, String)>,
+    /// The time of their last write.
+    pub last_active: Option<Micros>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MemberKind {
+    Person,
+    Guest,
+    /// A program that signs in with a password.
+    AgentAccount,
+    /// An agent with its token, or `None` once that has expired or been revoked.
+    Agent(Option<TokenInfo>),
+}
+
+impl MemberKind {
+    pub fn is_agent(&self) -> bool {
+        matches!(self, Self::AgentAccount | Self::Agent(_))
+    }
+}
+
+/// An account that can be added to an incident.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Colleague {
+    pub id: ActorId,
+    pub name: String,
+}
+
+/// Shown to the holder of an invite link before they join.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct InvitationPreview {
+    pub title: String,
+    pub role: Role,
+    pub invited_by: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Account {
+    pub id: ActorId,
+    pub name: String,
+    pub admin: bool,
+    pub agent: bool,
+    pub disabled: bool,
+    pub created: Micros,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AccountChange {
+    /// Also revokes the account's sessions, tokens and invite links.
+    Disable,
+    Enable,
+    /// Grants administrator rights.
+    Promote,
+    Demote,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SourceStatus {
+    pub card: SourceCard,
+    /// Without credentials. Empty for a recording.
+    pub url: String,
+    /// The number of running and queued queries of all incidents.
+    pub pending_queries: usize,
+}

@@ -1,0 +1,50 @@
+//! Endpoints for administrators.
+
+use super::codec::Text;
+#[cfg(feature = "ssr")]
+use super::request::request_context;
+use api::error::ApiError;
+use api::records::{Account, AccountChange, SourceStatus};
+use ledger::id::ActorId;
+use leptos::prelude::*;
+use server_fn::codec::GetUrl;
+
+#[server(prefix = "/rpc", endpoint = "accounts", input = GetUrl, output = Text)]
+pub async fn list_accounts() -> Result<Vec<Account>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.list_accounts(&session).await
+}
+
+#[server(prefix = "/rpc", endpoint = "create-account")]
+pub async fn create_account(
+    name: String,
+    password: String,
+    #[server(default)] admin: bool,
+) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.create_account(&session, &name, &password, admin).await
+}
+
+#[server(prefix = "/rpc", endpoint = "change-account")]
+pub async fn change_account(account: ActorId, change: AccountChange) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.change_account(&session, &account, change).await
+}
+
+#[server(prefix = "/rpc", endpoint = "reset-password")]
+pub async fn reset_password(account: ActorId, password: String) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.reset_password(&session, &account, &password).await
+}
+
+#[server(prefix = "/rpc", endpoint = "source-statuses", input = GetUrl, output = Text)]
+pub async fn list_source_statuses() -> Result<Vec<SourceStatus>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.list_source_statuses(&session).await
+}
+
+#[server(prefix = "/rpc", endpoint = "check-sources")]
+pub async fn check_sources() -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.check_sources(&session).await
+}

@@ -1,0 +1,151 @@
+//! Members of an incident, and their API tokens.
+
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
+
+use super::codec::Text;
+#[cfg(feature = "ssr")]
+use super::request::{execute, invalid, non_blank, request_context};
+use api::error::ApiError;
+#[cfg(feature = "ssr")]
+use api::records::{AgentRole, NewToken, TokenScope};
+use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
+use evidence::time::Micros;
+use ledger::command::CommandResult;
+use ledger::event::Role;
+use ledger::id::{ActorId, CommandId, Slug};
+use leptos::prelude::*;
+use server_fn::codec::GetUrl;
+
+#[server(prefix = "/rpc", endpoint = "people", input = GetUrl, output = Text)]
+pub async fn read_people(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<Roster>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let frame = backend.enter(&session, &slug, at).await?.frame;
+    Ok(Page { frame, view: backend.administration()?.load_roster(&session, &slug, at).await? })
+}
+
+#[server(prefix = "/rpc", endpoint = "colleagues", input = GetUrl, output = Text)]
+pub async fn list_colleagues() -> Result<Vec<Colleague>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.list_colleagues(&session).await
+}
+
+/// Opens an incident and adds `members` as investigators.
+#[server(prefix = "/rpc", endpoint = "create-incident")]
+pub async fn create_incident(
+    command_id: CommandId,
+    title: String,
+    severity: u8,
+    onset: String,
+    description: String,
+    labels: String,
+    #[server(default)] sources: Vec<String>,
+    #[server(default)] usual: Vec<String>,
+    #[server(default)] streams: String,
+    #[server(default)] solo: Option<String>,
+    #[server(default)] members: Vec<ActorId>,
+) -> Result<Slug, ApiError> {
+    let known = list_colleagues().await?;
+    if !members.iter().all(|member| known.iter().any(|account| account.id == *member)) {
+        return Err(invalid("create the incident", "a selected account is unknown or disabled"));
+    }
+    let id = command_id.clone();
+    let slug = super::write::open_incident(
+        id,
+        title,
+        severity,
+        onset,
+        description,
+        labels,
+        sources,
+        usual,
+        streams,
+        solo,
+    )
+    .await?;
+    for (index, member) in members.into_iter().enumerate() {
+        let id = CommandId(format!("{:.70}-m{index}", command_id.0));
+        set_role(slug.clone(), id, member, Role::Investigator).await?;
+    }
+    Ok(slug)
+}
+
+/// Adds an account to the incident, or changes a member's role.
+#[server(prefix = "/rpc", endpoint = "set-role")]
+pub async fn set_role(
+    slug: Slug,
+    command_id: CommandId,
+    member: ActorId,
+    role: Role,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.set_member(&session, &slug, command_id, member, Some(role)).await
+}
+
+#[server(prefix = "/rpc", endpoint = "remove-member")]
+pub async fn remove_member(
+    slug: Slug,
+    command_id: CommandId,
+    member: ActorId,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.set_member(&session, &slug, command_id, member, None).await
+}
+
+/// Makes `to` the coordinator. An empty `streams_to` leaves their streams unassigned.
+#[server(prefix = "/rpc", endpoint = "transfer-command")]
+pub async fn transfer_command(
+    slug: Slug,
+    command_id: CommandId,
+    to: ActorId,
+    #[server(default)] streams_to: String,
+) -> Result<CommandResult, ApiError> {
+    let streams_to = non_blank(streams_to).map(ActorId);
+    execute(slug, command_id, ledger::command::Command::TransferCommand { to, streams_to }).await
+}
+
+/// Creates an agent's token. `role` is `coordinator`, `reader` or `stream:KEY`.
+#[server(prefix = "/rpc", endpoint = "connect-agent")]
+pub async fn connect_agent(
+    slug: Slug,
+    name: String,
+    role: String,
+    hours: u32,
+    query_budget: u32,
+) -> Result<IssuedToken, ApiError> {
+    let (backend, session) = request_context().await?;
+    let role = match (role.as_str(), role.strip_prefix("stream:")) {
+        (_, Some(key)) => AgentRole::Investigator { stream: key.into() },
+        ("coordinator", _) => AgentRole::Coordinator,
+        ("reader", _) => AgentRole::Reader,
+        _ => return Err(invalid("create the token", &format!("\"{role}\" is not a role"))),
+    };
+    let scope = TokenScope::Agent { incident: slug, role };
+    let new = NewToken { name, scope, hours, query_budget };
+    backend.administration()?.create_token(&session, new).await
+}
+
+#[server(prefix = "/rpc", endpoint = "create-personal-token")]
+pub async fn create_personal_token(
+    name: String,
+    hours: u32,
+    query_budget: u32,
+) -> Result<IssuedToken, ApiError> {
+    let (backend, session) = request_context().await?;
+    let new = NewToken { name, scope: TokenScope::Personal, hours, query_budget };
+    backend.administration()?.create_token(&session, new).await
+}
+
+#[server(prefix = "/rpc", endpoint = "personal-tokens", input = GetUrl, output = Text)]
+pub async fn list_personal_tokens() -> Result<Vec<TokenInfo>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.list_personal_tokens(&session).await
+}
+
+#[server(prefix = "/rpc", endpoint = "revoke-token")]
+pub async fn revoke_token(id: String) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.administration()?.revoke_token(&session, &id).await
+}

@@ -1,0 +1,217 @@
+//! Implements [`Administration`].
+
+use crate::auth::{NewPerson, SignIn};
+use crate::backend::signed_in;
+use crate::refusal::refuse;
+use crate::{Engine, failed, system_ledger};
+use api::administration::Administration;
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{
+    Account, AccountChange, Colleague, InvitationPreview, IssuedToken, NewToken, Roster,
+    SourceStatus, TokenInfo, TokenScope,
+};
+use async_trait::async_trait;
+use evidence::time::Micros;
+use futures::future::join_all;
+use ledger::command::CommandResult;
+use ledger::event::Role;
+use ledger::id::{ActorId, CommandId, Slug};
+use ledger::may::{Act, may};
+use ledger::state::State;
+use ledger::system::SystemEvent;
+
+#[async_trait]
+impl Administration for Engine {
+    async fn load_roster(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        at: Option<Micros>,
+    ) -> Result<Roster, ApiError> {
+        self.build_roster(session, slug, at).await
+    }
+
+    async fn set_member(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        member: ActorId,
+        role: Option<Role>,
+    ) -> Result<CommandResult, ApiError> {
+        self.assign_role(session, slug, &command_id, member, role).await
+    }
+
+    async fn list_colleagues(&self, session: &Session) -> Result<Vec<Colleague>, ApiError> {
+        signed_in(session)?;
+        if session.account().is_none() {
+            return Ok(Vec::new());
+        }
+        let enabled = self.load_accounts().await?.into_iter().filter(|account| !account.disabled);
+        Ok(enabled.map(|Account { id, name, .. }| Colleague { id, name }).collect())
+    }
+
+    async fn preview_invitation(
+        &self,
+        session: &Session,
+        secret: &str,
+    ) -> Result<InvitationPreview, ApiError> {
+        self.describe_link(session, secret).await
+    }
+
+    async fn create_token(
+        &self,
+        session: &Session,
+        new: NewToken,
+    ) -> Result<IssuedToken, ApiError> {
+        Engine::create_token(self, session, new).await
+    }
+
+    async fn revoke_token(&self, session: &Session, id: &str) -> Result<(), ApiError> {
+        Engine::revoke_token(self, session, id).await
+    }
+
+    async fn list_personal_tokens(&self, session: &Session) -> Result<Vec<TokenInfo>, ApiError> {
+        let me = self.require_account(session, "open the account settings")?;
+        let mut tokens = self.list_tokens().await?;
+        tokens.retain(|token| token.scope == TokenScope::Personal && token.actor == me.actor.id);
+        Ok(tokens)
+    }
+
+    async fn change_password(
+        &self,
+        session: &Session,
+        current: &str,
+        new: &str,
+    ) -> Result<String, ApiError> {
+        let operation = "change the password";
+        let (me, now) = (self.require_account(session, operation)?, self.clock.now());
+        // Signing in applies the same delay to repeated guesses as the sign-in page does.
+        let attempt = self.auth.sign_in(&me.name.name, current, now).await.map_err(failed)?;
+        if matches!(attempt, SignIn::No) {
+            return Err(refuse(operation, "the current password is incorrect", "Enter it again."));
+        }
+        let changed = self.auth.set_password(&me.actor.id, new).await;
+        changed.map_err(|error| error.into_api_error(operation))?;
+        self.auth.session_for(&me.actor.id, now).await.map_err(failed)
+    }
+
+    async fn list_accounts(&self, session: &Session) -> Result<Vec<Account>, ApiError> {
+        self.require_admin(session)?;
+        self.load_accounts().await
+    }
+
+    async fn create_account(
+        &self,
+        session: &Session,
+        name: &str,
+        password: &str,
+        admin: bool,
+    ) -> Result<(), ApiError> {
+        self.require_admin(session)?;
+        let new = NewPerson { name, admin, agent: false };
+        self.add_account(new, password, "create the account").await.map(drop)
+    }
+
+    async fn change_account(
+        &self,
+        session: &Session,
+        account: &ActorId,
+        change: AccountChange,
+    ) -> Result<(), ApiError> {
+        self.authorize_account_change(session, account).await?;
+        let people = &self.auth.people;
+        let changed = match change {
+            AccountChange::Disable => people.disable(account).await,
+            AccountChange::Enable => people.enable(account).await,
+            AccountChange::Promote => people.set_admin(account, true).await,
+            AccountChange::Demote => people.set_admin(account, false).await,
+        };
+        changed.map_err(failed)
+    }
+
+    async fn reset_password(
+        &self,
+        session: &Session,
+        account: &ActorId,
+        password: &str,
+    ) -> Result<(), ApiError> {
+        self.authorize_account_change(session, account).await?;
+        let changed = self.auth.set_password(account, password).await;
+        changed.map_err(|error| error.into_api_error("reset the password"))
+    }
+
+    async fn list_source_statuses(&self, session: &Session) -> Result<Vec<SourceStatus>, ApiError> {
+        self.require_admin(session)?;
+        let statuses = self.list_sources(None).into_iter().map(|card| {
+            Ok(SourceStatus {
+                url: self.find_source(&card.name)?.address,
+                pending_queries: self.sources.list_queue(&card.name).len(),
+                card,
+            })
+        });
+        statuses.collect()
+    }
+
+    async fn check_sources(&self, session: &Session) -> Result<(), ApiError> {
+        self.require_admin(session)?;
+        let cards = self.sources.cards();
+        join_all(cards.iter().map(|card| self.sources.probe(&card.name))).await;
+        Ok(())
+    }
+}
+
+impl Engine {
+    /// Creates an account and records that in the system ledger.
+    pub(crate) async fn add_account(
+        &self,
+        new: NewPerson<'_>,
+        password: &str,
+        operation: &str,
+    ) -> Result<ActorId, ApiError> {
+        let now = self.clock.now();
+        let added = self.auth.add_person(new, password, now).await;
+        let actor = added.map_err(|error| error.into_api_error(operation))?;
+        let event = SystemEvent::PersonAdded { actor: actor.clone() };
+        system_ledger::append(self.store.as_ref(), now, &event).await.map_err(failed)?;
+        Ok(actor)
+    }
+
+    async fn load_accounts(&self) -> Result<Vec<Account>, ApiError> {
+        let disabled = self.auth.people.list_disabled().await.map_err(failed)?;
+        let people = self.auth.people.list_people().await.map_err(failed)?;
+        let accounts = people.into_iter().map(|person| Account {
+            disabled: disabled.contains(&person.actor),
+            id: person.actor,
+            name: person.name,
+            admin: person.admin,
+            agent: person.agent,
+            created: person.created_at,
+        });
+        Ok(accounts.collect())
+    }
+
+    fn require_admin(&self, session: &Session) -> Result<(), ApiError> {
+        may(&State::default(), &signed_in(session)?.actor, Act::RunHouse)?;
+        self.reject_token("administer the server")
+    }
+
+    /// Excludes the administrator's own account, so that the last one cannot lock everybody out.
+    async fn authorize_account_change(
+        &self,
+        session: &Session,
+        account: &ActorId,
+    ) -> Result<(), ApiError> {
+        self.require_admin(session)?;
+        if signed_in(session)?.actor.id == *account {
+            return Err(refuse(
+                "change the account",
+                "it is your own",
+                "Ask another administrator.",
+            ));
+        }
+        let found = self.auth.people.find_person(account).await.map_err(failed)?;
+        found.map(drop).ok_or(ApiError::Missing)
+    }
+}

@@ -1,0 +1,121 @@
+//! Lists and changes an incident's members, together with their credentials.
+
+use crate::backend::signed_in;
+use crate::refusal::refuse;
+use crate::{Engine, failed};
+use api::administration::Administration;
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{MemberKind, Roster, RosterMember, TokenInfo};
+use evidence::time::Micros;
+use ledger::actor::Names;
+use ledger::command::{Command, CommandResult};
+use ledger::event::Role;
+use ledger::id::{ActorId, CommandId, Slug};
+use ledger::may::{Act, may};
+use ledger::state::{Member, State};
+use std::sync::Arc;
+
+impl Engine {
+    pub(crate) async fn build_roster(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        at: Option<Micros>,
+    ) -> Result<Roster, ApiError> {
+        let (ledger, current, names) = self.authorize_read(session, slug).await?;
+        let state = match at {
+            Some(at) => Arc::new(self.state_as_of(&ledger, at).await?),
+            None => current,
+        };
+        let mut members = list_members(&state, &names, &self.list_tokens().await?);
+        let last_writes = self.load_incident(&ledger).await?.lock().await.last_writes.clone();
+        for member in &mut members {
+            member.last_active = last_writes.get(&member.id).copied().filter(|at| *at <= state.at);
+        }
+        let actor = &signed_in(session)?.actor;
+        let can_manage = at.is_none() && may(&state, actor, Act::MakeLink).is_ok();
+        let mut roster = Roster { members, can_manage, candidates: Vec::new(), links: Vec::new() };
+        if can_manage {
+            roster.links = self.list_links(session, slug).await?;
+            roster.candidates = self.list_colleagues(session).await?;
+            roster.candidates.retain(|account| !state.members.contains_key(&account.id));
+        }
+        Ok(roster)
+    }
+
+    pub(crate) async fn assign_role(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        member: ActorId,
+        role: Option<Role>,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        let command = Command::SetMember { member: member.clone(), role };
+        may(&state, actor, Act::Write(&command))?;
+        if role.is_some()
+            && !state.members.contains_key(&member)
+            && !self.list_colleagues(session).await?.iter().any(|account| account.id == member)
+        {
+            let hint = "Choose another account, or create an invite link.";
+            return Err(refuse("add the member", "the account is unknown or disabled", hint));
+        }
+        let result = self.execute(actor, &ledger, command_id, &command).await?.made;
+        if self.state(&ledger).await?.assigned_roles.get(&member) == Some(&None) {
+            self.revoke_credentials(session, slug, &member).await?;
+        }
+        Ok(result)
+    }
+
+    /// Revokes the tokens of the agents that a removed member connected, whose secrets they know.
+    /// A guest or an agent also loses their own credentials.
+    async fn revoke_credentials(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        member: &ActorId,
+    ) -> Result<(), ApiError> {
+        if self.auth.people.find_person(member).await.map_err(failed)?.is_none() {
+            return self.auth.people.revoke_visitor(member).await.map_err(failed);
+        }
+        for token in self.list_tokens().await? {
+            if token.created_by == *member && token.scope.incident() == Some(slug) {
+                self.revoke_token(session, &token.id).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Falls back on the ID of an actor who has no name on this server.
+pub(crate) fn display_name(names: &Names, actor: &ActorId) -> String {
+    names.0.get(actor).map_or(&actor.0, |name| &name.name).clone()
+}
+
+fn list_members(state: &State, names: &Names, tokens: &[TokenInfo]) -> Vec<RosterMember> {
+    let is_agent = |id: &ActorId| names.0.get(id).is_some_and(|name| name.agent);
+    let mut members: Vec<(&ActorId, &Member)> = state.members.iter().collect();
+    members
+        .sort_by_key(|(id, member)| (member.role != Role::Coordinator, is_agent(id), member.since));
+    let rows = members.into_iter().map(|(id, member)| {
+        let kind = match (is_agent(id), member.by_link) {
+            (false, false) => MemberKind::Person,
+            (false, true) => MemberKind::Guest,
+            (true, false) => MemberKind::AgentAccount,
+            (true, true) => MemberKind::Agent(tokens.iter().find(|one| one.actor == *id).cloned()),
+        };
+        let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(id));
+        RosterMember {
+            id: id.clone(),
+            name: display_name(names, id),
+            kind,
+            role: member.role,
+            streams: owned.map(|stream| (stream.key.clone(), stream.name.clone())).collect(),
+            last_active: None,
+        }
+    });
+    rows.collect()
+}
