@@ -288,7 +288,7 @@ mod tests {
         let (before, after) = compare(&all[..1], &all[1..]);
         assert_eq!(
             describe_change(&before, &after),
-            r#"no series has a number in both windows; no number after: `{pod="kafka-0"}`; no number before: `{pod="kafka-1"}`"#
+            r#"no series has data in both windows; no data after: `{pod="kafka-0"}`; no data before: `{pod="kafka-1"}`"#
         );
     }
 

@@ -25,9 +25,9 @@ pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
 pub use effect::{
     SeriesChange, Unmeasured, Verdict, compare_series, describe_change, describe_effect,
-    effect_title, verdict_of,
+    effect_title, format_measured, verdict_of,
 };
-pub(crate) use effect::{latest_possible_time, stated_afterwards};
+pub(crate) use effect::{latest_possible_time, measured_verdict, stated_afterwards};
 pub use feed::{Feed, feeds};
 pub use kafka::{shows_kafka_views, uses_kafka};
 pub use leading::{leading_hypothesis, passed_tests, root_cause};

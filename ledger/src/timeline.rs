@@ -3,11 +3,13 @@
 //! The browser, the server and exports share this pure code. Nearby items are clustered, so the
 //! size of a drawing is bounded even with thousands of entries.
 
+mod category;
 mod draw;
 mod lane;
 mod layout;
 
-pub use draw::{LEGEND, Links, lane_width, svg};
+pub use category::Category;
+pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use layout::{Lane, Layout, Mark, Tick, layout};
 
 use crate::actor::Names;
@@ -15,6 +17,7 @@ use crate::event::{MomentKind, Occurred, Precision};
 use crate::id::AnyId;
 use crate::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
+pub use lane::is_from_stream;
 use lane::{LaneInput, lane_of, stream_of};
 use serde::{Deserialize, Serialize};
 
@@ -83,10 +86,11 @@ pub enum Axis {
 #[serde(rename_all = "snake_case")]
 pub enum Lanes {
     /// By stream; changes and alerts get their own lanes.
-    #[default]
     Stream,
     /// By the broker named in the text or, failing that, in the original author field.
     Broker,
+    /// By [`Category`].
+    #[default]
     Kind,
     /// By the person who recorded the item.
     Person,
@@ -158,6 +162,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             recorded: stamp.at,
             kind,
             lane: lane(&LaneInput {
+                id: moment.id.into(),
                 kind,
                 by: &stamp.by,
                 text,
@@ -194,6 +199,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             recorded: corrected.unwrap_or(&done.recorded).at,
             kind: Kind::Action,
             lane: lane(&LaneInput {
+                id: action.id.into(),
                 kind: Kind::Action,
                 by: &done.recorded.by,
                 text: &action.text,
@@ -219,6 +225,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
         recorded: retraction.stamp.at,
         kind: Kind::Retraction,
         lane: lane(&LaneInput {
+            id: retraction.id.into(),
             kind: Kind::Retraction,
             by: &retraction.stamp.by,
             text: &retraction.why,
@@ -226,7 +233,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             stream: retraction_stream(retraction),
             cites: &[],
         }),
-        text: format!("{} withdrawn, because: {}", retraction.claim, retraction.why),
+        text: format!("{} retracted: {}", retraction.claim, retraction.why),
         fallen: false,
         said: Revision::Once,
     });

@@ -5,6 +5,7 @@
 //! same views from the same folded state.
 
 pub mod action;
+pub mod action_list;
 pub mod changes;
 pub mod chat;
 pub mod chip;
@@ -16,6 +17,7 @@ pub mod finding;
 pub mod follow_up;
 pub mod header;
 pub mod hypothesis;
+pub mod hypothesis_board;
 pub mod item;
 pub mod matrix;
 pub mod moment;
@@ -29,6 +31,7 @@ pub mod room;
 pub mod row;
 pub mod stream;
 pub mod timeline;
+pub mod timeline_list;
 pub mod workspace;
 
 pub use context::describe_result;

@@ -24,7 +24,7 @@ use sources::config::SourceConfig;
 use sources::recording::{Recording, RecordingError};
 use std::sync::{Arc, OnceLock};
 use store::blobs::BlobIdentity;
-use store::{Appended, LedgerKind};
+use store::{Appended, LedgerKind, Ledgers};
 
 /// Entries with the same timestamp are replayed in this order.
 const SCRIPTS: [Script; 6] = [
@@ -182,6 +182,18 @@ pub fn told() -> Result<Told, DemoError> {
     // A replay sends no queries, so the clock is unused.
     let sources = Sources::new(&sources_of(&recording), Clock::fixed(Micros(0)))?;
     Ok(replay::replay(&ledger(), entries, &recording, &sources)?)
+}
+
+/// Returns a clock that continues from the end of the story, or from the latest stored event.
+pub(crate) async fn clock(store: &dyn Ledgers) -> Result<Clock, DemoError> {
+    let mut latest = Micros(0);
+    for script in SCRIPTS {
+        latest = parse_script(script)?.iter().map(|entry| entry.at).fold(latest, Micros::max);
+    }
+    for row in store.list_ledgers().await? {
+        latest = latest.max(store.head(&row.ledger).await?.at);
+    }
+    Ok(Clock::starting_at(latest.plus_secs(1)))
 }
 
 /// Creates the demo users and incident if they are missing.

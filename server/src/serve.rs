@@ -88,7 +88,14 @@ pub(crate) async fn run_with_default_config(
         .local_addr()
         .map_err(|source| ServeError::Listen { address: options.listen, source })?;
 
-    let clock = Clock::system();
+    // Real sources need the real time.
+    let clock = if options.demo && config.sources.is_empty() {
+        crate::demo::clock(store.as_ref())
+            .await
+            .map_err(|error| ServeError::Demo(error.to_string()))?
+    } else {
+        Clock::system()
+    };
     let bodies: Arc<dyn BlobStore> = Arc::new(FileBlobStore::new(folder.bodies()));
     let mut sources = config.sources.clone();
     if options.demo {

@@ -5,23 +5,34 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// The system clock, or a manual one for tests and the demo.
+/// The system clock, a shifted one for the demo, or a manual one for tests.
 #[derive(Clone, Debug)]
-pub struct Clock(Option<Arc<AtomicI64>>);
+pub struct Clock(Mode);
+
+#[derive(Clone, Debug)]
+enum Mode {
+    Running { offset_us: i64 },
+    Fixed(Arc<AtomicI64>),
+}
 
 impl Clock {
     pub fn system() -> Self {
-        Self(None)
+        Self(Mode::Running { offset_us: 0 })
+    }
+
+    /// A clock that reads `at` now and runs at normal speed.
+    pub fn starting_at(at: Micros) -> Self {
+        Self(Mode::Running { offset_us: at.0.saturating_sub(system_now()) })
     }
 
     /// A clock that changes only through [`Clock::set`].
     pub fn fixed(at: Micros) -> Self {
-        Self(Some(Arc::new(AtomicI64::new(at.0))))
+        Self(Mode::Fixed(Arc::new(AtomicI64::new(at.0))))
     }
 
-    /// Has no effect on the system clock.
+    /// Has no effect on a running clock.
     pub fn set(&self, at: Micros) {
-        if let Some(fixed) = &self.0 {
+        if let Mode::Fixed(fixed) = &self.0 {
             fixed.store(at.0, Ordering::SeqCst);
         }
     }
@@ -29,8 +40,8 @@ impl Clock {
     /// Times before the Unix epoch are clamped to it.
     pub fn now(&self) -> Micros {
         match &self.0 {
-            Some(fixed) => Micros(fixed.load(Ordering::SeqCst)),
-            None => Micros(system_now()),
+            Mode::Fixed(fixed) => Micros(fixed.load(Ordering::SeqCst)),
+            Mode::Running { offset_us } => Micros(system_now().saturating_add(*offset_us)),
         }
     }
 }

@@ -55,7 +55,7 @@ impl Occurred {
                 )
             }
             Some(until) => format_time_range(&format_time(self.at), &format_time(until)),
-            None if self.open => format!("since {}, not ended", format_time(self.at)),
+            None if self.open => format!("since {}, ongoing", format_time(self.at)),
             None => format_time(self.at),
         }
     }
@@ -247,7 +247,7 @@ mod tests {
             Occurred { precision: Precision::Between, ..until(600) }.short(),
             "between 10 Sep 14:10 and 14:20"
         );
-        assert_eq!(Occurred { open: true, ..point }.short(), "since 10 Sep 14:10, not ended");
+        assert_eq!(Occurred { open: true, ..point }.short(), "since 10 Sep 14:10, ongoing");
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use crate::event::{Direction, Measurement};
 use crate::state::Action;
+use evidence::number::format_rounded;
 use evidence::reduce::MIN_POINTS;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -44,14 +45,12 @@ impl Verdict {
             Self::None => "no effect",
             Self::Worse => "worse",
             Self::Mixed => "mixed",
-            Self::Incomplete => "incomplete, not every series could be compared",
-            Self::StatedAfterwards => "measured, expectation stated afterwards",
-            Self::Unmeasured(Unmeasured::NoExpectation) => "unmeasured, no expectation before",
-            Self::Unmeasured(Unmeasured::NotCompared) => {
-                "unmeasured, the windows were not compared yet"
-            }
-            Self::Unmeasured(Unmeasured::NoNumbers) => "unmeasured, no numbers in both windows",
-            Self::Unmeasured(Unmeasured::TooFewPoints) => "measured, too few points to tell",
+            Self::Incomplete => "some series could not be compared",
+            Self::StatedAfterwards => "measured with a metric chosen afterwards",
+            Self::Unmeasured(Unmeasured::NoExpectation) => "effect not measured",
+            Self::Unmeasured(Unmeasured::NotCompared) => "effect not measured yet",
+            Self::Unmeasured(Unmeasured::NoNumbers) => "no data to compare",
+            Self::Unmeasured(Unmeasured::TooFewPoints) => "not enough data",
         }
     }
 }
@@ -62,6 +61,10 @@ pub fn describe_effect(action: &Action) -> String {
     match (verdict_of(action), &action.measured) {
         (Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)), Some((_, before, after))) => {
             describe_change(before, after)
+        }
+        (Some(Verdict::StatedAfterwards), _) => {
+            let verdict = measured_verdict(action).map_or("measured", Verdict::label);
+            format!("{verdict} (metric chosen afterwards)")
         }
         (verdict, _) => verdict.map_or("not done", Verdict::label).to_owned(),
     }
@@ -88,6 +91,13 @@ pub fn effect_title(text: &str, effect: &str) -> String {
 /// | series moved only as expected | `Improved` |
 /// | no series moved beyond its noise | `None` |
 pub fn verdict_of(action: &Action) -> Option<Verdict> {
+    let verdict = measured_verdict(action)?;
+    let is_late = stated_afterwards(action) && !matches!(verdict, Verdict::Unmeasured(_));
+    Some(if is_late { Verdict::StatedAfterwards } else { verdict })
+}
+
+/// Like [`verdict_of`], regardless of when the metric was chosen.
+pub(crate) fn measured_verdict(action: &Action) -> Option<Verdict> {
     action.done.as_ref()?;
     let Some((_, effect)) = &action.expects else {
         return Some(Verdict::Unmeasured(Unmeasured::NoExpectation));
@@ -108,7 +118,6 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
         _ if !changes.iter().any(SeriesChange::has_enough_points) => {
             Verdict::Unmeasured(Unmeasured::TooFewPoints)
         }
-        _ if stated_afterwards(action) => Verdict::StatedAfterwards,
         (true, true) => Verdict::Mixed,
         (false, true) => Verdict::Worse,
         _ if !is_complete => Verdict::Incomplete,
@@ -167,7 +176,7 @@ impl SeriesChange<'_> {
         let within = match (range(self.before), range(self.after)) {
             (Some((low, high)), Some((after_low, after_high))) => {
                 format!(
-                    " (95 %: {} to {})",
+                    " (95% CI {} to {})",
                     format_signed(after_low - high),
                     format_signed(after_high - low)
                 )
@@ -184,27 +193,28 @@ impl SeriesChange<'_> {
         if self.has_enough_points() {
             return String::new();
         }
-        format!(
-            " (too few points to tell it from noise: {} before, {} after)",
-            self.before.points, self.after.points
-        )
+        format!(" (few samples: {} before, {} after)", self.before.points, self.after.points)
     }
 
-    /// For example, `rose from 11870 to 33100, +21200, 2.79 times`.
+    /// For example, `rose from 11,870 to 33,100, +21,200, 2.79×`.
     fn describe(&self) -> String {
         if self.before.median == self.after.median && !self.has_enough_points() {
-            return format!("stayed at {}{}", self.after.median, self.sample_size_caveat());
+            return format!(
+                "stayed at {}{}",
+                format_measured(&self.after.median),
+                self.sample_size_caveat()
+            );
         }
         let verb = match self.beyond {
             Some(Direction::Up) => "rose",
             Some(Direction::Down) => "fell",
-            None if self.has_enough_points() => "stayed within its noise,",
+            None if self.has_enough_points() => "stayed in its normal range,",
             None => "went",
         };
         format!(
             "{verb} from {} to {}, {}",
-            self.before.median,
-            self.after.median,
+            format_measured(&self.before.median),
+            format_measured(&self.after.median),
             self.difference()
         )
     }
@@ -259,7 +269,7 @@ fn only_in<'a>(item: &'a Measurement, other: &Measurement) -> Vec<&'a str> {
 const MAX_LISTED_SERIES: usize = 5;
 
 /// Describes the change in note markup, such as
-/// `the median rose from 11870 to 33100, +21200, 2.79 times`. Also lists series that could not be
+/// `the median rose from 11,870 to 33,100, +21,200, 2.79×`. Also lists series that could not be
 /// compared.
 pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
     let changes = compare_series(before, after);
@@ -279,18 +289,15 @@ pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
     let mut parts = match (comparable.len(), beyond) {
         (0, _) if sparse.is_empty() => {
             match (parse_finite(&before.median), parse_finite(&after.median)) {
-                (Some(_), None) => vec!["there are numbers before and none after".to_owned()],
-                (None, Some(_)) => vec!["there are numbers after and none before".to_owned()],
-                _ => vec!["no series has a number in both windows".to_owned()],
+                (Some(_), None) => vec!["no data after the action".to_owned()],
+                (None, Some(_)) => vec!["no data before the action".to_owned()],
+                _ => vec!["no series has data in both windows".to_owned()],
             }
         }
         (0, _) => Vec::new(),
-        (all, 0) => vec![format!(
-            "none of {all} series moved beyond its noise: {}",
-            describe_all(&comparable)
-        )],
+        (all, 0) => vec![format!("none of {all} series changed: {}", describe_all(&comparable))],
         (all, changed) => vec![format!(
-            "{changed} of {all} series moved beyond their noise: {}",
+            "{changed} of {all} series changed: {}",
             describe_all(comparable.get(..changed).unwrap_or(&comparable))
         )],
     };
@@ -299,8 +306,8 @@ pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
         (!names.is_empty())
             .then(|| format!("{text}: {}", join_truncated(names.into_iter().map(quote_name))))
     };
-    parts.extend(named("no number after", only_in(before, after)));
-    parts.extend(named("no number before", only_in(after, before)));
+    parts.extend(named("no data after", only_in(before, after)));
+    parts.extend(named("no data before", only_in(after, before)));
     parts.join("; ")
 }
 
@@ -320,16 +327,21 @@ fn value_range(measured: &Measurement) -> Option<(f64, f64)> {
     parse_finite(&measured.low).zip(parse_finite(&measured.high)).filter(|_| measured.points > 0)
 }
 
+/// Rounds a stored statistic for display.
+pub fn format_measured(value: &str) -> String {
+    parse_finite(value).map_or_else(|| value.to_owned(), format_rounded)
+}
+
 fn parse_finite(text: &str) -> Option<f64> {
     text.parse().ok().filter(|value: &f64| value.is_finite())
 }
 
-/// Formats as `, 2.93 times`, or below a factor of two as a percentage: `, -81.8 %`.
+/// Formats as `, 2.93×`, or below a factor of two as a percentage: `, -81.8%`.
 fn format_ratio(ratio: f64) -> String {
     if ratio >= 2.0 {
-        format!(", {} times", format_significant(ratio))
+        format!(", {}×", format_significant(ratio))
     } else {
-        format!(", {} %", format_signed(100.0 * (ratio - 1.0)))
+        format!(", {}%", format_signed(100.0 * (ratio - 1.0)))
     }
 }
 
@@ -352,7 +364,7 @@ fn format_significant(value: f64) -> String {
         }
         Err(_) => {
             let unit = 10_f64.powi(exponent - 2);
-            format!("{:.0}", (value / unit).round() * unit)
+            format_rounded((value / unit).round() * unit)
         }
     }
 }
@@ -390,7 +402,7 @@ mod tests {
         let after = measured(["32600", "33100", "36300"], Some(["32600", "36300"]));
         assert_eq!(
             describe_change(&before, &after),
-            "the median rose from 11870 to 33100, +21200 (95 %: +20400 to +24900), 2.79 times"
+            "the median rose from 11,870 to 33,100, +21,200 (95% CI +20,400 to +24,900), 2.79×"
         );
     }
 
@@ -402,11 +414,11 @@ mod tests {
         );
         assert_eq!(
             describe_change(&measured([""; 3], None), &measured([""; 3], None)),
-            "no series has a number in both windows"
+            "no series has data in both windows"
         );
         assert_eq!(
             describe_change(&measured(["3"; 3], None), &measured([""; 3], None)),
-            "there are numbers before and none after"
+            "no data after the action"
         );
     }
 
@@ -423,15 +435,14 @@ mod tests {
         let after = measured(["11565", "11750", "11920"], Some(["11650", "11850"]));
         assert_eq!(
             describe_change(&before, &after),
-            "the median stayed within its noise, from 11700 to 11750, +50 (95 %: -150 to +250)"
+            "the median stayed in its normal range, from 11,700 to 11,750, +50 (95% CI -150 to +250)"
         );
     }
 
     #[test]
     fn unchanged_sparse_series_has_a_caveat() {
         let before = Measurement { points: 2, ..measured(["0"; 3], None) };
-        let expected =
-            "the median stayed at 0 (too few points to tell it from noise: 2 before, 20 after)";
+        let expected = "the median stayed at 0 (few samples: 2 before, 20 after)";
         assert_eq!(describe_change(&before, &measured(["0"; 3], None)), expected);
     }
 
@@ -443,7 +454,7 @@ mod tests {
             compare_series(&before, &after).iter().map(|item| item.beyond).collect::<Vec<_>>(),
             [None]
         );
-        let text = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 7 before, 20 after)";
+        let text = "the median went from 100 to 101, +1, +1% (few samples: 7 before, 20 after)";
         assert_eq!(describe_change(&before, &after), text);
         assert_eq!(
             compare_series(&Measurement { points: 8, ..before }, &after)
@@ -460,7 +471,7 @@ mod tests {
         let after = brokers([("D", ["1", "1", "1"]), ("E", ["17", "31", "47"])]);
         assert_eq!(
             describe_change(&before, &after),
-            "1 of 2 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %"
+            "1 of 2 series changed: `D` fell from 13 to 1, -12, -92.3%"
         );
     }
 
@@ -469,7 +480,7 @@ mod tests {
         let (mut before, after) =
             (brokers([("D", ["12", "13", "15"])]), brokers([("D", ["1", "1", "1"])]));
         before.series.values_mut().for_each(|item| item.points = 3);
-        let text = "`D` went from 13 to 1, -12, -92.3 % (too few points to tell it from noise: 3 before, 20 after)";
+        let text = "`D` went from 13 to 1, -12, -92.3% (few samples: 3 before, 20 after)";
         assert_eq!(describe_change(&before, &after), text);
     }
 
@@ -477,7 +488,7 @@ mod tests {
     fn lists_series_present_in_only_one_window() {
         let before = brokers([("D", ["12", "13", "15"]), ("E", ["17", "30", "47"])]);
         let after = brokers([("D", ["1", "1", "1"]), ("F", ["2", "2", "2"])]);
-        let expected = "1 of 1 series moved beyond their noise: `D` fell from 13 to 1, -12, -92.3 %; no number after: `E`; no number before: `F`";
+        let expected = "1 of 1 series changed: `D` fell from 13 to 1, -12, -92.3%; no data after: `E`; no data before: `F`";
         assert_eq!(describe_change(&before, &after), expected);
     }
 }

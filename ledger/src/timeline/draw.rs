@@ -1,7 +1,8 @@
 //! Renders a timeline layout as SVG for pages and exports.
 
-use super::{Item, Kind, Lane, Layout, Mark, Tick};
+use super::{Category, Item, Kind, Lane, Layout, Mark, Tick};
 use crate::event::{Occurred, Precision};
+use crate::state::State;
 use crate::text::{escape_html, one_line};
 use evidence::time::{Micros, Window, Zone};
 use std::fmt::Write;
@@ -17,7 +18,8 @@ pub struct Links<'a> {
     pub window: Option<&'a str>,
 }
 
-pub const LEGEND: &str = "Circles and bars: what happened. Arrow: still going on. Line between two ends: some time in between. Squares: changes. Triangles: alerts. Diamonds with a dotted line: what people did.";
+pub const LEGEND: &str =
+    "Circles: events. Bars: periods. Squares: changes. Triangles: alerts. Diamonds: actions.";
 
 const TEXT_STYLE: &str = "fill=\"var(--text)\" stroke=\"none\"";
 /// The longest text of an item, in characters.
@@ -26,6 +28,10 @@ const MAX_TEXT_CHARS: usize = 120;
 const ROW_HEIGHT: f64 = 24.0;
 /// The height of a span.
 const BAR_HEIGHT: f64 = 18.0;
+/// A generous estimate, because text cannot be measured here.
+const CHAR_WIDTH: f64 = 6.5;
+/// Keeps a label clear of the next mark, which may be a cluster.
+const LABEL_CLEARANCE: f64 = 20.0;
 const LANE_PADDING: f64 = 8.0;
 const AXIS_HEIGHT: f64 = 26.0;
 /// Leaves space for the lane names.
@@ -40,6 +46,11 @@ pub fn lane_width(width: f64) -> f64 {
 /// Renders a layout. Each mark has an accessible name and links to its item; a cluster links to its
 /// time window.
 pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
+    svg_for(&State::default(), layout, items, links)
+}
+
+/// Like [`svg`], with the short titles and entry types of an incident.
+pub fn svg_for(state: &State, layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let mut out = String::new();
     let top = if links.zone.is_some() { AXIS_HEIGHT + 16.0 } else { AXIS_HEIGHT };
     #[expect(clippy::cast_precision_loss, reason = "there are few rows")]
@@ -51,7 +62,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     let _ = write!(
         out,
         "<svg class=\"tl\" data-axis=\"{} {} {LEFT_MARGIN} {}\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" height=\"{height:.0}\" role=\"group\" aria-label=\"{}\" \
-         font-size=\"12\" fill=\"var(--surface)\" stroke=\"var(--text)\">",
+         font-size=\"12\" fill=\"var(--surface-muted)\" stroke=\"var(--neutral-fill)\">",
         layout.window.start.millis(),
         layout.window.end.millis(),
         LEFT_MARGIN + layout.width,
@@ -68,6 +79,7 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
             escape_html(&tick.label)
         );
     }
+    let painter = Painter { state, items, links };
     let mut y = top;
     for lane in &layout.lanes {
         let name: String = lane.name.chars().take(20).collect();
@@ -80,13 +92,12 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
             escape_html(&name)
         );
         for mark in &lane.marks {
-            draw(
-                &mut layers,
-                mark,
-                items,
-                (y + LANE_PADDING / 2.0 + rows(mark.row), top, height),
-                links,
-            );
+            let place = Place {
+                x: LEFT_MARGIN + mark.x,
+                y: y + LANE_PADDING / 2.0 + rows(mark.row) + ROW_HEIGHT / 2.0,
+                room: room_after(mark, lane, layout.width),
+            };
+            painter.draw(&mut layers, mark, place);
         }
         y += lane_height;
     }
@@ -97,8 +108,8 @@ pub fn svg(layout: &Layout, items: &[Item], links: &Links<'_>) -> String {
     if let Some(zone) = links.zone {
         write_local_ticks(&mut out, layout, zone);
     }
-    let Layers { behind, marks, counts } = layers;
-    let _ = write!(out, "{behind}{marks}");
+    let Layers { marks, counts } = layers;
+    out.push_str(&marks);
     // One `<text>` holds all counts, because each is laid out separately. The link titles repeat
     // the counts for screen readers.
     if !counts.is_empty() {
@@ -148,159 +159,133 @@ fn anchor(layout: &Layout, tick: &Tick) -> &'static str {
 /// SVG fragments, from back to front.
 #[derive(Default)]
 struct Layers {
-    /// Vertical lines across all lanes.
-    behind: String,
     /// Lane names and marks.
     marks: String,
     /// Item counts of clusters.
     counts: String,
 }
 
-fn draw(
-    Layers { behind, marks: out, counts }: &mut Layers,
-    mark: &Mark,
-    items: &[Item],
-    (y, head, height): (f64, f64, f64),
-    links: &Links<'_>,
-) {
-    let x = LEFT_MARGIN + mark.x;
-    let Some(first) = mark.items.first().and_then(|index| items.get(*index)) else { return };
-    let middle = y + ROW_HEIGHT / 2.0;
-    // Actions and changes get a line across all lanes for comparison with other entries.
-    let guide_color = match first.kind {
-        Kind::Action => Some("var(--accent)"),
-        Kind::Change => Some("var(--text-secondary)"),
-        Kind::Moment | Kind::Alert | Kind::Retraction => None,
-    };
-    if let Some(stroke) = guide_color {
-        let _ = write!(
-            behind,
-            "<path d=\"M{x:.1} {head}V{height:.1}\" stroke=\"{stroke}\" stroke-dasharray=\"2 4\"/>"
-        );
-    }
-    if mark.items.len() > 1 {
-        let count = mark.items.len();
-        let same_kind = mark
-            .items
-            .iter()
-            .all(|index| items.get(*index).is_some_and(|item| item.kind == first.kind));
-        let noun =
-            if same_kind { format!("{}s", first.kind.label()) } else { "entries".to_owned() };
-        let label = format!("{count} {noun}, {}: opens them", format_window(mark.window));
-        let url = links.window.map(|before| {
-            let (start, end) = zoom_window(mark.window);
-            format!("{}from={}&amp;to={}", escape_html(before), start.rfc3339(), end.rfc3339())
-        });
-        open_link(out, url.as_deref(), mark.window, &label);
-        #[expect(clippy::cast_precision_loss, reason = "a count of at most a few digits")]
-        let half = 7.0 + 3.5 * count.to_string().len() as f64;
-        let (left, width, top) = (x - half, 2.0 * half, middle - 8.0);
-        let _ = write!(
-            out,
-            "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"16\" rx=\"8\"/>"
-        );
-        let _ = write!(counts, "<tspan x=\"{x:.1}\" y=\"{:.1}\">{count}</tspan>", middle + 4.0);
-        close_link(out, url.is_some());
-        return;
-    }
-    let suffix = if first.fallen { ", retracted" } else { "" };
-    let text = one_line(&first.text, MAX_TEXT_CHARS);
-    let label = format!(
-        "{}, {} {}{suffix}: {text}",
-        format_occurrence(first, mark.window),
-        first.kind.label(),
-        first.id
-    );
-    let url = links.thing.map(|before| format!("{}{}", escape_html(before), first.id));
-    open_link(out, url.as_deref(), mark.window, &label);
-    let dashed = if first.fallen { " stroke-dasharray=\"3 2\"" } else { "" };
-    if mark.width > 0.0 && first.precision == Precision::Between {
-        // The exact time is unknown, so draw its range.
-        let _ = write!(
-            out,
-            "<path d=\"M{x:.1} {:.1}v12m0 -6h{:.1}m0 -6v12\" fill=\"none\" stroke=\"var(--text)\" stroke-width=\"1.5\"{dashed}/>",
-            middle - 6.0,
-            mark.width
-        );
-    } else if mark.width > 0.0 {
-        let (top, width) = (middle - BAR_HEIGHT / 2.0, mark.width);
-        let _ = write!(
-            out,
-            "<rect x=\"{x:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{BAR_HEIGHT}\" fill=\"var(--surface-muted)\" stroke=\"var(--text-secondary)\"{dashed}/>"
-        );
-        if first.open {
-            // An arrowhead marks an ongoing span.
-            let _ = write!(
-                out,
-                "<path d=\"M{:.1} {top:.1}l9 9l-9 9\" fill=\"var(--surface-muted)\" stroke=\"var(--text-secondary)\"/>",
-                x + width
-            );
-        }
-        let max_chars = ((width - 8.0) / 7.0).max(0.0);
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "a number of letters"
-        )]
-        let bar_label = fit_label(&first.id.to_string(), &text, max_chars as usize);
-        if !bar_label.is_empty() {
-            let _ = write!(
-                out,
-                "<text x=\"{:.1}\" y=\"{:.1}\" {TEXT_STYLE}>{}</text>",
-                x + 4.0,
-                middle + 4.0,
-                escape_html(&bar_label)
-            );
-        }
-    } else {
-        let (fill, stroke) = match (first.kind, first.fallen) {
-            (_, true) => ("var(--surface)", "var(--danger)"),
-            (Kind::Moment | Kind::Change, _) => ("var(--text)", "var(--text)"),
-            (Kind::Alert, _) => ("var(--warning-fill)", "var(--text)"),
-            (Kind::Action, _) => ("var(--accent)", "var(--accent)"),
-            (Kind::Retraction, _) => ("var(--surface)", "var(--danger)"),
-        };
-        let shape = match first.kind {
-            Kind::Moment => format!("<circle cx=\"{x:.1}\" cy=\"{middle:.1}\" r=\"5.5\""),
-            Kind::Change => format!(
-                "<rect x=\"{:.1}\" y=\"{:.1}\" width=\"10\" height=\"10\"",
-                x - 5.0,
-                middle - 5.0
-            ),
-            Kind::Alert => format!("<path d=\"M{x:.1} {:.1}l7 12h-14z\"", middle - 7.0),
-            Kind::Action => format!("<path d=\"M{x:.1} {:.1}l7 7l-7 7l-7 -7z\"", middle - 7.0),
-            Kind::Retraction => format!(
-                "<path d=\"M{:.1} {:.1}l12 12m0 -12l-12 12\" stroke-width=\"2\"",
-                x - 6.0,
-                middle - 6.0
-            ),
-        };
-        let _ = write!(out, "{shape} fill=\"{fill}\" stroke=\"{stroke}\"{dashed}/>");
-        if first.precision == Precision::About {
-            let _ = write!(
-                out,
-                "<path d=\"M{:.1} {:.1}h24\" stroke=\"var(--text-secondary)\" stroke-dasharray=\"2 2\"/>",
-                x - 12.0,
-                middle + 9.0
-            );
-        }
-    }
-    close_link(out, url.is_some());
+/// The start and vertical centre of a mark.
+#[derive(Clone, Copy)]
+struct Place {
+    x: f64,
+    y: f64,
+    /// The width from `x` that the mark and its label may use.
+    room: f64,
 }
 
-/// Returns the ID and as many whole words as fit in `max_chars`; empty if the ID does not fit.
-fn fit_label(id: &str, text: &str, max_chars: usize) -> String {
-    let whole = format!("{id} {text}");
-    let Some((end, _)) = whole.char_indices().nth(max_chars) else { return whole };
-    // The ellipsis takes one character.
-    let words = whole
-        .get(..end)
-        .and_then(|cut| cut.rfind(' '))
-        .and_then(|last| whole.get(..last))
-        .filter(|words| words.len() > id.len());
-    match words {
-        Some(words) => format!("{}…", words.trim_end_matches([',', ':', ';', '.'])),
-        None if max_chars >= id.len() => id.to_owned(),
+fn room_after(mark: &Mark, lane: &Lane, lane_width: f64) -> f64 {
+    let later = lane.marks.iter().filter(|other| other.row == mark.row && other.x > mark.x);
+    later.map(|other| other.x - LABEL_CLEARANCE).fold(lane_width + RIGHT_MARGIN, f64::min) - mark.x
+}
+
+struct Painter<'a> {
+    state: &'a State,
+    items: &'a [Item],
+    links: &'a Links<'a>,
+}
+
+impl Painter<'_> {
+    fn draw(&self, layers: &mut Layers, mark: &Mark, place: Place) {
+        match mark.items.as_slice() {
+            [only] => {
+                if let Some(item) = self.items.get(*only) {
+                    self.draw_item(&mut layers.marks, item, mark, place);
+                }
+            }
+            _ => self.draw_cluster(layers, mark, place),
+        }
+    }
+
+    fn draw_cluster(&self, layers: &mut Layers, mark: &Mark, Place { x, y, .. }: Place) {
+        let count = mark.items.len();
+        let name = format!("Zoom in on {count} entries, {}", format_window(mark.window));
+        let url = self.links.window.map(|prefix| {
+            let (start, end) = zoom_window(mark.window);
+            format!("{}from={}&amp;to={}", escape_html(prefix), start.rfc3339(), end.rfc3339())
+        });
+        let width = 21.0 + 7.0 * f64::from(count.checked_ilog10().unwrap_or(0));
+        let (left, top) = (x - width / 2.0, y - 8.0);
+        open_link(&mut layers.marks, url.as_deref(), mark.window, &name);
+        let _ = write!(
+            layers.marks,
+            r#"<rect x="{left:.1}" y="{top:.1}" width="{width}" height="16" rx="8"/>"#
+        );
+        close_link(&mut layers.marks, url.is_some());
+        let _ = write!(layers.counts, r#"<tspan x="{x:.1}" y="{:.1}">{count}</tspan>"#, y + 4.0);
+    }
+
+    fn draw_item(&self, out: &mut String, item: &Item, mark: &Mark, place: Place) {
+        let category = Category::of(self.state, item.id, item.kind);
+        let text = one_line(&item.text, MAX_TEXT_CHARS);
+        let time = format_occurrence(item, mark.window);
+        let suffix = if item.fallen { ", retracted" } else { "" };
+        let name =
+            format!("{time}, {} {}{suffix}: {text}", category.label().to_lowercase(), item.id);
+        let url = self.links.thing.map(|prefix| format!("{}{}", escape_html(prefix), item.id));
+        let (color, background) = category.colors();
+        let (shape, fill) = if mark.width > 0.0 {
+            (span_shape(item, mark.width, place), background)
+        } else {
+            let is_hollow = item.fallen || item.precision == Precision::About;
+            (point_shape(item.kind, place), if is_hollow { background } else { color })
+        };
+        let dashed = if item.fallen { r#" stroke-dasharray="3 2""# } else { "" };
+        open_link(out, url.as_deref(), mark.window, &name);
+        let _ = write!(out, r#"<{shape} fill="{fill}" stroke="{color}"{dashed}/>"#);
+        write_label(out, self.state.title(item.id).unwrap_or(&text), item, mark.width, place);
+        close_link(out, url.is_some());
+    }
+}
+
+fn span_shape(item: &Item, width: f64, Place { x, y, .. }: Place) -> String {
+    let top = y - BAR_HEIGHT / 2.0;
+    if item.precision == Precision::Between {
+        format!(r#"path d="M{x:.1} {:.1}v12m0 -6h{width:.1}m0 -6v12""#, y - 6.0)
+    } else if item.open {
+        // An arrowhead marks an ongoing span.
+        format!(r#"path d="M{x:.1} {top:.1}h{width:.1}l9 9l-9 9H{x:.1}z""#)
+    } else {
+        format!(r#"rect x="{x:.1}" y="{top:.1}" width="{width:.1}" height="{BAR_HEIGHT}" rx="4""#)
+    }
+}
+
+fn point_shape(kind: Kind, Place { x, y, .. }: Place) -> String {
+    let outline = match kind {
+        Kind::Moment => return format!(r#"circle cx="{x:.1}" cy="{y:.1}" r="5""#),
+        Kind::Change => "m-4.5 -4.5h9v9h-9z",
+        Kind::Alert => "m0 -6l6 11h-12z",
+        Kind::Action => "m0 -6l6 6l-6 6l-6 -6z",
+        Kind::Retraction => "m-4 -4l8 8m0 -8l-8 8",
+    };
+    format!(r#"path d="M{x:.1} {y:.1}{outline}" stroke-width="1.5""#)
+}
+
+/// Writes the label inside a span or after the mark, wherever more of it fits.
+fn write_label(out: &mut String, text: &str, item: &Item, width: f64, place: Place) {
+    let (padding, gap) = (6.0, 11.0);
+    let bar_width = if item.precision == Precision::Between { 0.0 } else { width };
+    let inside = fit_label(text, bar_width - 2.0 * padding);
+    let after = fit_label(text, place.room - width - gap);
+    let (label, offset) =
+        if inside.len() >= after.len() { (inside, padding) } else { (after, width + gap) };
+    if !label.is_empty() {
+        let (x, y, label) = (place.x + offset, place.y + 4.0, escape_html(&label));
+        let struck = if item.fallen { r#" text-decoration="line-through""# } else { "" };
+        let _ = write!(out, r#"<text x="{x:.1}" y="{y:.1}" {TEXT_STYLE}{struck}>{label}</text>"#);
+    }
+}
+
+/// Returns as many whole words as fit in `width`. East Asian characters and emoji count double.
+fn fit_label(text: &str, width: f64) -> String {
+    let mut used = 0.0;
+    let overflow = text.find(|character: char| {
+        used += if character >= '\u{2e80}' { 2.0 * CHAR_WIDTH } else { CHAR_WIDTH };
+        used > width
+    });
+    let Some(end) = overflow else { return text.to_owned() };
+    match text.get(..end).and_then(|start| start.rsplit_once(' ')) {
+        Some((words, _)) => format!("{}…", words.trim_end_matches([',', ':', ';', '.'])),
         None => String::new(),
     }
 }

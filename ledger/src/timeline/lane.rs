@@ -1,12 +1,13 @@
 //! Assigns timeline items to lanes.
 
-use super::{Kind, Lanes};
+use super::{Category, Kind, Lanes};
 use crate::actor::Names;
 use crate::event::Cite;
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::state::State;
 
 pub(super) struct LaneInput<'a> {
+    pub id: AnyId,
     pub kind: Kind,
     /// The person who recorded the item.
     pub by: &'a ActorId,
@@ -29,7 +30,8 @@ pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, input: &LaneIn
             };
             key.map_or_else(|| "no stream".to_owned(), named)
         }
-        Lanes::Stream | Lanes::Kind => format!("{}s", input.kind.label()),
+        Lanes::Stream => format!("{}s", input.kind.label()),
+        Lanes::Kind => Category::of(state, input.id, input.kind).label().to_owned(),
         Lanes::Person => {
             names.0.get(input.by).map_or_else(|| input.by.0.clone(), |name| name.name.clone())
         }
@@ -37,6 +39,21 @@ pub(super) fn lane_of(state: &State, names: &Names, lanes: Lanes, input: &LaneIn
             .or_else(|| find_broker(input.author))
             .unwrap_or_else(|| "no broker named".to_owned()),
     }
+}
+
+/// Whether a timeline item was assigned to `stream` or refers to one of its items.
+pub fn is_from_stream(state: &State, id: AnyId, stream: &StreamKey) -> bool {
+    let matches = |id: AnyId| stream_of(state, id) == Some(stream);
+    let cites_it = |cites: &[Cite]| cites.iter().any(|cite| matches(cite.id));
+    matches(id)
+        || match id {
+            AnyId::MomentId(id) => state.moments.get(&id).is_some_and(|item| cites_it(&item.cites)),
+            AnyId::ActionId(id) => state.actions.get(&id).is_some_and(|item| cites_it(&item.cites)),
+            AnyId::RetractionId(id) => {
+                state.retractions.get(&id).is_some_and(|item| matches(item.claim))
+            }
+            _ => false,
+        }
 }
 
 pub(super) fn stream_of(state: &State, id: AnyId) -> Option<&StreamKey> {

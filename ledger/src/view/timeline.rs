@@ -7,7 +7,9 @@ use crate::retraction_impact::RetractionImpact;
 use crate::rules::{Feed, MilestoneTime, feeds, milestone_times, state_since};
 use crate::state::{Question, State};
 use crate::text::{Prose, citations};
-use crate::timeline::{Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg};
+use crate::timeline::{
+    Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg_for,
+};
 use crate::view::chip::{Chips, chip_of};
 use evidence::time::{Micros, Window, Zone, parse_timestamp};
 use serde::{Deserialize, Serialize};
@@ -16,6 +18,8 @@ use serde::{Deserialize, Serialize};
 pub use crate::compat::view_timeline::*;
 
 const MAX_ROWS: usize = 60;
+/// The default window includes entries this long before the onset, where the trigger often is.
+const LEAD_IN_SECS: i64 = 3_600;
 const MAX_GAPS: usize = 6;
 /// Default lane width in pixels, used when the viewport has not been measured.
 pub const WIDTH: f64 = 1_240.0;
@@ -54,9 +58,9 @@ impl TimelineParams {
             },
             lanes: match value("lanes").as_deref() {
                 Some("broker") => Lanes::Broker,
-                Some("kind") => Lanes::Kind,
+                Some("stream") => Lanes::Stream,
                 Some("person") => Lanes::Person,
-                _ => Lanes::Stream,
+                _ => Lanes::Kind,
             },
             gap_mins: value("gap").and_then(|text| text.parse().ok()).unwrap_or(0),
         }
@@ -83,9 +87,9 @@ impl TimelineParams {
             fields.push(("by", "recorded".to_owned()));
         }
         let lanes = match self.lanes {
-            Lanes::Stream => None,
+            Lanes::Stream => Some("stream"),
             Lanes::Broker => Some("broker"),
-            Lanes::Kind => Some("kind"),
+            Lanes::Kind => None,
             Lanes::Person => Some("person"),
         };
         fields.extend(lanes.map(|lanes| ("lanes", lanes.to_owned())));
@@ -160,7 +164,7 @@ pub fn timeline_page(
     zone: Option<&Zone>,
 ) -> TimelinePage {
     let items = items(state, names, params.lanes, params.axis);
-    let drawing = draw_window(&items, (slug, zone), params, onset(state), WIDTH)
+    let drawing = draw_incident(state, &items, (slug, zone), params, WIDTH)
         .map(|(_, drawing)| drawing)
         .unwrap_or_default();
     TimelinePage { drawing, ..page_of(state, &items, params) }
@@ -170,6 +174,28 @@ pub fn timeline_page(
 /// `None` without items. The window defaults to the incident from `onset`. `width` is the lane
 /// width in pixels.
 pub fn draw_window(
+    items: &[Item],
+    page: (&Slug, Option<&Zone>),
+    params: TimelineParams,
+    onset: Option<Micros>,
+    width: f64,
+) -> Option<(Window, String)> {
+    draw_linked(&State::default(), items, page, params, onset, width)
+}
+
+/// Like [`draw_window`], with the onset, short titles and entry types of an incident.
+pub fn draw_incident(
+    state: &State,
+    items: &[Item],
+    page: (&Slug, Option<&Zone>),
+    params: TimelineParams,
+    width: f64,
+) -> Option<(Window, String)> {
+    draw_linked(state, items, page, params, onset(state), width)
+}
+
+fn draw_linked(
+    state: &State,
     items: &[Item],
     (slug, zone): (&Slug, Option<&Zone>),
     params: TimelineParams,
@@ -181,6 +207,7 @@ pub fn draw_window(
     Some((
         window,
         render(
+            state,
             items,
             window,
             params.axis,
@@ -201,6 +228,7 @@ pub fn draw_standalone(
     Some((
         window,
         render(
+            state,
             &items,
             window,
             params.axis,
@@ -216,10 +244,11 @@ pub fn onset(state: &State) -> Option<Micros> {
     onset.at
 }
 
-/// Resolves the requested window. The default ignores retractions and entries before the onset,
-/// which can be months away and would compress the rest.
+/// Resolves the requested window. The default ignores retractions and entries long before the
+/// onset, which can be months away and would compress the rest.
 fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>) -> Option<Window> {
-    let onset = onset.filter(|_| params.axis == Axis::Occurred);
+    let onset =
+        onset.filter(|_| params.axis == Axis::Occurred).map(|at| at.plus_secs(-LEAD_IN_SECS));
     let is_in_incident = |item: &&Item| {
         let happened = params.axis == Axis::Recorded || item.kind != Kind::Retraction;
         happened && onset.is_none_or(|onset| item.on(params.axis).1 >= onset)
@@ -309,11 +338,18 @@ fn within(items: &[Item], window: Window, axis: Axis) -> impl DoubleEndedIterato
     })
 }
 
-fn render(items: &[Item], window: Window, axis: Axis, width: f64, links: &Links<'_>) -> String {
-    svg(&layout(items, window, axis, width), items, links)
+fn render(
+    state: &State,
+    items: &[Item],
+    window: Window,
+    axis: Axis,
+    width: f64,
+    links: &Links<'_>,
+) -> String {
+    svg_for(state, &layout(items, window, axis, width), items, links)
 }
 
-fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
+pub(super) fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
     let evidence_of = |cites: &[Cite]| {
         cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id).collect::<Vec<_>>()
     };

@@ -161,7 +161,7 @@ fn single_baseline_point_gives_no_verdict() {
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     measure(&mut fixture, &[100.0], &[101.0; 20]).expect("both windows were queried");
     assert_eq!(verdict(&fixture), Some(Verdict::Unmeasured(Unmeasured::TooFewPoints)));
-    let expected = "the median went from 100 to 101, +1, +1 % (too few points to tell it from noise: 1 before, 20 after)";
+    let expected = "the median went from 100 to 101, +1, +1% (few samples: 1 before, 20 after)";
     assert_eq!(page(&fixture).row.did, expected);
 }
 

@@ -234,11 +234,7 @@ fn between_precision_requires_both_times() {
     fixture.execute(&person("max"), between(Some(NOON.plus_secs(600))));
     let page =
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
-    assert!(
-        page.drawing.contains("between 10 Sep 12:00 and 12:10, moment M-1"),
-        "{}",
-        page.drawing
-    );
+    assert!(page.drawing.contains("between 10 Sep 12:00 and 12:10, event M-1"), "{}", page.drawing);
 }
 
 #[test]
@@ -441,7 +437,7 @@ fn a_span_stays_open_until_its_end_is_recorded() {
         &list,
         &Links { thing: None, window: None, zone: None },
     );
-    assert!(drawing.contains("since 10 Sep 12:00, not ended"), "{drawing}");
+    assert!(drawing.contains("since 10 Sep 12:00, ongoing"), "{drawing}");
     let row = &timeline_page(
         &fixture.state,
         &names(),
@@ -507,7 +503,7 @@ fn changes_have_their_own_lane_and_label() {
         &Links { thing: None, window: None, zone: None },
     );
     assert!(
-        drawing.contains("change M-1") && drawing.contains("moment M-2"),
+        drawing.contains("change M-1") && drawing.contains("event M-2"),
         "both at one time, one above the other: {drawing}"
     );
 }

@@ -163,24 +163,21 @@ fn a_continuing_span_does_not_fill_a_gap() {
 }
 
 #[test]
-fn span_labels_keep_the_id_and_mark_truncation() {
-    // Ten pixels per minute; a character takes seven and the padding eight.
-    let span = |number: u32, minutes: i64| {
-        let start = i64::from(number) * 60;
-        Item {
-            text: "Broker A, which leads most".to_owned(),
-            ..item(number, start, Some(start + minutes), Kind::Moment, "a")
-        }
+fn labels_are_truncated_before_the_next_mark() {
+    // Ten pixels per minute; a character takes 6.5 and the padding 12.
+    let span = |number: u32, start: i64, minutes: i64| Item {
+        text: "Broker A, which leads most".to_owned(),
+        ..item(number, start, Some(start + minutes), Kind::Moment, "a")
     };
-    let list = [span(1, 40), span(2, 11), span(3, 6), span(4, 2)];
+    let list = [span(1, 0, 40), span(2, 41, 9), span(3, 51, 2), span(4, 54, 2)];
     let placed = layout(&list, window(0, 300), Axis::Occurred, 3_000.0);
     let drawing = svg(&placed, &list, &Links { thing: None, window: None, zone: None });
     let labels: Vec<&str> = drawing
         .split("</text>")
         .filter_map(|part| part.rsplit('>').next())
-        .filter(|text| text.starts_with("M-"))
+        .filter(|text| text.starts_with("Broker"))
         .collect();
-    assert_eq!(labels, ["M-1 Broker A, which leads most", "M-2 Broker A…", "M-3"]);
+    assert_eq!(labels, ["Broker A, which leads most", "Broker A…", "Broker A, which leads most"]);
 }
 
 #[test]
@@ -200,7 +197,7 @@ fn text_is_escaped_and_marks_have_a_title_and_link() {
     );
     assert!(
         drawing.contains(
-            "<a href=\"/i/x/M-1\" data-at=\"1789041600000\"><title>10 Sep 12:00, moment M-1: A"
+            "<a href=\"/i/x/M-1\" data-at=\"1789041600000\"><title>10 Sep 12:00, event M-1: A"
         ),
         "{drawing}"
     );

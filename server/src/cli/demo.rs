@@ -11,6 +11,7 @@ use std::path::PathBuf;
 /// Serve the demo incident on localhost.
 ///
 /// Visitors choose a demo user. Query results come from a recording and are labelled as such.
+/// The clock continues from the end of the story, unless --config adds real sources.
 /// Without --data, changes go to a temporary folder that is deleted on exit.
 #[derive(Args)]
 #[command(after_help = "\

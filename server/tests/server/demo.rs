@@ -307,8 +307,8 @@ async fn the_experiment_page_summarizes_the_changes() {
         );
     }
     let expected = [
-        "the median went from 11635 to 34050, +22400, 2.93 times (too few points to tell it from noise: 2 before, 4 after)",
-        "the median went from 360 to 65.5, -294, -81.8 % (too few points to tell it from noise: 2 before, 4 after)",
+        "the median went from 11,635 to 34,050, +22,400, 2.93× (few samples: 2 before, 4 after)",
+        "the median went from 360 to 65.5, -294, -81.8% (few samples: 2 before, 4 after)",
     ];
     assert_eq!(summaries, expected);
 }

@@ -1,0 +1,153 @@
+//! The status and outcome of each action.
+
+use crate::actor::Names;
+use crate::event::{Attribute, StatedOutcome};
+use crate::id::{ActionId, ActorId};
+use crate::rules::{Verdict, measured_verdict, stated_afterwards};
+use crate::state::{Action, State};
+use crate::text::Prose;
+use crate::view::hypothesis_board::{earlier_texts, short_title};
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ActionStatus {
+    Proposed,
+    Approved,
+    Declined,
+    /// Done, with no known outcome.
+    NotMeasured,
+    Improved,
+    NoEffect,
+    Worse,
+    Mixed,
+    /// Measured, but some or all series had too little data.
+    Inconclusive,
+}
+
+impl ActionStatus {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Proposed => "Awaiting approval",
+            Self::Approved => "Approved",
+            Self::Declined => "Declined",
+            Self::NotMeasured => "Effect not measured",
+            Self::Improved => "Improved",
+            Self::NoEffect => "No effect",
+            Self::Worse => "Worse",
+            Self::Mixed => "Mixed",
+            Self::Inconclusive => "Not enough data",
+        }
+    }
+
+    pub fn is_done(self) -> bool {
+        !matches!(self, Self::Proposed | Self::Approved | Self::Declined)
+    }
+}
+
+/// Why an outcome is weaker evidence than a measurement planned before the action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OutcomeCaveat {
+    MetricChosenAfterwards,
+    Reported,
+}
+
+impl OutcomeCaveat {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::MetricChosenAfterwards => "metric chosen afterwards",
+            Self::Reported => "reported, not measured",
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ActionSummary {
+    pub id: ActionId,
+    /// The short title, or else the start of the text.
+    pub title: String,
+    pub text: Prose,
+    pub status: ActionStatus,
+    pub caveat: Option<OutcomeCaveat>,
+    /// The explanation given with a reported outcome.
+    pub outcome_note: Option<Prose>,
+    pub has_metric: bool,
+    /// Who performed it or, until then, who proposed it.
+    pub by: String,
+    /// When it was performed or, until then, proposed.
+    pub at: Micros,
+    /// Texts replaced by edits, newest first.
+    pub earlier: Vec<Prose>,
+}
+
+/// Lists actions in the order: proposed, approved, done, declined; newest first within each.
+pub fn action_summaries(state: &State, names: &Names) -> Vec<ActionSummary> {
+    let mut summaries: Vec<_> =
+        state.actions.values().map(|action| summarize(state, names, action)).collect();
+    summaries.sort_by_key(|summary| {
+        let rank = match summary.status {
+            ActionStatus::Proposed => 0,
+            ActionStatus::Approved => 1,
+            ActionStatus::Declined => 3,
+            _ => 2,
+        };
+        (rank, Reverse((summary.at, summary.id)))
+    });
+    summaries
+}
+
+/// A conclusive measurement takes precedence over a reported outcome.
+pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<OutcomeCaveat>) {
+    let late = stated_afterwards(action).then_some(OutcomeCaveat::MetricChosenAfterwards);
+    let reported = Some(OutcomeCaveat::Reported);
+    match (measured_verdict(action), state.stated_outcome(action.id)) {
+        (None, _) => match action.decided {
+            None => (ActionStatus::Proposed, None),
+            Some((_, true, _)) => (ActionStatus::Approved, None),
+            Some((_, false, _)) => (ActionStatus::Declined, None),
+        },
+        (Some(Verdict::Improved), _) => (ActionStatus::Improved, late),
+        (Some(Verdict::None), _) => (ActionStatus::NoEffect, late),
+        (Some(Verdict::Worse), _) => (ActionStatus::Worse, late),
+        (Some(Verdict::Mixed), _) => (ActionStatus::Mixed, late),
+        (_, Some(StatedOutcome::Improved)) => (ActionStatus::Improved, reported),
+        (_, Some(StatedOutcome::NoEffect)) => (ActionStatus::NoEffect, reported),
+        (_, Some(StatedOutcome::Worse)) => (ActionStatus::Worse, reported),
+        (_, None) if action.measured.is_some() => (ActionStatus::Inconclusive, None),
+        (_, None) => (ActionStatus::NotMeasured, None),
+    }
+}
+
+/// For example, `Improved (reported, not measured)`.
+pub fn describe_status(state: &State, action: &Action) -> String {
+    match action_status(state, action) {
+        (status, Some(caveat)) => format!("{} ({})", status.label(), caveat.label()),
+        (status, None) => status.label().to_owned(),
+    }
+}
+
+fn summarize(state: &State, names: &Names, action: &Action) -> ActionSummary {
+    let name_of = |id: &ActorId| names.0.get(id).map_or(&id.0, |name| &name.name).clone();
+    let (by, at) = match &action.done {
+        Some(done) if done.by.is_empty() => (name_of(&done.recorded.by), done.at),
+        Some(done) => (done.by.clone(), done.at),
+        None => (name_of(&action.proposed.by), action.proposed.at),
+    };
+    let (status, caveat) = action_status(state, action);
+    let outcome_note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
+    ActionSummary {
+        id: action.id,
+        title: short_title(state, action.id.into(), &action.text),
+        text: Prose(action.text.clone()),
+        status,
+        caveat,
+        outcome_note: outcome_note.map(|note| Prose(note.to_owned())),
+        has_metric: action.expects.is_some(),
+        by,
+        at,
+        earlier: earlier_texts(state, action.id.into()),
+    }
+}

@@ -1,0 +1,186 @@
+//! Hypotheses ordered by status, for the hypotheses page and the overview.
+
+use crate::actor::Names;
+use crate::id::{ActorId, AnyId, HypothesisId, QuestionId};
+use crate::rules::{self, HypothesisState, TestOutcome};
+use crate::state::{Hypothesis, Refuter, State};
+use crate::text::{Prose, one_line};
+use crate::view::context::{ReferencedIds, ViewContext};
+use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
+use crate::view::parts::count;
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+
+const MAX_TITLE_CHARS: usize = 100;
+
+/// The state of a hypothesis and its rank among the others, in display order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HypothesisStatus {
+    RootCause,
+    Leading,
+    Active,
+    Contradicted,
+    Inconclusive,
+    Untested,
+    TriggerOnly,
+    RuledOut,
+    Retracted,
+    Hunch,
+}
+
+impl HypothesisStatus {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::RootCause => "Root cause",
+            Self::Leading => "Leading",
+            Self::Active => "Active",
+            Self::Contradicted => "Contradicted",
+            Self::Inconclusive => "Inconclusive",
+            Self::Untested => "Untested",
+            Self::TriggerOnly => "Trigger only",
+            Self::RuledOut => "Ruled out",
+            Self::Retracted => "Retracted",
+            Self::Hunch => "Hunch",
+        }
+    }
+
+    /// Whether this is currently the best explanation.
+    pub fn is_best(self) -> bool {
+        matches!(self, Self::RootCause | Self::Leading)
+    }
+
+    /// Whether it is no longer a candidate for the root cause.
+    pub fn is_eliminated(self) -> bool {
+        matches!(self, Self::TriggerOnly | Self::RuledOut | Self::Retracted)
+    }
+}
+
+impl From<HypothesisState> for HypothesisStatus {
+    fn from(state: HypothesisState) -> Self {
+        match state {
+            HypothesisState::Hunch => Self::Hunch,
+            HypothesisState::Untested => Self::Untested,
+            HypothesisState::Surviving(_) => Self::Active,
+            HypothesisState::Inconclusive => Self::Inconclusive,
+            HypothesisState::Contradicted => Self::Contradicted,
+            HypothesisState::Demoted => Self::TriggerOnly,
+            HypothesisState::Refuted => Self::RuledOut,
+            HypothesisState::Retracted => Self::Retracted,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HypothesisSummary {
+    pub id: HypothesisId,
+    /// The short title, or else the start of the text.
+    pub title: String,
+    pub status: HypothesisStatus,
+    /// A test that was repeated counts once.
+    pub passed: u32,
+    pub tests: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HypothesisCard {
+    pub row: HypothesisRow,
+    pub title: Option<String>,
+    pub status: HypothesisStatus,
+    /// The text that came with each test result, identified by its question and time.
+    pub answers: Vec<(QuestionId, Micros, Prose)>,
+    /// Texts replaced by edits, newest first.
+    pub earlier: Vec<Prose>,
+}
+
+impl From<HypothesisRow> for HypothesisCard {
+    fn from(row: HypothesisRow) -> Self {
+        let status = row.state.into();
+        Self { row, title: None, status, answers: Vec::new(), earlier: Vec::new() }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HypothesisBoard {
+    /// Hypotheses and hunches in display order.
+    pub cards: Vec<HypothesisCard>,
+    pub page: HypothesesPage,
+}
+
+/// Lists hypotheses by status, then by passed tests, then newest first.
+pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
+    let best = match rules::root_cause(state) {
+        Some(cause) => Some((cause.id, HypothesisStatus::RootCause)),
+        None => rules::leading_hypothesis(state).map(|best| (best.id, HypothesisStatus::Leading)),
+    };
+    let summarize = |hypothesis: &Hypothesis| HypothesisSummary {
+        id: hypothesis.id,
+        title: short_title(state, hypothesis.id.into(), &hypothesis.text),
+        status: match (best, rules::state_of(state, hypothesis)) {
+            // A rank must not hide a contradiction.
+            (Some((id, rank)), HypothesisState::Surviving(_)) if id == hypothesis.id => rank,
+            (_, computed) => computed.into(),
+        },
+        passed: count(hypothesis.refuters.iter().filter(|test| has_passed(state, test)).count()),
+        tests: count(hypothesis.refuters.len()),
+    };
+    let mut summaries: Vec<_> =
+        state.hypotheses.values().map(AsRef::as_ref).map(summarize).collect();
+    summaries.sort_by_key(|summary| (summary.status, Reverse((summary.passed, summary.id))));
+    summaries
+}
+
+pub fn hypothesis_board(state: &State, names: &Names, viewer: &ActorId) -> HypothesisBoard {
+    let mut page = hypotheses_page(state, names, viewer);
+    let build_card = |summary: HypothesisSummary| {
+        let row = page.rows.iter().chain(&page.hunches).find(|row| row.id == summary.id)?;
+        Some(HypothesisCard {
+            title: state.title(row.id).map(str::to_owned),
+            status: summary.status,
+            answers: collect_answers(state, row),
+            earlier: earlier_texts(state, row.id.into()),
+            row: row.clone(),
+        })
+    };
+    let cards: Vec<_> = hypothesis_summaries(state).into_iter().filter_map(build_card).collect();
+    let mut referenced = ReferencedIds::default();
+    for (_, _, text) in cards.iter().flat_map(|card| &card.answers) {
+        referenced.text(text);
+    }
+    page.chips.extend(ViewContext::new(state, names, viewer).chips(&referenced));
+    HypothesisBoard { cards, page }
+}
+
+pub(super) fn short_title(state: &State, id: AnyId, text: &str) -> String {
+    state.title(id).map_or_else(|| one_line(text, MAX_TITLE_CHARS), str::to_owned)
+}
+
+pub(super) fn earlier_texts(state: &State, id: AnyId) -> Vec<Prose> {
+    state.edits.get(&id).into_iter().flatten().rev().map(|(_, text)| Prose(text.clone())).collect()
+}
+
+fn has_passed(state: &State, test: &Refuter) -> bool {
+    let had = |outcome| test.looks.iter().any(|look| rules::evaluate_test(state, look) == outcome);
+    had(TestOutcome::NotSeen) && !had(TestOutcome::Seen)
+}
+
+/// An answer that is a finding uses the finding's current text, unless it was retracted.
+fn collect_answers(state: &State, row: &HypothesisRow) -> Vec<(QuestionId, Micros, Prose)> {
+    let mut answers = Vec::new();
+    for question in row.refuters.iter().filter_map(|test| state.questions.get(&test.question)) {
+        for answer in &question.answers {
+            let text = match answer.finding.and_then(|id| state.findings.get(&id)) {
+                Some(finding) if state.retraction_of(finding.id).is_some() => {
+                    format!("Reported in {}, which was retracted.", finding.id)
+                }
+                Some(finding) => finding.text.clone(),
+                None => answer.text.clone(),
+            };
+            if !text.is_empty() {
+                answers.push((question.id, answer.stamp.at, Prose(text)));
+            }
+        }
+    }
+    answers
+}

@@ -1,0 +1,214 @@
+//! The timeline as a list, including automatic entries, and its summary for the overview.
+
+use crate::actor::Names;
+use crate::event::{EntryType, IncidentState, Milestone, Occurred, Precision};
+use crate::id::AnyId;
+use crate::retraction_impact::RetractionImpact;
+use crate::rules::{MilestoneTime, milestone_times};
+use crate::state::{LifecycleChange, LifecycleEntry, State};
+use crate::text::{Prose, citations, escape_markdown, one_line};
+use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, items};
+use crate::view::chip::chip_of;
+use crate::view::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+
+/// The number of entries listed at first, and added on each request for more.
+pub const PAGE_SIZE: usize = 40;
+const MAX_STRIP_ENTRIES: usize = 7;
+const MAX_STRIP_LABEL_CHARS: usize = 48;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TimelineView {
+    /// Its rows are replaced by `entries`.
+    pub page: TimelinePage,
+    /// Newest first.
+    pub entries: Vec<EntryRow>,
+    /// Includes the entries beyond the limit.
+    pub total: usize,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EntryRow {
+    /// `None` for an automatic entry.
+    pub id: Option<AnyId>,
+    pub occurred: Occurred,
+    pub recorded: Micros,
+    pub category: Category,
+    pub text: Prose,
+    /// The original author of an imported entry; may be empty.
+    pub author: String,
+    pub evidence: Vec<AnyId>,
+    pub milestones: Vec<Milestone>,
+    pub revision: Revision,
+    pub retracted: bool,
+    /// Whether it is included in the post-mortem.
+    pub pinned: bool,
+}
+
+impl EntryRow {
+    /// The entry's time on `axis`.
+    pub fn time(&self, axis: Axis) -> Occurred {
+        match axis {
+            Axis::Occurred => self.occurred,
+            Axis::Recorded => Occurred::point(self.recorded, Precision::Minute),
+        }
+    }
+
+    fn automatic(at: Micros, recorded: Micros, entry_type: EntryType, text: &str) -> Self {
+        Self {
+            id: None,
+            occurred: Occurred::point(at, Precision::Minute),
+            recorded,
+            category: Category::Typed(entry_type),
+            text: Prose(escape_markdown(text)),
+            author: String::new(),
+            evidence: Vec::new(),
+            milestones: Vec::new(),
+            revision: Revision::Once,
+            retracted: false,
+            pinned: false,
+        }
+    }
+}
+
+impl From<TimelineRow> for EntryRow {
+    fn from(row: TimelineRow) -> Self {
+        Self {
+            id: Some(row.id),
+            occurred: row.occurred,
+            recorded: row.recorded,
+            category: row.kind.into(),
+            text: row.text,
+            author: row.told.who,
+            evidence: row.evidence,
+            milestones: Vec::new(),
+            revision: row.said,
+            retracted: row.fallen,
+            pinned: row.pinned,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StripEntry {
+    /// `None` for an automatic entry.
+    pub id: Option<AnyId>,
+    pub occurred: Occurred,
+    pub category: Category,
+    pub label: String,
+}
+
+/// Lists the newest `limit` entries of the requested range, or of all time if none is requested.
+/// The caller adds the drawing.
+pub fn timeline_view(
+    state: &State,
+    names: &Names,
+    items: &[Item],
+    params: TimelineParams,
+    limit: usize,
+) -> TimelineView {
+    let is_in_range = |(start, end): (Micros, Micros)| {
+        params.to.is_none_or(|to| start <= to) && params.from.is_none_or(|from| end >= from)
+    };
+    let time_of = |entry: &EntryRow| entry.time(params.axis).at;
+    let recorded = items.iter().rev().filter(|item| is_in_range(item.on(params.axis)));
+    let mut automatic = automatic_entries(state, names);
+    automatic.retain(|entry| is_in_range((time_of(entry), time_of(entry))));
+    let total = recorded.clone().count() + automatic.len();
+
+    let recorded = recorded.take(limit).filter_map(|item| build_entry(state, item));
+    let mut entries: Vec<_> = recorded.chain(automatic.into_iter().rev()).collect();
+    entries.sort_by_key(|entry| Reverse(time_of(entry)));
+    entries.truncate(limit);
+
+    let mut page = TimelinePage { rows: Vec::new(), ..page_of(state, items, params) };
+    let impact = RetractionImpact::of(state);
+    for id in entries.iter().flat_map(referenced_ids) {
+        if !page.chips.contains_key(&id) {
+            page.chips.extend(chip_of(state, &impact, id).map(|chip| (id, chip)));
+        }
+    }
+    TimelineView { page, entries, total }
+}
+
+/// Selects the key entries, oldest first. Milestones take priority, then entries that are in the
+/// post-mortem, have a title or are actions, then the most recent ones.
+pub fn timeline_strip(state: &State) -> Vec<StripEntry> {
+    let names = Names::default();
+    let priority = |id: AnyId| {
+        let is_action = matches!(id, AnyId::ActionId(_));
+        (state.pinned.contains(&id), state.title(id).is_some(), is_action)
+    };
+    let mut candidates = items(state, &names, Lanes::Kind, Axis::Occurred);
+    candidates.retain(|item| !item.fallen && item.kind != Kind::Retraction);
+    candidates.sort_by_cached_key(|item| {
+        Reverse((!milestones_of(state, item.id).is_empty(), priority(item.id), item.at))
+    });
+    let recorded =
+        candidates.iter().take(MAX_STRIP_ENTRIES).filter_map(|item| build_entry(state, item));
+    let mut entries: Vec<_> = recorded.chain(automatic_entries(state, &names)).collect();
+    entries.sort_by_key(|entry| entry.milestones.is_empty());
+    entries.truncate(MAX_STRIP_ENTRIES);
+    entries.sort_by_key(|entry| (entry.occurred.at, entry.id));
+    let summarize = |entry: EntryRow| StripEntry {
+        label: match entry.id.and_then(|id| state.title(id)) {
+            Some(title) => title.to_owned(),
+            None => one_line(&entry.text.0, MAX_STRIP_LABEL_CHARS),
+        },
+        id: entry.id,
+        occurred: entry.occurred,
+        category: entry.category,
+    };
+    entries.into_iter().map(summarize).collect()
+}
+
+fn build_entry(state: &State, item: &Item) -> Option<EntryRow> {
+    let is_current = !item.fallen && item.said != Revision::Before;
+    Some(EntryRow {
+        category: Category::of(state, item.id, item.kind),
+        milestones: if is_current { milestones_of(state, item.id) } else { Vec::new() },
+        ..build_row(state, item)?.into()
+    })
+}
+
+fn milestones_of(state: &State, id: AnyId) -> Vec<Milestone> {
+    let assigned = state.milestones.iter().filter(|(_, entry)| AnyId::from(**entry) == id);
+    assigned.map(|(milestone, _)| *milestone).collect()
+}
+
+fn referenced_ids(entry: &EntryRow) -> impl Iterator<Item = AnyId> {
+    let cited = citations(&entry.text.0).into_iter().map(|(id, _)| id);
+    entry.id.into_iter().chain(entry.evidence.iter().copied()).chain(cited)
+}
+
+/// The onset, unless an entry marks it, and every lifecycle change in the order recorded.
+fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
+    let times = milestone_times(state);
+    let unassigned = |milestone: Milestone| {
+        let matches = |time: &&MilestoneTime| time.milestone == milestone && time.moment.is_none();
+        times.iter().find(matches)?.at
+    };
+    let onset = unassigned(Milestone::Onset).zip(state.incident.as_ref());
+    let onset = onset.map(|(at, incident)| EntryRow {
+        milestones: vec![Milestone::Onset],
+        ..EntryRow::automatic(at, incident.opened.at, EntryType::Impact, "Impact began")
+    });
+    let changes = state.lifecycle.iter().map(|entry| {
+        let milestone = entry.milestone().filter(|found| unassigned(*found) == Some(entry.at));
+        EntryRow {
+            milestones: milestone.into_iter().collect(),
+            ..EntryRow::automatic(entry.at, entry.stamp.at, type_of(entry), &entry.describe(names))
+        }
+    });
+    onset.into_iter().chain(changes).collect()
+}
+
+fn type_of(entry: &LifecycleEntry) -> EntryType {
+    match entry.change {
+        LifecycleChange::Status(IncidentState::Mitigated) => EntryType::Mitigation,
+        LifecycleChange::Status(IncidentState::Resolved) => EntryType::Recovery,
+        _ => EntryType::Investigation,
+    }
+}
