@@ -41,6 +41,9 @@ coordinator by demo-coordinator
 2026-09-10T07:51:00Z hypothesis H-1 refuted-by Q-3
     A recent commit caused a producer regression.
 
+2026-09-10T07:51:00Z set H-1
+    title Producer regression
+
 2026-09-10T08:12:00Z paragraph N-1
     The initial report blames a recent producer commit. We are checking the publisher's logs and its
     commit history. F-1
@@ -64,6 +67,9 @@ coordinator by demo-coordinator
     **Producer regression is ruled out.** Publishers wait minutes while brokers report at most 7.5
     s. F-6 F-3
 
+2026-09-10T09:08:00Z set
+    next_step Find where requests wait before the broker times them.
+
 2026-09-10T09:10:00Z close Q-1 as answered
 
 2026-09-10T09:10:30Z close Q-3 as answered
@@ -71,35 +77,68 @@ coordinator by demo-coordinator
 2026-09-10T09:12:00Z moment M-1 at 2026-06-11T00:00:00Z as day on E-2
     Cluster upgraded from Kafka 2.x to 3.7.0
 
+2026-09-10T09:12:00Z set M-1
+    entry_type change
+
 2026-09-10T09:13:00Z moment M-2 at 2026-09-02T17:43:00Z kind change as minute of responders on E-2
     Hardware migration concentrated leadership on two brokers
 
 2026-09-10T09:14:00Z moment M-3 at 2026-09-02T17:46:00Z as minute of application-logs on E-11
     Every publisher batch began timing out at 120 s
 
+2026-09-10T09:14:00Z set M-3
+    title Impact began
+    entry_type impact
+
 2026-09-10T09:15:00Z moment M-4 at 2026-09-03T00:00:00Z until 2026-09-07T23:59:00Z as about of application-logs on E-6 E-4 E-8
     1.6 to 1.85M batches failed each day, with no broker errors
+
+2026-09-10T09:15:00Z set M-4
+    entry_type impact
 
 2026-09-10T09:16:00Z moment M-5 at 2026-09-04T10:20:00Z as minute of metrics on E-17
     One broker left the cluster until the next morning
 
+2026-09-10T09:16:00Z set M-5
+    entry_type impact
+
 2026-09-10T09:17:00Z moment M-6 at 2026-09-05T08:00:00Z as minute of application-logs on E-15
     Upstream queue cleared; about 36 hours of events never reached Kafka
+
+2026-09-10T09:17:00Z set M-6
+    entry_type impact
 
 2026-09-10T09:18:00Z moment M-7 at 2026-09-07T15:50:00Z as minute of application-logs on E-16
     Moved the hot topic off the stalled broker; failures fell 15×
 
+2026-09-10T09:18:00Z set M-7
+    title Hot topic moved
+    entry_type mitigation
+
 2026-09-10T09:19:00Z moment M-8 at 2026-09-08T18:30:00Z until 2026-09-08T20:10:00Z as minute of metrics on E-19
     Broker stalled during CPU bursts from a co-located workload
+
+2026-09-10T09:19:00Z set M-8
+    entry_type impact
 
 2026-09-10T09:20:00Z moment M-9 at 2026-09-09T19:00:00Z until 2026-09-09T21:20:00Z as minute of metrics on E-21
     Broker stalled again during CPU bursts
 
+2026-09-10T09:20:00Z set M-9
+    entry_type impact
+
 2026-09-10T12:31:00Z moment M-10 at 2026-09-10T07:16:00Z until 2026-09-10T12:30:00Z as minute of responders on E-26
     Three rebalances started and stopped; each triggered a short stall
 
+2026-09-10T12:31:00Z set M-10
+    entry_type mitigation
+
 2026-09-10T12:52:00Z moment M-11 at 2026-09-10T12:45:00Z as minute of metrics on E-27 E-28 E-29
     Storage controller failed: 2 brokers down, 14 partitions offline
+
+2026-09-10T12:52:00Z set M-11
+    title Two brokers down
+    entry_type impact
 
 2026-09-10T12:53:00Z severity 1
     Two brokers are down and writes are being rejected.
@@ -111,6 +150,9 @@ coordinator by demo-coordinator
 
 2026-09-10T12:56:30Z hypothesis H-2 refuted-by Q-6
     CPU bursts from a co-located workload stall the broker.
+
+2026-09-10T12:56:30Z set H-2
+    title Co-located CPU bursts
 
 2026-09-10T13:01:00Z end-pass
     believed The producer code is unchanged (F-6). Batches hit a timeout (F-2) while brokers report
@@ -133,6 +175,10 @@ coordinator by demo-coordinator
 
 2026-09-10T13:20:00Z moment M-12 at 2026-09-10T13:18:00Z open as minute of metrics on E-32
     broker-a blocked with no CPU or disk pressure
+
+2026-09-10T13:20:00Z set M-12
+    title broker-a blocked
+    entry_type impact
 
 2026-09-10T13:21:30Z paragraph N-4
     broker-a has stopped reading its client sockets. No broker metric counts that time, which would
@@ -177,6 +223,9 @@ coordinator by demo-coordinator
 2026-09-10T13:50:00Z hypothesis H-4 refuted-by Q-14
     Request handlers queue on the lock of one fetch that spans hundreds of partitions.
 
+2026-09-10T13:50:00Z set H-4
+    title Wide fetches cause a lock convoy
+
 2026-09-10T13:50:20Z relate H-4 of H-2 as rival_of
 
 2026-09-10T13:50:40Z expect Q-14 of H-4
@@ -189,6 +238,8 @@ coordinator by demo-coordinator
     Prediction: most of broker-a's 36 handlers are waiting on one lock in
     `DelayedOperation.safeTryComplete`. If they are waiting on disk or network, the lock theory is
     wrong. F-16
+
+2026-09-10T13:59:00Z pin-chart E-55
 
 2026-09-10T14:02:00Z question Q-15 to responders component broker-a
     Do thread dumps of broker-a show handlers waiting on disk or network instead of a lock?
@@ -206,6 +257,9 @@ coordinator by demo-coordinator
 
 2026-09-10T14:15:00Z moment M-13 at 2026-09-10T14:10:00Z as minute of responders on E-61 E-62 E-63
     Took three thread dumps on broker-a
+
+2026-09-10T14:15:00Z set M-13
+    entry_type investigation
 
 2026-09-10T14:17:45Z end-pass
     believed Both predictions matched: the broker ranking (F-16) and the stack frame (F-17).
@@ -240,10 +294,17 @@ coordinator by demo-coordinator
     **broker-a is stalled by a lock convoy.** Its handlers queue on the lock of one wide fetch. F-20
     F-16 F-17
 
+2026-09-10T15:06:00Z set
+    next_step Stop the 8 replication consumers and measure throughput.
+
 2026-09-10T15:08:00Z due 2026-09-10T17:30:00Z
 
 2026-09-10T15:56:00Z moment M-14 at 2026-09-10T15:31:00Z until 2026-09-10T15:49:00Z kind change as minute of responders on E-75 E-74
     Node restored and leaders rebalanced; broker-a recovered
+
+2026-09-10T15:56:00Z set M-14
+    title Leaders rebalanced
+    entry_type mitigation
 
 2026-09-10T15:57:00Z correct M-12 at 2026-09-10T13:18:00Z until 2026-09-10T15:49:00Z as minute of metrics on E-32 E-74
     broker-a blocked with no CPU or disk pressure
@@ -254,11 +315,17 @@ coordinator by demo-coordinator
 2026-09-10T16:03:00Z hypothesis H-5 refuted-by Q-19
     The publisher's batch timeout cancels the wait but not the send, so whole batches are re-sent.
 
+2026-09-10T16:03:00Z set H-5
+    title Batch timeouts amplify the load
+
 2026-09-10T16:35:00Z action A-1 to up before 10 settle 15 after 10
     text Scale publishers from 11 to 30 instances
     on metrics prometheus-main
     step 30s
     metric cluster:produce_requests:rate1m
+
+2026-09-10T16:35:00Z set A-1
+    title Scale up publishers
 
 2026-09-10T16:35:30Z approve A-1
     Easy to revert, and shows whether the publisher is the bottleneck.
@@ -268,6 +335,10 @@ coordinator by demo-coordinator
 
 2026-09-10T16:57:00Z moment M-15 at 2026-09-10T16:48:00Z as minute of application-logs on E-81
     Last failed batch
+
+2026-09-10T16:57:00Z set M-15
+    title Last failed batch
+    entry_type recovery
 
 2026-09-10T17:15:00Z end-pass
     believed Requests queue on the lock of a wide fetch (F-20). More publishers do not help (F-24).
@@ -288,6 +359,9 @@ coordinator by demo-coordinator
     step 30s
     metric cluster:produce_requests:rate1m
 
+2026-09-10T17:19:00Z set A-2
+    title Stop replication consumers
+
 2026-09-10T17:19:30Z approve A-2
     Replication will fall behind. Its owner agrees.
 
@@ -305,9 +379,15 @@ coordinator by demo-coordinator
 2026-09-10T17:44:00Z moment M-16 at 2026-09-10T17:41:14Z until 2026-09-10T17:42:55Z as second of responders on E-89
     All 8 replication consumers stopped
 
+2026-09-10T17:44:00Z set M-16
+    title Consumers stopped
+    entry_type mitigation
+
 2026-09-10T17:52:00Z cause N-10 of H-4 against H-2
     Throughput rose 2.8× and p99 latency fell from 354 to 55 ms. Three sources support H-4. F-27
     F-26 F-25
+
+2026-09-10T17:52:00Z pin-chart E-91
 
 2026-09-10T17:54:00Z question Q-24 to metrics metric cluster:produce_totaltimems:p99_max
     Which p99 reading for 17:43 is correct?
@@ -392,6 +472,9 @@ coordinator by demo-coordinator
 2026-09-10T18:07:00Z hypothesis H-6 refuted-by Q-26
     With 16 static members, the widest fetch spans about 55 partitions and no convoy forms.
 
+2026-09-10T18:07:00Z set H-6
+    title Sharding prevents the convoy
+
 2026-09-11T08:10:00Z moment M-17 at 2026-09-11T08:06:00Z kind change as minute of application-logs on E-103
     Rewritten producer deployed: batches 4× larger, no errors
 
@@ -412,8 +495,14 @@ coordinator by demo-coordinator
     **No failures since 10 Sep 16:48.** Stopping the replication consumers cleared a broker lock
     convoy. F-27
 
+2026-09-11T09:16:30Z set
+    next_step Shard the replication job across 16 members before restarting it. Q-26
+
 2026-09-11T09:16:45Z moment M-18 at 2026-09-10T15:50:00Z until 2026-09-10T17:41:00Z as about of metrics on E-112
     broker-d blocked
+
+2026-09-11T09:16:45Z set M-18
+    entry_type impact
 
 2026-09-11T09:17:00Z nothing-due
 
@@ -426,6 +515,32 @@ coordinator by demo-coordinator
     job that read thousands of partitions at once was stalling the busiest broker (F-11, F-20).
     Stopping the job restored throughput within three minutes (F-27). Publishing is healthy again,
     but replication stays off until the job is redesigned.
+
+2026-09-11T09:18:00Z part impact
+    - From 3 to 7 September, 1.6 to 1.85 million batches failed each day (E-6, E-4).
+    - Downstream consumers ran 2 to 40 hours behind (E-10, E-8).
+    - About 36 hours of events never reached Kafka and were re-sent from the database (E-15).
+
+2026-09-11T09:18:00Z part hypotheses
+    Eight replication consumers each read 4,742 partitions (F-11). Kafka guards each waiting read
+    with one lock, which every write to those partitions needs (F-20). On the busiest broker, at
+    least 30 of 36 request handlers were waiting for it (F-17).
+    - **Trigger:** a hardware migration concentrated leadership on two brokers (E-2).
+    - **Contributing factors:** since the June upgrade, requests wait for this lock instead of
+    skipping it (F-20). The publisher re-sent whole batches after a timeout (F-23).
+    - **Why it took eight days:** the brokers logged no errors, and their latency metrics omit the
+    time before a request is read (F-4, F-3).
+
+2026-09-11T09:18:00Z part actions
+    On 10 September we rebalanced leadership, and the last batch failed at 16:48 (F-21, F-26). We
+    stopped the replication consumers at 17:41: throughput rose 2.8× and p99 latency fell from 354
+    to 55 ms (F-27). A rewritten producer has run without errors since 11 September (F-30).
+
+2026-09-11T09:18:00Z set
+    post_mortem_owner SRE lead
+    key_figures 1.85M | Peak daily failed batches
+    key_figures 40 hours | Longest consumer delay
+    key_figures 36 hours | Event data re-sent
 
 2026-09-11T09:19:01Z pin M-1
 
@@ -476,25 +591,43 @@ coordinator by demo-coordinator
     text Shard the replication job across 16 members
     ticket https://tickets.example.org/browse/REPL-118
 
+2026-09-11T09:20:00Z set U-1
+    priority P1
+
 2026-09-11T09:21:00Z follow-up U-2 of F-11 by Kafka team until 2026-10-02T00:00:00Z
     text Alert above 300 partitions per consumer
     ticket https://tickets.example.org/browse/KOPS-641
+
+2026-09-11T09:21:00Z set U-2
+    priority P2
 
 2026-09-11T09:22:00Z follow-up U-3 of F-16 by Kafka team until 2026-09-25T00:00:00Z
     text Alert on stalled brokers and leadership imbalance
     ticket https://tickets.example.org/browse/KOPS-642
 
+2026-09-11T09:22:00Z set U-3
+    priority P1
+
 2026-09-11T09:23:00Z follow-up U-4 of F-23 by Publisher team until 2026-09-25T00:00:00Z
     text Keep message.timeout.ms below the batch timeout
     ticket https://tickets.example.org/browse/PUB-307
+
+2026-09-11T09:23:00Z set U-4
+    priority P2
 
 2026-09-11T09:24:00Z follow-up U-5 of Q-25 by Publisher team until 2026-10-16T00:00:00Z
     text Add a dead-letter path to the upstream queue
     ticket https://tickets.example.org/browse/PUB-308
 
+2026-09-11T09:24:00Z set U-5
+    priority P1
+
 2026-09-11T09:25:00Z follow-up U-6 of X-2 by SRE until 2026-09-14T00:00:00Z
     text Reconcile the two p99 readings for 17:43
     ticket https://tickets.example.org/browse/PUB-309
+
+2026-09-11T09:25:00Z set U-6
+    priority P3
 
 2026-09-11T09:26:00Z alias
     name fleet-2

@@ -11,6 +11,9 @@ metrics asks prometheus-main by demo-metrics
     at 2026-09-10T07:55:00Z
     promql max_over_time(cluster:produce_totaltimems:p99_max[8d])
 
+2026-09-10T07:56:00Z set E-5
+    title Highest Produce p99
+
 2026-09-10T07:59:00Z run E-8
     at 2026-09-07T23:00:00Z
     promql max_over_time(cluster:consumergroup_lag_seconds:max[119h]) / 3600
@@ -163,6 +166,9 @@ metrics asks prometheus-main by demo-metrics
     at 2026-09-10T13:30:00Z
     promql sort_desc(count_values("broker", kafka_topic_partition_leader))
 
+2026-09-10T13:53:00Z set E-55
+    title Leadership per broker
+
 2026-09-10T13:53:40Z run E-56 for Q-14
     at 2026-09-10T13:30:00Z
     promql count(kafka_topic_partition_leader)
@@ -170,6 +176,9 @@ metrics asks prometheus-main by demo-metrics
 2026-09-10T13:54:20Z run E-57 for Q-14
     at 2026-09-10T13:30:00Z
     promql sort_desc(histogram_quantile(0.75, sum by (pod, le) (rate(kafka_network_requestmetrics_localtimems_bucket{request="FetchFollower"}[3m]))))
+
+2026-09-10T13:54:20Z set E-57
+    title Follower fetch time per broker
 
 2026-09-10T13:55:00Z run E-58 for Q-14
     at 2026-09-10T13:30:00Z
@@ -227,6 +236,9 @@ metrics asks prometheus-main by demo-metrics
     from 2026-09-10T13:18:00Z to 2026-09-10T14:48:00Z
     step 10m
     promql max(kafka_network_processor_idle_percent{pod="broker-a",listener="client"})
+
+2026-09-10T14:52:00Z set E-72
+    title Network idle on broker-a
 
 2026-09-10T14:55:00Z retract R-7 of F-7 by E-70 E-72
     broker-a was blocked for 90 minutes with no CPU pressure.
@@ -299,8 +311,8 @@ metrics asks prometheus-main by demo-metrics
 
 2026-09-10T17:23:00Z predict P-3 of H-4
     about Produce requests and FetchFollower local time on broker-d from 17:40
-    expected Throughput at least doubles within five minutes, and local time on broker-d falls to
-    about 1 ms.
+    expected Throughput at least doubles within five minutes, and local time on broker-d
+    falls to about 1 ms.
 
 2026-09-10T17:24:00Z see Q-21
 
@@ -315,15 +327,24 @@ metrics asks prometheus-main by demo-metrics
     step 60s
     promql sum(rate(kafka_network_requestmetrics_requests_total{request="Produce"}[1m]))
 
+2026-09-10T17:49:10Z set E-91
+    title Produce requests
+
 2026-09-10T17:49:20Z run E-92 for Q-21
     from 2026-09-10T17:40:00Z to 2026-09-10T17:49:00Z
     step 60s
     promql cluster:produce_totaltimems:p99_max
 
+2026-09-10T17:49:20Z set E-92
+    title Produce p99 latency
+
 2026-09-10T17:49:30Z run E-93 for Q-21
     from 2026-09-10T17:40:00Z to 2026-09-10T17:49:00Z
     step 60s
     promql sum(rate(kafka_network_requestmetrics_errors_total{request="Produce",error!="NONE"}[3m]))
+
+2026-09-10T17:49:30Z set E-93
+    title Produce errors
 
 2026-09-10T17:49:40Z run E-94 for Q-21
     at 2026-09-10T12:55:00Z
@@ -334,15 +355,24 @@ metrics asks prometheus-main by demo-metrics
     step 60s
     promql kafka_network_requestmetrics_localtimems{request="FetchFollower",quantile="0.75",pod="broker-d"}
 
+2026-09-10T17:49:50Z set E-95
+    title Follower fetch time on broker-d
+
 2026-09-10T17:50:00Z run E-96 for Q-21
     from 2026-09-10T17:42:00Z to 2026-09-10T17:45:00Z
     step 15s
     promql max by (pod) (kafka_network_requestchannel_requestqueuesize{pod=~"broker-[d-j]"})
 
+2026-09-10T17:50:00Z set E-96
+    title Request queue size
+
 2026-09-10T17:50:20Z run E-98 for Q-21
     from 2026-09-10T17:40:00Z to 2026-09-10T17:49:00Z
     step 60s
     promql cluster:messages_in:rate1m / cluster:produce_requests:rate1m
+
+2026-09-10T17:50:20Z set E-98
+    title Messages per request
 
 2026-09-10T17:50:35Z run E-100 for Q-21
     from 2026-09-10T17:31:14Z to 2026-09-10T17:41:14Z
@@ -420,6 +450,9 @@ metrics asks prometheus-main by demo-metrics
     step 300s
     promql sum by (pod) (kafka_server_replicamanager_leadercount)
 
+2026-09-11T09:13:00Z set E-109
+    title Leaders per broker
+
 2026-09-11T09:14:00Z run E-110
     from 2026-09-10T13:30:00Z to 2026-09-10T14:00:00Z
     step 120s
@@ -434,3 +467,6 @@ metrics asks prometheus-main by demo-metrics
     from 2026-09-10T12:30:00Z to 2026-09-10T18:00:00Z
     step 300s
     promql min by (pod) (kafka_network_processor_idle_percent{listener="client"})
+
+2026-09-11T09:16:00Z set E-112
+    title Client listener idle ratio

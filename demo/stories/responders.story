@@ -60,83 +60,17 @@ responders by demo-responders
 
 2026-09-10T14:08:30Z predict P-2 of H-4
     about Three thread dumps of broker-a, ten seconds apart
-    expected Most of the 36 handlers are waiting on one lock in `DelayedOperation.safeTryComplete`,
-    and one is inside `DelayedFetch`.
+    expected Most of the 36 handlers are waiting on one lock, in `CoreUtils$.inLock` below
+    `DelayedOperation.safeTryComplete`.
 
 2026-09-10T14:11:00Z file E-61 for Q-15 named broker-a-1.txt
-    Thread dump 1 of broker-a (excerpt)
-    | Excerpt. 36 data-plane request handlers: 33 parked on <0x00000006d1a3f0c8>, 1 in tryComplete, 2 in appendRecords.
-    |
-    | "data-plane-kafka-request-handler-7" #214 daemon prio=5 waiting on condition
-    |    java.lang.Thread.State: WAITING (parking)
-    |     at jdk.internal.misc.Unsafe.park(Native Method)
-    |     - parking to wait for <0x00000006d1a3f0c8> (a java.util.concurrent.locks.ReentrantLock$NonfairSync)
-    |     at java.util.concurrent.locks.LockSupport.park(LockSupport.java)
-    |     at java.util.concurrent.locks.AbstractQueuedSynchronizer.acquire(AbstractQueuedSynchronizer.java)
-    |     at java.util.concurrent.locks.ReentrantLock.lock(ReentrantLock.java)
-    |     at kafka.utils.CoreUtils$.inLock(CoreUtils.scala)
-    |     at kafka.server.DelayedOperation.safeTryComplete(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory$Watchers.tryCompleteWatched(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory.checkAndComplete(DelayedOperation.scala)
-    |     at kafka.server.ReplicaManager.tryCompleteActions(ReplicaManager.scala)
-    |     at kafka.server.ReplicaManager.appendRecords(ReplicaManager.scala)
-    |     at kafka.server.KafkaApis.handleProduceRequest(KafkaApis.scala)
-    |     at kafka.server.KafkaRequestHandler.run(KafkaRequestHandler.scala)
-    |
-    | "data-plane-kafka-request-handler-12" #219 daemon prio=5 runnable
-    |    java.lang.Thread.State: RUNNABLE
-    |     at kafka.server.DelayedFetch.tryComplete(DelayedFetch.scala)
-    |     at kafka.server.DelayedOperation.safeTryComplete(DelayedOperation.scala)
-    |     - holds <0x00000006d1a3f0c8>
-    |     at kafka.server.DelayedOperationPurgatory$Watchers.tryCompleteWatched(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory.checkAndComplete(DelayedOperation.scala)
-    |     at kafka.server.ReplicaManager.fetchMessages(ReplicaManager.scala)
-    |     at kafka.server.KafkaRequestHandler.run(KafkaRequestHandler.scala)
-    |
-    | Control-plane handlers: idle, waiting for a request.
+    Thread dump 1 of broker-a
 
 2026-09-10T14:11:40Z file E-62 for Q-15 named broker-a-2.txt
-    Thread dump 2 of broker-a (excerpt)
-    | Excerpt. 36 data-plane request handlers: 32 parked on <0x00000006d4407b10>, 1 in onComplete, 3 elsewhere.
-    |
-    | "data-plane-kafka-request-handler-3" #210 daemon prio=5 waiting on condition
-    |    java.lang.Thread.State: WAITING (parking)
-    |     at jdk.internal.misc.Unsafe.park(Native Method)
-    |     - parking to wait for <0x00000006d4407b10> (a java.util.concurrent.locks.ReentrantLock$NonfairSync)
-    |     at java.util.concurrent.locks.LockSupport.park(LockSupport.java)
-    |     at java.util.concurrent.locks.AbstractQueuedSynchronizer.acquire(AbstractQueuedSynchronizer.java)
-    |     at java.util.concurrent.locks.ReentrantLock.lock(ReentrantLock.java)
-    |     at kafka.utils.CoreUtils$.inLock(CoreUtils.scala)
-    |     at kafka.server.DelayedOperation.safeTryComplete(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory$Watchers.tryCompleteWatched(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory.checkAndComplete(DelayedOperation.scala)
-    |     at kafka.server.ReplicaManager.tryCompleteActions(ReplicaManager.scala)
-    |     at kafka.server.ReplicaManager.fetchMessages(ReplicaManager.scala)
-    |     at kafka.server.KafkaRequestHandler.run(KafkaRequestHandler.scala)
-    |
-    | Control-plane handlers: idle, waiting for a request.
+    Thread dump 2 of broker-a
 
 2026-09-10T14:12:20Z file E-63 for Q-15 named broker-a-3.txt
-    Thread dump 3 of broker-a (excerpt)
-    | Excerpt. 36 data-plane request handlers: 30 parked on <0x00000006d7e90a58>, 1 in tryComplete, 5 elsewhere.
-    |
-    | "data-plane-kafka-request-handler-21" #228 daemon prio=5 waiting on condition
-    |    java.lang.Thread.State: WAITING (parking)
-    |     at jdk.internal.misc.Unsafe.park(Native Method)
-    |     - parking to wait for <0x00000006d7e90a58> (a java.util.concurrent.locks.ReentrantLock$NonfairSync)
-    |     at java.util.concurrent.locks.LockSupport.park(LockSupport.java)
-    |     at java.util.concurrent.locks.AbstractQueuedSynchronizer.acquire(AbstractQueuedSynchronizer.java)
-    |     at java.util.concurrent.locks.ReentrantLock.lock(ReentrantLock.java)
-    |     at kafka.utils.CoreUtils$.inLock(CoreUtils.scala)
-    |     at kafka.server.DelayedOperation.safeTryComplete(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory$Watchers.tryCompleteWatched(DelayedOperation.scala)
-    |     at kafka.server.DelayedOperationPurgatory.checkAndComplete(DelayedOperation.scala)
-    |     at kafka.server.ReplicaManager.tryCompleteActions(ReplicaManager.scala)
-    |     at kafka.server.ReplicaManager.appendRecords(ReplicaManager.scala)
-    |     at kafka.server.KafkaApis.handleProduceRequest(KafkaApis.scala)
-    |     at kafka.server.KafkaRequestHandler.run(KafkaRequestHandler.scala)
-    |
-    | Control-plane handlers: idle, waiting for a request.
+    Thread dump 3 of broker-a
 
 2026-09-10T14:16:00Z finding F-17 answers Q-15 on E-61 E-62 E-63 observed no
     30 to 33 of 36 handlers are waiting on one lock in `DelayedOperation.safeTryComplete`.

@@ -58,9 +58,13 @@ const EXTRAS: [Script; 3] = [
     },
 ];
 
-/// File name and content of the screenshot attached to the incident.
-const SCREENSHOT: (&str, &[u8]) =
-    ("fleet-2.png", include_bytes!("../../demo/pictures/fleet-2.png"));
+/// Name and content of each file attached to the incident.
+const ATTACHMENTS: [(&str, &[u8]); 4] = [
+    ("fleet-2.png", include_bytes!("../../demo/pictures/fleet-2.png")),
+    ("broker-a-1.txt", include_bytes!("../../demo/dumps/broker-a-1.txt")),
+    ("broker-a-2.txt", include_bytes!("../../demo/dumps/broker-a-2.txt")),
+    ("broker-a-3.txt", include_bytes!("../../demo/dumps/broker-a-3.txt")),
+];
 
 /// Zstd-compressed JSON lines in the format of `sources::recording`.
 const RECORDING: &[u8] = include_bytes!("../../demo/recording/lock-convoy.jsonl.zst");
@@ -247,7 +251,10 @@ async fn store_blob(engine: &Engine, ledger: &LedgerId, blob: ToldBody) -> Resul
 }
 
 fn parse_script(script: Script) -> Result<Vec<Entry>, DemoError> {
-    Ok(story::parse(script, &|name| (name == SCREENSHOT.0).then_some(SCREENSHOT.1))?)
+    let find = |name: &str| {
+        ATTACHMENTS.into_iter().find(|(file, _)| *file == name).map(|(_, bytes)| bytes)
+    };
+    Ok(story::parse(script, &find)?)
 }
 
 fn sources_of(recording: &Arc<Recording>) -> Vec<SourceConfig> {

@@ -9,6 +9,7 @@ use crate::rules::{
 };
 use crate::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
+use crate::view::action_list::{OutcomeCaveat, action_status, describe_status};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradiction_row};
@@ -266,7 +267,10 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         done,
         effect,
         verdict: verdict_of(action),
-        did: describe_effect(action),
+        did: match action_status(context.state, action) {
+            (_, Some(OutcomeCaveat::Reported)) => describe_status(context.state, action),
+            _ => describe_effect(action),
+        },
         marked: context.impact.for_item(action.id.into()),
     }
 }

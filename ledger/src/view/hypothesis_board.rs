@@ -2,8 +2,8 @@
 
 use crate::actor::Names;
 use crate::id::{ActorId, AnyId, HypothesisId, QuestionId};
-use crate::rules::{self, HypothesisState, TestOutcome};
-use crate::state::{Hypothesis, Refuter, State};
+use crate::rules::{self, HypothesisState};
+use crate::state::{Hypothesis, State};
 use crate::text::{Prose, one_line};
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
@@ -122,7 +122,7 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
             (Some((id, rank)), HypothesisState::Surviving(_)) if id == hypothesis.id => rank,
             (_, computed) => computed.into(),
         },
-        passed: count(hypothesis.refuters.iter().filter(|test| has_passed(state, test)).count()),
+        passed: count(rules::passed_tests(state, hypothesis)),
         tests: count(hypothesis.refuters.len()),
     };
     let mut summaries: Vec<_> =
@@ -158,11 +158,6 @@ pub(super) fn short_title(state: &State, id: AnyId, text: &str) -> String {
 
 pub(super) fn earlier_texts(state: &State, id: AnyId) -> Vec<Prose> {
     state.edits.get(&id).into_iter().flatten().rev().map(|(_, text)| Prose(text.clone())).collect()
-}
-
-fn has_passed(state: &State, test: &Refuter) -> bool {
-    let had = |outcome| test.looks.iter().any(|look| rules::evaluate_test(state, look) == outcome);
-    had(TestOutcome::NotSeen) && !had(TestOutcome::Seen)
 }
 
 /// An answer that is a finding uses the finding's current text, unless it was retracted.

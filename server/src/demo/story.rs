@@ -67,10 +67,10 @@ pub struct Unclear {
     pub what: String,
 }
 
-/// Looks up an image by file name.
-pub type ImageLookup<'a> = &'a dyn Fn(&str) -> Option<&'static [u8]>;
+/// Looks up an attachment by file name.
+pub type FileLookup<'a> = &'a dyn Fn(&str) -> Option<&'static [u8]>;
 
-pub fn parse(script: Script, images: ImageLookup<'_>) -> Result<Vec<Entry>, Unclear> {
+pub fn parse(script: Script, files: FileLookup<'_>) -> Result<Vec<Entry>, Unclear> {
     let mut author = None;
     let mut entries = Vec::new();
     let mut lines = script.text.lines().enumerate().peekable();
@@ -94,7 +94,7 @@ pub fn parse(script: Script, images: ImageLookup<'_>) -> Result<Vec<Entry>, Uncl
             body.push(line.get(4..).unwrap_or_default().trim_end());
         }
         entries.push(
-            commands::parse(current_author, place, line, &body, images).map_err(syntax_error)?,
+            commands::parse(current_author, place, line, &body, files).map_err(syntax_error)?,
         );
     }
     Ok(entries)

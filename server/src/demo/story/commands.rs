@@ -2,7 +2,7 @@
 
 use super::body::{extract_quoted, find_field, join_lines, parse_query};
 use super::header::{Options, parse_time};
-use super::{Attached, Author, Entry, ImageLookup, Place};
+use super::{Attached, Author, Entry, FileLookup, Place};
 use engine::compare_windows;
 use evidence::query::Ask;
 use evidence::reading::Reason;
@@ -18,6 +18,7 @@ use ledger::event::{
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
 use std::collections::BTreeMap;
 
+mod attributes;
 mod document;
 
 /// Option names of all verbs. Each verb ignores those it does not use.
@@ -72,7 +73,7 @@ pub(super) fn parse(
     place: Place,
     line: &str,
     body: &[&str],
-    images: ImageLookup<'_>,
+    files: FileLookup<'_>,
 ) -> Result<Entry, String> {
     let mut words = line.split_whitespace();
     let at = parse_time(words.next().unwrap_or_default())?;
@@ -98,6 +99,8 @@ pub(super) fn parse(
         "hunch" | "hypothesis" | "refuter" | "look" | "rate" | "relate" | "demote" | "cause"
         | "expect" => parser.parse_hypothesis(verb)?,
         "end-pass" | "part" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
+        "set" => parser.parse_attributes()?,
+        "pin-chart" => parser.parse_chart_pin()?,
         _ => parser.parse_note(verb)?,
     };
     let makes = match &command {
@@ -117,7 +120,7 @@ pub(super) fn parse(
         | Command::AddMoments { .. } => Some(parser.options.value::<AnyId>("")?),
         _ => None,
     };
-    let attached = parser.parse_attached(&command, images)?;
+    let attached = parser.parse_attached(&command, files)?;
     let unanswered = parser.options.has("unanswered");
     Ok(Entry { at, place, actor: author.actor.clone(), makes, command, attached, unanswered })
 }
@@ -280,22 +283,20 @@ impl EntryParser<'_> {
     fn parse_attached(
         &self,
         command: &Command,
-        images: ImageLookup<'_>,
+        files: FileLookup<'_>,
     ) -> Result<Option<Attached>, String> {
-        match command {
-            Command::AddEvidence { material: Material::File { .. } | Material::Paste, .. } => {
-                Ok(Some(Attached {
-                    media_type: "text/plain",
-                    bytes: extract_quoted(self.body).into_bytes(),
-                }))
-            }
-            Command::AddEvidence { material: Material::Picture { .. }, .. } => {
-                let name = self.options.word("named")?;
-                let bytes = images(name).ok_or_else(|| format!("there is no picture {name}"))?;
-                Ok(Some(Attached { media_type: "image/png", bytes: bytes.to_vec() }))
-            }
-            _ => Ok(None),
-        }
+        let Command::AddEvidence { material, .. } = command else { return Ok(None) };
+        let load = || {
+            let name = self.options.word("named")?;
+            files(name).map(<[u8]>::to_vec).ok_or_else(|| format!("there is no file {name}"))
+        };
+        let (media_type, bytes) = match material {
+            Material::Paste => ("text/plain", extract_quoted(self.body).into_bytes()),
+            Material::File { .. } => ("text/plain", load()?),
+            Material::Picture { .. } => ("image/png", load()?),
+            _ => return Ok(None),
+        };
+        Ok(Some(Attached { media_type, bytes }))
     }
 
     fn parse_claim(&self, verb: &str) -> Result<Command, String> {
