@@ -48,6 +48,16 @@ pub fn age(at: Micros, now: Micros) -> String {
     span(now.0.saturating_sub(at.0))
 }
 
+/// Formats a time as `17:50`.
+pub(crate) fn hour_and_minute(at: Micros) -> String {
+    at.clock().chars().take("17:50".len()).collect()
+}
+
+pub(crate) fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+}
+
 /// A count with its noun: `1 question`, `2 questions`, `no questions`.
 pub fn count(number: usize, one: &str, many: &str) -> String {
     match number {
@@ -69,9 +79,9 @@ pub fn state_word(state: IncidentState) -> &'static str {
 /// The CSS classes of an incident state's badge.
 pub fn state_class(state: IncidentState) -> &'static str {
     match state {
-        IncidentState::Investigating => "st st-warn",
-        IncidentState::Mitigated => "st st-unk",
-        IncidentState::Resolved => "st st-good",
+        IncidentState::Investigating => "badge danger",
+        IncidentState::Mitigated => "badge warning",
+        IncidentState::Resolved => "badge success",
     }
 }
 

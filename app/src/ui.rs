@@ -1,20 +1,28 @@
-//! Pieces that several pages share.
+//! The component set. It imports no feature.
 
 pub mod asof;
 pub mod chip;
 pub(crate) mod count;
+pub(crate) mod dialog;
+pub(crate) mod dom;
 pub mod draft;
 pub mod error;
 pub mod field;
 pub(crate) mod focus;
 pub mod form;
+pub(crate) mod icon;
 pub mod ladder;
+pub(crate) mod menu;
 pub mod outcome;
+pub(crate) mod page;
 pub(crate) mod pager;
+pub(crate) mod picker;
 pub mod prose;
 pub(crate) mod raw_text;
+pub(crate) mod status;
 pub(crate) mod stream_context;
 pub(crate) mod submission;
+pub(crate) mod tabs;
 pub mod time;
 pub(crate) mod toast;
 

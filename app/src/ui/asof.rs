@@ -1,4 +1,4 @@
-//! The time of a page in its address: `?at=2026-09-10T13:00:00Z`. Links within the incident carry it on.
+//! The `at` query parameter, which shows an incident as of an earlier time.
 
 use crate::live::{Live, Move};
 use evidence::time::{Micros, parse_timestamp};
@@ -12,35 +12,34 @@ use leptos_router::hooks::{use_location, use_navigate, use_query_map};
 use leptos_router::params::ParamsMap;
 use std::time::Duration;
 
-/// How long the screen stays at a time before the address says so: browsers allow only so many changes of it a second.
-const SETTLED: Duration = Duration::from_millis(250);
+/// Browsers limit how often the URL may change.
+const URL_UPDATE_DELAY: Duration = Duration::from_millis(250);
 
-/// The time an address asks for; the text if it can't be read.
+/// The time in the URL, or its text if it is invalid.
 pub fn asked_time(query: &ParamsMap) -> Option<Result<Micros, String>> {
     let text = query.get("at").filter(|text| !text.trim().is_empty())?;
-    Some(read_time(&text).ok_or(text))
+    Some(parse_absolute_time(&text).ok_or(text))
 }
 
-/// The time that the data of a page is fetched for. It is read once: moving on in time fetches nothing.
+/// The time to load a page for. Not tracked, because the browser computes other times itself.
 pub fn fetched_time(query: Memo<ParamsMap>) -> Option<Micros> {
     query.with_untracked(asked_time)?.ok()
 }
 
-/// An absolute time. One that is relative to now would be another with each look.
-fn read_time(text: &str) -> Option<Micros> {
+/// Refuses relative times, which would make a shared link change its meaning.
+fn parse_absolute_time(text: &str) -> Option<Micros> {
     let is_relative = text.trim_start().starts_with(['n', '-']);
     if is_relative { None } else { parse_timestamp(text, Micros(0)).ok() }
 }
 
-/// An address within an incident, at a time or without one; none for any other address.
-pub fn with_time(address: &str, slug: &Slug, at: Option<Micros>) -> Option<String> {
-    let rest = address.strip_prefix("/i/")?.strip_prefix(slug.0.as_str())?;
+/// Sets or removes the time in a URL. Returns `None` for a URL outside the incident.
+pub fn with_time(url: &str, slug: &Slug, at: Option<Micros>) -> Option<String> {
+    let rest = url.strip_prefix("/i/")?.strip_prefix(slug.0.as_str())?;
     if !(rest.is_empty() || rest.starts_with(['/', '?', '#'])) {
         return None;
     }
-    let (address, hash) =
-        address.split_once('#').map_or((address, None), |(address, hash)| (address, Some(hash)));
-    let (path, query) = address.split_once('?').unwrap_or((address, ""));
+    let (url, hash) = url.split_once('#').map_or((url, None), |(url, hash)| (url, Some(hash)));
+    let (path, query) = url.split_once('?').unwrap_or((url, ""));
     let mut pairs: Vec<String> = query
         .split('&')
         .filter(|pair| !pair.is_empty() && !pair.starts_with("at="))
@@ -52,18 +51,18 @@ pub fn with_time(address: &str, slug: &Slug, at: Option<Micros>) -> Option<Strin
     Some(format!("{path}{query}{hash}"))
 }
 
-/// Keeps the address, the links and the screen at the same time.
+/// Keeps the URL, the links and the displayed time in step.
 pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
     let query = use_query_map();
     let location = use_location();
     let navigate = use_navigate();
     let past = live.past;
-    // What was written into the address here is no wish of the reader.
+    // Distinguishes this function's own URL updates from the user's navigation.
     let written = StoredValue::new(None::<Option<Micros>>);
     Effect::new(move |_| {
-        let asked = query.with(asked_time).and_then(Result::ok).map(|at| at.max(opened));
-        if written.get_value() != Some(asked) && asked != past.at.get_untracked() {
-            live.travel(asked.map_or(Move::Now, Move::To));
+        let requested = query.with(asked_time).and_then(Result::ok).map(|at| at.max(opened));
+        if written.get_value() != Some(requested) && requested != past.at.get_untracked() {
+            live.travel(requested.map_or(Move::Now, Move::To));
         }
         written.set_value(None);
     });
@@ -71,15 +70,17 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
         let slug = slug.clone();
         move || {
             let Some(at) = past.at.try_get_untracked() else { return };
-            let address = format!(
+            let url = format!(
                 "{}?{}{}",
                 location.pathname.get_untracked(),
                 location.search.get_untracked(),
                 location.hash.get_untracked()
             );
-            let told =
-                query.with_untracked(asked_time).and_then(Result::ok).map(|told| told.max(opened));
-            if let Some(new) = with_time(&address, &slug, at).filter(|_| told != at) {
+            let in_url = query
+                .with_untracked(asked_time)
+                .and_then(Result::ok)
+                .map(|in_url| in_url.max(opened));
+            if let Some(new) = with_time(&url, &slug, at).filter(|_| in_url != at) {
                 written.set_value(Some(at));
                 navigate(
                     &new,
@@ -88,9 +89,9 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
             }
         }
     };
-    let waiting = StoredValue::new(None::<TimeoutHandle>);
+    let timer = StoredValue::new(None::<TimeoutHandle>);
     let stop = move || {
-        if let Some(handle) = waiting.try_update_value(Option::take).flatten() {
+        if let Some(handle) = timer.try_update_value(Option::take).flatten() {
             handle.clear();
         }
     };
@@ -100,23 +101,23 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
         if before.is_some() {
             for hovered in ["a:hover", "a:focus"] {
                 if let Ok(Some(link)) = document().query_selector(hovered) {
-                    carry(&link, &own, at);
+                    add_time_to_link(&link, &own, at);
                 }
             }
             stop();
-            waiting.set_value(set_timeout_with_handle(write.clone(), SETTLED).ok());
+            timer.set_value(set_timeout_with_handle(write.clone(), URL_UPDATE_DELAY).ok());
         }
     });
     Effect::new(move |_| {
         let slug = slug.clone();
-        let look = move |event: &Event| {
+        let update_link = move |event: &Event| {
             let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
             if let Some(link) = target.and_then(|target| target.closest("a[href]").ok().flatten()) {
-                carry(&link, &slug, past.at.get_untracked());
+                add_time_to_link(&link, &slug, past.at.get_untracked());
             }
         };
-        let other = look.clone();
-        let pointed = window_event_listener(mouseover, move |event| look(&event));
+        let other = update_link.clone();
+        let pointed = window_event_listener(mouseover, move |event| update_link(&event));
         let focused = window_event_listener(focusin, move |event| other(&event));
         on_cleanup(move || {
             pointed.remove();
@@ -126,29 +127,24 @@ pub fn follow_address(live: Live, slug: Slug, opened: Micros) {
     on_cleanup(stop);
 }
 
-/// Lets a link that is about to be followed keep the time. What happened since then is linked as it is now.
-fn carry(link: &Element, slug: &Slug, at: Option<Micros>) {
+/// Adds the time to a link, unless it is inside `data-now`.
+fn add_time_to_link(link: &Element, slug: &Slug, at: Option<Micros>) {
     let is_now = link.closest("[data-now]").ok().flatten().is_some();
-    let Some(address) = link.get_attribute("href") else { return };
-    if let Some(new) =
-        with_time(&address, slug, at.filter(|_| !is_now)).filter(|new| *new != address)
-    {
-        // The name is valid: it can't fail.
+    let Some(url) = link.get_attribute("href") else { return };
+    if let Some(new) = with_time(&url, slug, at.filter(|_| !is_now)).filter(|new| *new != url) {
         let _ = link.set_attribute("href", &new);
     }
 }
 
-/// Stands in the place of what was not on record yet. The style hides what follows it.
+/// Replaces an item that did not exist yet at the displayed time. CSS hides what follows.
 #[component]
 pub fn NotYet(
-    /// What, at the beginning of a sentence.
+    /// The subject of the sentence.
     what: String,
-    /// Whether it is so.
-    #[prop(into)]
-    absent: Signal<bool>,
+    #[prop(into)] absent: Signal<bool>,
 ) -> impl IntoView {
     move || {
-        absent.get().then(|| view! { <p class="notyet">{format!("{what} was not on record yet at this time.")}</p> })
+        absent.get().then(|| view! { <p class="not-yet notice info">{format!("{what} did not exist yet at this time.")}</p> })
     }
 }
 
@@ -161,7 +157,7 @@ mod tests {
     #[test]
     fn a_link_within_the_incident_carries_the_time() {
         let slug = Slug("convoy".into());
-        let at = |address| with_time(address, &slug, Some(AT));
+        let at = |url| with_time(url, &slug, Some(AT));
         assert_eq!(at("/i/convoy"), Some("/i/convoy?at=2026-09-10T13:00:00Z".into()));
         assert_eq!(
             at("/i/convoy/E-1#line-4"),
@@ -174,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_that_leads_elsewhere_does_not() {
+    fn other_links_are_left_alone() {
         let slug = Slug("convoy".into());
         assert_eq!(
             ["/", "/i/convoy-2/E-1", "#note", "https://example.org/i/convoy"].map(|one| with_time(
@@ -187,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn back_to_now_the_time_goes_and_the_rest_stays() {
+    fn removing_the_time_keeps_the_rest_of_the_url() {
         let slug = Slug("convoy".into());
         assert_eq!(
             with_time("/i/convoy?at=x&edit=N-1#N-1", &slug, None),
@@ -196,9 +192,13 @@ mod tests {
     }
 
     #[test]
-    fn a_time_relative_to_now_is_not_read_from_an_address() {
+    fn relative_times_are_refused() {
         assert_eq!(
-            [read_time("now-3h"), read_time("-3h"), read_time("2026-09-10 13:00")],
+            [
+                parse_absolute_time("now-3h"),
+                parse_absolute_time("-3h"),
+                parse_absolute_time("2026-09-10 13:00")
+            ],
             [None, None, Some(AT)]
         );
     }

@@ -1,4 +1,4 @@
-//! Counts as people read them.
+//! Formats counts.
 
 use evidence::reading::Total;
 
@@ -6,8 +6,8 @@ use evidence::reading::Total;
 pub fn grouped(count: u64) -> String {
     let digits = count.to_string();
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push(',');
         }
         text.push(digit);
@@ -21,26 +21,25 @@ pub fn shown_of(shown: usize, total: Total) -> String {
         Total::Exact(count) => format!("{} of {}", grouped_len(shown), grouped(count)),
         Total::AtLeast(count) => format!("{} of {} or more", grouped_len(shown), grouped(count)),
         Total::Unknown => {
-            format!("{}; the source did not say how many there are", grouped_len(shown))
+            format!("{} of an unknown total", grouped_len(shown))
         }
     }
 }
 
-/// A length as [`grouped`] writes it.
 pub fn grouped_len(count: usize) -> String {
     grouped(u64::try_from(count).unwrap_or(u64::MAX))
 }
 
 /// `6th`.
 pub fn ordinal(number: u32) -> String {
-    let ending = match (number % 10, number % 100) {
+    let suffix = match (number % 10, number % 100) {
         (_, 11..=13) => "th",
         (1, _) => "st",
         (2, _) => "nd",
         (3, _) => "rd",
         _ => "th",
     };
-    format!("{number}{ending}")
+    format!("{number}{suffix}")
 }
 
 #[cfg(test)]
@@ -57,12 +56,12 @@ mod tests {
     }
 
     #[test]
-    fn a_floor_is_never_a_total() {
+    fn a_lower_bound_is_not_shown_as_a_total() {
         assert_eq!(shown_of(20, Total::AtLeast(10_000)), "20 of 10,000 or more");
     }
 
     #[test]
-    fn ordinals_end_as_people_say_them() {
+    fn ordinals_have_english_suffixes() {
         let cases = [
             (1, "1st"),
             (2, "2nd"),

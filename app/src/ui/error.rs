@@ -1,73 +1,46 @@
-//! What could not be done: what was attempted, why it failed, what to do next. Beside the form or in the place of the panel.
+//! Errors, each with its cause and a next step.
 
-use crate::layout::frame::page_error;
+use super::status::{Tone, notice};
 use api::error::ApiError;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 
-/// A panel that could not be shown. The rest of the page lives.
+#[doc(hidden)]
+pub use crate::compat::widgets::error::*;
+
+/// Replaces a panel that failed to load.
 #[component]
 pub fn ErrorPanel(
-    /// Why.
     error: ApiError,
-    /// What was attempted, after "could not": `show the war room`.
+    /// Completes "Could not": `load the chart`.
     #[prop(into)]
     what: String,
 ) -> impl IntoView {
-    view! {
-        <section class="failed" role="alert">
-            <p>
-                <span class="oc oc-cant">"could not " {what}</span>
-            </p>
-            <p>{why(&error)}</p>
-            <p class="meta">{error.hint()} {matches!(error, ApiError::SignIn).then(|| view! { <SignInLink/> })}</p>
-        </section>
-    }
+    let heading = format!("Could not {what}. ");
+    let message = view! { <b>{heading}</b> {describe(&error)} " " {next_step(&error)} };
+    view! { <div role="alert">{notice(Tone::Danger, message)}</div> }
 }
 
-/// Beside a form: what the last sending of it came to, if that was an error.
+/// The error of a form's last submission.
 #[component]
-pub fn FormError(
-    /// The error, if there is one.
-    #[prop(into)]
-    error: Signal<Option<ApiError>>,
-) -> impl IntoView {
+pub fn FormError(#[prop(into)] error: Signal<Option<ApiError>>) -> impl IntoView {
     move || {
-        error.get().map(|error| {
-            view! {
-                <p class="form-error" role="alert">
-                    <b>{why(&error)}</b>
-                    " "
-                    {error.hint()}
-                    {matches!(error, ApiError::SignIn).then(|| view! { <SignInLink/> })}
-                </p>
-            }
+        let error = error.get()?;
+        Some(view! {
+            <p class="form-error" role="alert"><b>{describe(&error)}</b> " " {next_step(&error)}</p>
         })
     }
 }
 
-/// An address that leads nowhere.
-#[component]
-pub fn NoSuchPage() -> impl IntoView {
-    page_error(ApiError::Missing)
+/// Formats the error as a sentence.
+pub(super) fn describe(error: &ApiError) -> String {
+    crate::format::capitalize(&format!("{error}."))
 }
 
-/// A sentence about the error, beginning with a capital letter.
-fn why(error: &ApiError) -> String {
-    let text = error.to_string();
-    let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| {
-        first.to_uppercase().chain(letters).chain(['.']).collect()
-    })
-}
-
-/// To the sign-in page, and back here afterwards.
-#[component]
-fn SignInLink() -> impl IntoView {
-    let location = use_location();
-    let address = move || format!("/sign-in?next={}", location.pathname.get());
-    view! {
-        " "
-        <a href=address>"Sign in"</a>
-    }
+fn next_step(error: &ApiError) -> AnyView {
+    let sign_in = matches!(error, ApiError::SignIn).then(|| {
+        let href = format!("/sign-in?next={}", use_location().pathname.get_untracked());
+        view! { " " <a href=href>"Sign in"</a> }
+    });
+    (error.hint(), sign_in).into_any()
 }

@@ -1,62 +1,180 @@
-//! Fields that several forms have.
+//! Labelled form fields.
 
-use crate::glue;
-use crate::ui::raw_text::TextArea;
+use super::page::PageContext;
+use super::raw_text::TextArea;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 
-/// Whether the browser's code has taken over. What works only then is shown only then.
+/// False on the server and during hydration, then true.
 pub fn use_hydrated() -> ReadSignal<bool> {
     let (hydrated, set_hydrated) = signal(false);
     Effect::new(move |_| set_hydrated.set(true));
     hydrated
 }
 
-/// A text to take along: selected by a click, copied by a button once the browser's code is there.
+pub(crate) fn hidden(name: &str, value: impl ToString) -> AnyView {
+    view! { <input type="hidden" name=name.to_owned() value=value.to_string()/> }.into_any()
+}
+
+fn with_label(label: String, hint: String, control: AnyView) -> AnyView {
+    let hint = (!hint.is_empty()).then(|| view! { <span class="meta">{hint}</span> });
+    view! { <label class="field"><b>{label}</b> {control} {hint}</label> }.into_any()
+}
+
+#[component]
+pub(crate) fn TextField(
+    name: &'static str,
+    #[prop(into)] label: String,
+    #[prop(optional, into)] value: String,
+    #[prop(optional, into)] placeholder: String,
+    #[prop(optional, into)] hint: String,
+    #[prop(optional)] required: bool,
+    /// The input's `type`.
+    #[prop(default = "text")]
+    kind: &'static str,
+    #[prop(default = "off")] autocomplete: &'static str,
+) -> impl IntoView {
+    let control = view! {
+        <input
+            class="input"
+            type=kind
+            name=name
+            value=value
+            placeholder=placeholder
+            required=required
+            autocomplete=autocomplete
+        />
+    };
+    with_label(label, hint, control.into_any())
+}
+
+#[component]
+pub(crate) fn TextAreaField(
+    name: &'static str,
+    #[prop(into)] label: String,
+    #[prop(optional, into)] value: String,
+    #[prop(optional, into)] placeholder: String,
+    #[prop(optional, into)] hint: String,
+    #[prop(optional)] required: bool,
+    #[prop(default = 3)] rows: u32,
+) -> impl IntoView {
+    let control = view! {
+        <TextArea
+            text={value}
+            {..}
+            class="input"
+            name=name
+            rows=rows
+            placeholder=placeholder
+            required=required
+        />
+    };
+    with_label(label, hint, control.into_any())
+}
+
+#[component]
+pub(crate) fn SelectField(
+    name: &'static str,
+    #[prop(into)] label: String,
+    /// The value and text of each option.
+    options: Vec<(String, String)>,
+    #[prop(optional, into)] value: String,
+) -> impl IntoView {
+    let control =
+        view! { <select class="input" name=name>{render_options(options, &value)}</select> };
+    with_label(label, String::new(), control.into_any())
+}
+
+fn render_options(options: Vec<(String, String)>, selected: &str) -> AnyView {
+    let option = |(value, text): (String, String)| {
+        let is_selected = value == selected;
+        view! { <option value=value selected=is_selected>{text}</option> }
+    };
+    options.into_iter().map(option).collect_view().into_any()
+}
+
+/// Requires a choice.
+#[component]
+pub(crate) fn RadioGroup(
+    name: &'static str,
+    #[prop(into)] label: String,
+    /// The value and text of each option.
+    options: Vec<(String, String)>,
+    #[prop(optional, into)] value: Option<String>,
+) -> impl IntoView {
+    let buttons = options.into_iter().map(|(option, text)| {
+        let checked = value.as_ref() == Some(&option);
+        view! {
+            <label class="choice">
+                <input type="radio" name=name value=option checked=checked required/>
+                {text}
+            </label>
+        }
+    });
+    view! {
+        <fieldset class="field"><legend><b>{label}</b></legend> {buttons.collect_view()}</fieldset>
+    }
+}
+
+#[component]
+pub(crate) fn Checkbox(
+    #[prop(into)] name: String,
+    #[prop(into)] label: String,
+    #[prop(optional)] checked: bool,
+    #[prop(into, default = "true".to_owned())] value: String,
+) -> impl IntoView {
+    view! {
+        <label class="choice">
+            <input type="checkbox" name=name value=value checked=checked/>
+            {label}
+        </label>
+    }
+}
+
+/// Read-only text with a copy button.
 #[component]
 pub fn CopyField(
-    /// The text.
-    #[prop(into)]
-    text: Signal<String>,
-    /// What it is, for screen readers and the button: `the link`.
+    #[prop(into)] text: Signal<String>,
+    /// The accessible name, such as `invitation link`.
     what: &'static str,
-    /// How many lines are shown.
-    #[prop(default = 2)]
-    rows: u32,
+    #[prop(default = 2)] rows: u32,
 ) -> impl IntoView {
-    let hydrated = use_hydrated();
-    let (copied, set_copied) = signal(None::<bool>);
-    let copy =
-        move |_| glue::copy(text.get_untracked(), move |worked| set_copied.set(Some(worked)));
-    let said = move || match copied.get() {
-        None => "",
-        Some(true) => "Copied.",
-        Some(false) => "The browser did not allow it. Select the text and copy it by hand.",
-    };
     view! {
-        <div class="copyfield">
-            <TextArea text={text.get_untracked()} {..} readonly=true rows=rows aria-label=what class="mono" prop:value=text/>
-            {move || {
-                hydrated
-                    .get()
-                    .then(|| view! { <button type="button" on:click=copy>{format!("Copy {what}")}</button> })
-            }}
-            <span class="meta" role="status">{said}</span>
+        <div class="copy-field">
+            <TextArea
+                text={text.get_untracked()}
+                {..}
+                class="code grow"
+                readonly=true
+                rows=rows
+                aria-label=what
+                prop:value=text
+            />
+            <button type="button" class="button needs-script" data-copy=text>
+                "Copy" <span class="sr-only">" " {what}</span>
+            </button>
         </div>
     }
 }
 
-/// The streams to choose from, for a `select`: address and name.
+pub(crate) fn options(pairs: &[(&str, &str)]) -> Vec<(String, String)> {
+    pairs.iter().map(|&(value, text)| (value.to_owned(), text.to_owned())).collect()
+}
+
+/// The incident's streams, as options of a [`SelectField`].
+pub(crate) fn stream_choices(page: PageContext) -> Vec<(String, String)> {
+    page.streams.get_untracked().into_iter().map(|(key, name)| (key.0, name)).collect()
+}
+
+/// An `<option>` for each stream, following live updates.
 pub fn stream_options(
     streams: Memo<Vec<(StreamKey, String)>>,
 ) -> impl Fn() -> AnyView + Copy + Send + Sync + 'static {
-    move || streams.with(|streams| stream_options_with(streams, None))
+    move || stream_options_with(&streams.read(), None)
 }
 
-/// The same, with the one that is chosen at first.
+/// An `<option>` for each stream, with `chosen` selected.
 pub fn stream_options_with(streams: &[(StreamKey, String)], chosen: Option<&StreamKey>) -> AnyView {
-    let option = |(key, name): &(StreamKey, String)| {
-        view! { <option value=key.0.clone() selected=chosen == Some(key)>{name.clone()}</option> }
-    };
-    streams.iter().map(option).collect_view().into_any()
+    let options = streams.iter().map(|(key, name)| (key.0.clone(), name.clone()));
+    render_options(options.collect(), chosen.map_or("", |key| &key.0))
 }

@@ -1,29 +1,28 @@
-//! Where the focus goes when the browser shows another page without loading it: the link that was followed is gone then.
+//! Moves the focus to the content after client-side navigation removes the focused link.
 
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlElement;
 
-/// Whether the loaded document has shown a page before. Context of the application.
+/// Whether this document has already shown a page.
 #[derive(Clone, Copy)]
-pub struct Shown(StoredValue<bool>);
+pub struct HasNavigated(StoredValue<bool>);
 
-/// Begins with the page that was loaded, where the browser itself chooses the focus.
-pub fn provide_arrival() {
-    provide_context(Shown(StoredValue::new(false)));
+pub fn provide_navigation_focus() {
+    provide_context(HasNavigated(StoredValue::new(false)));
 }
 
-/// For the head of a page: from the second page on, whoever has no focus any more goes on in the content.
-pub fn arrive() {
-    let Some(shown) = use_context::<Shown>() else { return };
+/// Does nothing on the first page, where the browser sets the focus.
+pub fn focus_after_navigation() {
+    let Some(shown) = use_context::<HasNavigated>() else { return };
     Effect::new(move |_| {
         if shown.0.try_update_value(|shown| std::mem::replace(shown, true)) == Some(true) {
-            request_animation_frame(to_content);
+            request_animation_frame(focus_content);
         }
     });
 }
 
-fn to_content() {
+fn focus_content() {
     let document = document();
     let is_lost = document
         .active_element()
@@ -37,9 +36,11 @@ fn to_content() {
         .flatten()
         .or_else(|| document.query_selector("#main").ok().flatten());
     if let Some(target) = target.and_then(|target| target.dyn_into::<HtmlElement>().ok()) {
-        // The page begins at its head, not where its content does.
+        // Focusing must not scroll the header out of view.
         let top = window().scroll_y().unwrap_or(0.0);
         let _ = target.focus();
         window().scroll_to_with_x_and_y(0.0, top);
     }
 }
+
+pub use focus_after_navigation as arrive;

@@ -1,10 +1,12 @@
-//! Forms that carry out commands. They work before the browser's code has loaded; afterwards they stay on the page.
+//! Forms that run a command. They work before hydration, and afterwards submit without leaving the
+//! page.
 
+use super::dom::close_dialog;
+use super::error::FormError;
+use super::field::hidden;
+use super::submission::Submission;
+use super::toast::{Toasts, submit_label};
 use crate::glue::{keep_typed, mark_quoted};
-use crate::layout::shortcuts::close_fold;
-use crate::ui::error::FormError;
-use crate::ui::submission::Sending;
-use crate::ui::toast::{Said, button_words};
 use api::error::ApiError;
 use api::records::{JoinLink, QueueMapSubmission, RunStarted, UploadToken};
 use ledger::command::CommandResult;
@@ -15,185 +17,198 @@ use leptos::prelude::*;
 use serde::de::DeserializeOwned;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Beyond the version of every command that was sent from this page; 0 on the server. A form that is made anew begins here: else what it
-/// sends could pass for a repeat of what the form before it sent, and be lost.
-static UNSENT: AtomicU64 = AtomicU64::new(0);
+#[doc(hidden)]
+pub use crate::compat::widgets::form::*;
 
-/// What the command ids of a page grow from; made by the server. Context of every page.
+/// Greater than the version of every command sent from this page; 0 on the server. New forms start
+/// here, or the server would discard their first command as a repeat.
+pub(super) static NEXT_VERSION: AtomicU64 = AtomicU64::new(0);
+
+/// The server-generated prefix of a page's command IDs. Provided as context.
 #[derive(Clone)]
 pub struct CommandSeed(pub String);
 
-/// The id of a form's next command. The same until the form is changed or its command was carried out, so that a repeat is harmless.
+/// A command's ID stays the same until its form is edited or succeeds, so a retry is harmless.
 pub fn command_id(seed: &str, form: &str, version: u64) -> CommandId {
     CommandId(format!("{seed}-{form}-{version}"))
 }
 
-/// What a form says once its command was carried out.
+/// How a form reports success.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Told {
-    /// What was made, if that has an id: it shows on the page, and the fold around the form closes.
+pub enum FormOutcome {
+    /// Confirm, naming the new item if there is one.
     Made(Option<AnyId>),
-    /// A hint of the ledger.
+    /// Show advice from the ledger.
     Hint(String),
-    /// The form shows what came of it by itself.
+    /// The form displays the response itself, so its dialog stays open.
     Itself,
 }
 
-/// What is told about an answer.
-pub trait Telling {
-    /// See [`Told`].
-    fn told(&self) -> Told {
-        Told::Itself
+/// The response of a server function that a [`CommandForm`] can call.
+pub trait FormResponse {
+    /// How to report this response.
+    fn told(&self) -> FormOutcome {
+        FormOutcome::Itself
     }
 }
 
-impl Telling for CommandResult {
-    fn told(&self) -> Told {
-        self.hint.clone().map_or_else(|| Told::Made(self.ids.first().copied()), Told::Hint)
+impl FormResponse for CommandResult {
+    fn told(&self) -> FormOutcome {
+        self.hint.clone().map_or(FormOutcome::Made(self.ids.first().copied()), FormOutcome::Hint)
     }
 }
 
-impl Telling for () {
-    fn told(&self) -> Told {
-        Told::Made(None)
+impl FormResponse for () {
+    fn told(&self) -> FormOutcome {
+        FormOutcome::Made(None)
     }
 }
 
-impl Telling for RunStarted {}
-impl Telling for QueueMapSubmission {}
-impl Telling for JoinLink {}
-impl Telling for UploadToken {}
-impl Telling for Slug {}
+impl FormResponse for RunStarted {}
+impl FormResponse for QueueMapSubmission {}
+impl FormResponse for JoinLink {}
+impl FormResponse for UploadToken {}
+impl FormResponse for Slug {}
 
-/// A form that carries out one command in the incident: sends its address and the command's id along, and shows below what the last
-/// sending came to. What was typed stays after an error; once the command was carried out it goes, and the fold around the form closes.
+/// Adds the incident's slug and a command ID to its fields. An error keeps the input. Success
+/// clears it and closes the enclosing dialog.
 #[component]
 pub fn CommandForm<Out>(
-    /// The server function.
-    action: Sending<Out>,
-    /// Tells the form apart from the page's others: `ask`, `revise-N-9`.
+    action: Submission<Out>,
+    /// Unique among the page's forms: `ask`, `revise-N-9`.
     #[prop(into)]
     name: String,
-    /// What screen readers call it; none where its heading says it.
+    /// The accessible name, if no heading gives one.
     #[prop(optional, into)]
     label: Option<String>,
-    /// Its classes.
-    #[prop(optional)]
-    class: &'static str,
-    /// By which buttons outside of it name it.
+    #[prop(optional)] class: &'static str,
+    /// For buttons outside the form.
     #[prop(optional)]
     id: Option<&'static str>,
-    /// What came of it is seen or said beside it, and not said in the corner of the page.
+    /// Suppresses the confirmation toast, because the result appears beside the form.
     #[prop(optional)]
     answers_here: bool,
-    /// The fields and buttons.
     children: Children,
 ) -> impl IntoView
 where
-    Out: Telling + DeserializeOwned + Clone + Send + Sync + 'static,
+    Out: FormResponse + DeserializeOwned + Clone + Send + Sync + 'static,
 {
-    let told = Signal::derive(move || {
-        action
-            .value
-            .with(|value| value.as_ref().and_then(|value| value.as_ref().ok().map(Telling::told)))
-    });
-    let said = use_context::<Said>().filter(|_| !answers_here);
+    let toasts = Toasts::current();
+    let closes_dialog = StoredValue::new(false);
     let submit = Callback::new(move |event: SubmitEvent| {
-        let Some(said) = said else { return action.submit(&event) };
-        said.clear();
-        let button = button_words(&event);
-        action.submit_then(&event, move |came| {
-            if let Told::Made(made) = came.told() {
-                said.say(made, button);
+        toasts.clear();
+        let button = submit_label(&event);
+        action.submit_then(&event, move |response| {
+            let outcome = response.told();
+            closes_dialog.try_set_value(outcome != FormOutcome::Itself);
+            match outcome {
+                FormOutcome::Made(id) if !answers_here => toasts.confirm(id, &button),
+                FormOutcome::Hint(hint) => toasts.warn(hint),
+                FormOutcome::Made(_) | FormOutcome::Itself => {}
             }
         });
     });
-    form_view(
-        (action.url, submit),
-        (name, label, class, id),
-        (times_carried_out(action), told, form_error(action)),
-        children,
-    )
-}
-
-/// The form itself, once for all kinds of answers.
-fn form_view(
-    (url, submit): (&'static str, Callback<SubmitEvent>),
-    (name, label, class, id): (String, Option<String>, &'static str, Option<&'static str>),
-    (done, told, error): (Memo<usize>, Signal<Option<Told>>, Signal<Option<ApiError>>),
-    children: Children,
-) -> AnyView {
-    let slug = use_context::<Slug>().map(|slug| slug.0);
-    let seed = use_context::<CommandSeed>().map_or_else(String::new, |seed| seed.0);
-    let form = NodeRef::<html::Form>::new();
-    let edits = RwSignal::new(UNSENT.load(Ordering::Relaxed));
-    let send = move |event| {
-        UNSENT.fetch_max(edits.get_untracked() + 1, Ordering::Relaxed);
-        submit.run(event);
+    let form = ErasedForm {
+        url: action.url,
+        name,
+        submit,
+        pending: action.pending,
+        successes: count_successes(action),
+        error: form_error(action),
+        closes_dialog,
     };
-    // What is to be taken out of the record must not be kept elsewhere.
-    let kept = slug.as_ref().filter(|_| name != "redact").map(|_| name.clone());
-    Effect::new(move |_| {
-        if let (Some(form), Some(kept)) = (form.get(), &kept) {
-            // Each page has its own: a form of this name stands on several.
-            keep_typed(
-                &form,
-                &format!("inquest:form:{}:{kept}", location().pathname().unwrap_or_default()),
-            );
+    form.render(label, class, id, children)
+}
+
+/// The part of [`CommandForm`] that is compiled once for all response types.
+struct ErasedForm {
+    url: &'static str,
+    name: String,
+    submit: Callback<SubmitEvent>,
+    pending: RwSignal<bool>,
+    successes: Memo<usize>,
+    error: Signal<Option<ApiError>>,
+    closes_dialog: StoredValue<bool>,
+}
+
+impl ErasedForm {
+    fn render(
+        self,
+        label: Option<String>,
+        class: &'static str,
+        id: Option<&'static str>,
+        children: Children,
+    ) -> AnyView {
+        let form = NodeRef::<html::Form>::new();
+        let version = RwSignal::new(NEXT_VERSION.load(Ordering::Relaxed));
+        self.follow_results(form, version);
+        let Self { url, name, submit, pending, error, .. } = self;
+        let slug = use_context::<Slug>();
+        // Text that is about to be redacted must not be saved anywhere.
+        if slug.is_some() && name != "redact" {
+            save_draft(form, name.clone());
         }
-    });
-    Effect::new(move |_| {
-        if done.get() > 0
-            && let Some(form) = form.get_untracked()
-        {
-            form.reset();
-            edits.update(|edits| *edits += 1);
-            if matches!(told.get_untracked(), Some(Told::Made(_))) {
-                close_fold(&form);
-            }
+        let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
+        let command = move || command_id(&seed, &name, version.get()).0;
+        let send = move |event| {
+            NEXT_VERSION.fetch_max(version.get_untracked() + 1, Ordering::Relaxed);
+            submit.run(event);
+        };
+        let busy = move || pending.get().then_some("true");
+        view! {
+            <div class=class role="group" aria-label=label on:input=move |_| *version.write() += 1>
+                <form id=id method="post" action=url aria-busy=busy node_ref=form on:submit=send>
+                    {slug.map(|slug| hidden("slug", slug))}
+                    <input type="hidden" name="command_id" value=command/>
+                    {children()}
+                </form>
+                <FormError error/>
+            </div>
         }
-    });
-    Effect::new(move |_| {
-        // What was attempted names fields that are all right, too.
-        if let (Some(ApiError::Refused { refusal }), Some(form)) =
-            (error.get(), form.get_untracked())
-        {
-            mark_quoted(&form, &refusal.why);
-        }
-    });
-    view! {
-        <div class=(!class.is_empty()).then_some(class) role="group" aria-label=label on:input=move |_| edits.update(|edits| *edits += 1)>
-            <form id=id method="post" action=url node_ref=form on:submit=send>
-                {slug.map(|slug| view! { <input type="hidden" name="slug" value=slug/> })}
-                <input type="hidden" name="command_id" value=move || command_id(&seed, &name, edits.get()).0/>
-                {children()}
-            </form>
-            <p class="meta" role="status">
-                {move || match told.get() {
-                    Some(Told::Hint(hint)) => hint,
-                    _ => String::new(),
-                }}
-            </p>
-            <FormError error/>
-        </div>
+        .into_any()
     }
-    .into_any()
+
+    /// Clears the form after a success, and marks the offending fields after a refusal.
+    fn follow_results(&self, form: NodeRef<html::Form>, version: RwSignal<u64>) {
+        let Self { successes, error, closes_dialog, .. } = *self;
+        Effect::new(move |_| {
+            if let (1.., Some(form)) = (successes.get(), form.get_untracked()) {
+                form.reset();
+                *version.write() += 1;
+                if closes_dialog.get_value() {
+                    close_dialog(&form);
+                }
+            }
+        });
+        Effect::new(move |_| {
+            if let (Some(ApiError::Refused { refusal }), Some(form)) =
+                (error.get(), form.get_untracked())
+            {
+                mark_quoted(&form, &refusal.why);
+            }
+        });
+    }
 }
 
-/// The error of the last sending of a form.
+fn save_draft(form: NodeRef<html::Form>, name: String) {
+    Effect::new(move |_| {
+        if let (Some(form), Ok(path)) = (form.get(), location().pathname()) {
+            keep_typed(&form, &format!("inquest:form:{path}:{name}"));
+        }
+    });
+}
+
+/// The error of the last submission.
 pub fn form_error<Out: Clone + Send + Sync + 'static>(
-    action: Sending<Out>,
+    action: Submission<Out>,
 ) -> Signal<Option<ApiError>> {
-    Signal::derive(move || {
-        action.value.with(|value| value.as_ref().and_then(|value| value.as_ref().err().cloned()))
-    })
+    Signal::derive(move || action.value.read().as_ref()?.as_ref().err().cloned())
 }
 
-/// How often a form was carried out on this page.
-pub fn times_carried_out<Out: Clone + Send + Sync + 'static>(action: Sending<Out>) -> Memo<usize> {
-    Memo::new(move |before: Option<&usize>| {
-        let sent = action.version.get() > 0;
-        let done = sent && action.value.with_untracked(|value| matches!(value, Some(Ok(_))));
-        before.copied().unwrap_or(0) + usize::from(done)
+pub fn count_successes<Out: Clone + Send + Sync + 'static>(action: Submission<Out>) -> Memo<usize> {
+    Memo::new(move |previous: Option<&usize>| {
+        let succeeded =
+            action.version.get() > 0 && matches!(*action.value.read_untracked(), Some(Ok(_)));
+        previous.copied().unwrap_or(0) + usize::from(succeeded)
     })
 }

@@ -1,64 +1,36 @@
-//! What a piece of evidence says, in sign and words. Nothing looks like a zero that is not one.
+//! The outcome of a query. Missing data and failures never look like a zero.
 
+use super::icon::Icon;
+use super::status::{Tone, label};
 use crate::format::{NBSP, query_end_words};
 use ledger::view::parts::{ResultDisplay, ResultKind};
 use leptos::prelude::*;
 
-/// The outcome of a piece of evidence.
 #[component]
-pub fn OutcomeBadge(
-    /// What it says.
-    shown: ResultDisplay,
-) -> impl IntoView {
-    let partial = !shown.missing.is_empty();
-    let texture = match &shown.sign {
-        ResultKind::Value | ResultKind::TrueZero => "oc-value",
-        ResultKind::UnprovenZero => "oc-unproven",
-        ResultKind::NoData => "oc-none",
-        ResultKind::CouldNotAsk | ResultKind::Ended { .. } => "oc-cant",
-        ResultKind::Pending => "oc-pending",
-        ResultKind::Material => "oc-material",
+pub fn OutcomeBadge(shown: ResultDisplay) -> impl IntoView {
+    let flag = |tone, symbol, text: &str| label("outcome status", tone, symbol, text);
+    let value = |text: &str| {
+        let text = format!("{text}{NBSP}{}", shown.headline.unit).trim_end().to_owned();
+        view! { <span class="outcome">{text}</span> }.into_any()
     };
-    let class = if partial { format!("oc {texture} oc-part") } else { format!("oc {texture}") };
-    let zero = matches!(shown.sign, ResultKind::UnprovenZero)
-        .then(|| view! { <span class="z">"0?"</span> });
-    let (words, unit) = words_of(&shown);
-    let missing = partial.then(|| view! { <small>" partial: " {shown.missing.join("; ")}</small> });
-    view! {
-        <span class=class>{zero} {words} {(!unit.is_empty()).then(|| view! { <small>{NBSP.to_string()} {unit}</small> })}</span>
-        {missing}
-    }
-}
-
-/// The words of an outcome and, apart, its unit.
-fn words_of(shown: &ResultDisplay) -> (String, String) {
-    let headline = || (shown.headline.text.clone(), shown.headline.unit.clone());
-    match &shown.sign {
-        ResultKind::Value => headline(),
-        ResultKind::Material => (
-            if shown.headline.text.is_empty() {
-                shown.sentence.clone()
-            } else {
-                shown.headline.text.clone()
-            },
-            String::new(),
-        ),
-        ResultKind::TrueZero => ("0".to_owned(), shown.headline.unit.clone()),
-        ResultKind::UnprovenZero => ("absence unproven".to_owned(), shown.headline.unit.clone()),
-        ResultKind::NoData => ("no data".to_owned(), String::new()),
+    let outcome = match &shown.sign {
+        ResultKind::Material if shown.headline.text.is_empty() => value(&shown.sentence),
+        ResultKind::Value | ResultKind::Material => value(&shown.headline.text),
+        ResultKind::TrueZero => value("0"),
+        ResultKind::UnprovenZero => flag(Tone::Unknown, Icon::Ask, "0? Unverified"),
+        ResultKind::NoData => flag(Tone::Neutral, Icon::None, "No data"),
+        ResultKind::Pending => flag(Tone::Info, Icon::Clock, "Running"),
         ResultKind::CouldNotAsk => {
-            let why = shown
-                .reason
-                .as_ref()
-                .map_or("the source did not say why", |reason| reason.what.as_str());
-            (format!("could not ask: {why}"), String::new())
-        }
-        ResultKind::Pending => ("waits for its answer".to_owned(), String::new()),
-        ResultKind::Ended { how, why } if why.is_empty() => {
-            (format!("no answer: {}", query_end_words(*how)), String::new())
+            let cause = shown.reason.as_ref().map_or("no reason given", |reason| &reason.what);
+            flag(Tone::Danger, Icon::Stop, &format!("Query failed: {cause}"))
         }
         ResultKind::Ended { how, why } => {
-            (format!("no answer: {}, {why}", query_end_words(*how)), String::new())
+            let text = format!("No result: {}, {why}", query_end_words(*how));
+            flag(Tone::Danger, Icon::Stop, text.trim_end_matches(", "))
         }
-    }
+    };
+    let partial = (!shown.missing.is_empty()).then(|| {
+        (" ", flag(Tone::Warning, Icon::Warn, &format!("Partial: {}", shown.missing.join("; "))))
+    });
+    (outcome, partial)
 }

@@ -31,14 +31,14 @@ pub(crate) fn Pager(
     };
     move || {
         let Paging { number, total, range, .. } = paging.get();
-        let previous =
-            (range.start > 0).then(|| view! { <a rel="prev" href=url(number - 1)>"Previous"</a> });
-        let next =
-            (range.end < total).then(|| view! { <a rel="next" href=url(number + 1)>"Next"</a> });
+        let previous = (range.start > 0)
+            .then(|| view! { <a class="button" rel="prev" href=url(number - 1)>"Previous"</a> });
+        let next = (range.end < total)
+            .then(|| view! { <a class="button" rel="next" href=url(number + 1)>"Next"</a> });
         let position = format!("{}\u{2013}{} of {total}", range.start + 1, range.end);
         (range.len() < total).then(|| {
             view! {
-                <nav class="tools" aria-label=format!("Pages of {items}")>
+                <nav class="cluster pager" aria-label=format!("Pages of {items}")>
                     {previous}
                     <span class="meta">{position}</span>
                     {next}

@@ -1,6 +1,6 @@
-//! What the panels around evidence share: whose stream it is, what the reader may do here, what ids open into.
+//! The data shared by the components of a stream or item page.
 
-use crate::layout::frame::PageContext;
+use crate::ui::page::PageContext;
 use api::records::SourceCard;
 use ledger::actor::AuthMethod;
 use ledger::event::Role;
@@ -9,27 +9,23 @@ use ledger::view::chip::Chips;
 use ledger::view::header::Me;
 use leptos::prelude::*;
 
-/// Context of a stream's page and of the pages of single things. Copies are cheap.
 #[derive(Clone, Copy)]
-pub struct Desk {
-    /// The stream's address within the incident; empty for what belongs to no stream.
+pub struct StreamContext {
+    /// Empty for an item that belongs to no stream.
     pub stream: StoredValue<StreamKey>,
-    /// Who looks.
+    /// The signed-in user.
     pub actor: StoredValue<ActorId>,
-    /// What they are here, as it changes.
+    /// The user's role and streams.
     pub me: Memo<Me>,
-    /// What the page's ids open into.
+    /// Previews of the cited items.
     pub chips: Signal<Chips>,
-    /// The configured sources with their health and lines.
     pub sources: Signal<Vec<SourceCard>>,
-    /// The streams of the incident: address and name.
+    /// The key and name of each stream.
     pub streams: Memo<Vec<(StreamKey, String)>>,
-    /// Came to read only.
     pub reads_only: Memo<bool>,
 }
 
-impl Desk {
-    /// The desk of a stream.
+impl StreamContext {
     pub fn new(page: PageContext, stream: StreamKey, chips: Signal<Chips>) -> Self {
         let me = Memo::new(move |_| page.header.with(|header| header.me.clone()));
         let by_reading_link = page.frame.with_value(|frame| {
@@ -41,23 +37,24 @@ impl Desk {
         Self { stream, actor, me, chips, sources: page.sources, streams: page.streams, reads_only }
     }
 
-    /// Whether the reader owns this stream.
+    /// Whether the user owns this stream.
     pub fn owns(&self) -> bool {
         self.stream.with_value(|stream| self.me.with(|me| me.owns.contains(stream)))
     }
 
-    /// Whether the reader may ask this stream's source.
+    /// Whether the user may query this stream.
     pub fn asks(&self) -> bool {
         self.stream.with_value(|stream| self.asks_stream(stream))
     }
 
-    /// Whether the reader may ask the source of a stream.
+    /// Whether the user may query `stream`.
     pub fn asks_stream(&self, stream: &StreamKey) -> bool {
         self.me.with(|me| me.asks.contains(stream))
     }
 
-    /// The configured source of this name.
     pub fn source(&self, name: &str) -> Option<SourceCard> {
         self.sources.with(|sources| sources.iter().find(|source| source.name == name).cloned())
     }
 }
+
+pub use StreamContext as Desk;

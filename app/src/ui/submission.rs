@@ -1,8 +1,11 @@
-//! Sending a form to a server function, the same way for all of them.
+//! Submits forms to server functions.
 //!
-//! Leptos' own actions and forms make code for each server function apart, which is a third of what a browser loads. Here that code
-//! exists once for each kind of answer. Before the browser's code has loaded, the form is a plain one and sends itself.
+//! Leptos's own actions generate code for each server function, which would be a third of the wasm.
+//! This module generates it once per response type.
 
+use super::error::describe;
+use super::form::NEXT_VERSION;
+use super::toast::{Toasts, submit_label};
 use crate::api::codec::from_json;
 use crate::live::{Live, Past};
 use api::error::ApiError;
@@ -18,38 +21,35 @@ use serde::de::DeserializeOwned;
 use server_fn::ServerFn;
 use server_fn::error::ServerFnUrlError;
 use server_fn::redirect::REDIRECT_HEADER;
+use std::sync::atomic::Ordering;
 use wasm_bindgen_futures::JsFuture;
 
-/// A server function that forms are sent to, and what became of the last sending.
-pub struct Sending<Out: 'static> {
-    /// Where a form is sent.
+/// A server function and the state of its last call.
+pub struct Submission<Out: 'static> {
     pub url: &'static str,
-    /// What the last sending came to.
     pub value: RwSignal<Option<Result<Out, ApiError>>>,
-    /// How often something was sent and answered.
+    /// The number of completed calls.
     pub version: RwSignal<usize>,
-    /// Something is on its way.
     pub pending: RwSignal<bool>,
-    /// Nothing is written into the past: on a screen of another time nothing is sent.
+    /// Nothing is sent while the page shows an earlier time.
     past: Option<Past>,
 }
 
-impl<Out> Clone for Sending<Out> {
+impl<Out> Clone for Submission<Out> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<Out> Copy for Sending<Out> {}
+impl<Out> Copy for Submission<Out> {}
 
-impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
-    /// Sends to this server function.
+impl<Out: DeserializeOwned + Send + Sync + 'static> Submission<Out> {
     pub fn to<F: ServerFn<Output = Out, Error = ApiError>>() -> Self {
         Self::at(F::url(), F::PATH)
     }
 
     fn at(url: &'static str, path: &str) -> Self {
-        // A plain form that was refused comes back with the error in the address.
+        // A refused submission without JavaScript returns with the error in the URL.
         let refused = use_context::<ServerActionError>().filter(|error| error.path() == path);
         let value = refused.map(|error| Err(ServerFnUrlError::<ApiError>::decode_err(error.err())));
         Self {
@@ -61,39 +61,18 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
         }
     }
 
-    /// Sends what the form of a submit event holds, in the place of the browser.
+    /// Submits the event's form without leaving the page.
     pub fn submit(self, event: &SubmitEvent) {
         self.submit_then(event, |_| ());
     }
 
-    /// The same, and calls `then` once it was carried out, also if the form is gone by then.
+    /// Like [`Self::submit`], and calls `then` on success, even if the form is gone by then.
     pub fn submit_then(self, event: &SubmitEvent, then: impl FnOnce(&Out) + 'static) {
-        if event.default_prevented() {
-            return;
-        }
-        event.prevent_default();
-        let form = event.target().and_then(|target| target.dyn_into::<HtmlFormElement>().ok());
-        let fields = form.and_then(|form| FormData::new_with_form(&form).ok());
-        // The button that was pressed may say what is meant.
-        if let (Some(fields), Some(button)) = (&fields, event.submitter())
-            && let (Some(name), Some(value)) =
-                (button.get_attribute("name"), button.get_attribute("value"))
-        {
-            // Fails for files only.
-            let _ = fields.append_with_str(&name, &value);
-            // Two rows may share a form: what the second button says is no repeat of what the first one said.
-            if let Some(command) = fields.get("command_id").as_string() {
-                let _ = fields.set_with_str("command_id", &format!("{command}-{value}"));
-            }
-        }
-        if let Some(fields) =
-            fields.and_then(|fields| UrlSearchParams::new_with_str_sequence_sequence(&fields).ok())
-        {
-            self.send_encoded(String::from(fields.to_string()), then);
+        if let Some(fields) = take_fields(event) {
+            self.send_encoded(fields.to_string().into(), then);
         }
     }
 
-    /// Sends these fields.
     pub fn send(self, fields: &[(&str, &str)]) {
         let encode = |text: &str| String::from(js_sys::encode_uri_component(text));
         let pairs: Vec<String> =
@@ -107,60 +86,101 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Sending<Out> {
         }
         self.pending.set(true);
         spawn_local(async move {
-            let answer = post(self.url, &fields).await.and_then(|text| {
+            let response = post(self.url, &fields).await.and_then(|text| {
                 from_json(&text).map_err(|error| ApiError::Unreached {
-                    detail: format!("its answer was not understood: {error}"),
+                    detail: format!("invalid response: {error}"),
                 })
             });
-            if let Ok(came) = &answer {
-                then(came);
+            if let Ok(output) = &response {
+                then(output);
             }
-            // The page may be gone by now; then nobody waits for the answer.
-            let _ = self.value.try_set(Some(answer));
+            // The page may have been disposed meanwhile.
+            let _ = self.value.try_set(Some(response));
             let _ = self.version.try_update(|version| *version += 1);
             let _ = self.pending.try_set(false);
         });
     }
 }
 
-impl Sending<CommandResult> {
-    /// What the last sending put on record, by its first id; none if it was refused.
+impl Submission<CommandResult> {
+    /// The first item that the last call created.
     pub fn made(self) -> Option<AnyId> {
         self.value.with(|value| value.as_ref()?.as_ref().ok()?.ids.first().copied())
     }
 }
 
-/// Posts encoded fields; answers the body of what was carried out.
+/// Submits a form that has no place of its own for a result. Each call is a new command.
+pub(super) fn submit_with_toast(url: &'static str, event: &SubmitEvent, toasts: Toasts) {
+    let Some(fields) = take_fields(event) else { return };
+    extend_command_id(&fields, &NEXT_VERSION.fetch_add(1, Ordering::Relaxed).to_string());
+    let button = submit_label(event);
+    spawn_local(async move {
+        match post(url, &String::from(fields.to_string())).await {
+            Ok(_) => toasts.confirm(None, &button),
+            Err(error) => toasts.warn(format!("{} {}", describe(&error), error.hint())),
+        }
+    });
+}
+
+/// Cancels the browser's submission and returns the fields it would have sent.
+fn take_fields(event: &SubmitEvent) -> Option<UrlSearchParams> {
+    if event.default_prevented() {
+        return None;
+    }
+    event.prevent_default();
+    let form: HtmlFormElement = event.target()?.dyn_into().ok()?;
+    let data = FormData::new_with_form(&form).ok()?;
+    let fields = UrlSearchParams::new_with_str_sequence_sequence(&data).ok()?;
+    if let Some(button) = event.submitter()
+        && let (Some(name), Some(value)) =
+            (button.get_attribute("name"), button.get_attribute("value"))
+    {
+        fields.append(&name, &value);
+        // Different buttons of one form send different commands.
+        extend_command_id(&fields, &value);
+    }
+    Some(fields)
+}
+
+fn extend_command_id(fields: &UrlSearchParams, suffix: &str) {
+    if let Some(id) = fields.get("command_id") {
+        fields.set("command_id", &format!("{id}-{suffix}"));
+    }
+}
+
+/// Returns the body of a successful response.
 async fn post(url: &str, fields: &str) -> Result<String, ApiError> {
     let unreached = |detail: &str| ApiError::Unreached { detail: detail.to_owned() };
     let request = RequestInit::new();
     request.set_method("POST");
     request.set_body(&fields.into());
     if let Ok(headers) = Headers::new() {
-        // Neither can fail: both are valid and allowed.
+        // Both headers are valid, so this cannot fail.
         let _ = headers.set("accept", "application/json");
         let _ = headers.set("content-type", "application/x-www-form-urlencoded");
         request.set_headers(&headers);
     }
-    let answer = JsFuture::from(window().fetch_with_str_and_init(url, &request)).await;
-    let answer = answer
+    let response = JsFuture::from(window().fetch_with_str_and_init(url, &request)).await;
+    let response = response
         .ok()
-        .and_then(|answer| answer.dyn_into::<Response>().ok())
-        .ok_or_else(|| unreached("no answer came"))?;
-    let text = match answer.text() {
+        .and_then(|response| response.dyn_into::<Response>().ok())
+        .ok_or_else(|| unreached("no response"))?;
+    let text = match response.text() {
         Ok(text) => JsFuture::from(text).await.ok().and_then(|text| text.as_string()),
         Err(_) => None,
     };
-    let text = text.ok_or_else(|| unreached("the answer broke off"))?;
-    if !answer.ok() {
+    let text = text.ok_or_else(|| unreached("the response was cut off"))?;
+    if !response.ok() {
         return Err(from_json(&text)
-            .unwrap_or_else(|_| unreached(&format!("it answered {}", answer.status()))));
+            .unwrap_or_else(|_| unreached(&format!("status {}", response.status()))));
     }
-    if answer.headers().has(REDIRECT_HEADER).unwrap_or(false)
-        && let Ok(Some(location)) = answer.headers().get("location")
+    if response.headers().has(REDIRECT_HEADER).unwrap_or(false)
+        && let Ok(Some(location)) = response.headers().get("location")
     {
-        // Who one is, or which incident one is in, changes with it: the page is loaded anew.
+        // A redirect changes the user or the incident, which needs a full page load.
         let _ = window().location().set_href(&location);
     }
     Ok(text)
 }
+
+pub use Submission as Sending;

@@ -1,91 +1,107 @@
-//! What came of the last form, said in a corner of the page: the form is gone by then, and what it made may stand out of sight.
+//! Brief confirmations at the bottom of the page.
 
+use super::icon::{Icon, icon};
 use crate::live::Live;
-use crate::ui::chip::Chip;
-use ledger::id::AnyId;
-use ledger::view::chip::Chips;
+use ledger::id::{AnyId, Slug};
 use leptos::prelude::*;
-use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, SubmitEvent};
+use std::time::Duration;
 
-/// What is said. Context of every page of an incident.
-#[derive(Clone, Copy)]
-pub struct Said(RwSignal<Option<Saying>>);
+const DISPLAY_TIME: Duration = Duration::from_secs(8);
+
+/// The current toast. Provided as context.
+#[derive(Clone, Copy, Default)]
+pub struct Toasts(RwSignal<Option<Toast>>);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Saying {
-    /// Something new is on record.
-    Made(AnyId),
-    /// What the button of the form says was done.
-    Done(String),
+enum Toast {
+    Saved(AnyId),
+    Confirmation(String),
+    /// Stays until dismissed.
+    Warning(String),
 }
 
-impl Said {
-    /// Makes the context.
+impl Toasts {
     pub fn provide() {
-        provide_context(Self(RwSignal::new(None)));
+        provide_context(Self::default());
     }
 
-    /// Takes back what was said last: the same words once more are then heard again.
+    pub(crate) fn current() -> Self {
+        use_context().unwrap_or_default()
+    }
+
     pub fn clear(self) {
-        self.0.set(None);
+        self.0.try_set(None);
     }
 
-    /// Says what was made, else what was done.
-    pub fn say(self, made: Option<AnyId>, done: String) {
-        // Whoever left the page meanwhile is not told.
-        let _ = self.0.try_set(Some(made.map_or(Saying::Done(done), Saying::Made)));
+    pub(crate) fn show(self, text: impl Into<String>) {
+        self.0.try_set(Some(Toast::Confirmation(text.into())));
+    }
+
+    pub(crate) fn warn(self, text: String) {
+        self.0.try_set(Some(Toast::Warning(text)));
+    }
+
+    /// Confirms a command by the item it created, or else by its button's text.
+    pub(crate) fn confirm(self, created: Option<AnyId>, button: &str) {
+        let done = || Toast::Confirmation(format!("{button}: done"));
+        self.0.try_set(Some(created.map_or_else(done, Toast::Saved)));
     }
 }
 
-/// The corner. A moment is named with its time: one that was read otherwise than it was meant is seen at once.
 #[component]
-pub fn SaidOver() -> impl IntoView {
-    let live = use_context::<Live>().unwrap_or_default();
-    let said = use_context::<Said>().map(|said| said.0);
-    let said = Memo::new(move |_| {
-        let saying = said?.get()?;
-        let at = match saying {
-            Saying::Made(AnyId::MomentId(id)) => {
-                live.shown(|room| Some(room?.state.moments.get(&id)?.occurred.at))
-            }
-            _ => None,
-        };
-        Some((saying, at))
+pub fn ToastRegion() -> impl IntoView {
+    let toasts = Toasts::current();
+    Effect::new(move |_| {
+        if matches!(toasts.0.get(), Some(Toast::Saved(_) | Toast::Confirmation(_)))
+            && let Ok(timer) = set_timeout_with_handle(move || toasts.clear(), DISPLAY_TIME)
+        {
+            on_cleanup(move || timer.clear());
+        }
     });
-    let words = move || {
-        Some(match said.get()? {
-            (Saying::Made(id), at) => {
-                let at = at.map(|at| format!(", {} UTC", at.short()));
-                view! { <p class="meta"><Chip id chips=Signal::stored(Chips::new())/> " is on record" {at} "."</p> }.into_any()
-            }
-            (Saying::Done(done), _) => {
-                view! { <p class="meta">{format!("{done}: done.")}</p> }.into_any()
-            }
+    let toast = move || {
+        let (symbol, content) = match toasts.0.get()? {
+            Toast::Saved(id) => (Icon::Ok, describe_saved(id)),
+            Toast::Confirmation(text) => (Icon::Ok, text.into_any()),
+            Toast::Warning(text) => (Icon::Warn, text.into_any()),
+        };
+        Some(view! {
+            <div class="toast">
+                {icon(symbol)} <span>{content}</span>
+                <button class="icon-button" aria-label="Dismiss" on:click=move |_| toasts.clear()>
+                    {icon(Icon::Close)}
+                </button>
+            </div>
         })
     };
-    view! { <div class="said-over" role="status">{words}</div> }
+    view! { <div class="toast-region" role="status">{toast}</div> }
 }
 
-/// What the button says that sends a form, without the key in it.
-pub fn button_words(event: &SubmitEvent) -> String {
-    // A key that sends the form presses no button.
-    let of_form = || {
-        event
-            .target()?
-            .dyn_into::<Element>()
-            .ok()?
-            .query_selector("button:not([type='button'])")
-            .ok()
-            .flatten()
+/// Includes the time of a timeline entry, so that a misread time is noticed at once.
+fn describe_saved(id: AnyId) -> AnyView {
+    let time = use_context::<Live>().and_then(|live| {
+        let AnyId::MomentId(id) = id else { return None };
+        let at = live.room.read().as_ref()?.state.moments.get(&id)?.occurred.at;
+        Some(format!(" at {} UTC", at.short()))
+    });
+    let href = use_context::<Slug>().map(|slug| format!("/i/{slug}/{id}"));
+    view! { <a href=href data-item=id.to_string()>{id.to_string()}</a> " saved" {time} }.into_any()
+}
+
+/// The text of the button that submitted a form, without its keyboard hint.
+pub fn submit_label(event: &SubmitEvent) -> String {
+    // Ctrl-Enter submits without a button.
+    let default_button = || {
+        super::dom::closest(event, "form")?.query_selector("button:not([type='button'])").ok()?
     };
-    let Some(button) = event.submitter().map(Element::from).or_else(of_form) else {
+    let Some(button) = event.submitter().map(Element::from).or_else(default_button) else {
         return String::new();
     };
     let nodes = button.child_nodes();
-    let nodes = (0..nodes.length())
-        .filter_map(|place| nodes.item(place))
-        .filter(|node| node.node_name() != "KBD");
-    let text: String = nodes.filter_map(|node| node.text_content()).collect();
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    let text: String = (0..nodes.length())
+        .filter_map(|index| nodes.item(index))
+        .filter(|node| node.node_name() != "KBD")
+        .filter_map(|node| node.text_content())
+        .collect();
+    text.trim().to_owned()
 }

@@ -10,6 +10,7 @@ use crate::view::context::{describe_result, evidence_title, stream_link};
 use crate::view::parts::{ResultDisplay, ResultKind, StreamLink, count};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 #[doc(hidden)]
@@ -57,6 +58,42 @@ const MAX_LINE_CHARS: usize = 160;
 
 pub fn chip(state: &State, id: AnyId) -> Option<Chip> {
     chip_of(state, &RetractionImpact::of(state), id)
+}
+
+/// Finds the items whose ID or text contains every word of `query`: an exact ID first, then the
+/// newest. `kinds` lists the ID letters to include, or is empty for all.
+pub fn find_items(state: &State, kinds: &str, query: &str, limit: usize) -> Vec<Chip> {
+    let query = query.trim().to_lowercase();
+    let impact = RetractionImpact::of(state);
+    let mut items: Vec<Chip> = list_ids(state)
+        .into_iter()
+        .filter(|id| kinds.is_empty() || kinds.contains(id.letter()))
+        .filter_map(|id| chip_of(state, &impact, id))
+        .filter(|item| {
+            let text = format!("{} {}", item.id, item.text).to_lowercase();
+            query.split_whitespace().all(|word| text.contains(word))
+        })
+        .collect();
+    let exact = query.to_uppercase().parse::<AnyId>().ok();
+    items.sort_unstable_by_key(|item| Reverse((Some(item.id) == exact, item.at, item.id)));
+    items.truncate(limit);
+    items
+}
+
+fn list_ids(state: &State) -> Vec<AnyId> {
+    let mut ids = Vec::new();
+    ids.extend(state.evidence.keys().copied().map(AnyId::from));
+    ids.extend(state.findings.keys().copied().map(AnyId::from));
+    ids.extend(state.hypotheses.keys().copied().map(AnyId::from));
+    ids.extend(state.questions.keys().copied().map(AnyId::from));
+    ids.extend(state.retractions.keys().copied().map(AnyId::from));
+    ids.extend(state.paragraphs.keys().copied().map(AnyId::from));
+    ids.extend(state.actions.keys().copied().map(AnyId::from));
+    ids.extend(state.predictions.keys().copied().map(AnyId::from));
+    ids.extend(state.contradictions.keys().copied().map(AnyId::from));
+    ids.extend(state.follow_ups.keys().copied().map(AnyId::from));
+    ids.extend(state.moments.keys().copied().map(AnyId::from));
+    ids
 }
 
 pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Option<Chip> {

@@ -1,0 +1,150 @@
+// Placement, focus and keyboard handling for menus, tabs and dialogs.
+
+const MARGIN = 8;
+const FIELDS = "input:not([type=hidden], [readonly]), textarea, select";
+
+/**
+ * @param {ParentNode} scope
+ * @param {string} selector
+ */
+const findAll = (scope, selector) => /** @type {HTMLElement[]} */ ([...scope.querySelectorAll(selector)]);
+
+/**
+ * Shows a popup in the top layer, below its anchor if it fits there.
+ * @param {HTMLElement} popup
+ * @param {Element} anchor
+ */
+export function showBeside(popup, anchor) {
+  if (!popup.isConnected) return;
+  popup.popover = "manual";
+  popup.togglePopover(true);
+  const { top, right, bottom } = anchor.getBoundingClientRect();
+  const fitsBelow = bottom + popup.offsetHeight + MARGIN < innerHeight;
+  const y = Math.max(MARGIN, fitsBelow ? bottom : top - popup.offsetHeight);
+  const x = Math.max(MARGIN, right - popup.offsetWidth);
+  Object.assign(popup.style, { position: "fixed", inset: `${y}px auto auto ${x}px` });
+}
+
+/** @param {HTMLDialogElement} dialog */
+export function showModal(dialog) {
+  if (!dialog.isConnected || dialog.open) return;
+  dialog.showModal();
+  if (dialog.matches(".dialog")) findAll(dialog, FIELDS)[0]?.focus();
+}
+
+/**
+ * Closes the dialog around an element. A drawer stays open.
+ * @param {Element} inside
+ */
+export function closeDialog(inside) {
+  const dialog = inside.closest("dialog");
+  if (dialog?.matches(".dialog")) dialog.close();
+}
+
+/**
+ * Removes a server-rendered dialog, unless it holds the user's input or an error.
+ * @param {HTMLDialogElement} dialog
+ */
+export function removeUnlessEdited(dialog) {
+  const fields = /** @type {HTMLInputElement[]} */ (findAll(dialog, "input, textarea"));
+  const isEdited = fields.some((field) => field.value !== field.defaultValue || field.checked !== field.defaultChecked);
+  if (isEdited || dialog.querySelector("[role=alert]")) return false;
+  dialog.remove();
+  return true;
+}
+
+/** @param {string} text */
+export async function copyText(text) {
+  if (isSecureContext) return navigator.clipboard.writeText(text);
+  // The clipboard API does not exist on plain HTTP.
+  const write = (/** @type {ClipboardEvent} */ event) => {
+    event.clipboardData?.setData("text/plain", text);
+    event.preventDefault();
+  };
+  document.addEventListener("copy", write);
+  const succeeded = document.execCommand("copy");
+  document.removeEventListener("copy", write);
+  if (!succeeded) throw new Error("the browser refused to copy");
+}
+
+/** @param {"system" | "light" | "dark"} theme */
+export function setTheme(theme) {
+  const { dataset } = document.documentElement;
+  if (theme === "system") delete dataset.theme;
+  else dataset.theme = theme;
+  document.cookie = `theme=${theme}; path=/; max-age=31536000; samesite=lax`;
+}
+
+/** @param {boolean} isOn */
+export function setFullscreen(isOn) {
+  const change = isOn ? document.documentElement.requestFullscreen?.() : document.exitFullscreen?.();
+  // The wall display also works in a window.
+  change?.catch(() => {});
+}
+
+const findOpenMenus = () => findAll(document, ".menu-anchor[open]");
+
+function placeMenus() {
+  for (const anchor of findOpenMenus()) findAll(anchor, ".menu").forEach((menu) => showBeside(menu, anchor));
+}
+
+/** @param {HTMLElement} anchor */
+function closeMenu(anchor) {
+  if (anchor.contains(document.activeElement)) anchor.querySelector("summary")?.focus();
+  findAll(anchor, ":popover-open").forEach((menu) => menu.hidePopover());
+  anchor.removeAttribute("open");
+}
+
+/** @param {Event} event */
+function closeOtherMenus({ target }) {
+  if (target instanceof Node) findOpenMenus().filter((anchor) => !anchor.contains(target)).forEach(closeMenu);
+}
+
+/** @param {MouseEvent} event */
+function handleClick({ target }) {
+  if (!(target instanceof Element)) return;
+  if (target.closest(".menu-item")) findOpenMenus().forEach(closeMenu);
+  if (target.closest(".sidebar a")) findAll(document, ".sidebar:popover-open")[0]?.hidePopover();
+  if (target.closest("[data-close], .palette .menu-item")) closeDialog(target);
+  // The drawer's content covers it, so this is a click on the backdrop.
+  if (target instanceof HTMLDialogElement && target.matches(".drawer")) target.close();
+}
+
+/**
+ * @param {KeyboardEvent} event
+ * @param {HTMLElement[]} items
+ * @param {number} step
+ */
+function moveFocus(event, items, step) {
+  event.preventDefault();
+  const next = items.at((items.findIndex((item) => item === event.target) + step) % items.length);
+  next?.focus();
+  return next;
+}
+
+/** @param {KeyboardEvent} event */
+function handleKey(event) {
+  const { key, target } = event;
+  if (!(target instanceof HTMLElement)) return;
+  const list = target.closest(".menu-anchor[open], .palette, .picker");
+  const tabs = target.closest("[role=tablist]");
+  if (key === "Escape" && findOpenMenus().length > 0) {
+    event.preventDefault();
+    findOpenMenus().forEach(closeMenu);
+  } else if (list && ["ArrowDown", "ArrowUp"].includes(key)) {
+    moveFocus(event, findAll(list, `summary, .menu-item, ${FIELDS}`), key === "ArrowUp" ? -1 : 1);
+  } else if (list && key === "Enter" && !event.ctrlKey && !event.metaKey && target.matches("[role=searchbox]")) {
+    event.preventDefault();
+    findAll(list, ".menu-item, [type=checkbox]")[0]?.click();
+  } else if (tabs && ["ArrowLeft", "ArrowRight"].includes(key)) {
+    moveFocus(event, findAll(tabs, "[role=tab]"), key === "ArrowLeft" ? -1 : 1)?.click();
+  }
+}
+
+/** Installs the listeners for all current and future widgets. Call it once. */
+export function installWidgets() {
+  for (const kind of ["toggle", "scroll", "resize"]) addEventListener(kind, placeMenus, true);
+  for (const kind of ["pointerdown", "focusin"]) document.addEventListener(kind, closeOtherMenus);
+  document.addEventListener("click", handleClick);
+  document.addEventListener("keydown", handleKey);
+}

@@ -1,0 +1,41 @@
+//! Small DOM helpers, and the bindings of `dom.js`. Call them only in effects and event handlers.
+
+use leptos::prelude::*;
+use leptos::web_sys::{Element, Event};
+use wasm_bindgen::prelude::*;
+
+#[wasm_bindgen(module = "/src/ui/dom.js")]
+extern "C" {
+    #[wasm_bindgen(js_name = installWidgets)]
+    pub(crate) fn install_widgets();
+    #[wasm_bindgen(js_name = showModal)]
+    pub(crate) fn show_modal(dialog: &Element);
+    #[wasm_bindgen(js_name = closeDialog)]
+    pub(crate) fn close_dialog(inside: &Element);
+    #[wasm_bindgen(js_name = showBeside)]
+    pub(crate) fn show_beside(popup: &Element, anchor: &Element);
+    #[wasm_bindgen(js_name = removeUnlessEdited)]
+    pub(crate) fn remove_unless_edited(dialog: &Element) -> bool;
+    #[wasm_bindgen(js_name = copyText)]
+    pub(crate) fn copy_text(text: &str) -> js_sys::Promise;
+    #[wasm_bindgen(js_name = setTheme)]
+    pub(crate) fn set_theme(theme: &str);
+    #[wasm_bindgen(js_name = setFullscreen)]
+    pub(crate) fn set_fullscreen(is_on: bool);
+}
+
+pub(crate) fn find(selector: &str) -> Option<Element> {
+    document().query_selector(selector).ok().flatten()
+}
+
+/// The event's target or its nearest ancestor that matches `selector`.
+pub(crate) fn closest(event: &Event, selector: &str) -> Option<Element> {
+    event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok().flatten()
+}
+
+/// Listens on the document for the life of the application. This runs before the router, which
+/// listens on the window.
+pub(crate) fn listen(kind: &str, listener: Box<dyn Fn(Event)>) {
+    let listener = Closure::wrap(listener).into_js_value();
+    let _ = document().add_event_listener_with_callback(kind, listener.unchecked_ref());
+}

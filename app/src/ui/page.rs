@@ -1,0 +1,67 @@
+//! The data that all components of an incident page share.
+
+use crate::live::Live;
+use api::records::{Frame, SourceCard};
+use ledger::actor::AuthMethod;
+use ledger::event::Role;
+use ledger::id::{ActorId, Slug, StreamKey};
+use ledger::view::header::Header;
+use leptos::prelude::*;
+use leptos_router::hooks::{use_location, use_params_map};
+
+#[derive(Clone, Copy)]
+pub struct PageContext {
+    /// As loaded with the page. The other fields follow live updates.
+    pub frame: StoredValue<Frame>,
+    pub header: Memo<Header>,
+    /// The key and name of each stream.
+    pub streams: Memo<Vec<(StreamKey, String)>>,
+    pub sources: Signal<Vec<SourceCard>>,
+}
+
+impl PageContext {
+    pub fn slug(self) -> Slug {
+        self.frame.with_value(|frame| frame.slug.clone())
+    }
+
+    /// The signed-in user.
+    pub fn me(self) -> ActorId {
+        self.frame.with_value(|frame| frame.me.actor.id.clone())
+    }
+
+    /// The URL of a page of this incident. An empty `page` is the overview.
+    pub(crate) fn path(self, page: &str) -> String {
+        let separator = if page.is_empty() { "" } else { "/" };
+        format!("/i/{}{separator}{page}", self.slug())
+    }
+
+    /// Whether to offer controls that write. The server makes the actual decision.
+    pub(crate) fn can_write(self) -> bool {
+        let has_reader_link = self.frame.with_value(|frame| {
+            matches!(frame.me.actor.via, AuthMethod::Link { role: Role::Reader })
+        });
+        let header = self.header.read();
+        let is_past = use_context::<Live>().is_some_and(|live| live.past.is_on());
+        !(has_reader_link || is_past || header.read_only || header.me.role == Some(Role::Reader))
+    }
+
+    /// Whether to offer the coordinator's controls.
+    pub(crate) fn coordinates(self) -> bool {
+        self.can_write() && self.header.read().me.coordinates
+    }
+}
+
+/// The incident named in the URL.
+pub fn use_slug() -> Memo<Slug> {
+    let params = use_params_map();
+    Memo::new(move |_| Slug(params.read().get("slug").unwrap_or_default()))
+}
+
+/// The current path with its query.
+pub fn use_url() -> impl Fn() -> String + Clone + Send + Sync + 'static {
+    let location = use_location();
+    move || {
+        let (path, query) = (location.pathname.get(), location.search.get());
+        if query.is_empty() { path } else { format!("{path}?{query}") }
+    }
+}

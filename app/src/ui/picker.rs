@@ -1,0 +1,126 @@
+//! A searchable list for choosing evidence and other items.
+
+use super::chip::{id_class, status_label};
+use super::field::{TextField, use_hydrated};
+use super::icon::{Icon, icon};
+use crate::live::Live;
+use ledger::view::chip::{Chip, find_items};
+use leptos::prelude::*;
+
+const MAX_OPTIONS: usize = 30;
+
+/// Submits the chosen IDs as one field: `E-1, E-28:4`. Without JavaScript it is a text field.
+#[component]
+pub(crate) fn ItemPicker(
+    name: &'static str,
+    #[prop(into)] label: String,
+    /// The ID letters to offer; all if empty.
+    #[prop(optional)]
+    kinds: &'static str,
+    #[prop(optional, into)] value: String,
+    #[prop(optional)] single: bool,
+    #[prop(optional)] required: bool,
+) -> impl IntoView {
+    let hydrated = use_hydrated();
+    let ids = value.split([',', ' ']).filter(|id| !id.is_empty()).map(str::to_owned);
+    let selection = Selection { ids: RwSignal::new(ids.collect()), single };
+    let query = RwSignal::new(String::new());
+    move || {
+        if !hydrated.get() {
+            return view! { <TextField name label=label.clone() value=value.clone() required/> }
+                .into_any();
+        }
+        view! {
+            <fieldset class="field picker">
+                <legend><b>{label.clone()}</b></legend>
+                <input type="hidden" name=name value=move || selection.ids.read().join(", ")/>
+                <div class="cluster">
+                    {move || selection.render()}
+                    <input
+                        class="input grow"
+                        role="searchbox"
+                        aria-label=label.clone()
+                        placeholder="Search by text or ID"
+                        autocomplete="off"
+                        required=move || required && selection.ids.read().is_empty()
+                        on:input=move |event| query.set(event_target_value(&event))
+                    />
+                </div>
+                <Matches kinds query selection/>
+            </fieldset>
+        }
+        .into_any()
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Selection {
+    ids: RwSignal<Vec<String>>,
+    single: bool,
+}
+
+impl Selection {
+    fn toggle(self, id: &String) {
+        let mut ids = self.ids.write();
+        let was_selected = ids.contains(id);
+        ids.retain(|other| other != id && !self.single);
+        if !was_selected {
+            ids.push(id.clone());
+        }
+    }
+
+    fn render(self) -> AnyView {
+        let button = move |id: String| {
+            let (label, text) = (format!("Remove {id}"), id.clone());
+            let remove = move |_| self.toggle(&id);
+            view! {
+                <button type="button" class="button" aria-label=label on:click=remove>
+                    {text} {icon(Icon::Close)}
+                </button>
+            }
+        };
+        self.ids.get().into_iter().map(button).collect_view().into_any()
+    }
+}
+
+#[component]
+fn Matches(kinds: &'static str, query: RwSignal<String>, selection: Selection) -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let options = move || {
+        let query = query.get();
+        let (words, line) = split_line_number(query.trim());
+        let items = find_items(&live.room.read().as_ref()?.state, kinds, words, MAX_OPTIONS);
+        let empty = items.is_empty().then(|| view! { <p class="meta">"No matches"</p> });
+        let rows = items.into_iter().map(|item| render_option(item, line, selection));
+        Some((rows.collect_view(), empty))
+    };
+    view! { <div class="picker-options">{options}</div> }
+}
+
+fn render_option(item: Chip, line: &str, selection: Selection) -> AnyView {
+    let id = StoredValue::new(format!("{}{line}", item.id));
+    view! {
+        <label class="choice">
+            <input
+                type="checkbox"
+                value=id.get_value()
+                prop:checked=move || selection.ids.read().contains(&id.get_value())
+                on:change=move |_| selection.toggle(&id.get_value())
+            />
+            <span class=id_class(item.id, item.standing)>{id.get_value()}</span>
+            <span class="grow truncate">{item.text}</span>
+            <span class="meta">{status_label(item.standing)} " " {item.at.short()}</span>
+        </label>
+    }
+    .into_any()
+}
+
+/// Splits `E-28:4` into `E-28` and `:4`.
+fn split_line_number(query: &str) -> (&str, &str) {
+    match query.split_once(':') {
+        Some((id, line)) if id.starts_with("E-") && line.parse::<u32>().is_ok() => {
+            query.split_at(id.len())
+        }
+        _ => (query, ""),
+    }
+}

@@ -1,0 +1,71 @@
+//! Badges, notices and empty states. Colour is always paired with an icon or a label.
+
+use super::icon::{Icon, icon};
+use leptos::prelude::*;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Tone {
+    Danger,
+    Warning,
+    Success,
+    Unknown,
+    Info,
+    Neutral,
+}
+
+impl Tone {
+    pub(crate) fn class(self) -> &'static str {
+        match self {
+            Self::Danger => "danger",
+            Self::Warning => "warning",
+            Self::Success => "success",
+            Self::Unknown => "unknown",
+            Self::Info => "info",
+            Self::Neutral => "neutral",
+        }
+    }
+}
+
+/// A label on a tinted background.
+pub(crate) fn badge(tone: Tone, symbol: Icon, text: &str) -> AnyView {
+    label("badge", tone, symbol, text)
+}
+
+/// A label without a background.
+pub(crate) fn status(tone: Tone, symbol: Icon, text: &str) -> AnyView {
+    label("status", tone, symbol, text)
+}
+
+pub(super) fn label(class: &str, tone: Tone, symbol: Icon, text: &str) -> AnyView {
+    let class = format!("{class} {}", tone.class());
+    view! { <span class=class>{icon(symbol)} {text.to_owned()}</span> }.into_any()
+}
+
+pub(crate) fn notice(tone: Tone, content: impl IntoView) -> AnyView {
+    fn render(tone: Tone, content: AnyView) -> AnyView {
+        let symbol = match tone {
+            Tone::Danger => Icon::Stop,
+            Tone::Warning => Icon::Warn,
+            Tone::Success => Icon::Ok,
+            Tone::Unknown => Icon::Ask,
+            Tone::Info | Tone::Neutral => Icon::Flag,
+        };
+        let class = format!("notice {}", tone.class());
+        view! { <div class=class>{icon(symbol)} <p>{content}</p></div> }.into_any()
+    }
+    render(tone, content.into_any())
+}
+
+pub(crate) fn empty_state(
+    symbol: Icon,
+    title: &str,
+    text: &str,
+    action: Option<AnyView>,
+) -> AnyView {
+    view! {
+        <div class="empty">
+            {icon(symbol)} <b>{title.to_owned()}</b> <p>{text.to_owned()}</p> {action}
+        </div>
+    }
+    .into_any()
+}

@@ -1,0 +1,38 @@
+// Operates the shared components: menus, dialogs and the item picker.
+
+/** Opens a menu and clicks an item. */
+export async function chooseFromMenu(scope, label, item) {
+  const menu = scope.getByLabel(label, { exact: true }).and(scope.locator(".menu-anchor")).first();
+  await menu.locator("summary").click();
+  await menu.locator(".menu-item", { hasText: item }).first().click();
+}
+
+/** The dialog with this title, or the last open one. */
+export const dialog = (page, name) => page.getByRole("dialog", { name }).last();
+
+/** Opens a dialog as a link to it would. */
+export async function openDialog(page, name, params = {}) {
+  await page.evaluate((href) => {
+    const link = Object.assign(document.createElement("a"), { href });
+    document.body.append(link);
+    link.click();
+    link.remove();
+  }, `?${new URLSearchParams({ dialog: name, ...params })}`);
+  const opened = page.locator("dialog.dialog:modal");
+  await opened.waitFor();
+  return opened;
+}
+
+export async function pickItem(scope, id) {
+  await scope.getByRole("searchbox").first().fill(id);
+  await scope.locator(`.picker-options [value="${id}"]`).first().check();
+}
+
+/** Submits a dialog and waits until it closes. Fails with the form's error if it is refused. */
+export async function submitDialog(opened, name) {
+  const element = await opened.elementHandle();
+  await opened.getByRole("button", { name }).last().click();
+  const isAnswered = (node) => !node.open || !node.isConnected || (!node.querySelector("[aria-busy=true]") && node.querySelector(".form-error")?.textContent);
+  const result = await (await opened.page().waitForFunction(isAnswered, element)).jsonValue();
+  if (result !== true) throw new Error(`the form was refused: ${result}`);
+}
