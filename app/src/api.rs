@@ -24,3 +24,13 @@ pub mod write;
 
 #[doc(hidden)]
 pub use crate::compat::api::*;
+
+/// Loads an incident for the user of the current request.
+#[cfg(feature = "ssr")]
+pub(crate) async fn load_snapshot(
+    slug: &ledger::id::Slug,
+    at: Option<evidence::time::Micros>,
+) -> Result<::api::backend::IncidentSnapshot, ::api::error::ApiError> {
+    let (backend, session) = request::request_context().await?;
+    backend.enter(&session, slug, at).await
+}

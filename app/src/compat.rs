@@ -17,6 +17,7 @@ mod query;
 mod questions;
 mod streams;
 mod timeline;
+pub(crate) mod widgets;
 
 pub mod root {
     pub use ::api::plan;

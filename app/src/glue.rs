@@ -1,4 +1,5 @@
-//! The browser beyond the page: bundles, storage, clipboard, clock, notifications. Nothing here runs on the server.
+//! Browser APIs: script bundles, storage, clipboard, clock and notifications. Call these only in
+//! effects and event handlers.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -27,7 +28,7 @@ mod bundle {
     }
 }
 
-/// Lets the bundle `kind` (`editor`, `charts`) enhance an element until the reactive owner goes. Call it in an effect.
+/// Attaches the bundle `kind` (`editor`, `charts`) to an element until its owner is disposed.
 pub fn enhance(kind: &str, element: &Element) {
     let handle = StoredValue::new_local(bundle::enhance(kind, element));
     on_cleanup(move || {
@@ -37,17 +38,17 @@ pub fn enhance(kind: &str, element: &Element) {
     });
 }
 
-/// Keeps what is typed into a form on this device until it is sent. Call it in an effect.
+/// Saves a form's text fields in the browser until the form is reset.
 pub fn keep_typed(form: &Element, key: &str) {
     bundle::keep_typed(form, key);
 }
 
-/// Marks the fields of a form that hold what an error quotes. Call it in an effect.
+/// Marks the fields whose values an error message quotes as invalid.
 pub fn mark_quoted(form: &Element, error: &str) {
     bundle::mark_quoted(form, error);
 }
 
-/// Keeps the focus near where it was when its element is moved or taken away. Call it once, in an effect.
+/// Moves the focus to a nearby element when the focused one is removed. Call it once.
 pub fn keep_focus() {
     bundle::keep_focus();
 }
@@ -62,7 +63,7 @@ pub fn now_us() -> i64 {
     millis.saturating_mul(1_000)
 }
 
-/// The zone of the browser's own clock, `Europe/Berlin`; empty if it does not say.
+/// The browser's time zone, such as `Europe/Berlin`; empty if unknown.
 pub fn own_zone() -> String {
     let options = js_sys::Intl::DateTimeFormat::new(&js_sys::Array::new(), &js_sys::Object::new())
         .resolved_options();
@@ -72,21 +73,21 @@ pub fn own_zone() -> String {
         .unwrap_or_default()
 }
 
-/// Puts a text on the clipboard and says whether that worked.
+/// Copies text, and reports whether that succeeded.
 pub fn copy(text: String, done: impl FnOnce(bool) + 'static) {
-    let promise = window().navigator().clipboard().write_text(&text);
+    let promise = crate::ui::dom::copy_text(&text);
     spawn_local(async move { done(JsFuture::from(promise).await.is_ok()) });
 }
 
-/// Puts an element's headings, paragraphs and tables on the clipboard, and its text beside them; says whether that worked.
+/// Copies an element as HTML and as text, and reports whether that succeeded.
 pub fn copy_rich(id: &str, done: impl FnOnce(bool) + 'static) {
     let promise = bundle::copy_rich(id);
     spawn_local(async move { done(JsFuture::from(promise).await.is_ok()) });
 }
 
-/// Whether notifications may be shown; `None` where the browser asks first.
+/// Whether notifications are permitted; `None` if the user has not been asked.
 pub fn may_notify() -> Option<bool> {
-    // A page that is not secure has no notifications at all.
+    // The API exists only in secure contexts.
     if !js_sys::Reflect::has(&window(), &JsValue::from_str("Notification")).unwrap_or(false) {
         return Some(false);
     }
@@ -97,30 +98,27 @@ pub fn may_notify() -> Option<bool> {
     }
 }
 
-/// Asks for the permission to show notifications.
 pub fn ask_to_notify(done: impl FnOnce(Option<bool>) + 'static) {
     if let Ok(promise) = Notification::request_permission() {
         spawn_local(async move {
-            // The answer is read from the permission itself; a refused promise leaves it as it was.
             let _ = JsFuture::from(promise).await;
             done(may_notify());
         });
     }
 }
 
-/// Shows a notification, if it may.
+/// Shows a notification, if permitted.
 pub fn notify(title: &str) {
     if may_notify() == Some(true) {
-        // A browser that refuses here has taken the permission back; the line under the header says the same.
         let _ = Notification::new(title);
     }
 }
 
-/// A place in the line of this browser's tabs, until it is dropped.
+/// A lock shared by this browser's tabs. Dropping it releases or stops waiting for the lock.
 pub struct Turn(JsValue);
 
 impl Turn {
-    /// Waits until no other tab has the turn called `name`, then calls `begin` and has it.
+    /// Calls `begin` once this tab holds the lock `name`.
     pub fn wait(name: &str, begin: impl FnOnce() + 'static) -> Self {
         Self(bundle::wait_for_turn(name, Closure::once_into_js(begin)))
     }
@@ -132,7 +130,7 @@ impl Drop for Turn {
     }
 }
 
-/// Small texts kept on this device. A browser that forbids storage keeps nothing; the page works without.
+/// Local storage. Failures are ignored, because every page works without it.
 pub mod storage {
     use leptos::prelude::window;
     use leptos::web_sys::Storage;
@@ -141,19 +139,16 @@ pub mod storage {
         window().local_storage().ok().flatten()
     }
 
-    /// What is kept under a key.
     pub fn read(key: &str) -> Option<String> {
         local()?.get_item(key).ok().flatten()
     }
 
-    /// Keeps a text; a full storage keeps the old one.
     pub fn write(key: &str, text: &str) {
         if let Some(local) = local() {
             let _ = local.set_item(key, text);
         }
     }
 
-    /// Forgets what is kept under a key.
     pub fn remove(key: &str) {
         if let Some(local) = local() {
             let _ = local.remove_item(key);

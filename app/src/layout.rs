@@ -1,11 +1,21 @@
 //! The shell around every page: sidebar, header, notices and keyboard shortcuts.
 
+pub(crate) mod account_menu;
 pub(crate) mod changes;
 pub(crate) mod clock;
+mod commands;
 pub(crate) mod connection;
+pub(crate) mod dialogs;
 pub(crate) mod frame;
 pub(crate) mod header;
 pub(crate) mod history;
 pub(crate) mod inbox;
+mod navigation;
+mod overlays;
+mod palette;
+mod preview;
 pub(crate) mod shortcuts;
+mod sidebar;
+pub(crate) mod site;
+pub(crate) mod wall;
 pub(crate) mod watch;

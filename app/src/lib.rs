@@ -8,6 +8,7 @@
 
 pub mod api;
 mod compat;
+mod dialogs;
 mod features;
 pub mod format;
 pub mod glue;
@@ -23,30 +24,34 @@ pub use compat::root::*;
 
 use features::accounts::sign_in::SignInPage;
 use features::overview::page::WarRoomPage;
-use layout::shortcuts::Keys;
+use layout::shortcuts::GlobalHandlers;
+use layout::site::NotFoundPage;
+use layout::wall::WallDisplay;
 use leptos::prelude::*;
 use leptos_meta::provide_meta_context;
 use leptos_router::components::{Route, Router, Routes};
 use leptos_router::{Lazy, SsrMode, path};
 use live::Live;
-use ui::chip::OpenPreview;
-use ui::error::NoSuchPage;
-use ui::focus::provide_arrival;
+use ui::dialog::Overlays;
+use ui::focus::provide_navigation_focus;
+use ui::toast::Toasts;
 
 /// The root component.
 #[component]
 pub fn App() -> impl IntoView {
     provide_meta_context();
-    provide_arrival();
+    provide_navigation_focus();
     provide_context(Live::new());
-    provide_context(OpenPreview(RwSignal::new(None)));
+    provide_context(Overlays::default());
+    provide_context(WallDisplay::default());
+    Toasts::provide();
     // `SsrMode::Async` waits for the data on the server, so pages are complete without JavaScript.
     view! {
         <Router>
-            <a class="skip" href="#main" rel="external">
-                "Skip to the content"
+            <a class="skip-link" href="#main" rel="external">
+                "Skip to content"
             </a>
-            <Routes fallback=|| view! { <NoSuchPage/> }>
+            <Routes fallback=|| view! { <NotFoundPage/> }>
                 <Route path=path!("/") view={Lazy::<routes::Incidents>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/new") view={Lazy::<routes::NewIncident>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/search") view={Lazy::<routes::Search>::new()} ssr=SsrMode::Async/>
@@ -63,7 +68,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/i/:slug/brief") view={Lazy::<routes::Brief>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/:id") view={Lazy::<routes::Thing>::new()} ssr=SsrMode::Async/>
             </Routes>
-            <Keys/>
+            <GlobalHandlers/>
         </Router>
     }
 }

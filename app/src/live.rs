@@ -1,11 +1,10 @@
-//! The incident as it goes on: after the page was taken over, the browser fetches the state once and folds live events onto it.
+//! Live updates. After hydration the browser fetches the state once and applies each event to it.
 //!
-//! What is hard here: a page must never show less than the server rendered, an event must be folded exactly once, and a connection
-//! may go at any time. So entries at or below the own seq are dropped, a gap fetches the state again, and a lost stream is reopened
-//! after the own seq. Nothing of this runs on the server: there [`Live::room`] stays empty and pages show the server's views.
+//! Duplicate events are dropped, a gap refetches the state, and a lost connection resumes after the
+//! last applied event. On the server [`Live::room`] stays empty.
 
 mod past;
-mod wire;
+mod subscription;
 
 pub use past::{Log, Move, Past};
 
@@ -18,37 +17,31 @@ use ledger::state::State;
 use leptos::prelude::*;
 use std::sync::Arc;
 use std::time::Duration;
-use wire::Wire;
+use subscription::Subscription;
 
 /// The longest the server stays silent on a live connection.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 
-/// The incident on screen, as far as the browser holds it. Context of the whole interface.
+/// The browser's copy of the current incident. Provided as context.
 #[derive(Clone, Copy)]
 pub struct Live {
-    /// The state; empty on the server, and until it was fetched.
+    /// `None` on the server and until the state has been fetched.
     pub room: RwSignal<Option<Arc<RoomState>>>,
-    /// The sources, once they changed after the page was made.
+    /// `None` until a source's status changes.
     pub sources: RwSignal<Option<Vec<SourceCard>>>,
-    /// How the connection stands.
     pub connection: RwSignal<Connection>,
-    /// The time the screen is at, if not now.
     pub past: Past,
-    /// A problem on the server that this reader should know about, for as long as it lasts.
+    /// An ongoing problem on the server.
     pub(crate) warning: RwSignal<Option<String>>,
-    wire: Wire,
+    subscription: Subscription,
 }
 
-/// The state of one incident in the browser.
 #[derive(Clone)]
 pub struct RoomState {
-    /// Which incident.
     pub slug: Slug,
-    /// What its events come to.
     pub state: State,
-    /// Who is called what.
     pub names: Names,
-    /// Every change of this state in the browser: its number, growing over the life of the page, and what it touched.
+    /// The number of each change and the parts it touched. Numbers only increase.
     changes: Vec<(u64, Touched)>,
 }
 
@@ -57,7 +50,6 @@ impl RoomState {
         self.changes.last().map_or(0, |(number, _)| *number)
     }
 
-    /// Whether a change after the one named touched one of the parts.
     fn changed_since(&self, number: u64, parts: Touched) -> bool {
         self.changes
             .iter()
@@ -67,29 +59,25 @@ impl RoomState {
     }
 }
 
-/// How the connection stands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Connection {
-    /// The page is as the server rendered it.
+    /// Not connected yet.
     Server,
-    /// Events arrive.
     Live,
-    /// No events arrive since a moment of the browser's clock, in microseconds; it is tried again.
+    /// Reconnecting.
     Lost {
-        /// Since when.
+        /// In microseconds, by the browser's clock.
         since_us: i64,
     },
-    /// The connection came back after it was lost.
+    /// Recently reconnected.
     Back,
-    /// The page no longer fits the server and has to be loaded again.
+    /// The page must be reloaded.
     Reload {
-        /// Why.
         why: String,
     },
 }
 
 impl Live {
-    /// An interface without an incident.
     pub fn new() -> Self {
         let connection = RwSignal::new(Connection::Server);
         Self {
@@ -98,31 +86,41 @@ impl Live {
             connection,
             past: Past::new(),
             warning: RwSignal::new(None),
-            wire: Wire::new(),
+            subscription: Subscription::new(),
         }
     }
 
-    /// Begins with the page of an incident, at the time it was made for. Within the same incident the screen stays where it is.
+    /// Sets the displayed time for a new incident. Within an incident, the time is kept.
     pub fn begin(self, slug: &Slug, at: Option<Micros>) {
-        if !self.wire.follows(slug) {
+        if !self.subscription.follows(slug) {
             self.past.reset(at);
         }
     }
 
-    /// Looks at the state that is on screen: that of now, or that of the time it is at; none while that is not there.
-    pub fn shown<T>(self, look: impl FnOnce(Option<&Arc<RoomState>>) -> T) -> T {
+    /// Reads the state at the displayed time, which is `None` until it has loaded.
+    pub fn shown<T>(self, read: impl FnOnce(Option<&Arc<RoomState>>) -> T) -> T {
         let room = if self.past.is_on() { self.past.room } else { self.room };
-        room.with(|room| look(room.as_ref()))
+        room.with(|room| read(room.as_ref()))
     }
 
-    /// Follows an incident. Following it already changes nothing. Call it in an effect.
+    /// The incident that is subscribed to.
+    pub(crate) fn slug(self) -> Option<Slug> {
+        self.subscription.slug()
+    }
+
+    /// Whether `url` is a page of that incident.
+    pub(crate) fn follows_url(self, url: &str) -> bool {
+        self.slug().is_some_and(|slug| url.starts_with(&format!("/i/{slug}/")))
+    }
+
+    /// Subscribes to an incident, unless already subscribed. Call it in an effect.
     pub fn enter(self, slug: &Slug) {
-        self.wire.enter(self, slug);
+        self.subscription.enter(self, slug);
     }
 
-    /// Follows no incident any more. Call it in an effect.
+    /// Unsubscribes. Call it in an effect.
     pub fn leave(self) {
-        self.wire.close();
+        self.subscription.close();
         self.past.reset(None);
         self.room.set(None);
         self.sources.set(None);
@@ -136,8 +134,8 @@ impl Default for Live {
     }
 }
 
-/// A view that follows the incident: the server's, and from the first live state on the one computed from it. `compute` answers `None`
-/// where the state has nothing to show; the last view then stays.
+/// Starts as `initial` and is recomputed when the state changes. If `compute` returns `None`, the
+/// last value stays.
 pub fn live_view<V>(
     initial: V,
     compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static,
@@ -148,7 +146,7 @@ where
     live_view_of(Touched::ALL, initial, compute)
 }
 
-/// As [`live_view`], for a view that reads only some parts of the state: it is not computed again when others change.
+/// Like [`live_view`], but recomputed only when one of `parts` changes.
 pub fn live_view_of<V>(
     parts: Touched,
     initial: V,
@@ -159,10 +157,10 @@ where
 {
     let live = use_context::<Live>();
     let slug = use_context::<Slug>();
-    // Several events may come before a view is looked at again, so the last change alone would not tell.
+    // Several events may arrive between two reads, so the last change alone is not enough.
     let seen = StoredValue::new(0);
-    Memo::new(move |before: Option<&V>| {
-        let last = || before.cloned().unwrap_or_else(|| initial.clone());
+    Memo::new(move |previous: Option<&V>| {
+        let last = || previous.cloned().unwrap_or_else(|| initial.clone());
         let Some(live) = live else { return last() };
         live.shown(|room| match room {
             Some(room)

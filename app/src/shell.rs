@@ -11,18 +11,6 @@ use leptos_meta::MetaTags;
 /// The server renders the theme from this cookie, so no script has to run before the first paint.
 const THEME_COOKIE: &str = "theme";
 
-/// Works without the wasm module.
-const THEME_SWITCH_SCRIPT: &str = r#"document.addEventListener("click", (event) => {
-  const button = event.target.closest?.("[data-theme-switch]");
-  if (!button) return;
-  const root = document.documentElement, order = ["system", "light", "dark"];
-  const next = order[(order.indexOf(root.dataset.theme ?? "system") + 1) % 3];
-  next === "system" ? delete root.dataset.theme : root.dataset.theme = next;
-  button.setAttribute("aria-label", `Theme: ${next}. Switch theme`);
-  button.title = `Theme: ${next}`;
-  document.cookie = `theme=${next}; path=/; max-age=31536000; samesite=lax`;
-});"#;
-
 /// Renders the document. `build` identifies the web assets; a page from another build prompts for a
 /// reload.
 pub fn shell(options: LeptosOptions, build: &str) -> impl IntoView + use<> {
@@ -55,9 +43,6 @@ document.hidden ? start() : requestAnimationFrame(() => setTimeout(start));"#
                 <meta name="inquest-build" content=build/>
                 <link rel="stylesheet" href=format!("{package}/inquest.css")/>
                 <link rel="icon" href="data:,"/>
-                <script type="module" nonce=nonce.clone()>
-                    {THEME_SWITCH_SCRIPT}
-                </script>
                 <script type="module" nonce=nonce>
                     {start}
                 </script>

@@ -1,57 +1,44 @@
-//! The clock of a page: UTC, and the zone that its reader sees beside it.
+//! The current time, in UTC and in the user's zone.
 
 use crate::api::account::ChooseZone;
-use crate::glue::own_zone;
-use crate::layout::frame::use_address;
-use crate::ui::form::CommandForm;
-use crate::ui::submission::Sending;
-use crate::ui::time::{BesideUtc, use_wall_clock};
+use crate::format::hour_and_minute;
+use crate::glue;
+use crate::ui::dialog::DialogForm;
+use crate::ui::field::{TextField, hidden};
+use crate::ui::page::use_url;
+use crate::ui::submission::Submission;
+use crate::ui::time::{format_local, use_wall_clock};
 use evidence::time::Zone;
 use leptos::prelude::*;
 
-/// The clock: UTC to the second, once the browser's code is there.
 #[component]
 pub fn PageClock() -> impl IntoView {
     let clock = use_wall_clock();
-    let beside = use_context::<BesideUtc>().map(|BesideUtc(zone)| {
-        let clock = move || {
-            zone.with_value(|zone| {
-                zone.as_ref()
-                    .map(|zone| (zone.to_local(clock.get()).clock(), zone.offset(clock.get())))
-            })
-        };
-        move || {
-            clock().map(|(time, offset)| view! { <span class="meta">{time} " " {offset}</span> })
-        }
-    });
-    view! {
-        <p class="clock">
-            <time datetime=move || clock.get().rfc3339()>{move || format!("{} UTC", clock.get().day_time())}</time>
-            {beside}
-        </p>
-    }
+    let text = move || {
+        let local = format_local(clock.get(), |zone, now| {
+            format!(" · {} {}", hour_and_minute(zone.to_local(now)), zone.offset(now))
+        });
+        format!("{} UTC{}", hour_and_minute(clock.get()), local.unwrap_or_default())
+    };
+    view! { <span class="meta clock">{text}</span> }
 }
 
-/// Chooses the zone beside UTC. The browser proposes its own.
+/// Chooses the zone shown beside UTC, suggesting the browser's.
 #[component]
-pub fn ZoneForm(
-    /// The one that is chosen.
-    zone: StoredValue<Option<Zone>>,
-) -> impl IntoView {
-    let choose = Sending::to::<ChooseZone>();
-    let name = RwSignal::new(
-        zone.with_value(|zone| zone.as_ref().map(|zone| zone.name.clone())).unwrap_or_default(),
-    );
-    Effect::new(move |_| {
-        if name.with_untracked(String::is_empty) {
-            name.set(own_zone());
-        }
-    });
+pub fn ZoneForm(zone: StoredValue<Option<Zone>>) -> impl IntoView {
+    let action = Submission::to::<ChooseZone>();
+    let suggestion = || cfg!(feature = "hydrate").then(glue::own_zone);
+    let value = zone.get_value().map(|zone| zone.name).or_else(suggestion).unwrap_or_default();
     view! {
-        <CommandForm action=choose name="zone">
-            <input type="hidden" name="next" value=use_address()/>
-            <label>"Local time beside UTC" <input type="text" name="zone" value=name placeholder="Europe/Berlin; leave empty for UTC only" autocomplete="off"/></label>
-            <button type="submit">"Show it"</button>
-        </CommandForm>
+        <DialogForm action name="zone" submit="Save">
+            {hidden("next", untrack(use_url()))}
+            <TextField
+                name="zone"
+                label="Zone to show beside UTC"
+                value
+                placeholder="Europe/Berlin"
+                hint="Leave empty for UTC only."
+            />
+        </DialogForm>
     }
 }

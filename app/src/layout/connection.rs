@@ -1,59 +1,35 @@
-//! How the connection stands, in the flow of the page. Nothing is shown while events arrive.
+//! Reports problems with the live connection.
 
-use crate::format;
 use crate::live::{Connection, Live};
+use crate::ui::status::{Tone, notice};
 use evidence::time::Micros;
 use leptos::prelude::*;
 
-/// The line about the connection.
 #[component]
-pub fn ConnectionLine() -> impl IntoView {
-    let live = use_context::<Live>();
-    let line = move || match live?.connection.get() {
-        Connection::Server | Connection::Live => None,
-        Connection::Lost { since_us } => Some(("net off", lost(since_us), false)),
-        Connection::Back => Some((
-            "net on",
-            "The connection is back, and this page has caught up.".to_owned(),
-            false,
-        )),
-        Connection::Reload { why } => {
-            Some(("net off", format!("Reload this page: {why}. Your draft is kept."), true))
-        }
-    };
-    let reload = |_| {
-        // Nothing to do about a browser that refuses: the reader reloads by hand.
-        let _ = window().location().reload();
-    };
+pub fn ConnectionNotice() -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
     view! {
-        <div role="status">
-            {move || {
-                line()
-                    .map(|(class, words, reloads)| {
-                        view! {
-                            <p class=class>
-                                <span>{words}</span>
-                                {reloads
-                                    .then(|| {
-                                        view! {
-                                            <button type="button" on:click=reload>
-                                                "Reload"
-                                            </button>
-                                        }
-                                    })}
-                            </p>
-                        }
-                    })
-            }}
-            {move || live?.warning.get().map(|warning| view! { <p class="net off">{warning}</p> })}
+        <div class="connection" role="status">
+            {move || describe(live.connection.get())}
+            {move || live.warning.get().map(|warning| notice(Tone::Danger, warning))}
         </div>
     }
 }
 
-fn lost(since_us: i64) -> String {
-    let since = Micros(since_us).clock();
-    format!(
-        "The connection was lost at {since}{}UTC. This page shows how things stood then, and tries again. What you write is kept on this device.",
-        format::NBSP
-    )
+fn describe(connection: Connection) -> Option<AnyView> {
+    Some(match connection {
+        Connection::Server | Connection::Live => return None,
+        Connection::Lost { since_us } => {
+            let since = Micros(since_us).clock();
+            notice(Tone::Warning, format!("The connection was lost at {since} UTC. Reconnecting…"))
+        }
+        Connection::Back => notice(Tone::Success, "The connection is back."),
+        Connection::Reload { why } => {
+            let message = view! {
+                {format!("Reload this page: {why}. Your draft is kept.")}
+                <button class="link" on:click=|_| drop(location().reload())>"Reload"</button>
+            };
+            notice(Tone::Warning, message)
+        }
+    })
 }

@@ -1,46 +1,49 @@
-//! Looking back: any screen as believed at a chosen time, folded in the browser from the log that it fetched once.
+//! Controls for viewing an incident as of an earlier time.
 
-use crate::glue;
-use crate::layout::changes::ChangeList;
-use crate::layout::frame::PageContext;
-use crate::live::{Live, Log, Move};
-use crate::ui::asof::{asked_time, follow_address, with_time};
-use crate::ui::chip::chip_list;
+use super::clock::PageClock;
+use super::navigation::use_navigation;
+use crate::live::{Connection, Live, Log, Move};
+use crate::ui::asof::{asked_time, follow_address};
+use crate::ui::dialog::{dialog_button, dialog_footer};
+use crate::ui::dom::close_dialog;
+use crate::ui::field::TextField;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::{MenuItem, button_menu};
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, notice, status};
+use crate::ui::time::use_wall_clock;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::history::retracted_since;
-use ledger::id::AnyId;
-use ledger::view::chip::Chips;
 use leptos::ev::{Event, KeyboardEvent, MouseEvent, SubmitEvent};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::HtmlInputElement;
-use leptos_router::hooks::use_query_map;
+use leptos_router::hooks::{use_location, use_query_map};
 
-/// What page up and page down move.
+/// The step of Page Up and Page Down.
 const HOUR_SECS: i64 = 3_600;
-/// How many fallen claims the banner names.
-const NAMED: usize = 6;
+/// How many later retractions the banner lists.
+const MAX_RETRACTIONS: usize = 6;
 
-/// Where the screen is on the axis of recorded time.
+/// The displayed position in the event log.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Place {
-    /// The time; none: now.
+struct Position {
+    /// `None` means live.
     at: Option<Micros>,
-    /// The last event of what is shown.
+    /// The last event shown.
     seq: u64,
-    /// The last event there is.
+    /// The newest event.
     of: u64,
-    /// When that was recorded.
+    /// The time of the newest event.
     last: Micros,
 }
 
-/// Follows where the screen is.
-fn use_place(live: Live, page: PageContext) -> Memo<Place> {
+fn use_position(live: Live, page: PageContext) -> Memo<Position> {
     let (seq, end) = page.frame.with_value(|frame| (frame.seq, frame.log));
     Memo::new(move |_| {
         let now = live.room.with(|room| room.as_ref().map(|room| (room.state.seq, room.state.at)));
         let (of, last) = now.unwrap_or((end.seq, end.at));
-        Place {
+        Position {
             at: live.past.at.get(),
             seq: live.shown(|room| room.map_or(seq, |room| room.state.seq)),
             of,
@@ -49,47 +52,49 @@ fn use_place(live: Live, page: PageContext) -> Memo<Place> {
     })
 }
 
-/// The control: a slider over recorded time, an exact time, what changed.
+/// The header's clock, with a menu of earlier times.
 #[component]
-pub fn Scrubber(
-    /// The page.
-    page: PageContext,
-) -> impl IntoView {
+pub fn TimeMenu(page: PageContext) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
-    let first = page.frame.with_value(|frame| frame.header.opened.at);
-    let place = use_place(live, page);
-    follow_address(live, page.slug(), first);
-    let opened = page.frame.with_value(|frame| frame.as_of.is_some());
-    let words = move || place.get().at.map_or_else(|| "now".to_owned(), |at| at.short());
-    view! {
-        <details class="asof" data-key="b" open=opened on:toggle=move |_| live.look_back()>
-            <summary>"As believed: " <b>{words}</b></summary>
-            <div class="axis">
-                <Slider live place first/>
-                <ExactTime live/>
-            </div>
-            <LogLine live/>
-            <ChangeList live me=page.me()/>
-        </details>
+    follow_address(live, page.slug(), page.header.read_untracked().opened.at);
+    let navigation = use_navigation();
+    let label = move || match (live.past.at.get(), live.connection.get()) {
+        (Some(at), _) => status(Tone::Info, Icon::Clock, &format!("As of {}", at.short())),
+        (None, Connection::Lost { .. } | Connection::Reload { .. }) => {
+            status(Tone::Warning, Icon::Warn, "Offline")
+        }
+        (None, _) => {
+            view! { {status(Tone::Success, Icon::Dot, "Live")} " " <PageClock/> }.into_any()
+        }
+    };
+    move || {
+        let go = |text: &str, to| MenuItem::action(text, move || live.travel(to));
+        let mut items = vec![go("Live", Move::Now)];
+        for &(number, at) in navigation.read().pass_ends.iter().rev() {
+            items.push(go(&format!("As of the end of pass {number}"), Move::To(at)));
+        }
+        items.push(MenuItem::dialog("As of a specific time", "history", &[]));
+        items.push(MenuItem::dialog("What changed", "changes", &[]));
+        button_menu("View time", "button", (label, icon(Icon::Down)).into_any(), items)
     }
 }
 
-/// The axis: passes begin above the line, claims fall below it.
+/// Marks the start of each pass above the track, and each retraction below it.
 #[component]
-fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
-    let length = move || place.with(|place| place.last.0.saturating_sub(first.0)).max(1);
+fn Slider(live: Live, position: Memo<Position>, first: Micros) -> impl IntoView {
+    let length = move || position.with(|position| position.last.0.saturating_sub(first.0)).max(1);
     let offset = move || {
-        place.with(|place| {
-            place.at.map_or(place.last, |at| at.min(place.last)).0.saturating_sub(first.0)
+        position.with(|position| {
+            position.at.map_or(position.last, |at| at.min(position.last)).0.saturating_sub(first.0)
         })
     };
-    let words = move || {
-        place.with(|place| match place.at {
-            Some(at) => format!("{} UTC, event {} of {}", at.day_time(), place.seq, place.of),
-            None => format!("now, event {} of {}", place.of, place.of),
+    let value_text = move || {
+        position.with(|position| match position.at {
+            Some(at) => format!("{} UTC, event {} of {}", at.day_time(), position.seq, position.of),
+            None => format!("now, event {} of {}", position.of, position.of),
         })
     };
-    let slid = move |event: Event| {
+    let on_input = move |event: Event| {
         let Some(value) =
             input_of(&event).map(|input| input.value_as_number()).filter(|value| value.is_finite())
         else {
@@ -97,7 +102,7 @@ fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
         };
         #[expect(
             clippy::cast_possible_truncation,
-            reason = "an offset in microseconds between two recorded times: whole, and far below 2^53"
+            reason = "a duration in microseconds is far below 2^53"
         )]
         let value = value as i64;
         live.travel(if value >= length() {
@@ -123,23 +128,23 @@ fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
         live.room.with(|room| {
             room.as_ref().map(|room| {
                 let passes = room.state.passes.iter().map(|pass| (true, pass.started.at));
-                let falls =
+                let retractions =
                     room.state.retractions.values().map(|retraction| (false, retraction.stamp.at));
-                passes.chain(falls).collect::<Vec<_>>()
+                passes.chain(retractions).collect::<Vec<_>>()
             })
         })
     });
-    let drawn = move || {
+    let ticks = move || {
         let marks = marks.get().unwrap_or_default().into_iter().map(|(is_pass, at)| {
             // Thousandths of the axis.
             let x = at.0.saturating_sub(first.0).saturating_mul(1_000) / length();
-            let (class, y) = if is_pass { ("pass", "1") } else { ("fall", "17") };
+            let (class, y) = if is_pass { ("neutral", "1") } else { ("danger", "17") };
             view! { <rect class=class x=x.to_string() y=y width="3" height="6"></rect> }
         });
         marks.collect_view()
     };
     view! {
-        <span class="track">
+        <span class="history-track">
             <input
                 type="range"
                 aria-label="Recorded time"
@@ -148,153 +153,114 @@ fn Slider(live: Live, place: Memo<Place>, first: Micros) -> impl IntoView {
                 step="any"
                 value=untrack(offset).to_string()
                 prop:value=move || offset().to_string()
-                aria-valuetext=words
-                on:input=slid
+                aria-valuetext=value_text
+                on:input=on_input
                 on:keydown=on_key
             />
             <svg viewBox="0 0 1000 24" preserveAspectRatio="none" aria-hidden="true">
-                {drawn}
+                {ticks}
             </svg>
         </span>
     }
 }
 
-/// A time typed in. Without the browser's code the form asks for the page of that time.
+/// Without JavaScript, the form loads the page for that time.
 #[component]
-fn ExactTime(live: Live) -> impl IntoView {
-    let at = live.past.at;
-    let text = move || at.get().map(Micros::rfc3339).unwrap_or_default();
-    let wrong = RwSignal::new(None::<String>);
-    let go = move |event: SubmitEvent| {
+pub(super) fn ExactTime(live: Live) -> impl IntoView {
+    let value = live.past.at.get_untracked().map(Micros::rfc3339).unwrap_or_default();
+    let (text, error) = (StoredValue::new(value.clone()), RwSignal::new(None));
+    let clock = use_wall_clock();
+    let edit = move |event| text.set_value(event_target_value(&event));
+    let submit = move |event: SubmitEvent| {
         event.prevent_default();
-        let typed =
-            event.target().and_then(|form| form.dyn_into::<leptos::web_sys::Element>().ok());
-        let field = typed.and_then(|form| form.query_selector("input").ok().flatten());
-        let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) else {
-            return;
-        };
-        match parse_timestamp(&field.value(), Micros(glue::now_us())) {
+        match parse_timestamp(&text.get_value(), clock.get_untracked()) {
             Ok(time) => {
-                wrong.set(None);
+                close_dialog(&event_target(&event));
                 live.travel(Move::To(time));
             }
-            Err(error) => wrong.set(Some(error.to_string())),
+            Err(cause) => error.set(Some(cause.to_string())),
         }
     };
+    let error =
+        move || error.get().map(|text| view! { <p class="form-error" role="alert">{text}</p> });
+    let placeholder = clock.get_untracked().plus_secs(-HOUR_SECS).day_time();
     view! {
-        <form method="get" class="exact" on:submit=go>
-            <label>
-                "At, UTC "
-                <input type="text" name="at" required size="27" placeholder="2026-09-10 13:00" autocomplete="off" value=untrack(text) prop:value=text/>
-            </label>
-            <button type="submit">"Show"</button>
-            {move || wrong.get().map(|why| view! { <p class="st st-stop" role="alert">{why}</p> })}
+        <form on:input=edit on:submit=submit>
+            <div class="card-body">
+                <TextField name="at" label="Time (UTC)" value placeholder required=true/> {error}
+            </div>
+            {dialog_footer("Show", false)}
         </form>
     }
 }
 
-/// How far the log has come, while that matters.
 #[component]
-fn LogLine(live: Live) -> impl IntoView {
-    let again = move |_: MouseEvent| live.look_back();
-    let line = move || {
-        match live.past.log.get() {
+pub(super) fn LogProgress(live: Live) -> impl IntoView {
+    move || match live.past.log.get() {
         Log::Asleep | Log::Here => None,
         Log::Coming { have, of } => {
-            Some(view! { <p class="meta">{format!("The log is on its way: {have} of {of} events.")}</p> }.into_any())
+            Some(notice(Tone::Neutral, format!("Loading history: {have} of {of} events")))
         }
-        Log::Failed => Some(
-            view! {
-                <p class="meta">
-                    "The log could not be read, so nothing moves yet: the server was not reached, or it refused. "
-                    <button type="button" class="bare" on:click=again>
-                        "Try again"
-                    </button>
-                </p>
-            }
-            .into_any(),
-        ),
+        Log::Failed => {
+            let message = view! {
+                "Could not load the history."
+                <button class="link" on:click=move |_| live.look_back()>"Try again"</button>
+            };
+            Some(notice(Tone::Danger, message))
+        }
     }
-    };
-    view! { <div role="status">{line}</div> }
 }
 
-/// Says that this is not now, and leads back.
+/// While an earlier time is shown: says so, with a slider and the way back.
 #[component]
-pub fn AsOfBanner(
-    /// The page.
-    page: PageContext,
-) -> impl IntoView {
+pub fn AsOfBanner(page: PageContext) -> impl IntoView {
     let live = use_context::<Live>().unwrap_or_default();
-    let past = live.past;
-    let place = use_place(live, page);
-    let query = use_query_map();
-    let is_on = Memo::new(move |_| past.is_on());
-    let first = page.frame.with_value(|frame| {
-        frame.as_of.as_ref().map(|as_of| as_of.fell_since.clone()).unwrap_or_default()
-    });
-    let fell = Memo::new(move |before: Option<&Vec<AnyId>>| {
-        let computed = past.is_on().then(|| {
-            live.shown(|then| {
-                live.room.with(|now| {
-                    then.zip(now.as_ref())
-                        .map(|(then, now)| retracted_since(&then.state, &now.state))
-                })
-            })
-        });
-        computed.flatten().or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
-    });
-    let chips = Signal::stored(Chips::new());
-    let fallen = move || {
-        let ids = fell.get();
-        let more = ids.len().saturating_sub(NAMED);
-        (!ids.is_empty()).then(|| {
-            view! {
-                <span data-now="">
-                    "Known today to have fallen: "
-                    {chip_list(ids.into_iter().take(NAMED), chips)}
-                    {(more > 0).then(|| format!("and {more} more"))}
-                </span>
-            }
-        })
+    let (query, path) = (use_query_map(), use_location().pathname);
+    let (position, first) = (use_position(live, page), page.header.read_untracked().opened.at);
+    let invalid_time = move || {
+        let text = query.with(asked_time)?.err()?;
+        let message =
+            format!("\"{text}\" is not a time like 2026-09-10T13:00:00Z. Showing live data.");
+        Some(notice(Tone::Warning, message))
     };
-    let here = {
-        let slug = page.slug();
-        let location = leptos_router::hooks::use_location();
-        move || with_time(&location.pathname.get(), &slug, None)
+    let summary = move || {
+        let Position { at, seq, of, .. } = position.get();
+        let message = view! {
+            <b>{format!("As of {} UTC. ", at?.day_time())}</b>
+            {format!("Read-only. Event {seq} of {of}. ")}
+            {later_retractions(live, page)}
+        };
+        Some(notice(Tone::Info, message))
     };
     let leave = move |event: MouseEvent| {
         event.prevent_default();
         live.travel(Move::Now);
     };
-    let unread = move || match query.with(asked_time) {
-        Some(Err(text)) => Some(view! {
-            <p class="net off">
-                {format!("The address asks for the time \"{text}\", which can't be read, so this is now. Write it like 2026-09-10T13:00:00Z.")}
-            </p>
-        }),
-        _ => None,
-    };
     view! {
-        <div role="status">
-            {unread}
-            <Show when=move || is_on.get()>
-                <div class="when-is">
-                    <b>"As believed at"</b>
-                    {move || {
-                        past.at.get().map(|at| view! { <time class="at" datetime=at.rfc3339()>{format!("{} UTC", at.day_time())}</time> })
-                    }}
-                    <span>
-                        {move || place.with(|place| format!("Event {} of {}. Nothing can be written into the past. ", place.seq, place.of))}
-                        {fallen}
-                    </span>
-                    <a href=here.clone() data-now="" on:click=leave>
-                        "Back to now " <kbd>"Esc"</kbd>
-                    </a>
-                </div>
-            </Show>
+        <div class="as-of" role="status" data-now="">
+            {invalid_time} <LogProgress live/> {summary}
         </div>
+        <Show when=move || live.past.is_on()>
+            <div class="history-bar cluster" data-now="">
+                <Slider live position first/>
+                {dialog_button("What changed", "button", "changes", &[])}
+                <a class="button" href=move || path.get() on:click=leave>"Back to live"</a>
+            </div>
+        </Show>
     }
+}
+
+fn later_retractions(live: Live, page: PageContext) -> Option<AnyView> {
+    let ids = live
+        .shown(|then| Some(retracted_since(&then?.state, &live.room.get()?.state)))
+        .or_else(|| page.frame.with_value(|frame| Some(frame.as_of.as_ref()?.fell_since.clone())))
+        .filter(|ids| !ids.is_empty())?;
+    let more =
+        (ids.len() > MAX_RETRACTIONS).then(|| format!("and {} more", ids.len() - MAX_RETRACTIONS));
+    let links = ids.iter().take(MAX_RETRACTIONS).map(|id| {
+        view! { <a class="chip retracted" href=page.path(&id.to_string())>{id.to_string()}</a> " " }
+    });
+    Some(("Retracted since: ", links.collect_view(), more).into_any())
 }
 
 fn input_of(event: &Event) -> Option<HtmlInputElement> {

@@ -1,107 +1,226 @@
-//! One line under the head: what needs the reader. It counts in the tab title, and is a notification where the browser may show one.
+//! The inbox: work that waits for the user, mentions, answers and handovers.
 
-use crate::format::count;
 use crate::glue::{self, storage};
-use crate::layout::frame::PageContext;
-use crate::layout::header::others_of;
-use crate::layout::shortcuts::open_fold;
 use crate::live::Live;
-use crate::ui::chip::chip_list;
-use ledger::id::{AnyId, QuestionId};
-use ledger::view::chip::Chips;
+use crate::ui::chip::id_chip;
+use crate::ui::dialog::{Dialog, DialogRequest, Overlays, dialog_button, dialog_url};
+use crate::ui::icon::{Icon, icon};
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, badge, empty_state};
+use ledger::actor::Names;
+use ledger::event::Role;
+use ledger::id::{ActorId, AnyId};
+use ledger::state::{LifecycleChange, Stamp, State};
+use ledger::view::chip::chip;
+use ledger::view::header::Header;
 use leptos::prelude::*;
-use std::collections::BTreeSet;
 
-/// What needs the one who looks.
+const MAX_ROWS: usize = 30;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Message {
+    title: &'static str,
+    subject: Subject,
+    /// The event that caused a notification. Pending work has none, and counts until it is done.
+    seq: Option<u64>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Subject {
+    Item(AnyId),
+    Handover,
+    SoloMode,
+}
+
+impl Message {
+    fn is_unread(&self, read_through: u64) -> bool {
+        self.seq.is_none_or(|seq| seq > read_through)
+    }
+}
+
+fn list_pending(header: &Header) -> Vec<Message> {
+    let task = |title, id: AnyId| Message { title, subject: Subject::Item(id), seq: None };
+    let pending = &header.needs_you;
+    let mut messages = Vec::new();
+    messages.extend(pending.questions.iter().map(|&id| task("New question", id.into())));
+    messages.extend(pending.fallen.iter().map(|&id| task("Cites a retracted claim", id)));
+    messages.extend(pending.conflicts.iter().map(|&id| task("Conflicting edits", id.into())));
+    if header.solo && header.me.coordinates && !other_contributors(header).is_empty() {
+        messages.push(Message {
+            title: "Others have joined",
+            subject: Subject::SoloMode,
+            seq: None,
+        });
+    }
+    messages
+}
+
+/// The ID and name of each person who may write, except the coordinator.
+pub fn other_contributors(header: &Header) -> Vec<(String, String)> {
+    let others = header.members.iter().filter(|(person, role)| {
+        *role != Role::Reader && person.id != header.coordinator.id && !person.agent
+    });
+    others.map(|(person, _)| (person.id.0.clone(), person.name.clone())).collect()
+}
+
+fn list_notifications(state: &State, names: &Names, me: &ActorId) -> Vec<Message> {
+    let mut messages = Vec::new();
+    let mut add = |title, subject, stamp: &Stamp| {
+        if stamp.by != *me {
+            messages.push(Message { title, subject, seq: Some(stamp.seq) });
+        }
+    };
+    if let Some(name) = names.0.get(me) {
+        for (id, stamp, text) in list_texts(state) {
+            if text.contains('@') && ledger::text::mentions(text, &name.name) {
+                add("You were mentioned", Subject::Item(id), stamp);
+            }
+        }
+    }
+    for question in state.questions.values().filter(|question| question.asked.by == *me) {
+        let subject = Subject::Item(question.id.into());
+        if let Some(answer) = question.answers.last() {
+            add("Your question was answered", subject, &answer.stamp);
+        } else if let Some((stamp, ..)) = &question.closed {
+            add("Your question was closed", subject, stamp);
+        }
+    }
+    for entry in &state.lifecycle {
+        if matches!(&entry.change, LifecycleChange::HandedOver { to } if to == me) {
+            add("Coordination was handed to you", Subject::Handover, &entry.stamp);
+        }
+    }
+    messages
+}
+
+/// The texts in which a user can be mentioned.
+fn list_texts(state: &State) -> Vec<(AnyId, &Stamp, &str)> {
+    let mut texts = Vec::new();
+    for note in state.paragraphs.values() {
+        texts.extend(note.versions.last().map(|last| (note.id.into(), &last.stamp, &*last.text)));
+    }
+    for (&id, comments) in &state.comments {
+        texts.extend(comments.iter().map(|comment| (id, &comment.stamp, &*comment.text)));
+    }
+    texts.extend(state.findings.values().map(|item| (item.id.into(), &item.recorded, &*item.text)));
+    texts.extend(state.questions.values().map(|item| (item.id.into(), &item.asked, &*item.text)));
+    texts.extend(state.actions.values().map(|item| (item.id.into(), &item.proposed, &*item.text)));
+    texts.extend(state.hypotheses.values().map(|item| (item.id.into(), &item.noted, &*item.text)));
+    texts
+}
+
+/// A position in the event log, saved in this browser and shared by its tabs.
+struct Bookmark(String);
+
+impl Bookmark {
+    fn new(page: PageContext, purpose: &str) -> Self {
+        Self(format!("inquest:{purpose}:{}:{}", page.slug(), page.me().0))
+    }
+
+    fn get(&self) -> u64 {
+        let saved = cfg!(feature = "hydrate").then(|| storage::read(&self.0)?.parse().ok());
+        saved.flatten().unwrap_or(0)
+    }
+
+    fn advance(&self, seq: u64) {
+        storage::write(&self.0, &seq.max(self.get()).to_string());
+    }
+}
+
+pub(super) fn use_unread(page: PageContext) -> Memo<Vec<Message>> {
+    let (live, overlays) = (use_context::<Live>().unwrap_or_default(), Overlays::current());
+    Memo::new(move |_| {
+        // Opening the inbox moves the bookmark.
+        overlays.dialog.track();
+        let mut messages = list_pending(&page.header.read());
+        if let Some(room) = live.room.get() {
+            let read_through = Bookmark::new(page, "read").get();
+            messages.extend(list_notifications(&room.state, &room.names, &page.me()));
+            messages.retain(|message| message.is_unread(read_through));
+        }
+        messages
+    })
+}
+
 #[component]
-pub fn Needs(
-    /// The page.
-    page: PageContext,
-) -> impl IntoView {
-    let needs = Memo::new(move |_| page.header.with(|header| header.needs_you.clone()));
-    let chips = Signal::stored(Chips::new());
-    let may_notify = RwSignal::new(Some(false));
+pub fn InboxButton(page: PageContext) -> impl IntoView {
+    let unread = use_unread(page);
+    notify_of_new_messages(page, unread);
+    let count = move || {
+        let count = unread.read().len();
+        (count > 0).then(|| view! { " " <span class="count">{count}</span> })
+    };
+    let href = dialog_url("inbox", &[]);
+    view! { <a class="button" href=href aria-live="polite">{icon(Icon::Bell)} "Inbox" {count}</a> }
+}
 
-    Effect::new(move |_| may_notify.set(glue::may_notify()));
-    // Only what came while the page was open is new.
+/// Shows a desktop notification for each message that arrives while the page is open.
+fn notify_of_new_messages(page: PageContext, unread: Memo<Vec<Message>>) {
     let past = use_context::<Live>().unwrap_or_default().past;
-    Effect::new(move |known: Option<Option<(BTreeSet<QuestionId>, usize)>>| {
-        let needs = needs.get();
-        let known = known.flatten();
+    let loaded_at = page.frame.with_value(|frame| frame.log.seq);
+    let known = StoredValue::new(unread.get_untracked());
+    Effect::new(move |_| {
+        let messages = unread.get();
         if past.is_on() {
-            // What waited then is no news.
-            return known;
+            return;
         }
-        let questions: BTreeSet<QuestionId> = needs.questions.iter().copied().collect();
-        let (seq, title) = page.header.with_untracked(|header| (header.seq, header.title.clone()));
-        // A tab that catches up meets what another one has told.
-        let told = format!("inquest:told:{}", page.slug());
-        let is_news = storage::read(&told)
-            .and_then(|told| told.parse().ok())
-            .is_none_or(|told: u64| told < seq);
-        if let Some((before, fallen)) = known.filter(|_| is_news) {
-            storage::write(&told, &seq.to_string());
-            for question in questions.difference(&before) {
-                glue::notify(&format!("New question {question}: {title}"));
-            }
-            if fallen < needs.fallen.len() {
-                glue::notify(&format!("A claim you rely on fell: {title}"));
+        let (header, notified) = (page.header.read_untracked(), Bookmark::new(page, "notified"));
+        if notified.get().max(loaded_at) < header.seq {
+            notified.advance(header.seq);
+            for message in &messages {
+                if message.is_unread(loaded_at) && !known.read_value().contains(message) {
+                    glue::notify(&format!("{}: {}", message.title, header.title));
+                }
             }
         }
-        Some((questions, needs.fallen.len()))
+        known.set_value(messages);
     });
-    let ask = move |_| glue::ask_to_notify(move |answer| may_notify.set(answer));
-    let part = move |ids: Vec<AnyId>, one: &str, many: &str| {
-        (!ids.is_empty()).then(|| {
-            let words = count(ids.len(), one, many);
-            view! { <span>{words} " " {chip_list(ids, chips)}</span> }
-        })
-    };
-    // Whoever weighs the answers should not pick the readings once there is somebody else to pick them.
-    let crowded = Memo::new(move |_| {
-        page.header
-            .with(|header| header.solo && header.me.coordinates && !others_of(header).is_empty())
+}
+
+pub(super) fn inbox_dialog(request: &DialogRequest<'_>) -> Dialog {
+    let (page, seq) = (request.page, request.state.seq);
+    let bookmark = Bookmark::new(page, "read");
+    let read_through = bookmark.get();
+    Effect::new(move |_| bookmark.advance(seq));
+
+    let mut notifications = list_notifications(request.state, request.names, &page.me());
+    notifications.sort_unstable_by_key(|message| std::cmp::Reverse(message.seq));
+    notifications.truncate(MAX_ROWS);
+    let messages = [list_pending(&page.header.read_untracked()), notifications].concat();
+    let rows = messages.iter().map(|message| render_row(message, request, read_through));
+    let empty = messages.is_empty().then(|| {
+        empty_state(Icon::Bell, "Nothing new", "Questions, answers and mentions appear here.", None)
     });
-    let line = move || {
-        let needs = needs.get();
-        let nothing = needs.questions.is_empty()
-            && needs.fallen.is_empty()
-            && needs.conflicts.is_empty()
-            && !crowded.get();
-        (!nothing).then(|| {
-            view! {
-                <p class="needs">
-                    <b>"Needs you"</b>
-                    {part(needs.questions.iter().copied().map(AnyId::from).collect(), "new question", "new questions")}
-                    {part(needs.fallen, "of your texts rests on a fallen claim", "of your texts rest on fallen claims")}
-                    {crowded
-                        .get()
-                        .then(|| {
-                            view! {
-                                <span>
-                                    "You are no longer alone "
-                                    <button type="button" class="bare" on:click=|_| open_fold("details.course", "select[name=streams_to]")>
-                                        "Split the work"
-                                    </button>
-                                </span>
-                            }
-                        })}
-                    {part(needs.conflicts.iter().copied().map(AnyId::from).collect(), "paragraph in conflict", "paragraphs in conflict")}
-                    {move || {
-                        may_notify
-                            .get()
-                            .is_none()
-                            .then(|| {
-                                view! {
-                                    <button type="button" class="bare" on:click=ask>
-                                        "Notify me when this tab is hidden"
-                                    </button>
-                                }
-                            })
-                    }}
-                </p>
-            }
-        })
+    Dialog::new("Inbox", view! { <ul>{rows.collect_view()}</ul> {empty} <EnableNotifications/> })
+}
+
+fn render_row(message: &Message, request: &DialogRequest<'_>, read_through: u64) -> AnyView {
+    let detail = match message.subject {
+        Subject::Item(id) => {
+            (id_chip(id), " ", chip(request.state, id).map(|item| item.text)).into_any()
+        }
+        Subject::Handover => {
+            view! { <a href=request.page.path("brief")>"Read the brief"</a> }.into_any()
+        }
+        Subject::SoloMode => dialog_button("Hand over your streams", "link", "end-solo", &[]),
     };
-    view! { <div role="status">{line}</div> }
+    let marker = message.is_unread(read_through).then(|| badge(Tone::Info, Icon::Dot, "New"));
+    view! {
+        <li class="row multiline">
+            <div class="grow"><b>{message.title}</b> <p>{detail}</p></div> {marker}
+        </li>
+    }
+    .into_any()
+}
+
+#[component]
+fn EnableNotifications() -> impl IntoView {
+    let is_decided = RwSignal::new(true);
+    Effect::new(move |_| is_decided.set(glue::may_notify().is_some()));
+    let ask = move |_| glue::ask_to_notify(move |answer| _ = is_decided.try_set(answer.is_some()));
+    view! {
+        <div class="card-footer" hidden=move || is_decided.get()>
+            <button class="button" on:click=ask>"Turn on desktop notifications"</button>
+        </div>
+    }
 }

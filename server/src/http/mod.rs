@@ -1,6 +1,7 @@
 //! All routes on one screen, grouped by caller.
 
 mod assets;
+mod dialog;
 mod evidence;
 pub mod export;
 mod guard;
@@ -116,6 +117,7 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .layer(RequestBodyLimitLayer::new(FORM_BYTES))
         // Machines with a token, and pictures from the clipboard
         .route("/i/{slug}/s/{stream}/upload", put(upload::upload).post(upload::upload))
+        .layer(middleware::from_fn(dialog::close_on_success))
         .layer(middleware::from_fn(status::set_error_status))
         .layer(middleware::from_fn_with_state(state.clone(), guard::guard))
         // Nobody in particular

@@ -1,4 +1,4 @@
-//! The browser's end of the live events.
+//! The subscription to an incident's server-sent events.
 
 use super::{Connection, HEARTBEAT_INTERVAL, Live, RoomState};
 use crate::api::codec::from_json;
@@ -21,32 +21,31 @@ use std::time::Duration;
 use wasm_bindgen::{JsCast, closure::Closure};
 use wasm_bindgen_futures::JsFuture;
 
-/// A tab that nobody has looked at for so long gives its connection back: browsers allow six to one host, for all tabs together.
-const HIDDEN: Duration = Duration::from_secs(20);
-/// How long after a failure it is tried again.
-const RETRY: Duration = Duration::from_secs(3);
+/// A hidden tab then releases its connection, because browsers allow only six per host.
+const MAX_HIDDEN_TIME: Duration = Duration::from_secs(20);
+const RETRY_DELAY: Duration = Duration::from_secs(3);
 /// How late the greeting or a heartbeat may be before the connection counts as lost.
 const GRACE: Duration = Duration::from_secs(10);
 /// How long the page says that the connection is back.
-const SETTLED: Duration = Duration::from_secs(10);
-/// The state of `EventSource` in which it will not try again by itself.
+const RECONNECTED_NOTICE_TIME: Duration = Duration::from_secs(10);
+/// The `EventSource` state in which it no longer reconnects.
 const CLOSED: u16 = 2;
 
-/// The connection of a page. At most one stream is open.
+/// At most one stream is open.
 #[derive(Clone, Copy)]
-pub(super) struct Wire {
+pub(super) struct Subscription {
     slug: StoredValue<Option<Slug>>,
-    watches: StoredValue<bool>,
-    // Whether the tab is hidden and leaves the browser's connections to others.
-    rests: StoredValue<bool>,
-    // The number of the last change; a state fetched anew counts on, so that no view takes it for one it has seen.
+    watches_visibility: StoredValue<bool>,
+    // Whether the tab is hidden and has released its connection.
+    is_suspended: StoredValue<bool>,
+    // Keeps counting after a refetch, so that views notice the new state.
     changes: StoredValue<u64>,
 }
 
 thread_local! {
-    // The browser's objects belong to its one thread; the server never fills this.
+    // Browser objects are not `Send`. The server never sets these.
     static STREAM: RefCell<Option<Stream>> = const { RefCell::new(None) };
-    // While this tab is hidden and may notify.
+    // Held while this tab is hidden and may show notifications.
     static TURN: RefCell<Option<glue::Turn>> = const { RefCell::new(None) };
 }
 
@@ -73,9 +72,9 @@ impl Drop for Timer {
     }
 }
 
-/// What `/i/<slug>/state` answers.
+/// The response of `/i/<slug>/state`.
 #[derive(Deserialize)]
-struct StateAnswer {
+struct StateResponse {
     state: State,
     names: Names,
 }
@@ -86,52 +85,58 @@ struct Hello {
     build: String,
 }
 
-/// The server says that this page no longer fits.
 #[derive(Deserialize)]
 struct Reload {
     why: String,
 }
 
-impl Wire {
+impl Subscription {
     pub(super) fn new() -> Self {
-        let (watches, rests) = (StoredValue::new(false), StoredValue::new(false));
-        Self { slug: StoredValue::new(None), watches, rests, changes: StoredValue::new(0) }
+        let (watches_visibility, is_suspended) = (StoredValue::new(false), StoredValue::new(false));
+        Self {
+            slug: StoredValue::new(None),
+            watches_visibility,
+            is_suspended,
+            changes: StoredValue::new(0),
+        }
     }
 
     pub(super) fn enter(self, live: Live, slug: &Slug) {
-        if self.slug.with_value(|own| own.as_ref() == Some(slug)) {
+        if self.slug.with_value(|current| current.as_ref() == Some(slug)) {
             return;
         }
         self.close();
-        // The time of the page was set when it began; the log of another incident goes.
+        // Keeps the displayed time, and drops the log of the previous incident.
         live.past.reset(live.past.at.get_untracked());
         self.slug.set_value(Some(slug.clone()));
         live.connection.set(Connection::Server);
         live.room.set(None);
         live.sources.set(None);
         live.warning.set(None);
-        if !self.watches.get_value() {
-            self.watches.set_value(true);
+        if !self.watches_visibility.get_value() {
+            self.watches_visibility.set_value(true);
             self.watch_visibility(live);
         }
-        // Opened in the background: it may be long until somebody looks.
-        self.rest(live);
+        // The tab may have been opened in the background.
+        self.suspend(live);
         self.fetch(live);
     }
 
-    /// Whether this is the incident on screen.
+    pub(super) fn slug(self) -> Option<Slug> {
+        self.slug.get_value()
+    }
+
     pub(super) fn follows(self, slug: &Slug) -> bool {
         self.slug.try_get_value().flatten().as_ref() == Some(slug)
     }
 
-    /// A number for a change, above all before it.
     pub(super) fn next_change(self) -> u64 {
         let change = self.changes.get_value() + 1;
         self.changes.set_value(change);
         change
     }
 
-    /// Lets every view look at the live state again.
+    /// Makes every live view recompute.
     pub(super) fn touch_all(self, live: Live) {
         self.change(live, |_| Touched::ALL);
     }
@@ -142,37 +147,36 @@ impl Wire {
         stop();
     }
 
-    /// Fetches the state and follows from there.
+    /// Fetches the state, then subscribes.
     fn fetch(self, live: Live) {
         let Some(slug) = self.slug.get_value() else { return };
         stop();
         spawn_local(async move {
-            let address = format!("/i/{slug}/state?build={}", page_build());
-            let answer = fetch_json::<StateAnswer>(&address).await;
+            let url = format!("/i/{slug}/state?build={}", page_build());
+            let response = fetch_json::<StateResponse>(&url).await;
             if !self.follows(&slug) {
-                return; // The reader has gone elsewhere meanwhile.
+                return; // The user has left the incident.
             }
-            match answer {
-                Ok(StateAnswer { state, names }) => {
+            match response {
+                Ok(StateResponse { state, names }) => {
                     let changes = vec![(self.next_change(), Touched::ALL)];
                     live.room.set(Some(Arc::new(RoomState { slug, state, names, changes })));
                     self.listen(live);
-                    live.log_after_state();
+                    live.refresh_log();
                 }
                 Err(Some(status)) if status == 409 || status == 410 => {
                     self.reload(live, "the server has a newer version")
                 }
                 Err(Some(401)) => self.reload(live, "your session has ended"),
                 Err(_) => {
-                    lose(live);
-                    set_timeout(move || self.again(live, &slug), RETRY);
+                    mark_lost(live);
+                    set_timeout(move || self.reconnect(live, &slug), RETRY_DELAY);
                 }
             }
         });
     }
 
-    /// Tries again, unless the reader has gone elsewhere meanwhile.
-    fn again(self, live: Live, slug: &Slug) {
+    fn reconnect(self, live: Live, slug: &Slug) {
         if self.follows(slug) && STREAM.with_borrow(Option::is_none) {
             if live.room.with_untracked(Option::is_some) {
                 self.listen(live)
@@ -182,12 +186,14 @@ impl Wire {
         }
     }
 
-    /// Opens the stream after the own seq.
+    /// Subscribes to the events after the last applied one.
     fn listen(self, live: Live) {
-        let Some(slug) = self.slug.get_value().filter(|_| !self.rests.get_value()) else { return };
+        let Some(slug) = self.slug.get_value().filter(|_| !self.is_suspended.get_value()) else {
+            return;
+        };
         let seq = live.room.with_untracked(|room| room.as_ref().map_or(0, |room| room.state.seq));
         let Ok(source) = EventSource::new(&format!("/i/{slug}/live?after={seq}")) else {
-            lose(live);
+            mark_lost(live);
             return;
         };
         let mut listeners = Vec::new();
@@ -209,14 +215,14 @@ impl Wire {
                 Some(hello) if hello.build != page_build() => {
                     self.reload(live, "the server has a newer version")
                 }
-                _ => found(live),
+                _ => mark_connected(live),
             }),
         );
         on(
             "entry",
             Box::new(move |event| match read::<Entry>(&event) {
-                Some(entry) => self.fold(live, &entry),
-                None => self.reload(live, "this page does not understand what the server says"),
+                Some(entry) => self.apply_entry(live, &entry),
+                None => self.reload(live, "the server sent an unknown event"),
             }),
         );
         on(
@@ -238,7 +244,7 @@ impl Wire {
                 }
             }),
         );
-        on("heartbeat", Box::new(move |_| found(live)));
+        on("heartbeat", Box::new(move |_| mark_connected(live)));
         on(
             "warning",
             Box::new(move |event| live.warning.set(read::<Option<String>>(&event).flatten())),
@@ -264,15 +270,15 @@ impl Wire {
         on(
             "error",
             Box::new(move |_| {
-                lose(live);
-                // It tries again by itself, unless the server refused: then it is closed for good and opened anew.
+                mark_lost(live);
+                // `EventSource` reconnects by itself unless the server refused it.
                 let closed = STREAM.with_borrow(|stream| {
                     stream.as_ref().is_none_or(|stream| stream.source.ready_state() == CLOSED)
                 });
                 if closed {
                     let slug = slug.clone();
                     stop();
-                    set_timeout(move || self.refetch(live, &slug), RETRY);
+                    set_timeout(move || self.refetch(live, &slug), RETRY_DELAY);
                 }
             }),
         );
@@ -280,10 +286,11 @@ impl Wire {
         self.expect_event_within(live, GRACE);
     }
 
-    /// Restarts the watchdog. A buffering proxy or a dead network path causes silence, which `EventSource` does not report.
+    /// Restarts the watchdog. A buffering proxy or a dead network path causes silence, which
+    /// `EventSource` does not report.
     fn expect_event_within(self, live: Live, limit: Duration) {
         let reconnect = move || {
-            lose(live);
+            mark_lost(live);
             stop();
             self.listen(live);
         };
@@ -294,25 +301,27 @@ impl Wire {
         });
     }
 
-    /// Starts over after a refused stream. Unlike `EventSource`, a fetch reveals whether the session has ended.
+    /// Starts over after a refused stream. Unlike `EventSource`, a fetch reveals whether the
+    /// session has ended.
     fn refetch(self, live: Live, slug: &Slug) {
         if self.follows(slug) && STREAM.with_borrow(Option::is_none) {
             self.fetch(live);
         }
     }
 
-    fn fold(self, live: Live, entry: &Entry) {
-        let own = live.room.with_untracked(|room| room.as_ref().map_or(0, |room| room.state.seq));
-        if entry.seq <= own {
+    fn apply_entry(self, live: Live, entry: &Entry) {
+        let current =
+            live.room.with_untracked(|room| room.as_ref().map_or(0, |room| room.state.seq));
+        if entry.seq <= current {
             return;
         }
         if matches!(entry.event, Content::Event(Event::TextRedacted { .. })) {
-            // What was taken out stands in this page, in its memory and in its source: all of that goes. Drafts are kept on the device.
+            // Only a reload removes the redacted text from the page and its memory.
             self.close();
             let _ = window().location().reload();
             return;
         }
-        if entry.seq != own + 1 {
+        if entry.seq != current + 1 {
             self.fetch(live);
             return;
         }
@@ -320,10 +329,9 @@ impl Wire {
         if !live.past.push(entry) {
             live.fetch_log();
         }
-        found(live);
+        mark_connected(live);
     }
 
-    /// Changes the room without copying it: nobody else holds it between two changes.
     fn change(self, live: Live, change: impl FnOnce(&mut RoomState) -> Touched) {
         live.room.update(|room| {
             if let Some(room) = room {
@@ -339,42 +347,41 @@ impl Wire {
         live.connection.set(Connection::Reload { why: why.to_owned() });
     }
 
-    /// A hidden tab gives its connection back and catches up when it is shown.
     fn watch_visibility(self, live: Live) {
-        // The interface lives as long as its page: the listener is never taken off.
+        // The listener lasts as long as the page.
         let _listener = window_event_listener(visibilitychange, move |_| {
             if is_hidden() {
-                set_timeout(move || self.rest(live), HIDDEN);
+                set_timeout(move || self.suspend(live), MAX_HIDDEN_TIME);
             } else {
                 drop(TURN.take());
-                self.wake(live);
+                self.resume(live);
             }
         });
     }
 
-    /// Gives the connection back while the tab is hidden. Of those that may notify, one listens for all of them; the past has no news.
-    fn rest(self, live: Live) {
+    /// Releases a hidden tab's connection. If notifications are on, one tab stays connected.
+    fn suspend(self, live: Live) {
         if !is_hidden() || TURN.with_borrow(Option::is_some) {
             return;
         }
-        self.rests.set_value(true);
+        self.is_suspended.set_value(true);
         stop();
         let notifies =
             glue::may_notify() == Some(true) && live.past.at.with_untracked(Option::is_none);
         if let Some(slug) = self.slug.get_value().filter(|_| notifies) {
             TURN.set(Some(glue::Turn::wait(&format!("inquest notifies of {slug}"), move || {
-                self.wake(live)
+                self.resume(live)
             })));
         }
     }
 
-    fn wake(self, live: Live) {
-        self.rests.set_value(false);
-        // While there is no state it is being fetched, and listened to from there.
+    fn resume(self, live: Live) {
+        self.is_suspended.set_value(false);
+        // Without a state, the fetch in progress will subscribe.
         if let Some(slug) =
             self.slug.get_value().filter(|_| live.room.with_untracked(Option::is_some))
         {
-            self.again(live, &slug);
+            self.reconnect(live, &slug);
         }
     }
 }
@@ -383,18 +390,17 @@ fn is_hidden() -> bool {
     document().visibility_state() == VisibilityState::Hidden
 }
 
-/// Closes the stream, if one is open.
 fn stop() {
     drop(STREAM.take());
 }
 
-fn lose(live: Live) {
+fn mark_lost(live: Live) {
     if !matches!(live.connection.get_untracked(), Connection::Lost { .. }) {
         live.connection.set(Connection::Lost { since_us: glue::now_us() });
     }
 }
 
-fn found(live: Live) {
+fn mark_connected(live: Live) {
     match live.connection.get_untracked() {
         Connection::Lost { .. } => {
             live.connection.set(Connection::Back);
@@ -403,7 +409,7 @@ fn found(live: Live) {
                     live.connection.set(Connection::Live);
                 }
             };
-            set_timeout(settle, SETTLED);
+            set_timeout(settle, RECONNECTED_NOTICE_TIME);
         }
         Connection::Server => live.connection.set(Connection::Live),
         Connection::Live | Connection::Back | Connection::Reload { .. } => {}
@@ -415,8 +421,8 @@ fn read<T: DeserializeOwned>(event: &MessageEvent) -> Option<T> {
 }
 
 /// Fetches JSON; an error carries the HTTP status, if there was one.
-pub(super) async fn fetch_json<T: DeserializeOwned>(address: &str) -> Result<T, Option<u16>> {
-    let response = JsFuture::from(window().fetch_with_str(address)).await.map_err(|_| None)?;
+pub(super) async fn fetch_json<T: DeserializeOwned>(url: &str) -> Result<T, Option<u16>> {
+    let response = JsFuture::from(window().fetch_with_str(url)).await.map_err(|_| None)?;
     let response: Response = response.dyn_into().map_err(|_| None)?;
     if !response.ok() {
         return Err(Some(response.status()));

@@ -1,0 +1,56 @@
+//! Every dialog of an incident, and the item drawer. The browser loads their code on first use.
+
+use crate::ui::dialog::{Dialog, DialogRequest};
+use crate::ui::icon::{Icon, icon};
+use ledger::id::AnyId;
+use leptos::prelude::*;
+use wasm_split_helpers::{SplitLoaderError, wasm_split};
+
+/// Returns `None` for an unknown dialog or a missing item.
+pub(crate) type Builder = fn(&DialogRequest<'_>) -> Option<Dialog>;
+
+#[derive(Clone, Copy)]
+pub(crate) enum Kind {
+    Dialog,
+    Drawer,
+}
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let builders: &[Builder] = &[
+        // One per feature.
+        crate::layout::dialogs::build,
+    ];
+    builders.iter().find_map(|build| build(request))
+}
+
+fn build_drawer(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let id: AnyId = request.parse("item")?;
+    let (page, item) = (request.page, ledger::view::chip::chip(request.state, id)?);
+    let content = view! {
+        <div class="card-body stack">{item.text.clone()}</div>
+        <div class="card-footer">
+            <a class="button" href=page.path(&id.to_string())>
+                {icon(Icon::Expand)} "Open full page"
+            </a>
+        </div>
+    };
+    let title = format!("{id} · {}", crate::format::capitalize(&item.kind));
+    Some(Dialog { class: "drawer", ..Dialog::new(title, content) })
+}
+
+pub(crate) async fn load(kind: Kind) -> Option<Builder> {
+    match kind {
+        Kind::Dialog => load_dialogs().await.ok(),
+        Kind::Drawer => load_drawer().await.ok(),
+    }
+}
+
+#[wasm_split(dialogs, fallible)]
+fn load_dialogs() -> Result<Builder, SplitLoaderError> {
+    Ok(build)
+}
+
+#[wasm_split(desk, fallible)]
+fn load_drawer() -> Result<Builder, SplitLoaderError> {
+    Ok(build_drawer)
+}

@@ -1,0 +1,140 @@
+//! The dialogs opened from the header and the sidebar.
+
+use super::changes::ChangeList;
+use super::clock::ZoneForm;
+use super::history::ExactTime;
+use super::inbox::inbox_dialog;
+use super::palette::Palette;
+use super::shortcuts::ShortcutList;
+use super::watch::WatchForm;
+use crate::api::incident::{EditIncident, ResolveIncident};
+use crate::api::write::{ChangeSeverity, ChangeState, CloseIncident, ReopenIncident, SetUpdateDue};
+use crate::live::Live;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{TextAreaField, TextField, hidden};
+use crate::ui::prose::Prose;
+use crate::ui::submission::Submission;
+use evidence::time::Micros;
+use ledger::command::CommandResult;
+use ledger::view::chip::Chips;
+use ledger::view::header::Header;
+use leptos::prelude::*;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let page = request.page;
+    let live = use_context::<Live>().unwrap_or_default();
+    Some(match request.name {
+        "palette" => Dialog::new("Search", view! { <Palette page/> }),
+        "inbox" => inbox_dialog(request),
+        "shortcuts" => Dialog::new("Keyboard shortcuts", view! { <ShortcutList/> }),
+        "history" => Dialog::new("View an earlier time", view! { <ExactTime live/> }),
+        "changes" => Dialog::new("What changed", view! { <ChangeList live me=page.me()/> }).wide(),
+        "time-zone" => {
+            let zone = StoredValue::new(page.frame.with_value(|frame| frame.zone.clone()));
+            Dialog::new("Time zone", view! { <ZoneForm zone/> })
+        }
+        "watch" => {
+            let evidence = request.parse("item")?;
+            Dialog::new("Watch query", view! { <WatchForm evidence/> })
+        }
+        "incident-details" => details(page.header.get_untracked()),
+        "edit-incident" => edit(page.header.get_untracked(), request.state.call_link()),
+        "change-status" => {
+            let state = request.param("state")?;
+            let fields = (hidden("state", state), reason(false, ""));
+            form(
+                &format!("Mark as {state}"),
+                "Change status",
+                Submission::to::<ChangeState>(),
+                fields.into_any(),
+            )
+        }
+        "change-severity" => {
+            let level: u8 = request.parse("severity")?;
+            let fields = (hidden("severity", level), reason(false, ""));
+            form(
+                &format!("Change to SEV {level}"),
+                "Change severity",
+                Submission::to::<ChangeSeverity>(),
+                fields.into_any(),
+            )
+        }
+        "resolve" => resolve(),
+        "update-due" => schedule_update(page.header.read_untracked().update_due),
+        "close-incident" => {
+            let fields = reason(true, "Closing ends the investigation. You can reopen it.");
+            form("Close incident", "Close incident", Submission::to::<CloseIncident>(), fields)
+        }
+        "reopen-incident" => {
+            form("Reopen incident", "Reopen", Submission::to::<ReopenIncident>(), reason(true, ""))
+        }
+        _ => return None,
+    })
+}
+
+fn form(
+    title: &str,
+    submit: &'static str,
+    action: Submission<CommandResult>,
+    fields: AnyView,
+) -> Dialog {
+    let name = action.url.trim_start_matches("/rpc/");
+    Dialog::new(title, view! { <DialogForm action name submit>{fields}</DialogForm> })
+}
+
+fn reason(required: bool, hint: &'static str) -> AnyView {
+    let label = if required { "Reason" } else { "Reason (optional)" };
+    view! { <TextField name="why" label hint required/> }.into_any()
+}
+
+fn resolve() -> Dialog {
+    let fields = view! {
+        <TextAreaField
+            name="summary"
+            label="Summary"
+            placeholder="What happened, and what fixed it?"
+            hint="The post-mortem starts with this."
+            required=true
+        />
+        <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
+    };
+    form("Resolve incident", "Resolve", Submission::to::<ResolveIncident>(), fields.into_any())
+}
+
+fn schedule_update(due: Option<Micros>) -> Dialog {
+    let value = due.map_or_else(|| "now+30m".to_owned(), Micros::rfc3339);
+    let fields =
+        view! { <TextField name="at" label="Due (UTC)" value hint="Leave empty for none."/> };
+    form("Schedule next update", "Save", Submission::to::<SetUpdateDue>(), fields.into_any())
+}
+
+fn edit(header: Header, call_link: Option<&str>) -> Dialog {
+    let onset = header.onset.map(Micros::rfc3339).unwrap_or_default();
+    let fields = view! {
+        <TextField name="title" label="Title" value=header.title required=true/>
+        <TextAreaField name="description" label="Description" value=header.description/>
+        <TextField name="onset" label="Impact began (UTC)" value=onset/>
+        <TextField name="call_link" label="Call link" kind="url" value=call_link.unwrap_or("")/>
+    };
+    form("Edit incident", "Save", Submission::to::<EditIncident>(), fields.into_any())
+}
+
+fn details(header: Header) -> Dialog {
+    let fact = |name: &str, at: Micros, note: &str| {
+        (name.to_owned(), format!("{} UTC {note}", at.short()))
+    };
+    let mut facts = Vec::from_iter(header.onset.map(|at| fact("Impact began", at, "")));
+    facts.push(fact("Opened", header.opened.at, ""));
+    facts.push(fact("Status changed", header.state_since, ""));
+    facts.extend(header.closed.iter().map(|(by, why)| fact("Closed", by.at, why)));
+    facts.extend(header.redactions.iter().map(|(by, why)| fact("Redaction", by.at, why)));
+    facts.extend(header.labels);
+    let rows = facts.into_iter().map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> });
+    let content = view! {
+        <div class="card-body stack">
+            <Prose text=header.description chips=Signal::stored(Chips::new())/>
+            <dl class="properties">{rows.collect_view()}</dl>
+        </div>
+    };
+    Dialog::new(header.title, content)
+}

@@ -1,0 +1,73 @@
+//! The data that the sidebar and header need beyond the page's frame.
+
+use crate::api::codec::Text;
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::actor::{Name, Names};
+use ledger::id::{Slug, StreamKey};
+use ledger::state::{State, Stream};
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Navigation {
+    pub(super) streams: Vec<StreamEntry>,
+    pub(super) shows_kafka: bool,
+    pub(super) call_link: Option<String>,
+    /// The number and end time of each finished pass.
+    pub(super) pass_ends: Vec<(u32, Micros)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct StreamEntry {
+    pub(super) key: StreamKey,
+    pub(super) name: String,
+    pub(super) owner: Option<Name>,
+    pub(super) open_questions: usize,
+}
+
+impl Navigation {
+    pub(super) fn new(state: &State, names: &Names) -> Self {
+        let passes = state.passes.iter();
+        Self {
+            streams: state
+                .streams
+                .iter()
+                .map(|stream| StreamEntry::new(stream, state, names))
+                .collect(),
+            shows_kafka: ledger::rules::shows_kafka_views(state),
+            call_link: state.call_link().map(str::to_owned),
+            pass_ends: passes
+                .filter_map(|pass| Some((pass.number, pass.ended.as_ref()?.stamp.at)))
+                .collect(),
+        }
+    }
+}
+
+impl StreamEntry {
+    fn new(stream: &Stream, state: &State, names: &Names) -> Self {
+        let questions = state.questions.values().filter(|question| question.stream == stream.key);
+        Self {
+            key: stream.key.clone(),
+            name: stream.name.clone(),
+            owner: stream.owner.as_ref().and_then(|owner| names.0.get(owner).cloned()),
+            open_questions: questions
+                .filter(|question| question.answers.is_empty() && question.closed.is_none())
+                .count(),
+        }
+    }
+}
+
+pub(super) fn use_navigation() -> Memo<Navigation> {
+    use_context().unwrap_or_else(|| Memo::new(|_| Navigation::default()))
+}
+
+#[server(name = ReadNavigation, prefix = "/rpc", endpoint = "navigation", input = GetUrl, output = Text)]
+pub async fn load_navigation(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Navigation, ApiError> {
+    let snapshot = crate::api::load_snapshot(&slug, at).await?;
+    Ok(Navigation::new(&snapshot.state, &snapshot.names))
+}

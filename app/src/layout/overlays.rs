@@ -1,0 +1,203 @@
+//! Shows the requested dialog and drawer. Their code loads on first use.
+
+use crate::dialogs;
+use crate::glue;
+use crate::live::Live;
+use crate::ui::dialog::{Dialog, DialogRequest, Modal, Overlays};
+use crate::ui::dom::{closest, find, listen, remove_unless_edited};
+use crate::ui::page::PageContext;
+use crate::ui::toast::Toasts;
+use ledger::id::Slug;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use leptos::web_sys::{Element, Event, MouseEvent};
+use leptos_router::NavigateOptions;
+use leptos_router::hooks::{use_location, use_navigate};
+use leptos_router::params::ParamsMap;
+use wasm_bindgen::JsCast;
+
+#[component]
+pub(super) fn OverlayHost(page: PageContext) -> impl IntoView {
+    let overlays = Overlays::current();
+    view! {
+        <Overlay page request=overlays.drawer kind=dialogs::Kind::Drawer/>
+        <Overlay page request=overlays.dialog kind=dialogs::Kind::Dialog/>
+    }
+}
+
+#[component]
+fn Overlay(
+    page: PageContext,
+    request: RwSignal<Option<String>>,
+    kind: dialogs::Kind,
+) -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let builder = load_on_request(request, kind);
+    let ready = Memo::new(move |_| {
+        request.get().filter(|_| builder.read().is_some() && live.shown(|room| room.is_some()))
+    });
+    let render = move |query: String| {
+        let room = live.shown(|room| room.cloned())?;
+        let params = parse_query(&query);
+        let (name, state, names) = (params.get_str("dialog")?, &room.state, &room.names);
+        let dialog = builder.get()?(&DialogRequest { name, params: &params, page, state, names });
+        // A dialog that opened another one must not close its successor.
+        let close = move |()| drop(request.write().take_if(|current| *current == query));
+        Some(render_modal(dialog, Callback::new(close)))
+    };
+    let is_waiting = move || request.read().is_some() && ready.read().is_none();
+    view! {
+        <For each=move || ready.get() key=String::clone let:query>{untrack(|| render(query))}</For>
+        <div class="loading-bar" hidden=move || !is_waiting()></div>
+    }
+}
+
+fn load_on_request(
+    request: RwSignal<Option<String>>,
+    kind: dialogs::Kind,
+) -> RwSignal<Option<dialogs::Builder>> {
+    let (builder, toasts) = (RwSignal::new(None), Toasts::current());
+    Effect::new(move |_| {
+        if request.read().is_some() && builder.read_untracked().is_none() {
+            spawn_local(async move {
+                let loaded = dialogs::load(kind).await;
+                builder.try_set(loaded);
+                if loaded.is_none() {
+                    request.set(None);
+                    toasts.warn("Could not load the dialog. Reload the page.".to_owned());
+                }
+            });
+        }
+    });
+    builder
+}
+
+fn render_modal(dialog: Option<Dialog>, on_close: Callback<()>) -> AnyView {
+    let Dialog { title, class, content } = dialog.unwrap_or_else(|| {
+        Dialog::new(
+            "Not available",
+            view! { <p class="card-body">"The item does not exist or has changed."</p> },
+        )
+    });
+    view! { <Modal title class on_close>{content}</Modal> }.into_any()
+}
+
+fn parse_query(query: &str) -> ParamsMap {
+    let mut params = ParamsMap::new();
+    for (key, value) in query.split(['?', '&']).filter_map(|pair| pair.split_once('=')) {
+        params.insert(key.to_owned(), value.replace('+', " "));
+    }
+    params
+}
+
+/// The dialog named in the URL, which the server renders for browsers without the page's code.
+pub(super) struct InitialDialog {
+    #[cfg(feature = "ssr")]
+    request: Option<(ParamsMap, api::backend::IncidentSnapshot)>,
+}
+
+#[cfg(feature = "ssr")]
+impl InitialDialog {
+    pub(super) async fn load(slug: Slug, params: ParamsMap) -> Self {
+        let snapshot = match params.get_str("dialog") {
+            Some(_) => crate::api::load_snapshot(&slug, None).await.ok(),
+            None => None,
+        };
+        Self { request: Some(params).zip(snapshot) }
+    }
+
+    pub(super) fn render(self, page: PageContext) -> AnyView {
+        let dialog = self.request.and_then(|(params, snapshot)| {
+            let (name, state, names) =
+                (params.get_str("dialog")?, &*snapshot.state, &*snapshot.names);
+            let dialog =
+                dialogs::build(&DialogRequest { name, params: &params, page, state, names });
+            Some(render_modal(dialog, Callback::new(|()| ())))
+        });
+        view! { <div id="initial-dialog">{dialog}</div> }.into_any()
+    }
+}
+
+#[cfg(not(feature = "ssr"))]
+impl InitialDialog {
+    pub(super) async fn load(_: Slug, _: ParamsMap) -> Self {
+        Self {}
+    }
+
+    /// Hydration skips the content of an element that has no children in the view.
+    pub(super) fn render(self, _: PageContext) -> AnyView {
+        view! { <div id="initial-dialog"></div> }.into_any()
+    }
+}
+
+/// Opens overlays from the URL and from links. Call it once, inside the router.
+pub(super) fn follow_links() {
+    let (overlays, toasts) = (Overlays::current(), Toasts::current());
+    let (location, navigate) = (use_location(), use_navigate());
+    let live = use_context::<Live>().unwrap_or_default();
+    Effect::new(move |_| {
+        listen("click", Box::new(move |event| handle_click(&event, overlays, toasts, live)))
+    });
+    Effect::new(move |previous: Option<String>| {
+        let path = location.pathname.get();
+        if previous.is_some_and(|previous| previous != path) {
+            overlays.close();
+            toasts.clear();
+        }
+        if location.query.read().get_str("dialog").is_some()
+            && find("#initial-dialog dialog").is_none_or(|dialog| remove_unless_edited(&dialog))
+        {
+            overlays.open(&location.search.get_untracked());
+        }
+        path
+    });
+    // A reload must not reopen a dialog that was closed.
+    Effect::new(move |was_open: Option<bool>| {
+        let is_open = overlays.dialog.read().is_some();
+        if was_open == Some(true)
+            && !is_open
+            && location.query.read_untracked().get_str("dialog").is_some()
+        {
+            let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
+            navigate(&location.pathname.get_untracked(), options);
+        }
+        is_open
+    });
+}
+
+fn handle_click(event: &Event, overlays: Overlays, toasts: Toasts, live: Live) {
+    if let Some(button) = closest(event, "[data-copy]") {
+        copy(&button, toasts);
+    }
+    let opens_new_tab = event
+        .dyn_ref::<MouseEvent>()
+        .is_some_and(|click| click.ctrl_key() || click.meta_key() || click.shift_key());
+    let Some(link) =
+        closest(event, "a[href]").filter(|_| !opens_new_tab && !event.default_prevented())
+    else {
+        return;
+    };
+    let href = link.get_attribute("href").unwrap_or_default();
+    // A cited line needs the item's full page.
+    let item =
+        link.get_attribute("data-item").filter(|_| live.follows_url(&href) && !href.contains('#'));
+    if href.starts_with("?dialog=") {
+        event.prevent_default();
+        overlays.open(&href);
+    } else if let Some(id) = item.and_then(|id| id.parse().ok()) {
+        event.prevent_default();
+        overlays.open_item(id);
+    } else if href.starts_with('/') && !link.matches("[download], [rel]").unwrap_or(false) {
+        overlays.close();
+    }
+}
+
+fn copy(button: &Element, toasts: Toasts) {
+    let mut text = button.get_attribute("data-copy").unwrap_or_default();
+    if button.has_attribute("data-link") && text.starts_with('/') {
+        text.insert_str(0, &location().origin().unwrap_or_default());
+    }
+    glue::copy(text, move |succeeded| {
+        toasts.show(if succeeded { "Copied" } else { "The browser blocked the clipboard" });
+    });
+}

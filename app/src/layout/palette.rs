@@ -1,0 +1,75 @@
+//! The command palette: finds pages, commands and items.
+
+use super::account_menu::theme_items;
+use super::commands::{add_items, incident_items, status_items};
+use super::sidebar::{FOOTER_PAGES, KAFKA_PAGES, MAIN_PAGES, TOOL_PAGES};
+use crate::live::Live;
+use crate::ui::chip::status_label;
+use crate::ui::field::hidden;
+use crate::ui::menu::MenuItem;
+use crate::ui::page::PageContext;
+use ledger::view::chip::{Chip, find_items};
+use leptos::prelude::*;
+use leptos_router::location::Url;
+
+const MAX_ITEMS: usize = 8;
+
+#[component]
+pub(super) fn Palette(page: PageContext) -> impl IntoView {
+    let query = RwSignal::new(String::new());
+    let results = move || {
+        let matches = find_matches(page, query.read().trim());
+        matches.into_iter().map(|item| view! { <li>{item.render()}</li> }).collect_view()
+    };
+    view! {
+        <div class="palette card-body stack">
+            <form id="site-search" action="/search" hidden>{hidden("into", page.slug())}</form>
+            <input
+                class="input"
+                role="searchbox"
+                form="site-search"
+                name="q"
+                aria-label="Page, command, ID or text"
+                placeholder="Page, command, ID or text"
+                autocomplete="off"
+                on:input=move |event| query.set(event_target_value(&event))
+            />
+            <ul>{results}</ul>
+        </div>
+    }
+}
+
+fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
+    let words = query.to_lowercase();
+    let mut matches = list_commands(page);
+    matches.retain(|item| {
+        words.split_whitespace().all(|word| item.text().to_lowercase().contains(word))
+    });
+    if !query.is_empty() {
+        let live = use_context::<Live>().unwrap_or_default();
+        let items = live.shown(|room| Some(find_items(&room?.state, "", query, MAX_ITEMS)));
+        matches.extend(items.iter().flatten().map(|item| item_link(page, item)));
+    }
+    let search = format!("/search?into={}&q={}", page.slug(), Url::escape(query));
+    matches.push(MenuItem::link("Search all incidents", search));
+    matches
+}
+
+fn item_link(page: PageContext, item: &Chip) -> MenuItem {
+    let status =
+        status_label(item.standing).map(|status| format!(" ({status})")).unwrap_or_default();
+    MenuItem::link(&format!("{}{status} {}", item.id, item.text), page.path(&item.id.to_string()))
+}
+
+fn list_commands(page: PageContext) -> Vec<MenuItem> {
+    let pages = [MAIN_PAGES, KAFKA_PAGES, TOOL_PAGES, FOOTER_PAGES].into_iter().flatten();
+    let mut items: Vec<_> =
+        pages.map(|(_, name, path)| MenuItem::link(name, page.path(path))).collect();
+    for (key, name) in page.streams.get() {
+        items.push(MenuItem::link(&format!("{name} stream"), page.path(&format!("s/{key}"))));
+    }
+    if page.can_write() {
+        items.extend(add_items());
+    }
+    [items, status_items(page), incident_items(page), theme_items()].concat()
+}

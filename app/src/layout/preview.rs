@@ -1,0 +1,59 @@
+//! A preview of the item whose ID is under the pointer or has the keyboard focus.
+
+use crate::format::capitalize;
+use crate::live::Live;
+use crate::ui::chip::status_label;
+use crate::ui::dom::{closest, show_beside};
+use crate::ui::outcome::OutcomeBadge;
+use ledger::view::chip::{Chip, chip};
+use leptos::prelude::*;
+use leptos::web_sys::Event;
+use leptos::{ev, html};
+
+#[component]
+pub(super) fn ItemPreview() -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let item = RwSignal::new(None::<Chip>);
+    let popup = NodeRef::<html::Div>::new();
+    let show = move |event: &Event, selector: &str| {
+        if closest(event, ".preview").is_some() {
+            return;
+        }
+        let link = closest(event, selector);
+        let id = link.as_ref().and_then(|link| link.get_attribute("data-item")?.parse().ok());
+        item.set(live.shown(|room| chip(&room?.state, id?)));
+        if let (Some(link), Some(popup)) = (link, popup.get_untracked()) {
+            request_animation_frame(move || show_beside(&popup, &link));
+        }
+    };
+    Effect::new(move |_| {
+        let listeners = [
+            window_event_listener(ev::mouseover, move |event| show(&event, "a.chip")),
+            window_event_listener(ev::focusin, move |event| show(&event, "a.chip:focus-visible")),
+            window_event_listener(ev::keydown, move |_| item.set(None)),
+        ];
+        on_cleanup(|| listeners.into_iter().for_each(WindowListenerHandle::remove));
+    });
+    let is_hidden = move || item.read().is_none();
+    view! {
+        <div class="preview" role="tooltip" popover="manual" hidden=is_hidden node_ref=popup>
+            {move || item.get().map(render)}
+        </div>
+    }
+}
+
+fn render(item: Chip) -> AnyView {
+    let facts = [
+        Some(capitalize(&item.kind)),
+        status_label(item.standing).map(capitalize),
+        item.stream.map(|stream| stream.name),
+        Some(item.at.short()),
+        (item.cited_by > 0).then(|| format!("Cited by {}", item.cited_by)),
+    ];
+    view! {
+        <p class="meta">{facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")}</p>
+        <p>{item.text}</p>
+        {item.shown.map(|shown| view! { <OutcomeBadge shown/> })}
+    }
+    .into_any()
+}
