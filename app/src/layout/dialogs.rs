@@ -132,7 +132,7 @@ fn details(header: Header) -> Dialog {
     let rows = facts.into_iter().map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> });
     let content = view! {
         <div class="card-body stack">
-            <Prose text=header.description chips=Signal::stored(Chips::new())/>
+            <Prose text=header.description.as_str().into() chips=Signal::stored(Chips::new())/>
             <dl class="properties">{rows.collect_view()}</dl>
         </div>
     };

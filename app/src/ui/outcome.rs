@@ -8,14 +8,16 @@ use leptos::prelude::*;
 
 #[component]
 pub fn OutcomeBadge(shown: ResultDisplay) -> impl IntoView {
+    let headline = shown.headline.rounded();
     let flag = |tone, symbol, text: &str| label("outcome status", tone, symbol, text);
     let value = |text: &str| {
-        let text = format!("{text}{NBSP}{}", shown.headline.unit).trim_end().to_owned();
+        let text = format!("{text}{NBSP}{}", headline.unit).trim_end().to_owned();
         view! { <span class="outcome">{text}</span> }.into_any()
     };
     let outcome = match &shown.sign {
         ResultKind::Material if shown.headline.text.is_empty() => value(&shown.sentence),
-        ResultKind::Value | ResultKind::Material => value(&shown.headline.text),
+        ResultKind::Material => value(&shown.headline.text),
+        ResultKind::Value => value(&headline.text),
         ResultKind::TrueZero => value("0"),
         ResultKind::UnprovenZero => flag(Tone::Unknown, Icon::Ask, "0? Unverified"),
         ResultKind::NoData => flag(Tone::Neutral, Icon::None, "No data"),
