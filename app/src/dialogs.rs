@@ -19,6 +19,8 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let builders: &[Builder] = &[
         // One per feature.
         crate::layout::dialogs::build,
+        crate::features::note::dialogs::build,
+        crate::features::questions::dialogs::build,
     ];
     builders.iter().find_map(|build| build(request))
 }

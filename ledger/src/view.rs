@@ -6,6 +6,7 @@
 
 pub mod action;
 pub mod action_list;
+pub mod activity;
 pub mod changes;
 pub mod chat;
 pub mod chip;
@@ -22,6 +23,8 @@ pub mod item;
 pub mod matrix;
 pub mod moment;
 pub mod note;
+pub mod note_feed;
+pub mod overview;
 pub mod paging;
 pub mod parts;
 pub mod post_mortem;

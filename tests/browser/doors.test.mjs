@@ -179,6 +179,13 @@ const writes = [
   ["end-solo", { streams_to: "" }, COORDINATOR],
   ["write-impact", { text: "Nobody is hurt." }, COORDINATOR],
   ["write-stand", { text: "We look." }, COORDINATOR],
+  ["set-next-step", { text: "Roll back." }, COORDINATOR],
+  ["show-kafka-views", { show: "true" }, COORDINATOR],
+  ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
+  ["resolve-incident", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
+  ["start-solo", {}, [401, 404, 403, 403, 403, 403, 409]],
+  ["set-title", { id: "E-1", title: "Request rate" }, CONTRIBUTORS],
+  ["pin-chart", { evidence: "E-1", pinned: "false" }, CONTRIBUTORS],
   ["set-update-due", { at: "" }, COORDINATOR],
   ["start-pass", { title: "The next" }, COORDINATOR],
   ["end-pass", { believed: "It is even." }, COORDINATOR],
@@ -252,7 +259,7 @@ const writes = [
 ];
 // Server functions called with GET: endpoint, query string and statuses.
 const queries = [
-  ...["war-room", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
+  ...["war-room", "overview", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
   ["stream", "stream=people", MEMBERS],
   ["stream-page", "stream=people", MEMBERS],
   ["thing", "id=E-2", MEMBERS],

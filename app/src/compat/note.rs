@@ -2,10 +2,44 @@
 
 pub mod panels {
     pub mod note {
-        pub use crate::features::note::list::{
-            FallenBeside, FallenBesideProps, MarkedBeside, MarkedBesideProps, Note, NoteProps,
-            may_write,
-        };
+        use crate::features::findings::retract::{beside_view, marked_view};
+        use crate::features::note::composer::can_add;
+        use crate::features::note::list::RunningNote;
+        use crate::ui::page::PageContext;
+        use ledger::id::AnyId;
+        use ledger::view::chip::Chips;
+        use ledger::view::note_feed::NoteFeed;
+        use ledger::view::parts::{RetractionSummary, RetractionWarning};
+        use ledger::view::room::WarRoom;
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn Note(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+            let feed = Memo::new(move |_| NoteFeed::from(room.get().note));
+            view! { <section id="note" class="card"><RunningNote page feed/></section> }
+        }
+
+        pub fn may_write(page: PageContext) -> Memo<bool> {
+            Memo::new(move |_| can_add(page))
+        }
+
+        #[component]
+        pub fn FallenBeside(beside: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
+            beside_view(beside, chips)
+        }
+
+        #[component]
+        pub fn MarkedBeside(
+            id: AnyId,
+            marked: RetractionWarning,
+            chips: Signal<Chips>,
+            may_write: Memo<bool>,
+        ) -> impl IntoView {
+            move || {
+                may_write.track();
+                marked_view(id, marked.clone(), chips)
+            }
+        }
     }
     pub mod paragraph {
         pub use crate::features::note::paragraph::{

@@ -2,12 +2,41 @@
 
 pub mod panels {
     pub mod questions {
-        pub use crate::features::questions::list::{Questions, QuestionsProps, end_words};
+        pub use crate::compat::questions::wrappers::{Questions, QuestionsProps};
+        pub use crate::features::questions::row::resolution_label as end_words;
     }
     pub mod question_forms {
         pub use crate::features::questions::forms::{QuestionForms, QuestionFormsProps};
     }
     pub mod question_row {
-        pub use crate::features::questions::row::{QuestionLine, QuestionLineProps};
+        pub use crate::compat::questions::wrappers::{QuestionLine, QuestionLineProps};
+    }
+}
+
+mod wrappers {
+    use crate::features::questions::list::StreamQuestions;
+    use crate::features::questions::row::render_question;
+    use crate::ui::page::PageContext;
+    use ledger::id::QuestionId;
+    use ledger::view::chip::Chips;
+    use ledger::view::question::QuestionRow;
+    use ledger::view::stream::StreamPage;
+    use leptos::prelude::*;
+
+    #[component]
+    pub fn Questions(
+        #[prop(into)] page: Signal<StreamPage>,
+        #[prop(into)] at_hand: Signal<Option<QuestionId>>,
+    ) -> impl IntoView {
+        let open = Signal::derive(move || page.get().card.open);
+        let resolved = Signal::derive(move || [page.get().answered, page.get().closed].concat());
+        let chips = Signal::derive(move || page.get().chips);
+        use_context::<PageContext>()
+            .map(|page| view! { <StreamQuestions page open resolved selected=at_hand chips/> })
+    }
+
+    #[component]
+    pub fn QuestionLine(row: QuestionRow, chips: Signal<Chips>) -> impl IntoView {
+        render_question(use_context(), row, chips, false)
     }
 }

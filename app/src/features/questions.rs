@@ -1,5 +1,6 @@
 //! Questions to streams.
 
+pub(crate) mod dialogs;
 pub(crate) mod forms;
 pub(crate) mod list;
 pub(crate) mod row;

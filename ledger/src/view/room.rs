@@ -151,15 +151,25 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
     }
 }
 
-fn written_view(context: &ViewContext<'_>, versions: &[Arc<AuthoredText>]) -> Option<WrittenView> {
-    let latest = versions.last()?;
-    Some(WrittenView {
+pub(super) fn written_view(
+    context: &ViewContext<'_>,
+    versions: &[Arc<AuthoredText>],
+) -> Option<WrittenView> {
+    Some(version_view(context, versions.last()?, count(versions.len())))
+}
+
+pub(super) fn version_view(
+    context: &ViewContext<'_>,
+    latest: &AuthoredText,
+    versions: u32,
+) -> WrittenView {
+    WrittenView {
         text: Prose(latest.text.clone()),
         by: context.person(&latest.stamp.by),
         at: latest.stamp.at,
-        versions: count(versions.len()),
+        versions,
         marked: context.impact.for_citations(context.state, &latest.cites),
-    })
+    }
 }
 
 /// For an even count, returns the mean of the middle two values, rounded towards zero.

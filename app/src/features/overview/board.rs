@@ -3,7 +3,7 @@
 use crate::features::actions::list::Actions;
 use crate::features::evidence::absence::absence_mark;
 use crate::features::hypotheses::list::{next_view, state_view};
-use crate::features::note::list::may_write;
+use crate::panels::note::may_write;
 use crate::features::overview::share::{ChatCopy, InviteLink};
 use crate::features::timeline::entries::Moments;
 use crate::format::span;

@@ -2,7 +2,7 @@
 
 use crate::api::read;
 use crate::features::incidents::first_query::FirstQuery;
-use crate::features::note::list::Note;
+use crate::panels::note::Note;
 use crate::features::overview::board::Board;
 use crate::features::overview::status::Stand;
 use crate::features::overview::streams::Streams;

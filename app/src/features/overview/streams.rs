@@ -1,7 +1,7 @@
 //! The streams: who owns each source, how it answers, what it was asked, what runs.
 
 use crate::api::write::{AskQuestion, OpenStream, OwnStream};
-use crate::features::questions::row::QuestionLine;
+use crate::panels::question_row::QuestionLine;
 use crate::format::{count, millis};
 use crate::layout::frame::PageContext;
 use crate::ui::chip::Chip;

@@ -1,119 +1,57 @@
-//! What can be done about a question: take it, be done with it, send it on.
+//! The actions that a viewer can take on a question.
 
-use crate::api::write::{CloseQuestion, ReassignQuestion, TakeQuestion};
-use crate::ui::field::stream_options_with;
-use crate::ui::form::CommandForm;
-use crate::ui::stream_context::Desk;
-use crate::ui::submission::Sending;
-use ledger::id::{QuestionId, StreamKey};
+use crate::api::write::TakeQuestion;
+use crate::features::note::composer::can_add;
+use crate::ui::dialog::dialog_button;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
+use ledger::id::QuestionId;
 use ledger::view::question::{QuestionRow, QuestionState};
 use leptos::prelude::*;
+use server_fn::ServerFn;
 
-/// What the reader may do about a question, until it is closed.
+pub(super) fn list_actions(page: PageContext, row: &QuestionRow) -> Vec<MenuItem> {
+    if row.is_closed() || !page.can_write() {
+        return Vec::new();
+    }
+    let (id, stream, me) = (row.id, &row.stream.key, page.header.read().me.clone());
+    let (owns, is_open) = (me.owns.contains(stream), can_add(page));
+    let is_waiting = matches!(row.state, QuestionState::Unseen | QuestionState::Seen);
+    let mut items = Vec::new();
+    if is_open && owns && is_waiting {
+        items.push(MenuItem::command(
+            "Assign to me",
+            TakeQuestion::url(),
+            &[("question", &id.to_string())],
+        ));
+    }
+    if me.asks.contains(stream) {
+        items.push(MenuItem::link("Run a query", page.path(&format!("s/{stream}?q={id}"))));
+    }
+    if is_open {
+        items.push(MenuItem::item_dialog("Answer…", "answer", id));
+    }
+    if is_open && me.coordinates && page.streams.read().len() > 1 {
+        items.push(MenuItem::item_dialog("Reassign…", "reassign", id));
+    }
+    if owns || me.coordinates || row.asked.by.is_me {
+        items.push(MenuItem::item_dialog("Close question…", "close-question", id));
+    }
+    items
+}
+
+/// The buttons on a question's own page.
 #[component]
 pub fn QuestionForms(
-    /// Which.
     id: QuestionId,
-    /// How it stands.
-    #[prop(into)]
-    row: Signal<Option<QuestionRow>>,
+    #[prop(into)] row: Signal<Option<QuestionRow>>,
 ) -> impl IntoView {
-    let desk = expect_context::<Desk>();
-    let open = Memo::new(move |_| row.with(|row| row.as_ref().is_some_and(|row| !row.is_closed())));
-    // Its own page stays when it is sent on.
-    let stream = Memo::new(move |_| row.with(|row| row.as_ref().map(|row| row.stream.key.clone())));
-    let owns = move || {
-        stream.with(|stream| {
-            stream.as_ref().is_some_and(|stream| desk.me.with(|me| me.owns.contains(stream)))
-        })
-    };
-    let takes = Memo::new(move |_| {
-        let waits = row.with(|row| {
-            row.as_ref()
-                .is_some_and(|row| matches!(row.state, QuestionState::Unseen | QuestionState::Seen))
-        });
-        waits && owns()
-    });
-    let coordinates = move || desk.me.with(|me| me.coordinates);
-    let closes = Memo::new(move |_| {
-        let asked_it = || row.with(|row| row.as_ref().is_some_and(|row| row.asked.by.is_me));
-        !desk.reads_only.get() && (owns() || coordinates() || asked_it())
-    });
-    let sends_on =
-        Memo::new(move |_| coordinates() && desk.streams.with(|streams| streams.len() > 1));
-    view! {
-        <Show when=move || open.get()>
-            <div class="folds">
-                <Show when=move || takes.get()>
-                    <TakeForm id/>
-                </Show>
-                <Show when=move || closes.get()>
-                    <CloseForm id/>
-                </Show>
-                <Show when=move || sends_on.get()>
-                    <ReassignForm id desk stream/>
-                </Show>
-            </div>
-        </Show>
-    }
-}
-
-/// Says that the reader works on it.
-#[component]
-fn TakeForm(id: QuestionId) -> impl IntoView {
-    let take = Sending::to::<TakeQuestion>();
-    view! {
-        <CommandForm action=take name=format!("take-{id}")>
-            <input type="hidden" name="question" value=id.to_string()/>
-            <button type="submit" class="bare">{format!("Take {id}")}</button>
-        </CommandForm>
-    }
-}
-
-/// Is done with it: how, and why.
-#[component]
-fn CloseForm(id: QuestionId) -> impl IntoView {
-    let close = Sending::to::<CloseQuestion>();
-    view! {
-        <details>
-            <summary>{format!("Close {id}")}</summary>
-            <CommandForm action=close name=format!("close-{id}")>
-                <input type="hidden" name="question" value=id.to_string()/>
-                <label>
-                    "How it ended "
-                    <select name="how">
-                        <option value="answered">"answered"</option>
-                        <option value="unproven">"looked, nothing proven"</option>
-                        <option value="could_not_look">"could not look"</option>
-                    </select>
-                </label>
-                <label>
-                    "Why, unless answered "
-                    <input type="text" name="why" autocomplete="off"/>
-                </label>
-                <button type="submit">{format!("Close {id}")}</button>
-            </CommandForm>
-        </details>
-    }
-}
-
-/// Sends it to another stream.
-#[component]
-fn ReassignForm(id: QuestionId, desk: Desk, stream: Memo<Option<StreamKey>>) -> impl IntoView {
-    let reassign = Sending::to::<ReassignQuestion>();
-    let options = move || {
-        let mut others = desk.streams.get();
-        stream.with(|here| others.retain(|(key, _)| Some(key) != here.as_ref()));
-        stream_options_with(&others, None)
-    };
-    view! {
-        <details>
-            <summary>{"Send it on"}</summary>
-            <CommandForm action=reassign name=format!("reassign-{id}")>
-                <input type="hidden" name="question" value=id.to_string()/>
-                <select name="stream" aria-label="Stream">{options}</select>
-                <button type="submit">"Send it"</button>
-            </CommandForm>
-        </details>
+    let page = use_context::<PageContext>();
+    move || {
+        let (page, row) = (page?, row.get().filter(|row| !row.is_closed())?);
+        let answer = can_add(page)
+            .then(|| dialog_button("Answer", "button", "answer", &[("item", &id.to_string())]));
+        let actions = menu(&format!("Actions for {id}"), list_actions(page, &row));
+        Some(view! { <div class="cluster">{answer} {actions}</div> })
     }
 }

@@ -1,50 +1,77 @@
-//! A question in a list: its age and its taker; one that nobody has seen for five minutes stands out.
+//! A question in a list.
 
-use crate::ui::chip::Chip;
+use super::forms::list_actions;
+use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::icon::Icon;
+use crate::ui::menu::menu;
+use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
+use crate::ui::status::{Tone, status};
 use crate::ui::time::{Age, use_clock};
+use ledger::event::QuestionEnd;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
-use leptos::either::EitherOf4;
 use leptos::prelude::*;
 
-/// After so long an unseen question stands out, microseconds.
-const UNSEEN_US: i64 = 5 * 60 * 1_000_000;
+const UNREAD_WARNING_SECS: i64 = 5 * 60;
 
-/// A question with how it stands.
-#[component]
-pub fn QuestionLine(
-    /// The question.
+/// Without a `page`, the row has no menu.
+pub(crate) fn render_question(
+    page: Option<PageContext>,
     row: QuestionRow,
-    /// What ids open into.
     chips: Signal<Chips>,
-) -> impl IntoView {
-    let clock = use_clock();
-    let asked_at = row.asked.at;
-    let late = Memo::new(move |_| clock.get().0.saturating_sub(asked_at.0) > UNSEEN_US);
-    let stands = match (row.state, row.taken) {
-        (QuestionState::Unseen, _) => EitherOf4::A(view! {
-            <span class=move || if late.get() { "st st-warn" } else { "meta" }>"not seen for " <Age at=asked_at/></span>
-        }),
-        (QuestionState::Seen, _) => EitherOf4::B(
-            view! { <span class="meta">"seen, asked " <Age at=asked_at/> " ago"</span> },
-        ),
-        (QuestionState::Taken, Some(taken)) => EitherOf4::C(view! {
-            <span class="meta">"taken by " {taken.by.name} ", " <Age at=taken.at/> " ago"</span>
-        }),
-        (
-            QuestionState::Taken | QuestionState::Answered { .. } | QuestionState::Closed { .. },
-            _,
-        ) => EitherOf4::D(view! { <span class="meta">"asked " <Age at=asked_at/> " ago"</span> }),
-    };
+    is_selected: bool,
+) -> AnyView {
+    let actions =
+        page.map(|page| menu(&format!("Actions for {}", row.id), list_actions(page, &row)));
+    let progress = render_progress(&row, chips);
+    // A test is worded as an observation, which must not be mistaken for a fact.
+    let prefix = (row.refutes.is_some() && !row.text.0.ends_with('?')).then_some("Check whether: ");
+    let tests = row.refutes.map(|id| view! { <span>"Tests " <Chip id chips/></span> });
     view! {
-        <li>
-            <Chip id=row.id chips/>
-            <span>
-                <InlineProse text=row.text chips/>
-                <br/>
-                {stands}
-            </span>
+        <li class="row multiline question" aria-current=is_selected.then_some("true")>
+            {id_chip(row.id)}
+            <div class="grow">
+                <p class="question-text">{prefix} <InlineProse text=row.text chips/></p>
+                <p class="cluster meta">
+                    <span>{row.stream.name} " · " <Age at=row.asked.at/></span>
+                    {tests}
+                    {progress}
+                </p>
+            </div>
+            {actions}
         </li>
+    }
+    .into_any()
+}
+
+fn render_progress(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
+    match &row.state {
+        QuestionState::Unseen => {
+            let (clock, deadline) = (use_clock(), row.asked.at.plus_secs(UNREAD_WARNING_SECS));
+            let is_overdue = Memo::new(move |_| clock.get() > deadline);
+            (move || is_overdue.get().then(|| status(Tone::Warning, Icon::Warn, "Unread")))
+                .into_any()
+        }
+        QuestionState::Seen => row.refutes.map(|_| "Not answered yet").into_any(),
+        QuestionState::Taken => row
+            .taken
+            .as_ref()
+            .map(|taken| status(Tone::Info, Icon::Person, &taken.by.name))
+            .into_any(),
+        QuestionState::Answered { finding } => {
+            (status(Tone::Success, Icon::Ok, "Answered"), chip_list(*finding, chips)).into_any()
+        }
+        QuestionState::Closed { how, why, .. } => {
+            (status(Tone::Neutral, Icon::Check, resolution_label(*how)), why.clone()).into_any()
+        }
+    }
+}
+
+pub fn resolution_label(resolution: QuestionEnd) -> &'static str {
+    match resolution {
+        QuestionEnd::Answered => "Answered",
+        QuestionEnd::Unproven => "Inconclusive",
+        QuestionEnd::CouldNotLook => "Cannot tell from this source",
     }
 }

@@ -1,0 +1,138 @@
+//! One row of the running note.
+
+use crate::features::findings::retract::{beside_view, marked_view};
+use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
+use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::status::{Tone, notice, status};
+use crate::ui::time::short_time;
+use ledger::event::Score;
+use ledger::id::AnyId;
+use ledger::view::chip::Chips;
+use ledger::view::note::{Author, NoteEntry, PassView};
+use ledger::view::note_feed::NoteRow;
+use leptos::prelude::*;
+
+pub(super) fn render_row(
+    page: PageContext,
+    row: NoteRow,
+    chips: Signal<Chips>,
+    can_write: bool,
+) -> AnyView {
+    let anchor = row.anchor();
+    let (header, body) = match row {
+        NoteRow::Pass(pass) => return render_pass(anchor, pass, chips),
+        NoteRow::Entry(entry) => {
+            (render_byline(page, &entry, chips, can_write), render_body(*entry, chips, can_write))
+        }
+        NoteRow::Prediction { id, at, text, score } => (
+            view! { {short_time(at)} {id_chip(id)} {render_score(score)} }.into_any(),
+            view! { <Prose text chips/> }.into_any(),
+        ),
+    };
+    view! {
+        <article id=anchor class="note-entry">
+            <header class="cluster meta">{header}</header>
+            {body}
+        </article>
+    }
+    .into_any()
+}
+
+fn render_pass(anchor: String, pass: PassView, chips: Signal<Chips>) -> AnyView {
+    let title = match pass.number {
+        0 => "Before the first pass".to_owned(),
+        number => format!("Pass {number}: {}", pass.title),
+    };
+    let summary = pass.ended.map(|(at, texts)| {
+        let parts = ["Conclusions", "Retracted", "Next"]
+            .into_iter()
+            .zip(texts)
+            .filter(|(_, text)| !text.0.is_empty())
+            .map(|(title, text)| view! { <h3>{title}</h3> <Prose text chips/> });
+        view! {
+            <details class="note-entry pass-summary">
+                <summary class="meta">"Pass summary · " {short_time(at)}</summary>
+                {parts.collect_view()}
+            </details>
+        }
+    });
+    view! { <div id=anchor class="group-header"><h2>{title}</h2></div> {summary} }.into_any()
+}
+
+fn render_score(score: Option<Score>) -> AnyView {
+    match score {
+        None => status(Tone::Neutral, Icon::Clock, "Prediction"),
+        Some(Score::Hit) => status(Tone::Success, Icon::Ok, "Prediction matched"),
+        Some(Score::Miss) => status(Tone::Danger, Icon::No, "Prediction missed"),
+        Some(Score::NotDecidable) => status(Tone::Unknown, Icon::Ask, "Prediction inconclusive"),
+    }
+}
+
+fn render_byline(
+    page: PageContext,
+    entry: &NoteEntry,
+    chips: Signal<Chips>,
+    can_write: bool,
+) -> AnyView {
+    let id = entry.id;
+    let mut byline = match &entry.voice {
+        Author::Stream(stream) => stream.name.clone(),
+        Author::Person(person) if person.agent => format!("{} (agent)", person.name),
+        Author::Person(person) => person.name.clone(),
+    };
+    if entry.versions > 1 {
+        byline.push_str(" · edited");
+    }
+    let url = page.path(&id.to_string());
+    let mut items =
+        vec![MenuItem::link("Comments and history", url.clone()), MenuItem::copy_link(url)];
+    match id {
+        _ if !can_write || entry.fallen.is_some() => {}
+        AnyId::ParagraphId(_) => items.insert(0, MenuItem::item_dialog("Edit", "edit-note", id)),
+        _ => {
+            items.insert(0, MenuItem::item_dialog("Edit", "amend", id));
+            items.push(MenuItem::item_dialog("Retract…", "retract", id).danger());
+        }
+    }
+    view! {
+        {short_time(entry.at)}
+        <Chip id chips/>
+        <span class="grow truncate">{byline}</span>
+        {menu(&format!("Actions for {id}"), items)}
+    }
+    .into_any()
+}
+
+fn render_body(entry: NoteEntry, chips: Signal<Chips>, can_write: bool) -> AnyView {
+    let NoteEntry { id, text, .. } = entry;
+    let mut parts = vec![match entry.fallen {
+        Some(retraction) => view! {
+            <p class="prose"><s><InlineProse text chips/></s></p>
+            {beside_view(retraction, chips)}
+        }
+        .into_any(),
+        None => view! { <Prose text chips/> }.into_any(),
+    }];
+    parts.extend(entry.marked.map(|warning| marked_view(id, warning, chips).into_any()));
+    if !entry.sharpened.is_empty() {
+        parts.push(notice(
+            Tone::Neutral,
+            view! { "Since amended: " {chip_list(entry.sharpened, chips)} },
+        ));
+    }
+    if !entry.conflict.is_empty() {
+        let label = if can_write { "Resolve conflict" } else { "Compare versions" };
+        let link = dialog_button(label, "", "edit-note", &[("item", &id.to_string())]);
+        parts.push(notice(Tone::Warning, view! { "Edited by several people at once. " {link} }));
+    }
+    parts.extend(entry.comments.into_iter().map(|comment| {
+        let (author, text) = (comment.by.by.name, comment.text);
+        view! { <p class="note-comment"><b>{author}</b> " " <InlineProse text chips/></p> }
+            .into_any()
+    }));
+    parts.into_any()
+}

@@ -1,0 +1,152 @@
+//! Dialogs for asking, answering, reassigning and closing questions.
+
+use super::row::resolution_label;
+use crate::api::hypotheses::LookFor;
+use crate::api::write::{AnswerQuestion, AskQuestion, CloseQuestion, ReassignQuestion};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
+use crate::ui::field::{
+    RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
+};
+use crate::ui::icon::Icon;
+use crate::ui::picker::ItemPicker;
+use crate::ui::status::empty_state;
+use crate::ui::submission::Submission;
+use ledger::event::QuestionEnd;
+use ledger::id::QuestionId;
+use ledger::state::{Hypothesis, Question};
+use ledger::text::one_line;
+use leptos::prelude::*;
+
+const MAX_QUOTE_CHARS: usize = 500;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let build: fn(&DialogRequest<'_>, &Question) -> Dialog = match request.name {
+        "ask" => return Some(Dialog::new("Ask a question", ask(request))),
+        "answer" => answer,
+        "reassign" => reassign,
+        "close-question" => close,
+        _ => return None,
+    };
+    let id: QuestionId = request.parse("item")?;
+    Some(build(request, request.state.questions.get(&id)?))
+}
+
+fn ask(request: &DialogRequest<'_>) -> AnyView {
+    let options = stream_choices(request.page);
+    if options.is_empty() {
+        let add = dialog_button("Add stream", "button", "add-stream", &[]);
+        return empty_state(Icon::Ask, "No streams yet", "Questions go to a stream.", Some(add));
+    }
+    let [text, stream, from, to] = ["text", "stream", "from", "to"]
+        .map(|name| request.param(name).unwrap_or_default().to_owned());
+    let has_range = !from.is_empty();
+    view! {
+        <DialogForm action={Submission::to::<AskQuestion>()} name="ask" submit="Ask">
+            <TextAreaField name="text" label="Question" value=text required=true/>
+            <SelectField name="stream" label="Stream" options value=stream/>
+            <details open=has_range>
+                <summary class="meta">"Time range, component and metric"</summary>
+                <div class="tiles">
+                    <TextField name="from" label="From (UTC)" value=from/>
+                    <TextField name="to" label="To (UTC)" value=to placeholder="now"/>
+                    <TextField name="component" label="Component"/>
+                    <TextField name="metric" label="Metric"/>
+                </div>
+            </details>
+        </DialogForm>
+    }
+    .into_any()
+}
+
+/// The question's text, and its ID as a form field.
+fn render_subject(question: &Question) -> AnyView {
+    let prefix = question.refutes.map(|_| "Check whether: ");
+    let text = one_line(&question.text, MAX_QUOTE_CHARS);
+    view! { {hidden("question", question.id)} <p class="prose">{prefix} {text}</p> }.into_any()
+}
+
+fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
+    let (id, state, subject) = (question.id, request.state, render_subject(question));
+    let verdict = question
+        .refutes
+        .and_then(|id| state.hypotheses.get(&id))
+        .map(|tested| render_verdict(tested));
+    let action = if verdict.is_some() {
+        Submission::to::<LookFor>()
+    } else {
+        Submission::to::<AnswerQuestion>()
+    };
+    let latest = state
+        .evidence
+        .values()
+        .rfind(|record| record.question == Some(id) && record.executed_at().is_some());
+    let value = request
+        .param("evidence")
+        .map(str::to_owned)
+        .or(latest.map(|record| record.id.to_string()))
+        .unwrap_or_default();
+    // An inconclusive test needs no evidence.
+    let required = verdict.is_none();
+    let form = view! {
+        <DialogForm action name=format!("answer-{id}") submit="Answer">
+            {subject}
+            <TextAreaField name="text" label="Answer" rows=2/>
+            {verdict}
+            <ItemPicker name="evidence" label="Evidence" kinds="E" value required/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Answer {id}"), form)
+}
+
+fn render_verdict(hypothesis: &Hypothesis) -> AnyView {
+    let label = format!("Does this rule out {}?", hypothesis.id);
+    let claim = format!("{}: {}", hypothesis.id, one_line(&hypothesis.text, MAX_QUOTE_CHARS));
+    let options = options(&[
+        ("yes", "Yes, it is ruled out"),
+        ("no", "No, it passed this test"),
+        ("cant_tell", "Cannot tell"),
+    ]);
+    view! { <RadioGroup name="observed" label options/> <p class="meta">{claim}</p> }.into_any()
+}
+
+fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {
+    let (id, subject) = (question.id, render_subject(question));
+    let mut options = stream_choices(request.page);
+    options.retain(|(key, _)| *key != question.stream.0);
+    let action = Submission::to::<ReassignQuestion>();
+    let form = view! {
+        <DialogForm action name=format!("reassign-{id}") submit="Reassign">
+            {subject}
+            <SelectField name="stream" label="Stream" options/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Reassign {id}"), form)
+}
+
+fn close(_: &DialogRequest<'_>, question: &Question) -> Dialog {
+    let (id, subject) = (question.id, render_subject(question));
+    let is_unanswered = question.answers.is_empty();
+    let options: Vec<_> = [
+        ("answered", QuestionEnd::Answered),
+        ("unproven", QuestionEnd::Unproven),
+        ("could_not_look", QuestionEnd::CouldNotLook),
+    ]
+    .into_iter()
+    .filter(|(_, resolution)| !is_unanswered || *resolution != QuestionEnd::Answered)
+    .map(|(value, resolution)| (value.to_owned(), resolution_label(resolution).to_owned()))
+    .collect();
+    let action = Submission::to::<CloseQuestion>();
+    let form = view! {
+        <DialogForm action name=format!("close-{id}") submit="Close question">
+            {subject}
+            <RadioGroup name="how" label="Resolution" options value="answered"/>
+            <TextAreaField
+                name="why"
+                label="Reason"
+                hint="What did you check, and what would you need to answer it?"
+                required=is_unanswered
+            />
+        </DialogForm>
+    };
+    Dialog::new(format!("Close {id}"), form)
+}
