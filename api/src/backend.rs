@@ -4,6 +4,7 @@
 pub use crate::compat::backend::*;
 
 use super::administration::Administration;
+use super::charts::{ChartCards, LeadershipDashboard};
 use super::error::ApiError;
 use super::records::{
     ActiveLink, DemoPerson, EffectForm, Frame, Hits, IncidentSummary, Incidents, JoinLink,
@@ -220,6 +221,33 @@ pub trait Backend: Send + Sync + 'static {
         state: &State,
         ask: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError>;
+    /// Like [`leadership`](Self::leadership), with the page's charts.
+    async fn leadership_dashboard(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+        _params: LeadershipParams,
+    ) -> Result<LeadershipDashboard, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Draws the overview's charts from stored evidence.
+    async fn chart_cards(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+    ) -> Result<ChartCards, ApiError> {
+        Ok(ChartCards::default())
+    }
+    /// Finds a stream that the caller may query and whose source has partition leadership metrics.
+    async fn find_kafka_stream(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Option<StreamKey>, ApiError> {
+        Ok(None)
+    }
     /// Analyzes where requests spend their time from the evidence in `state`.
     async fn queue_map(
         &self,

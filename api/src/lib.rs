@@ -5,6 +5,7 @@
 pub mod administration;
 #[cfg(feature = "backend")]
 pub mod backend;
+pub mod charts;
 mod compat;
 pub mod error;
 pub mod plan;

@@ -3,7 +3,7 @@
 use super::lines::point;
 use super::{
     ChartParams, MAX_BARS, Omissions, axis, bottom_axis, colour, describe_time, describe_window,
-    distinguishing_names, left_axis, single_grid_chart,
+    distinguishing_names, label_bar, left_axis, single_grid_chart,
 };
 use charming::Chart;
 use charming::datatype::{CompositeValue, DataPoint};
@@ -86,7 +86,9 @@ fn bar_chart(title: &str, at: &str, rows: Vec<(String, Option<f64>)>) -> Chart {
         [title, at].into_iter().filter(|words| !words.is_empty()).collect::<Vec<_>>().join(", ");
     let names = drawn
         .iter()
-        .map(|(name, _)| name.chars().take(MAX_NAME).collect())
+        .map(|(name, value)| {
+            label_bar(&name.chars().take(MAX_NAME).collect::<String>(), value.is_some())
+        })
         .collect::<Vec<String>>();
     let data: Vec<DataPoint> = drawn
         .iter()

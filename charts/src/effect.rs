@@ -4,7 +4,7 @@ use super::lines::{dash_line, legend, line};
 use super::overlays::{hatch_gaps, mark_not_finite, push};
 use super::{
     Omissions, WIDTH, bottom_axis, colour, describe_window, distinguishing_names, left_axis,
-    mark_line, single_grid_chart, to_option,
+    mark_line, set_unit, single_grid_chart, to_option,
 };
 use charming::element::{AxisType, LineStyle, LineStyleType};
 use evidence::reading::Series;
@@ -71,10 +71,8 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
         LineStyle::new().color("var(--accent)").type_(LineStyleType::Solid),
     );
     let is_single_series = is_single_series(before.series, after.series);
-    let mut chart = single_grid_chart().x_axis(bottom).y_axis(left_axis(effect.unit));
-    if !is_single_series {
-        chart = chart.legend(legend(60));
-    }
+    let mut chart =
+        single_grid_chart().x_axis(bottom).y_axis(left_axis(effect.unit)).legend(legend(60));
     let names = distinguishing_names(all());
     // The name and style index of each line. Multiple series keep their styles across both windows.
     let styles = names.iter().enumerate().map(|(index, name)| {
@@ -93,6 +91,7 @@ pub fn effect_json(effect: &EffectChart<'_>) -> Option<String> {
         chart = chart.series(if index == 0 { line.mark_line(done.clone()) } else { line });
     }
     let mut option = to_option(&chart, effect.description)?;
+    set_unit(&mut option, effect.unit);
     if let Some(lines) = option.get_mut("series").and_then(Value::as_array_mut) {
         lines.iter_mut().zip(&styles).for_each(|(line, (_, style))| dash_line(line, *style));
     }

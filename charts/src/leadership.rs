@@ -23,7 +23,7 @@ pub fn distribution_json(distribution: &Distribution) -> Option<String> {
         .data(leadership.brokers.iter().map(led).collect());
     if let Some(balanced) = distribution.totals().map(Totals::even_share) {
         bars = bars.mark_line(
-            mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above),
+            mark_line(&format!("Even share {balanced:.0}"), balanced, dashed).label(above),
         );
     }
     let caption = match leadership.no_leader {

@@ -6,6 +6,8 @@
 mod bars;
 mod compat;
 mod effect;
+mod history;
+pub mod inline;
 mod leadership;
 mod lines;
 mod overlays;
@@ -13,6 +15,7 @@ mod ranking;
 
 pub use compat::leadership_json;
 pub use effect::{EffectChart, Side, as_small, effect_json};
+pub use history::{HistoryChart, HistoryLine};
 pub use leadership::distribution_json;
 pub use overlays::{Annotation, with_annotations, with_time_range};
 pub use ranking::{BrokerChart, Mark, RankingRow, broker_json, ranking_json};
@@ -60,6 +63,8 @@ const COLOURS: [&str; 10] = [
 /// More distinct metrics than this are unlikely to share a scale.
 const MAX_METRICS: usize = 3;
 
+const NO_DATA: &str = " (no data)";
+
 /// Whether the result is worth plotting.
 pub fn has_chart(data: &Data) -> bool {
     match data {
@@ -101,6 +106,7 @@ pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {
         _ => None,
     }?;
     let mut option = to_option(&chart, params.description)?;
+    set_unit(&mut option, params.unit);
     if let Data::Series { series } = data
         && !is_instant(series)
     {
@@ -121,6 +127,18 @@ pub fn chart_json(data: &Data, params: &ChartParams<'_>) -> Option<String> {
         }
     }
     Some(option.to_string())
+}
+
+/// Sets the extra field `unit`, by which axis labels and tooltips are formatted.
+fn set_unit(option: &mut Value, unit: &str) {
+    if let Some(option) = option.as_object_mut() {
+        option.insert("unit".to_owned(), json!(unit));
+    }
+}
+
+/// Labels a bar so that a missing value does not look like zero.
+fn label_bar(name: &str, has_value: bool) -> String {
+    if has_value { name.to_owned() } else { format!("{name}{NO_DATA}") }
 }
 
 /// Serializes a chart with the settings that charming lacks: the ARIA description, the axis line

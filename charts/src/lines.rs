@@ -57,12 +57,16 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
         .max(window.end.millis());
     let mut chart =
         single_grid_chart().x_axis(bottom).y_axis(left_axis(unit).scale(is_nearly_flat(drawn)));
-    if (2..=MAX_DISTINCT_STYLES).contains(&drawn.len()) {
+    if drawn.len() <= MAX_DISTINCT_STYLES {
         chart = chart.legend(legend(60 + 7 * i32::try_from(unit.chars().count()).unwrap_or(3)));
     }
     let points: usize = drawn.iter().map(|one| one.points.len().min(2 * width)).sum();
-    let thickness = if points > MANY_POINTS { 1.0 } else { 1.5 };
-    for (index, (one, name)) in drawn.iter().zip(distinguishing_names(drawn)).enumerate() {
+    let thickness = if points > MANY_POINTS { 1.0 } else { 2.0 };
+    let names = match drawn {
+        [only] => vec![name_only_series(only)],
+        _ => distinguishing_names(drawn),
+    };
+    for (index, (one, name)) in drawn.iter().zip(names).enumerate() {
         let stroke = LineStyle::new().color(colour(index)).width(thickness);
         let segments = near.map_or_else(
             || reduce(one, width, step_secs),
@@ -71,6 +75,16 @@ pub(super) fn series_chart(series: &[Series], params: &ChartParams<'_>) -> Chart
         chart = chart.series(segments_to_line(&name, &segments, stroke, colour(index)));
     }
     chart.color(COLOURS.to_vec())
+}
+
+fn name_only_series(series: &Series) -> String {
+    let labels = series.labels.iter().filter(|(key, _)| key != "__name__");
+    let labels: Vec<String> = labels.map(|(key, value)| format!("{key}={value}")).collect();
+    if labels.is_empty() {
+        series.label("__name__").unwrap_or("Value").to_owned()
+    } else {
+        labels.join(", ")
+    }
 }
 
 /// `left` reserves space for the unit, in pixels.

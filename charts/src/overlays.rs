@@ -83,7 +83,7 @@ pub(super) fn mark_not_finite(option: &mut Value, series: &[Series]) {
 }
 
 /// Adds annotations to a time chart: a line for an instant, a band for a span and a ring around an
-/// annotated sample. The caption mentions the `omitted` omitted ones. Other charts are unchanged.
+/// annotated sample. The caption mentions the `omitted` ones. Other charts are unchanged.
 pub fn with_annotations(option: String, annotations: &[Annotation], omitted: usize) -> String {
     if annotations.is_empty() {
         return option;
@@ -95,12 +95,12 @@ pub fn with_annotations(option: String, annotations: &[Annotation], omitted: usi
     let end = |name: &str| value.pointer(name).and_then(Value::as_i64);
     let (Some(min), Some(max)) = (end("/xAxis/min"), end("/xAxis/max")) else { return option };
     let labels = labels(annotations, min, max);
-    let label = |id: AnyId| json!({ "show": labels.contains_key(&id), "formatter": labels.get(&id), "color": "var(--accent)" });
+    let label = |id: AnyId| json!({ "show": labels.contains_key(&id), "formatter": labels.get(&id), "color": "var(--text)" });
     let points = annotations.iter().filter(|annotation| annotation.until.is_none());
     let lines = points
         .map(|annotation| json!({ "name": annotation.id.to_string(), "xAxis": annotation.at.millis(), "label": label(annotation.id) }))
         .collect();
-    let style = json!({ "silent": true, "symbol": ["none", "none"], "lineStyle": { "color": "var(--accent)", "type": "dotted", "width": 1.5 } });
+    let style = json!({ "silent": true, "symbol": ["none", "none"], "lineStyle": { "color": "var(--text-muted)", "type": "dashed", "width": 1 } });
     push(&mut value, "markLine", style, lines);
     let spans = annotations.iter().filter_map(|annotation| {
         let style = json!({ "color": "var(--accent)", "opacity": 0.12 });

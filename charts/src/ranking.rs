@@ -3,7 +3,7 @@
 use super::lines::point;
 use super::overlays::push;
 use super::{
-    COLOURS, Omissions, axis, blank_chart, bottom_axis, colour, mark_line, to_option,
+    COLOURS, Omissions, axis, blank_chart, bottom_axis, colour, label_bar, mark_line, to_option,
     to_option_json,
 };
 use charming::component::Grid;
@@ -49,7 +49,8 @@ pub fn ranking_json(
     if rows.is_empty() {
         return None;
     }
-    let names: Vec<String> = rows.iter().map(|row| row.name.clone()).collect();
+    let names: Vec<String> =
+        rows.iter().map(|row| label_bar(&row.name, row.led.is_some())).collect();
     #[expect(clippy::cast_precision_loss, reason = "counts of partitions are far below 2^53")]
     let led = rows.iter().map(|row| coloured_bar(row, row.led.map(|led| led as f64), 0));
     // Rounded for legibility. The evidence keeps the exact values.
@@ -66,7 +67,7 @@ pub fn ranking_json(
         let dashed = LineStyle::new().color("var(--text-secondary)").type_(LineStyleType::Dashed);
         let above = Label::new().position(LabelPosition::Start);
         first = first.mark_line(
-            mark_line(&format!("balanced {balanced:.0}"), balanced, dashed).label(above),
+            mark_line(&format!("Even share {balanced:.0}"), balanced, dashed).label(above),
         );
     }
     let category = || axis("").type_(AxisType::Category).inverse(true).data(names.clone());

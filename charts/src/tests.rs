@@ -457,7 +457,7 @@ fn rankings_share_an_order_and_show_state_by_label_and_colour() {
         row("i", None, None, None),
     ];
     let option = json(ranking_json(&rows, Some(474.2), "local time (ms)", "in words"));
-    assert_eq!(option["yAxis"][0]["data"], json!(["a, blocked", "h", "i"]));
+    assert_eq!(option["yAxis"][0]["data"], json!(["a, blocked", "h", "i (no data)"]));
     let values = |series: usize| -> Vec<Value> {
         option["series"][series]["data"]
             .as_array()

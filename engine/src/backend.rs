@@ -4,6 +4,7 @@ use super::refusal::refuse;
 use super::{Engine, failed};
 use crate::zones::zone;
 use api::backend::{Backend, IncidentSnapshot, Session};
+use api::charts::{ChartCards, LeadershipDashboard};
 use api::error::ApiError;
 use api::records::{
     ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, IncidentSummary, Incidents,
@@ -348,7 +349,37 @@ impl Backend for Engine {
         ask: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError> {
         let (ledger, ..) = self.authorize_read(session, slug).await?;
-        self.leadership_page(&ledger, state, ask).await
+        Ok(self.leadership_page(&ledger, state, ask).await?.page)
+    }
+
+    async fn leadership_dashboard(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        params: LeadershipParams,
+    ) -> Result<LeadershipDashboard, ApiError> {
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        self.leadership_page(&ledger, state, params).await
+    }
+
+    async fn chart_cards(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<ChartCards, ApiError> {
+        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        Ok(self.load_chart_cards(&ledger, slug, state).await)
+    }
+
+    async fn find_kafka_stream(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Option<StreamKey>, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        Ok(self.find_leadership_stream(&signed_in(session)?.actor, &ledger, &state).await)
     }
 
     async fn take_leadership(

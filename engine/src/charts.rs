@@ -1,6 +1,11 @@
 //! The charts of an incident: as ECharts options for browsers, as SVG for pages without scripts and
 //! for files.
 
+mod cards;
+mod downloads;
+
+pub(crate) use cards::CardCache;
+
 use super::effects::series_namer;
 use super::parsing::parse_body;
 use super::readers::TextFile;
@@ -15,6 +20,7 @@ use charts::{
     Annotation, ChartParams, EffectChart, Side, chart_json, effect_json, with_annotations,
     with_time_range,
 };
+use evidence::display::query_title;
 use evidence::kafka;
 use evidence::promql;
 use evidence::query::Ask;
@@ -90,21 +96,7 @@ pub async fn draw_all(
 ) -> Charts {
     let mut charts = Charts::new();
     for id in charts_of(document) {
-        // Rank brokers by leadership and stalls, as the leadership page does.
-        let ranking = match id {
-            AnyId::EvidenceId(id) if is_leadership_snapshot(state, id) => {
-                let ask = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
-                leadership::ranking_option(bodies, ledger, state, ask).await.ok()
-            }
-            _ => None,
-        };
-        let option = match ranking {
-            Some(option) => Ok(option),
-            None => build_option(bodies, ledger, state, id, None)
-                .await
-                .map(|option| annotate(state, id, option)),
-        };
-        let rendered = match option {
+        let rendered = match document_option(bodies, ledger, state, id).await {
             Ok(option) => renderer.draw(option, Size::WIDE).await.map_err(failed),
             Err(error) => Err(error),
         };
@@ -117,6 +109,31 @@ pub async fn draw_all(
         }
     }
     charts
+}
+
+/// An item's chart for documents. A leadership snapshot is ranked as on the Leadership page.
+async fn document_option(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    id: AnyId,
+) -> Result<String, ApiError> {
+    if matches!(id, AnyId::EvidenceId(id) if is_leadership_snapshot(state, id)) {
+        let params = LeadershipParams { of: id.to_string(), ..LeadershipParams::default() };
+        if let Ok(option) = leadership::ranking_option(bodies, ledger, state, params).await {
+            return Ok(option);
+        }
+    }
+    Ok(annotate(state, id, build_option(bodies, ledger, state, id, None).await?))
+}
+
+/// The user's short title, or else one derived from the query.
+fn title_of(state: &State, record: &Evidence) -> String {
+    match (state.title(record.id), &record.what) {
+        (Some(title), _) => title.to_owned(),
+        (None, EvidenceKind::Material { title, .. }) => title.clone(),
+        (None, EvidenceKind::Run(run)) => query_title(&run.query.ask),
+    }
 }
 
 /// Whether the evidence is an instant query of partition leadership.

@@ -2,6 +2,7 @@
 //! [`evidence::kafka`], and queries no source.
 
 mod analysis;
+mod cards;
 mod chart;
 mod disagreement;
 mod dumps;
@@ -13,23 +14,26 @@ mod kinds;
 mod marks;
 mod ranked;
 mod reading;
+mod scrapes;
 mod sections;
+mod shifts;
 mod take;
 #[cfg(test)]
 mod tests;
 mod views;
 
+pub(super) use self::cards::build_card;
 pub(super) use self::chart::ranking_option;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
+pub(super) use self::kinds::is_analysis_input;
 use self::kinds::{
     counts_leaderless, counts_missing_followers, is_broker_info, is_scrape_health, is_signal,
     is_text, shows_stalls,
 };
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;
-use self::views::View;
-pub(super) use self::views::Views;
+pub(super) use self::views::{View, Views};
 use super::charts::parse_evidence;
 use super::clusters::find_other_clusters;
 use super::results::step_of;
@@ -157,6 +161,8 @@ async fn page(
 struct ReplicaProblems {
     /// Leaderless partitions.
     leaderless: Option<(EvidenceId, Number)>,
+    /// Whether that count is a zero without a control.
+    is_unverified_zero: bool,
     /// Under-replicated partitions per leader.
     missing_followers: Option<MissingFollowers>,
 }
@@ -257,7 +263,11 @@ impl<'a> Loader<'a> {
         let (mut analysis, loader) = self.analyze(reading, params, readings, now).await?;
         analysis.disagreements = loader.find_disagreements(&analysis, readings).await;
         Ok((
-            Some(View { sections: loader.build_sections(&analysis).await, analysis }),
+            Some(View {
+                sections: loader.build_sections(&analysis).await,
+                analysis,
+                has_notices: !selection.notices.is_empty(),
+            }),
             selection.notices,
         ))
     }
@@ -272,6 +282,11 @@ impl<'a> Loader<'a> {
 
     /// Evidence with leader counts: pinned first, then newest first.
     async fn list_readings(&self) -> Vec<EvidenceId> {
+        self.list_readings_up_to(u64::MAX).await
+    }
+
+    /// Like [`Self::list_readings`], but skips larger files.
+    async fn list_readings_up_to(&self, max_file_bytes: u64) -> Vec<EvidenceId> {
         let mut found = Vec::new();
         let mut pastes = 0;
         for record in self.state.evidence.values().rev() {
@@ -286,6 +301,11 @@ impl<'a> Loader<'a> {
                     }
                     query => query.is_some(),
                 },
+                EvidenceKind::Material { raw: Some(raw), .. }
+                    if raw.size_bytes > max_file_bytes =>
+                {
+                    false
+                }
                 EvidenceKind::Material { .. } if pastes < MAX_PASTES && is_text(record) => {
                     pastes += 1;
                     let is_listing = |_: &Evidence, bytes: &[u8]| {

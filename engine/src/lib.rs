@@ -115,6 +115,7 @@ struct Inner {
     demo_users: OnceLock<Vec<DemoPerson>>,
     results: parsing::ParseCache<Slug, ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
+    cards: charts::CardCache,
     summaries: listing::Summaries,
     leadership: leadership::Views,
 }
@@ -151,6 +152,7 @@ impl Engine {
             demo_users: OnceLock::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
+            cards: charts::CardCache::new(),
             summaries: listing::Summaries::default(),
             leadership: leadership::Views::default(),
         });

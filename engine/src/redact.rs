@@ -144,6 +144,7 @@ impl Engine {
         self.0.leadership.clear();
         self.0.results.clear();
         self.0.charts.clear();
+        self.0.cards.clear();
         self.0.summaries.invalidate(ledger);
         let caught_up = self.catch_up(&incident, &mut folded).await;
         drop(folded);

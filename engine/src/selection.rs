@@ -3,6 +3,7 @@
 use super::refusal::refuse;
 use super::results::parse_response;
 use api::error::ApiError;
+use evidence::display::query_title;
 use evidence::query::{Ask, Query};
 use evidence::reading::{Data, Outcome, Series};
 use ledger::id::EvidenceId;
@@ -31,8 +32,7 @@ pub(super) fn format_label(record: &Evidence) -> String {
         EvidenceKind::Material { title, .. } => format!("{}: {title}", record.id),
         EvidenceKind::Run(run) => {
             let query = &run.query;
-            let text = ledger::text::one_line(&format!("`{}`", query.ask.text()), 90);
-            // Times first: long queries are cut, and often begin alike.
+            let text = query_title(&query.ask);
             let when = if query.window.secs() == 0 {
                 query.window.end.short()
             } else {

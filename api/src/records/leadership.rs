@@ -151,7 +151,7 @@ pub struct SectionChart {
 pub struct LeadershipQueryForm {
     pub stream: StreamKey,
     /// `leaders`, `counts`, `partitions`, `names`, `follower`, `idle`, `queue`, `noleader`,
-    /// `followers`, `scrapes` or `moves`.
+    /// `followers`, `scrapes` or `moves`. `overview` adds the stall signals to `leaders`.
     pub what: String,
     /// A regular expression. Empty selects all topics.
     pub topics: String,

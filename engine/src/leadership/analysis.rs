@@ -37,6 +37,8 @@ pub(super) struct Analysis {
     /// The ledger sequence number at the time of selection.
     seq: u64,
     pub snapshot: Snapshot,
+    /// Whether the reading names topics, so that a topic filter applies.
+    pub has_topics: bool,
     pub known: KnownBrokers,
     pub ranking: Option<RankedBrokers>,
     /// The default signal, which documents rank by.
@@ -88,6 +90,7 @@ impl Loader<'_> {
     ) -> Result<(Analysis, Self), ApiError> {
         let (topics, group) = self.resolve_topics(&params.topics).await?;
         let reading = reading.filter_topics(&topics);
+        let has_topics = reading.has_topics();
         let asked = parse_time(&params.at, now)?;
         let at = reading.resolve_time(asked, &KnownBrokers::default()).ok_or(ApiError::Missing)?;
         let ends_incomplete = asked.is_none()
@@ -200,6 +203,7 @@ impl Loader<'_> {
             params,
             seq,
             snapshot,
+            has_topics,
             known,
             ranking,
             default_signal,

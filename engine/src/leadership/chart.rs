@@ -3,11 +3,15 @@
 use super::super::results::step_of;
 use super::analysis::{Analysis, parse_id};
 use super::ranked::RankedRow;
+use super::scrapes::summarize_scrapes;
 use super::{Loader, is_close};
 use api::error::ApiError;
 use api::records::LeadershipParams;
-use charts::{ChartParams, Mark, RankingRow, chart_json, distribution_json, ranking_json};
-use evidence::kafka::{Totals, describe_scrapes, scrapes};
+use charts::{
+    Annotation, ChartParams, Mark, RankingRow, chart_json, distribution_json, ranking_json,
+    with_annotations,
+};
+use evidence::kafka::Totals;
 use evidence::reading::Data;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
@@ -33,10 +37,22 @@ impl Analysis {
     pub fn chart(&self, part: &str, broker: &str) -> Option<String> {
         match part {
             "ranking" => self.ranking_chart(),
+            "history" => {
+                let mark = |(id, at, _): &(_, _, _)| Annotation {
+                    id: *id,
+                    at: *at,
+                    until: None,
+                    series: String::new(),
+                };
+                let marks: Vec<Annotation> = self.marks.iter().map(mark).collect();
+                Some(with_annotations(self.history.as_ref()?.combined_chart()?, &marks, 0))
+            }
             "broker" => {
                 let history = self.history.as_ref()?;
-                let shifts =
-                    history.shifts.iter().map(|at| Mark { id: history.id.into(), at: *at });
+                let shifts = history
+                    .shifts
+                    .iter()
+                    .map(|shift| Mark { id: history.id.into(), at: shift.end });
                 let marks = self.marks.iter().map(|(id, at, _)| Mark { id: *id, at: *at });
                 history.chart(broker, &marks.chain(shifts).collect::<Vec<_>>())
             }
@@ -47,7 +63,7 @@ impl Analysis {
                     .filter(|one| one.label("__name__") == Some("scrape_duration_seconds"))
                     .cloned()
                     .collect();
-                let summary = describe_scrapes(&scrapes(series, query));
+                let (summary, _) = summarize_scrapes(query, series);
                 let chart_params = ChartParams {
                     query,
                     step_secs: step_of(query),

@@ -1,18 +1,19 @@
 //! Leaders per broker over time.
 
+use super::cards::label_broker;
 use super::reading::LeadershipReading;
-use charts::{BrokerChart, Mark, broker_json};
+use super::shifts::find_shifts;
+use charts::{BrokerChart, HistoryChart, HistoryLine, Mark, broker_json};
 use evidence::kafka::{Broker, Distribution, KnownBrokers, Stall, Totals, describe_stalls};
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 
-/// Only the largest leadership shifts are listed and annotated.
-const MAX_SHIFTS: usize = 6;
-
 /// One broker over time.
 pub(super) struct BrokerHistory {
     pub name: String,
+    /// The shorter name for a legend.
+    label: String,
     /// The leader count at each time; `None` where the broker did not report.
     led: Vec<Option<u64>>,
     stalls: Vec<Stall>,
@@ -29,11 +30,11 @@ pub(super) struct History {
     pub brokers: Vec<BrokerHistory>,
     /// Whether the evidence names topics, so that a set of them can be chosen.
     pub has_topics: bool,
-    /// The first sample time after each large leadership change.
-    pub shifts: Vec<Micros>,
+    /// The intervals in which many partitions changed their leader.
+    pub shifts: Vec<Window>,
     /// Parts of the queried window without data for any broker.
     pub gaps: Vec<Window>,
-    times: Vec<Micros>,
+    pub times: Vec<Micros>,
     /// The even share; NaN where the total is unknown.
     balanced: Vec<f64>,
     max_led: u64,
@@ -70,6 +71,7 @@ impl History {
             BrokerHistory {
                 summary: format!("{}{stalled}", describe_counts(&name, &led)),
                 name,
+                label: label_broker(broker, all),
                 led,
                 stalls,
             }
@@ -87,18 +89,41 @@ impl History {
             .map_or_else(Vec::new, |(_, step_secs)| find_gaps(&times, window, step_secs));
         let (id, description, has_topics) =
             (reading.id, reading.description.clone(), reading.has_topics());
+        let counts: Vec<_> = brokers.iter().map(|broker| broker.led.as_slice()).collect();
         Self {
             id,
             description,
             has_topics,
             window,
-            shifts: find_shifts(&times, &brokers),
+            shifts: find_shifts(&times, &counts),
             gaps,
             brokers,
             times,
             balanced,
             max_led,
         }
+    }
+
+    /// The chart of all brokers.
+    pub fn combined_chart(&self) -> Option<String> {
+        let lines = self.brokers.iter().map(|broker| HistoryLine {
+            name: &broker.label,
+            led: &broker.led,
+            stalls: &broker.stalls,
+        });
+        let chart = HistoryChart {
+            window: self.window,
+            times: &self.times,
+            brokers: lines.collect(),
+            even_share: &self.balanced,
+            gaps: &self.gaps,
+            description: &self.describe(),
+        };
+        chart.to_json()
+    }
+
+    pub fn describe(&self) -> String {
+        self.brokers.iter().map(|broker| broker.summary.as_str()).collect::<Vec<_>>().join(" ")
     }
 
     /// The small chart of one broker.
@@ -146,30 +171,6 @@ fn find_gaps(times: &[Micros], window: Window, step_secs: u32) -> Vec<Window> {
             2 * (interval.end.0 - interval.start.0) > 3 * i64::from(step_secs) * 1_000_000
         })
         .collect()
-}
-
-/// Finds the largest changes that moved at least 1% of the partitions. Only brokers that reported
-/// both before and after count, so a missed scrape is not a shift.
-fn find_shifts(times: &[Micros], brokers: &[BrokerHistory]) -> Vec<Micros> {
-    let mut found = Vec::new();
-    for (index, at) in times.iter().enumerate().skip(1) {
-        let led = |broker: &BrokerHistory| {
-            Some((broker.led.get(index - 1).copied()??, broker.led.get(index).copied()??))
-        };
-        let both: Vec<(u64, u64)> = brokers.iter().filter_map(led).collect();
-        // A partition that moves leaves one count and enters another.
-        let changed: u64 = both.iter().map(|(before, after)| before.abs_diff(*after)).sum();
-        if changed > 0 && 50 * changed >= both.iter().map(|(_, after)| after).sum() {
-            found.push((changed, *at));
-        }
-    }
-    // One election shows on the brokers one scrape after another.
-    found.dedup_by(|later, earlier| later.1 < earlier.1.plus_secs(60));
-    found.sort_unstable_by_key(|(changed, _)| std::cmp::Reverse(*changed));
-    found.truncate(MAX_SHIFTS);
-    let mut times: Vec<Micros> = found.into_iter().map(|(_, at)| at).collect();
-    times.sort_unstable();
-    times
 }
 
 fn describe_counts(name: &str, counts: &[Option<u64>]) -> String {

@@ -137,3 +137,13 @@ pub(super) fn counts_missing_followers(record: &Evidence) -> bool {
     };
     query_of(record).is_some_and(|(query, series)| series > 1 && counts(query.ask.text()))
 }
+
+/// Whether the evidence is meant for a Kafka page rather than for a chart of its own.
+pub(crate) fn is_analysis_input(record: &Evidence) -> bool {
+    let is_counts =
+        |text: &str| origin_of(text).is_some() || text.contains("consumergroup_members");
+    query_of(record).is_some_and(|(query, _)| is_counts(query.ask.text()))
+        || is_for_queue_map(record)
+        || is_broker_info(record)
+        || is_scrape_health(record)
+}

@@ -153,8 +153,8 @@ impl RankedRow {
 
     pub fn colour(&self) -> Option<&'static str> {
         match self.condition? {
-            Condition::Blocked => Some("var(--danger)"),
-            Condition::Elevated => Some("var(--warning)"),
+            Condition::Blocked => Some("var(--danger-fill)"),
+            Condition::Elevated => Some("var(--warning-fill)"),
             _ => None,
         }
     }

@@ -6,23 +6,28 @@ use super::disagreement::{self, DISAGREEMENT_TITLE};
 use super::history::History;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
+use super::scrapes::summarize_scrapes;
+use super::shifts::describe_shifts;
 use super::{Loader, ReplicaProblems, StallEvidence};
 use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
-    Broker, Condition, Distribution, Judgement, Totals, describe_scrapes, describe_stalls, moved,
-    scrapes, steps,
+    Broker, Condition, Distribution, Judgement, Totals, describe_stalls, moved, steps,
 };
 use evidence::number::Number;
 use evidence::query::Ask;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::duration_text;
 use ledger::id::EvidenceId;
+use ledger::rules::absence_of;
 
 impl Loader<'_> {
     /// The page's sections in order, with untruncated tables.
     pub(super) async fn build_sections(&self, analysis: &Analysis) -> Vec<LeadershipSection> {
+        let leaderless = self.count_leaderless(analysis.snapshot.at).await;
+        let absence = leaderless.as_ref().and_then(|(id, _)| absence_of(self.state, *id));
         let replicas = ReplicaProblems {
-            leaderless: self.count_leaderless(analysis.snapshot.at).await,
+            leaderless,
+            is_unverified_zero: absence.is_some_and(|absence| !absence.holds()),
             missing_followers: self
                 .load_missing_followers(
                     analysis.snapshot.distribution.counts(),
@@ -84,7 +89,7 @@ impl Loader<'_> {
                 vec![format!("ranked by {default_signal}")]
             }
             (Some(Ask::PromqlInstant { .. }), None) => vec!["without a ranking".to_owned()],
-            (Some(_), _) => vec!["as lines over time in one chart".to_owned()],
+            (Some(_), _) => vec!["without stalls or the even share".to_owned()],
             (None, _) if ranked_by.is_some() => vec!["without a ranking".to_owned()],
             (None, _) => Vec::new(),
         };
@@ -99,12 +104,11 @@ impl Loader<'_> {
     }
 }
 
-/// Leader counts over time, as one small chart per broker on a shared scale.
+/// Leader counts over time.
 fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSection {
-    let chart = |name: &str, summary: &str| {
-        let query = analysis.build_query_string(&[("part", "broker"), ("broker", name)]);
-        SectionChart { title: name.to_owned(), query, said: summary.to_owned() }
-    };
+    let query = analysis.build_query_string(&[("part", "history")]);
+    let chart = SectionChart { title: String::new(), query, said: history.describe() };
+    let mut notes = vec!["A line has a gap where its broker did not report, and the even share where the total is unknown.".to_owned()];
     let mut remarks = Vec::new();
     let ignores_topic_filter = !analysis.params.topics.trim().is_empty() && !history.has_topics;
     if ignores_topic_filter {
@@ -113,30 +117,18 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
             history.id
         ));
     }
-    remarks.push(
-        "All charts have the same scale. Dashed: an even share, where the total is known. A gap: the broker did not report.".to_owned(),
-    );
     let mut cites = vec![history.id];
     let mut summary = String::new();
     if let Some(StallEvidence { id, signal, step_secs, stalls }) = &analysis.stalled {
         cites.push(*id);
         let step = duration_text(*step_secs);
-        remarks.extend(
+        notes.extend(
             Judgement::rule(signal)
                 .map(|rule| format!("Shaded: {rule}, by {id}, a sample every {step}.")),
         );
         summary = format!("{} ", describe_stalls(stalls));
     }
-    let shifts: Vec<String> = history.shifts.iter().map(|at| at.short()).collect();
-    summary.push_str(&match shifts.as_slice() {
-        [] => "No large shift of leadership.".to_owned(),
-        shifts => format!("Leadership shifted at {} UTC.", shifts.join(", ")),
-    });
-    if !(shifts.is_empty() && analysis.marks.is_empty()) {
-        remarks.push(
-            "Dotted lines: leadership shifted, or something listed below happened.".to_owned(),
-        );
-    }
+    summary.push_str(&describe_shifts(&history.shifts));
     let longest = history.gaps.iter().max_by_key(|window| window.end.0 - window.start.0);
     remarks.extend(longest.map(|window| {
         let others = match history.gaps.len() - 1 {
@@ -145,9 +137,9 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
             others => format!(" and in {others} other gaps"),
         };
         let advice = if analysis.scrapes.is_some() {
-            "See its scrapes below."
+            "See Scrape health below."
         } else {
-            "Take a reading of its scrapes to see why."
+            "Query scrape health to see why."
         };
         format!(
             "Hatched: no broker reported from {}{others}, so leadership is unknown there. {advice}",
@@ -156,7 +148,7 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
     }));
     if analysis.omitted_marks > 0 {
         remarks.push(format!(
-            "Also happened, not marked: {}. See the timeline.",
+            "Timeline entries not marked: {}. See the timeline.",
             analysis.omitted_marks
         ));
     }
@@ -168,7 +160,8 @@ fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSe
         }
         .to_owned(),
         about: format!("Partitions led, {}, {}.", history.window.text(), history.description),
-        charts: history.brokers.iter().map(|broker| chart(&broker.name, &broker.summary)).collect(),
+        charts: vec![chart],
+        notes,
         said: summary,
         remarks,
         table: Some(history.table()),
@@ -205,15 +198,16 @@ fn build_group_section(analysis: &Analysis) -> Option<LeadershipSection> {
 /// Scrape health during the history. Leadership is unknown where scrapes failed.
 fn build_scrapes_section(analysis: &Analysis) -> Option<LeadershipSection> {
     let (id, query, series) = analysis.scrapes.as_ref()?;
-    let summary = describe_scrapes(&scrapes(series, query));
+    let (summary, table) = summarize_scrapes(query, series);
     let charts = vec![SectionChart {
         title: String::new(),
         query: analysis.build_query_string(&[("part", "scrapes")]),
         said: summary.clone(),
     }];
-    let about = format!("How long Prometheus took to scrape it, {}.", query.window.text());
+    let about = format!("Scrape duration per target, {}.", query.window.text());
     Some(LeadershipSection {
-        title: "Was the source of these numbers reached?".to_owned(),
+        title: "Scrape health".to_owned(),
+        table: Some(table),
         about,
         charts,
         said: summary,
@@ -275,9 +269,11 @@ fn add_total_notes(
     match (distribution.counts().no_leader, &replicas.leaderless) {
         (Some(_), _) => {}
         (None, Some((id, count))) => {
-            section
-                .remarks
-                .push(format!("{id} reports {} partitions without a leader.", count.text()));
+            let caveat = if replicas.is_unverified_zero { " (an unverified zero)" } else { "" };
+            section.remarks.push(format!(
+                "{id} reports {} partitions without a leader{caveat}.",
+                count.text()
+            ));
             section.cites.push(*id);
         }
         (None, None) => {
@@ -450,7 +446,7 @@ fn build_change_section(one: &Snapshot, other: &Snapshot) -> LeadershipSection {
         }
     };
     LeadershipSection {
-        title: "What changed between two minutes".to_owned(),
+        title: "Leadership changes".to_owned(),
         about,
         said: summary,
         table: Some(table),

@@ -11,9 +11,10 @@ use api::plan::{INSTANT, Step, plan};
 use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{Only, Wanted, build_queries, has_leader_counts};
 use evidence::promql;
+use evidence::query::SourceKind;
 use evidence::time::Window;
 use ledger::actor::Actor;
-use ledger::id::{CommandId, LedgerId};
+use ledger::id::{CommandId, LedgerId, StreamKey};
 use ledger::may::{Act, may};
 use ledger::state::State;
 use sources::LookupScope;
@@ -44,7 +45,12 @@ impl Engine {
             window,
         };
         let names = self.list_metric_names(scope).await?;
-        let queries = build_queries(wanted, &names, only, step_secs);
+        let mut queries = build_queries(wanted, &names, only, step_secs);
+        if form.what == "overview" && !queries.is_empty() {
+            let signals = [Wanted::ProcessorIdle, Wanted::FollowerLocalTime]
+                .map(|signal| build_queries(signal, &names, only, step_secs));
+            queries = [signals.concat(), queries].concat();
+        }
         let (preferred, others) =
             queries.split_last().ok_or_else(|| refuse_missing_metric(scope, wanted, only))?;
         for query in &queries {
@@ -70,6 +76,33 @@ impl Engine {
             .await?;
         }
         self.run(actor, (ledger, state), command_id, run(preferred)).await
+    }
+
+    /// The first stream that the actor may query and whose source has leader counts. A source that
+    /// does not answer is skipped.
+    pub(crate) async fn find_leadership_stream(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Option<StreamKey> {
+        let now = self.clock.now();
+        let start = state.incident.as_ref()?.onset.unwrap_or(now).min(now);
+        let window = Window { start, end: start.plus_secs(3_600).min(now) };
+        for stream in state.streams.iter() {
+            let Some(source) = &stream.source else { continue };
+            let has_metrics =
+                self.find_source(source).is_ok_and(|source| source.kind == SourceKind::Prometheus);
+            if !has_metrics || may(state, actor, Act::GetHelp(&stream.key)).is_err() {
+                continue;
+            }
+            let scope = LookupScope { ledger, stream: &stream.key, source, matchers: "", window };
+            let names = self.list_metric_names(scope).await.unwrap_or_default();
+            if !build_queries(Wanted::Leaders, &names, Only::default(), None).is_empty() {
+                return Some(stream.key.clone());
+            }
+        }
+        None
     }
 
     /// Makes the form's times absolute once, so that all queries of a reading share them. The step
@@ -106,7 +139,7 @@ impl Engine {
 
 fn parse_wanted(name: &str) -> Result<Wanted, ApiError> {
     Ok(match name {
-        "leaders" => Wanted::Leaders,
+        "leaders" | "overview" => Wanted::Leaders,
         "counts" => Wanted::BrokerCounts,
         "partitions" => Wanted::Partitions,
         "queue" => Wanted::RequestQueue,

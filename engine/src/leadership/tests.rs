@@ -343,7 +343,9 @@ async fn a_shift_of_leadership_is_named_and_marked() {
     let (page, view) =
         fixture.view(LeadershipParams { of: of.to_string(), ..LeadershipParams::default() }).await;
     assert!(
-        history(&page).said.ends_with("Leadership shifted at 10 Sep 13:05 UTC."),
+        history(&page)
+            .said
+            .ends_with("Leadership shifted between 10 Sep 13:00 and 10 Sep 13:05 UTC."),
         "{}",
         history(&page).said
     );
@@ -673,7 +675,7 @@ async fn many_changes_hide_no_action_and_are_counted() {
         (20, AnyId::from(ActionId(1)))
     );
     assert!(
-        section.remarks.iter().any(|remark| remark.starts_with("Also happened, not marked: 6.")),
+        section.remarks.iter().any(|remark| remark.starts_with("Timeline entries not marked: 6.")),
         "{:?}",
         section.remarks
     );
@@ -710,7 +712,7 @@ async fn a_pin_notes_how_the_post_mortem_will_differ() {
     let paste = fixture.paste(BEFORE, START).await;
     assert_eq!(
         history(&fixture.page(of, "").await).pin_shows,
-        "The post-mortem shows E-1 as lines over time in one chart."
+        "The post-mortem shows E-1 without stalls or the even share."
     );
     let expected = "The post-mortem shows E-3 without a ranking, with all its topics.";
     assert_eq!(fixture.page(paste, "orders").await.sheets[0].pin_shows, expected);

@@ -4,8 +4,9 @@ use super::super::Engine;
 use super::super::csv::{format_table, write_rows};
 use super::analysis::Analysis;
 use super::{Loader, page};
+use api::charts::LeadershipDashboard;
 use api::error::ApiError;
-use api::records::{LeadershipPage, LeadershipParams, LeadershipSection};
+use api::records::{LeadershipParams, LeadershipSection};
 use evidence::time::Micros;
 use ledger::id::LedgerId;
 use ledger::state::State;
@@ -20,6 +21,8 @@ pub struct View {
     pub(super) analysis: Analysis,
     /// Their tables are not truncated.
     pub(super) sections: Vec<LeadershipSection>,
+    /// Whether a newer reading failed, or another one stands in for the selected one.
+    pub(super) has_notices: bool,
 }
 
 impl View {
@@ -30,19 +33,15 @@ impl View {
 
     /// A chart's title and attribution, taken from its section.
     pub fn caption(&self, part: &str, broker: &str) -> (String, String) {
-        let parts: Vec<(&str, &str)> = [("part", part), ("broker", broker)]
-            .into_iter()
-            .filter(|(_, value)| !value.is_empty())
-            .collect();
-        let query = self.analysis.build_query_string(&parts);
-        let found = self.sections.iter().find_map(|section| {
-            Some((section, section.charts.iter().find(|chart| chart.query == query)?))
-        });
-        let Some((section, chart)) = found else { return Default::default() };
-        let title = if chart.title.is_empty() {
+        let part = if part == "broker" { "history" } else { part };
+        let query = self.analysis.build_query_string(&[("part", part)]);
+        let has_chart =
+            |section: &&LeadershipSection| section.charts.iter().any(|chart| chart.query == query);
+        let Some(section) = self.sections.iter().find(has_chart) else { return Default::default() };
+        let title = if broker.is_empty() {
             section.title.clone()
         } else {
-            format!("{}: {}", chart.title, section.title)
+            format!("{broker}: {}", section.title)
         };
         let cites = section.cites.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         (title, format!("{} {cites}", section.about))
@@ -124,18 +123,26 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         params: LeadershipParams,
-    ) -> Result<LeadershipPage, ApiError> {
+    ) -> Result<LeadershipDashboard, ApiError> {
         let generation = self.0.leadership.generation();
         let (page, view) =
             page(self.bodies.as_ref(), ledger, state, params, self.clock.now()).await?;
+        let analysis = view.as_ref().map(|view| &view.analysis);
+        let history = analysis.and_then(|analysis| analysis.history.as_ref());
+        let dashboard = LeadershipDashboard {
+            page,
+            snapshot: analysis.map(Analysis::snapshot_cards).unwrap_or_default(),
+            has_warning: view
+                .as_ref()
+                .is_none_or(|view| view.has_notices || view.analysis.has_warning()),
+            history: analysis.and_then(Analysis::history_links),
+            times: history.map(|history| history.times.clone()).unwrap_or_default(),
+        };
         if let Some(view) = view {
-            self.0.leadership.insert(
-                generation,
-                (ledger.clone(), state.seq, page.ask.clone()),
-                view,
-            );
+            let key = (ledger.clone(), state.seq, view.analysis.params.clone());
+            self.0.leadership.insert(generation, key, view);
         }
-        Ok(page)
+        Ok(dashboard)
     }
 
     /// Returns the page's data at `seq`, by default the latest. `Missing` if `seq` is in the

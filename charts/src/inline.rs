@@ -1,0 +1,46 @@
+//! Static charts as HTML for a page. They need no script, and their horizontal positions are
+//! percentages, so text keeps its size at any width.
+
+mod bars;
+mod option;
+#[cfg(test)]
+mod tests;
+mod time;
+
+pub use bars::{Bar, BarChart, Status, Tone};
+pub use option::summarize_option;
+
+use ledger::text::{escape_html, printable};
+
+/// A compact chart with its key figure.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ChartSummary {
+    pub figure: String,
+    /// Says what the figure is.
+    pub detail: String,
+    pub html: String,
+}
+
+fn escape(text: &str) -> String {
+    escape_html(&printable(text).collect::<String>())
+}
+
+fn wrap_svg(shapes: &str, height: f64, axis_width: usize, description: &str) -> String {
+    format!(
+        "<div class=\"chart\" style=\"--axis:{axis_width}px\">\
+         <svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"{}\">{shapes}</svg></div>",
+        escape(description)
+    )
+}
+
+fn wrap_legend(items: impl Iterator<Item = String>) -> String {
+    let items: String = items.map(|item| format!("<li>{item}</li>")).collect();
+    if items.is_empty() { items } else { format!("<ul class=\"legend\">{items}</ul>") }
+}
+
+/// The smallest range that includes zero and all values. It is never empty.
+fn range_with_zero(values: impl Iterator<Item = f64>) -> (f64, f64) {
+    let (low, high) =
+        values.fold((0.0_f64, 0.0_f64), |(low, high), value| (low.min(value), high.max(value)));
+    if low < high { (low, high) } else { (0.0, 1.0) }
+}

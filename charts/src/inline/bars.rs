@@ -1,0 +1,191 @@
+//! Bars with direct labels.
+
+use super::{escape, range_with_zero, wrap_legend, wrap_svg};
+use evidence::display::format_value;
+use std::collections::BTreeSet;
+
+const MAX_COLUMNS: usize = 12;
+/// The characters that fit across the narrowest card.
+const CARD_CHARS: usize = 48;
+const MAX_COMPACT_ROWS: usize = 10;
+const BASELINE: f64 = 160.0;
+const COLUMN_HEIGHT: f64 = 138.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Tone {
+    Danger,
+    Warning,
+    Info,
+    Success,
+    Neutral,
+}
+
+impl Tone {
+    /// The CSS class, and a shape so that colour is not the only cue.
+    fn style(self) -> (&'static str, char) {
+        match self {
+            Self::Danger => ("danger", '■'),
+            Self::Warning => ("warning", '▲'),
+            Self::Info => ("info", '◆'),
+            Self::Success => ("success", '●'),
+            Self::Neutral => ("neutral", '○'),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Status {
+    pub tone: Tone,
+    pub label: &'static str,
+}
+
+impl Status {
+    fn to_html(self) -> String {
+        let (class, shape) = self.tone.style();
+        format!("<span class=\"status {class}\" data-shape=\"{shape}\">{}</span>", self.label)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Bar {
+    pub name: String,
+    /// `None` is labelled as missing, never drawn as zero.
+    pub value: Option<f64>,
+    pub status: Option<Status>,
+}
+
+impl Bar {
+    fn class(&self) -> &'static str {
+        self.status.map_or("info", |status| status.tone.style().0)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct BarChart {
+    pub title: String,
+    pub bars: Vec<Bar>,
+    pub unit: String,
+    /// A dashed line with its label.
+    pub reference: Option<(String, f64)>,
+}
+
+impl BarChart {
+    /// Draws the first `limit` bars as rows, and counts the rest.
+    pub fn to_rows(&self, limit: usize) -> String {
+        let (low, high) = self.range();
+        let percent = |value: f64| (value - low) / (high - low) * 100.0;
+        let row = |bar: &Bar| {
+            let value = bar.value.unwrap_or(0.0);
+            let (start, end) = (percent(value.min(0.0)), percent(value.max(0.0)));
+            format!(
+                "<li><span class=\"truncate\" title=\"{name}\">{name}</span> <span>{}</span> \
+                 <span class=\"bar-track {}\" style=\"--start:{start:.1}%;--end:{end:.1}%\">\
+                 {}<span>{}</span></span></li>",
+                bar.status.map(Status::to_html).unwrap_or_default(),
+                bar.class(),
+                if value == 0.0 { "" } else { "<i></i>" },
+                escape(&self.format(bar)),
+                name = escape(&bar.name),
+            )
+        };
+        let rows: String = self.bars.iter().take(limit).map(row).collect();
+        let style =
+            self.reference.as_ref().map(|(_, at)| format!("--reference:{:.1}%", percent(*at)));
+        let style = style.unwrap_or_default();
+        let omitted = self.bars.len().saturating_sub(limit);
+        let omitted = (omitted > 0).then(|| format!("{omitted} more not shown"));
+        format!(
+            "<ul class=\"bar-rows\" style=\"{style}\" aria-label=\"{}\">{rows}</ul>{}",
+            escape(&self.title),
+            wrap_legend(self.reference_legend().into_iter().chain(omitted))
+        )
+    }
+
+    /// Draws columns if their labels fit a card, and otherwise the first rows.
+    pub fn to_compact(&self) -> String {
+        let fits = |text: &str| text.chars().count() * self.bars.len() <= CARD_CHARS;
+        let names = shorten(self.bars.iter().map(|bar| bar.name.as_str()).collect(), |name| {
+            fits(&format!("■ {name}"))
+        });
+        let values_fit = self.bars.iter().all(|bar| bar.value.is_none() || fits(&self.format(bar)));
+        match names {
+            Some(names) if values_fit && names.len() <= MAX_COLUMNS && self.range().0 >= 0.0 => {
+                self.to_columns(&names)
+            }
+            _ => self.to_rows(MAX_COMPACT_ROWS),
+        }
+    }
+
+    fn to_columns(&self, names: &[&str]) -> String {
+        let high = self.range().1;
+        let top = |value: f64| BASELINE - value / high * COLUMN_HEIGHT;
+        let line = |class: &str, y: f64| {
+            format!("<line class=\"{class}\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>")
+        };
+        let mut shapes = line("grid", BASELINE);
+        shapes.extend(self.reference.iter().map(|(_, at)| line("reference", top(*at))));
+        let slot = 100.0 / names.len() as f64;
+        let width = (slot * 0.62).min(14.0);
+        for (index, (bar, name)) in self.bars.iter().zip(names).enumerate() {
+            let (x, y) = ((index as f64 + 0.5) * slot, top(bar.value.unwrap_or(0.0)));
+            let shape = bar.status.map(|status| status.tone.style().1.to_string());
+            shapes.push_str(&format!(
+                "<g text-anchor=\"middle\">\
+                 <rect class=\"bar {class}\" x=\"{:.2}%\" y=\"{y:.1}\" width=\"{width:.2}%\" \
+                 height=\"{:.1}\" rx=\"2\"/>\
+                 <text class=\"label halo\" x=\"{x:.2}%\" y=\"{y:.1}\" dy=\"-5\">{}</text>\
+                 <text class=\"label\" x=\"{x:.2}%\" y=\"{BASELINE}\" dy=\"17\">\
+                 <tspan class=\"shape {class}\">{}</tspan><tspan dx=\"2\">{}</tspan></text></g>",
+                x - width / 2.0,
+                BASELINE - y,
+                bar.value.map_or_else(|| "n/a".to_owned(), |_| escape(&self.format(bar))),
+                shape.unwrap_or_default(),
+                escape(name),
+                class = bar.class(),
+            ));
+        }
+        let statuses: BTreeSet<Status> = self.bars.iter().filter_map(|bar| bar.status).collect();
+        let legend = statuses.into_iter().map(Status::to_html).chain(self.reference_legend());
+        wrap_svg(&shapes, BASELINE + 22.0, 0, &self.describe()) + &wrap_legend(legend)
+    }
+
+    fn reference_legend(&self) -> Option<String> {
+        let (label, _) = self.reference.as_ref()?;
+        Some(format!("<span class=\"swatch dashed neutral\"></span>{}", escape(label)))
+    }
+
+    fn describe(&self) -> String {
+        let describe = |bar: &Bar| {
+            let status = bar.status.map(|status| format!(" ({})", status.label));
+            format!("{} {}{}", bar.name, self.format(bar), status.unwrap_or_default())
+        };
+        format!("{}: {}", self.title, self.bars.iter().map(describe).collect::<Vec<_>>().join(", "))
+    }
+
+    fn format(&self, bar: &Bar) -> String {
+        bar.value.map_or_else(|| "No data".to_owned(), |value| format_value(value, &self.unit))
+    }
+
+    fn range(&self) -> (f64, f64) {
+        let reference = self.reference.iter().map(|(_, at)| *at);
+        range_with_zero(self.bars.iter().filter_map(|bar| bar.value).chain(reference))
+    }
+}
+
+/// Returns names that fit, if necessary without the leading and trailing words that all share.
+fn shorten(mut names: Vec<&str>, fits: impl Fn(&str) -> bool) -> Option<Vec<&str>> {
+    const SEPARATORS: [char; 5] = ['-', '.', ':', '_', ' '];
+    fn strip_shared<'a>(
+        parts: impl Iterator<Item = Option<(&'a str, &'a str)>>,
+    ) -> Option<Vec<&'a str>> {
+        let (shared, rest): (BTreeSet<&str>, Vec<&str>) = parts.collect::<Option<_>>()?;
+        (shared.len() == 1).then_some(rest)
+    }
+    while !names.iter().all(|name| fits(name)) {
+        let ends =
+            names.iter().map(|name| name.rsplit_once(SEPARATORS).map(|(rest, end)| (end, rest)));
+        names = strip_shared(ends)
+            .or_else(|| strip_shared(names.iter().map(|name| name.split_once(SEPARATORS))))?;
+    }
+    Some(names)
+}

@@ -1,0 +1,124 @@
+//! Redraws an ECharts option compactly, so that a card shows the same data as the full chart.
+
+use super::time::{Line, TimeChart};
+use super::{Bar, BarChart, ChartSummary, escape};
+use evidence::display::format_value;
+use evidence::time::Micros;
+use serde_json::Value;
+
+/// Of more lines, those with the highest peaks are drawn.
+const MAX_LINES: usize = 30;
+/// A line that ends before this share of the window has no current value.
+const CURRENT_PERCENT: i64 = 90;
+
+/// `None` if the option has no values.
+pub fn summarize_option(option: &str) -> Option<ChartSummary> {
+    let option: Value = serde_json::from_str(option).ok()?;
+    let mut summary = if text(&option, "/xAxis/type") == "time" {
+        summarize_lines(&option)
+    } else {
+        summarize_bars(&option)
+    }?;
+    if let Some((_, omitted)) = text(&option, "/xAxis/name").split_once("not drawn: ") {
+        let omitted = omitted.replace(", from \u{d7} on", "").replace(", at \u{d7}", "");
+        summary.html.push_str(&note_omitted(&omitted));
+    }
+    Some(summary)
+}
+
+fn summarize_bars(option: &Value) -> Option<ChartSummary> {
+    let rows = list(option, "/yAxis/data").iter().zip(list(option, "/series/0/data"));
+    let to_bar = |(name, value): (&Value, &Value)| Bar {
+        name: text(name, "").trim_end_matches(crate::NO_DATA).to_owned(),
+        value: value.as_f64(),
+        status: None,
+    };
+    let mut bars: Vec<Bar> = rows.map(to_bar).collect();
+    let size = |bar: &Bar| bar.value.unwrap_or(f64::MIN);
+    bars.sort_by(|one, other| size(other).total_cmp(&size(one)));
+    let (highest, unit) = (bars.first()?, text(option, "/unit"));
+    let (figure, detail) = (format_value(highest.value?, unit), format!("on {}", highest.name));
+    let chart =
+        BarChart { title: "Values".to_owned(), bars, unit: unit.to_owned(), reference: None };
+    Some(ChartSummary { figure, detail, html: chart.to_compact() })
+}
+
+fn summarize_lines(option: &Value) -> Option<ChartSummary> {
+    let mut chart = TimeChart {
+        start: option.pointer("/xAxis/min")?.as_i64()?,
+        end: option.pointer("/xAxis/max")?.as_i64()?,
+        unit: text(option, "/unit"),
+        lines: list(option, "/series").iter().map(read_line).collect(),
+        markers: read_markers(option),
+        description: text(option, "/aria/label/description"),
+    };
+    let (figure, detail) = describe_last_value(&chart)?;
+    let omitted = chart.lines.len().saturating_sub(MAX_LINES);
+    let mut note = String::new();
+    if omitted > 0 {
+        chart.lines.sort_by(|one, other| find_peak(other).total_cmp(&find_peak(one)));
+        chart.lines.truncate(MAX_LINES);
+        note = note_omitted(&format!("{omitted} lower series"));
+    }
+    Some(ChartSummary { figure, detail, html: chart.to_html() + &note })
+}
+
+/// The highest of the latest values, with its series or else the peak.
+fn describe_last_value(chart: &TimeChart<'_>) -> Option<(String, String)> {
+    let measured = chart.lines.iter().filter(|line| !line.is_reference);
+    let ((at, value), line) = measured
+        .filter_map(|line| Some((line.samples().max_by_key(|(at, _)| *at)?, line)))
+        .max_by(|(one, _), (other, _)| one.0.cmp(&other.0).then(one.1.total_cmp(&other.1)))?;
+    let time = if 100 * (at - chart.start) >= CURRENT_PERCENT * (chart.end - chart.start) {
+        "last".to_owned()
+    } else {
+        format!("at {}", Micros::from_secs(at / 1_000).short())
+    };
+    let detail = if chart.lines.len() > 1 {
+        format!("{time}, {}", line.name)
+    } else {
+        format!("{time}, peak {}", format_value(find_peak(line), chart.unit))
+    };
+    Some((format_value(value, chart.unit), detail))
+}
+
+fn find_peak(line: &Line<'_>) -> f64 {
+    line.samples().map(|(_, value)| value).fold(f64::MIN, f64::max)
+}
+
+fn read_line(series: &Value) -> Line<'_> {
+    let sample = |point: &Value| point.get(0)?.as_i64().zip(point.get(1)?.as_f64());
+    let segments = list(series, "/data").split(|point| sample(point).is_none());
+    Line {
+        name: text(series, "/name"),
+        colour: text(series, "/itemStyle/color"),
+        segments: segments.map(|points| points.iter().filter_map(sample).collect()).collect(),
+        is_bars: text(series, "/type") == "bar",
+        is_reference: text(series, "/lineStyle/type") == "dashed",
+    }
+}
+
+/// The actions, which are lines, or bands if they have a settling time.
+fn read_markers(option: &Value) -> Vec<(i64, &str)> {
+    let bands = list(option, "/series/0/markArea/data").iter().filter_map(|band| band.get(0));
+    let mut markers: Vec<(i64, &str)> = list(option, "/series/0/markLine/data")
+        .iter()
+        .chain(bands)
+        .filter_map(|mark| Some((mark.get("xAxis")?.as_i64()?, text(mark, "/name"))))
+        .filter(|(_, name)| name.starts_with("A-") || name.starts_with("done"))
+        .collect();
+    markers.sort_unstable();
+    markers
+}
+
+fn note_omitted(omitted: &str) -> String {
+    format!("<p class=\"meta\">Not drawn: {}</p>", escape(omitted))
+}
+
+fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
+    value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+}
+
+fn list<'a>(value: &'a Value, pointer: &str) -> &'a [Value] {
+    value.pointer(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+}

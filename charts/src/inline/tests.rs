@@ -1,0 +1,61 @@
+use super::*;
+use serde_json::{Value, json};
+
+fn bars(values: &[(&str, Option<f64>)]) -> BarChart {
+    let bar = |&(name, value): &(&str, _)| Bar { name: name.to_owned(), value, status: None };
+    BarChart { bars: values.iter().map(bar).collect(), ..BarChart::default() }
+}
+
+/// A chart of the first 100 seconds of 1970.
+fn summarize(name: &str, data: &Value) -> ChartSummary {
+    let axis = json!({ "type": "time", "min": 0, "max": 100_000 });
+    let option = json!({ "unit": "s", "xAxis": axis, "series": [{ "name": name, "data": data }] });
+    summarize_option(&option.to_string()).unwrap()
+}
+
+#[test]
+fn a_missing_value_differs_from_zero() {
+    let chart = bars(&[("a", Some(0.0)), ("b", None)]);
+    let (rows, columns) = (chart.to_rows(2), chart.to_compact());
+    assert!(rows.contains(">0<") && rows.contains(">No data<"), "{rows}");
+    assert!(columns.contains(">0<") && columns.contains(">n/a<"), "{columns}");
+}
+
+#[test]
+fn negative_bars_extend_left_and_omitted_bars_are_counted() {
+    let html = bars(&[("a", Some(3.0)), ("b", Some(-1.0)), ("c", None)]).to_rows(2);
+    for part in ["--start:25.0%;--end:100.0%", "--start:0.0%;--end:25.0%", "1 more not shown"] {
+        assert!(html.contains(part), "{html}");
+    }
+}
+
+#[test]
+fn columns_drop_shared_words_and_long_names_become_rows() {
+    let draw = |names: [&str; 2]| bars(&names.map(|name| (name, Some(1.0)))).to_compact();
+    let hosts =
+        ["kafka-1.production-cluster.example:7071", "kafka-2.production-cluster.example:7071"];
+    assert!(draw(hosts).contains(">kafka-2.production<"));
+    assert!(draw(["/checkout/payment/authorize", "/cart"]).contains("bar-rows"));
+}
+
+#[test]
+fn a_gap_breaks_the_line_and_an_old_value_is_dated() {
+    let summary = summarize("a", &json!([[0, 2.0], [30_000, null], [60_000, 0.25]]));
+    assert!(summary.html.contains("h0M60.00 "), "{}", summary.html);
+    assert_eq!([summary.figure, summary.detail], ["250 ms", "at 1 Jan 00:01, peak 2 s"]);
+}
+
+#[test]
+fn downsampling_keeps_a_spike() {
+    let data = (0..1_000).map(|index| json!([index * 100, u8::from(index == 777)])).collect();
+    assert!(summarize("a", &data).html.contains("77.70 18.0"));
+}
+
+#[test]
+fn labels_stay_text() {
+    let name = "\"><img>";
+    let chart = BarChart { unit: name.to_owned(), ..bars(&[(name, Some(1.0))]) };
+    for html in [chart.to_rows(1), chart.to_compact(), summarize(name, &json!([[0, 1]])).html] {
+        assert!(!html.contains("<img") && html.contains("&quot;&gt;&lt;img"), "{html}");
+    }
+}

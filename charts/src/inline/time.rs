@@ -1,0 +1,195 @@
+//! Lines and bars over time.
+
+use super::{escape, range_with_zero, wrap_legend, wrap_svg};
+use evidence::display::format_tick;
+use evidence::time::Micros;
+
+const TOP: f64 = 18.0;
+const BOTTOM: f64 = 136.0;
+const MAX_LEGEND_ITEMS: usize = 10;
+const MAX_TIME_TICKS: i64 = 5;
+const DAY_SECS: i64 = 86_400;
+const TICK_STEPS_SECS: [i64; 13] =
+    [1, 5, 15, 30, 60, 120, 300, 900, 1_800, 3_600, 7_200, 21_600, 43_200];
+/// The share of the width, in percent, that a marker's label needs.
+const LABEL_WIDTH: f64 = 11.0;
+/// Each line is reduced to its extremes in this many intervals.
+const BUCKETS: usize = 150;
+
+/// A time in Unix milliseconds and a value.
+pub(super) type Sample = (i64, f64);
+
+pub(super) struct Line<'a> {
+    pub name: &'a str,
+    pub colour: &'a str,
+    /// Runs of samples without a gap.
+    pub segments: Vec<Vec<Sample>>,
+    pub is_bars: bool,
+    /// A guide such as the even share, rather than a measurement.
+    pub is_reference: bool,
+}
+
+impl Line<'_> {
+    pub fn samples(&self) -> impl DoubleEndedIterator<Item = Sample> {
+        self.segments.iter().flatten().copied()
+    }
+}
+
+pub(super) struct TimeChart<'a> {
+    pub start: i64,
+    pub end: i64,
+    pub unit: &'a str,
+    pub lines: Vec<Line<'a>>,
+    pub markers: Vec<(i64, &'a str)>,
+    pub description: &'a str,
+}
+
+impl TimeChart<'_> {
+    pub fn to_html(&self) -> String {
+        let values = self.lines.iter().flat_map(Line::samples).map(|(_, value)| value);
+        let ticks = choose_ticks(range_with_zero(values));
+        let (low, high) = range_with_zero(ticks.iter().copied());
+        let y = |value: f64| BOTTOM - (value - low) / (high - low) * (BOTTOM - TOP);
+        let mut shapes = self.draw_time_axis();
+        let mut longest_label = 0;
+        for tick in ticks {
+            let (label, y) = (format_tick(tick, self.unit), y(tick));
+            longest_label = longest_label.max(label.chars().count());
+            shapes.push_str(&format!(
+                "<line class=\"grid\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>\
+                 <text x=\"-8\" y=\"{y:.1}\" dy=\"4\" text-anchor=\"end\">{label}</text>"
+            ));
+        }
+        let lines: String = self.lines.iter().map(|line| self.draw_line(line, y)).collect();
+        shapes.push_str(&format!(
+            "<svg width=\"100%\" height=\"{BOTTOM}\" viewBox=\"0 0 100 {BOTTOM}\" \
+             preserveAspectRatio=\"none\">{lines}</svg>{}",
+            self.draw_markers()
+        ));
+        wrap_svg(&shapes, BOTTOM + 20.0, 8 + 7 * longest_label, self.description) + &self.legend()
+    }
+
+    fn x(&self, at: i64) -> f64 {
+        (at - self.start) as f64 / (self.end - self.start).max(1) as f64 * 100.0
+    }
+
+    fn draw_line(&self, line: &Line<'_>, y: impl Fn(f64) -> f64) -> String {
+        let bucket = line.samples().count().div_ceil(BUCKETS).max(1);
+        let half_bar = self.bar_width(line) / 2.0;
+        let (mut stroke, mut fill, zero) = (String::new(), String::new(), y(0.0));
+        for segment in &line.segments {
+            let samples = segment.chunks(bucket).flat_map(find_extremes);
+            let points: Vec<(f64, f64)> =
+                samples.map(|(at, value)| (self.x(at), y(value))).collect();
+            if line.is_bars {
+                fill.extend(points.iter().map(|(x, y)| {
+                    format!("M{:.2} {zero:.1}V{y:.1}H{:.2}V{zero:.1}Z", x - half_bar, x + half_bar)
+                }));
+            } else if let Some((first, _)) = points.first() {
+                let path: String = points.iter().map(|(x, y)| format!("{x:.2} {y:.1} ")).collect();
+                // With round caps, `h0` makes an isolated sample visible.
+                stroke.push_str(&format!("M{path}h0"));
+                if self.lines.len() == 1 {
+                    fill.push_str(&format!("M{path}V{zero:.1}H{first:.2}Z"));
+                }
+            }
+        }
+        format!(
+            "<g style=\"--fill:{}\"><path class=\"{}\" d=\"{fill}\"/>\
+             <path class=\"line{}\" d=\"{stroke}\"/></g>",
+            escape(line.colour),
+            if line.is_bars { "mark" } else { "area" },
+            if line.is_reference { " dashed neutral" } else { "" },
+        )
+    }
+
+    fn bar_width(&self, line: &Line<'_>) -> f64 {
+        let pairs = line.samples().zip(line.samples().skip(1));
+        let closest = pairs.map(|(one, next)| (next.0 - one.0).abs()).min().unwrap_or(0);
+        (0.8 * self.x(self.start + closest)).clamp(0.4, 8.0)
+    }
+
+    fn draw_time_axis(&self) -> String {
+        let (start, end) = (self.start / 1_000, self.end / 1_000);
+        let shortest = (end - start) / MAX_TIME_TICKS;
+        let step = TICK_STEPS_SECS.into_iter().find(|step| *step > shortest);
+        let step = step.unwrap_or((shortest / DAY_SECS + 1) * DAY_SECS);
+        let ticks = (start / step..=end / step).map(|count| count * step);
+        let draw = |secs: i64| {
+            let at = Micros::from_secs(secs);
+            let short = at.short();
+            let (day, minute) = short.rsplit_once(' ').unwrap_or_default();
+            let label = match step {
+                ..60 => &at.clock(),
+                _ if secs % DAY_SECS == 0 => day,
+                _ => minute,
+            };
+            let x = self.x(at.millis());
+            let anchor = if x > 95.0 { "end" } else { "middle" };
+            format!(
+                "<text x=\"{x:.2}%\" y=\"{BOTTOM}\" dy=\"17\" text-anchor=\"{anchor}\">{label}</text>"
+            )
+        };
+        ticks.filter(|secs| *secs >= start).map(draw).collect()
+    }
+
+    /// A label that would overlap the previous one is omitted.
+    fn draw_markers(&self) -> String {
+        let (mut shapes, mut free_from) = (String::new(), 0.0);
+        for (at, name) in self.markers.iter().filter(|(at, _)| (self.start..=self.end).contains(at))
+        {
+            let x = self.x(*at);
+            shapes.push_str(&format!(
+                "<line class=\"reference\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"14\" y2=\"{BOTTOM}\"/>"
+            ));
+            if x >= free_from {
+                free_from = x + LABEL_WIDTH;
+                shapes.push_str(&format!(
+                    "<text class=\"label strong\" x=\"{x:.2}%\" y=\"10\" text-anchor=\"middle\">{}</text>",
+                    escape(name)
+                ));
+            }
+        }
+        shapes
+    }
+
+    fn legend(&self) -> String {
+        let mut items: Vec<String> = Vec::new();
+        for line in &self.lines {
+            let item = format!(
+                "<span class=\"swatch{}\" style=\"--fill:{}\"></span><span class=\"truncate\">{}</span>",
+                if line.is_reference { " dashed" } else { "" },
+                escape(line.colour),
+                escape(line.name)
+            );
+            if !items.contains(&item) {
+                items.push(item);
+            }
+        }
+        if items.len() > MAX_LEGEND_ITEMS + 1 {
+            items = vec![format!("{} series", items.len())];
+        }
+        wrap_legend(items.into_iter())
+    }
+}
+
+/// The lowest and the highest sample, in time order.
+fn find_extremes(samples: &[Sample]) -> Vec<Sample> {
+    let by_value = |one: &&Sample, other: &&Sample| one.1.total_cmp(&other.1);
+    let extremes = [samples.iter().min_by(by_value), samples.iter().max_by(by_value)];
+    let mut extremes: Vec<Sample> = extremes.into_iter().flatten().copied().collect();
+    extremes.sort_by_key(|(at, _)| *at);
+    extremes.dedup();
+    extremes
+}
+
+/// A few round values that enclose the range.
+fn choose_ticks((low, high): (f64, f64)) -> Vec<f64> {
+    let shortest = high / 3.0 - low / 3.0;
+    let magnitude = 10_f64.powf(shortest.log10().floor());
+    let factor = [1.0, 2.0, 5.0].into_iter().find(|factor| factor * magnitude >= shortest);
+    let step = factor.unwrap_or(10.0) * magnitude;
+    let (first, last) = ((low / step).floor(), (high / step).ceil());
+    let counts = (0..6).map(|offset| first + f64::from(offset));
+    counts.take_while(|count| *count <= last).map(|count| count * step).collect()
+}

@@ -1,0 +1,193 @@
+//! Authorized access to charts and tables.
+
+use super::{document_option, title_of};
+use crate::Engine;
+use crate::downloads::ByteStream;
+use crate::drawing::{Size, add_title_and_caption};
+use crate::leadership::View;
+use api::backend::Session;
+use api::charts::{ChartRequest, LeadershipChartRequest};
+use api::error::ApiError;
+use charts::{as_small, with_time_range};
+use evidence::time::{Micros, Window};
+use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
+use ledger::rules::{describe_effect, effect_title};
+use ledger::state::{EvidenceKind, State};
+use ledger::text::one_line;
+use serde_json::Value;
+use std::sync::Arc;
+
+const MAX_TITLE_CHARS: usize = 200;
+
+/// The text around a chart in a file.
+struct Caption {
+    title: String,
+    source: String,
+}
+
+impl Engine {
+    /// An item's ECharts option as JSON; `Missing` if there is nothing to draw.
+    pub async fn chart_option(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        id: AnyId,
+        request: &ChartRequest,
+    ) -> Result<String, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.build_requested_option(&ledger, &state, id, request).await
+    }
+
+    /// An item's chart as SVG, with CSS variables for colours.
+    pub async fn chart_svg(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        id: AnyId,
+        request: &ChartRequest,
+    ) -> Result<String, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let option = self.build_requested_option(&ledger, &state, id, request).await?;
+        let caption = request.file.then(|| Caption {
+            // A historical view must not show a title that was written later.
+            title: find_title(&state, id).filter(|_| !request.alone).unwrap_or_default(),
+            source: format!("{id} of {slug}{}, Inquest", describe_source(&state, id)),
+        });
+        self.render_with_caption(option, size_of(request), caption).await
+    }
+
+    /// Streams the whole table of a piece of evidence; `Missing` if it has none.
+    pub async fn download_csv(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        id: EvidenceId,
+    ) -> Result<ByteStream, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.stream_csv(&ledger, &state, id).await
+    }
+
+    /// The ECharts option of a chart of the Leadership page.
+    pub async fn leadership_option(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<String, ApiError> {
+        let view = self.load_requested_view(session, slug, request).await?;
+        select_chart(&view, request)
+    }
+
+    /// A chart of the Leadership page as SVG, with CSS variables for colours.
+    pub async fn leadership_svg(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<String, ApiError> {
+        let view = self.load_requested_view(session, slug, request).await?;
+        let caption = request.file.then(|| {
+            let (title, source) = view.caption(&request.part, &request.broker);
+            Caption { title, source: format!("{source} of {slug}, Inquest") }
+        });
+        let size = if request.part == "broker" { Size::SMALL } else { Size::WIDE };
+        self.render_with_caption(select_chart(&view, request)?, size, caption).await
+    }
+
+    /// A complete table of the Leadership page.
+    pub async fn leadership_csv(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<Vec<u8>, ApiError> {
+        self.load_requested_view(session, slug, request).await?.table(request.sheet)
+    }
+
+    async fn load_requested_view(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<Arc<View>, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.leadership_view(&ledger, &state, request.seq, request.params.clone()).await
+    }
+
+    async fn build_requested_option(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: AnyId,
+        request: &ChartRequest,
+    ) -> Result<String, ApiError> {
+        let zoom = to_window(request.from, request.to);
+        let option = match id {
+            _ if request.document && !request.alone => {
+                document_option(self.bodies.as_ref(), ledger, state, id).await?
+            }
+            AnyId::ActionId(id) if !request.series.is_empty() => {
+                with_time_range(self.series_chart(ledger, state, id, &request.series).await?, zoom)
+            }
+            _ => self.chart(ledger, state, id, request.alone, zoom).await?,
+        };
+        Ok(if size_of(request) == Size::SMALL {
+            as_small(option, to_window(request.noise_from, request.noise_to))
+        } else {
+            option
+        })
+    }
+
+    async fn render_with_caption(
+        &self,
+        option: String,
+        size: Size,
+        caption: Option<Caption>,
+    ) -> Result<String, ApiError> {
+        let Some(Caption { title, source }) = caption else {
+            return Ok(self.render_svg(option, size).await?.to_string());
+        };
+        let parsed: Value = serde_json::from_str(&option).unwrap_or_default();
+        let description = parsed.pointer("/aria/label/description").and_then(Value::as_str);
+        let svg = self.render_svg(option, size).await?;
+        Ok(add_title_and_caption(&svg, &title, description.unwrap_or_default(), &source))
+    }
+}
+
+fn select_chart(view: &View, request: &LeadershipChartRequest) -> Result<String, ApiError> {
+    let option = view.chart(&request.part, &request.broker)?;
+    Ok(with_time_range(option, to_window(request.from, request.to)))
+}
+
+fn size_of(request: &ChartRequest) -> Size {
+    if request.noise_from.is_some() || !request.series.is_empty() {
+        Size::SMALL
+    } else {
+        Size::WIDE
+    }
+}
+
+fn to_window(from_millis: Option<i64>, to_millis: Option<i64>) -> Option<Window> {
+    let [start, end] = [from_millis?, to_millis?].map(|at| Micros(at.saturating_mul(1_000)));
+    (start < end).then_some(Window { start, end })
+}
+
+fn find_title(state: &State, id: AnyId) -> Option<String> {
+    match id {
+        AnyId::EvidenceId(id) => Some(title_of(state, state.evidence.get(&id)?)),
+        AnyId::ActionId(id) => {
+            let action = state.actions.get(&id)?;
+            Some(one_line(&effect_title(&action.text, &describe_effect(action)), MAX_TITLE_CHARS))
+        }
+        _ => None,
+    }
+}
+
+/// A caption suffix that names the queried source, if any.
+fn describe_source(state: &State, id: AnyId) -> String {
+    let record = if let AnyId::EvidenceId(id) = id { state.evidence.get(&id) } else { None };
+    match record.map(|record| &record.what) {
+        Some(EvidenceKind::Run(run)) => format!(", queried from {}", run.source),
+        Some(EvidenceKind::Material { .. }) | None => String::new(),
+    }
+}

@@ -1,0 +1,238 @@
+//! The bar charts of the Leadership page, and its cards on the overview.
+
+use super::analysis::Analysis;
+use super::{Loader, is_close};
+use api::charts::{ChartCard, ChartLinks};
+use api::records::{LeadershipParams, NOTHING};
+use charts::inline::{Bar, BarChart, Status, Tone, summarize_option};
+use evidence::display::format_value;
+use evidence::kafka::{Broker, Condition, Out, Signal, Totals};
+use evidence::time::Micros;
+use ledger::event::Pin;
+use ledger::id::LedgerId;
+use ledger::state::State;
+use store::blobs::BlobStore;
+use url::form_urlencoded;
+
+const MAX_BARS: usize = 40;
+/// The overview does not search larger files for tool output.
+const MAX_SEARCHED_BYTES: u64 = 4 << 20;
+
+/// The card of a pin, or of the default reading. Also returns why a reading could not be shown.
+pub(crate) async fn build_card(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    pin: Option<&Pin>,
+) -> (Option<ChartCard>, String) {
+    let field = |name: &str| {
+        let mut fields = form_urlencoded::parse(pin.map_or("", |pin| &pin.view).as_bytes());
+        fields.find(|(key, _)| key == name).map(|(_, value)| value.into_owned()).unwrap_or_default()
+    };
+    let is_history = field("part") == "history";
+    let of = pin.map(|pin| pin.evidence.to_string()).unwrap_or_default();
+    let params = LeadershipParams {
+        over: if is_history { of.clone() } else { NOTHING.to_owned() },
+        of,
+        at: field("minute"),
+        topics: field("topics"),
+        signal: field("signal"),
+        ..LeadershipParams::default()
+    };
+    let loader = Loader::new(bodies, ledger, state);
+    let readings = loader.list_readings_up_to(MAX_SEARCHED_BYTES).await;
+    let (view, notices) = loader.view(params, &readings, Micros(0)).await.unwrap_or_default();
+    let Some(view) = view else { return (None, notices.join(" ")) };
+    let card =
+        if is_history { view.analysis.history_card() } else { Some(view.analysis.overview_card()) };
+    let retitle = |card: ChartCard| match state.title(card.links.pin.evidence) {
+        Some(title) => ChartCard { title: title.to_owned(), ..card },
+        None => card,
+    };
+    (card.map(retitle), String::new())
+}
+
+impl Analysis {
+    /// Partitions led, and the stall signal in the same broker order.
+    pub(super) fn snapshot_cards(&self) -> Vec<ChartCard> {
+        let html = self.leader_bars().to_rows(MAX_BARS);
+        let leaders =
+            ChartCard { title: "Partitions led".to_owned(), html, ..self.overview_card() };
+        std::iter::once(leaders).chain(self.signal_card()).collect()
+    }
+
+    /// Whether brokers are missing or sources disagree.
+    pub(super) fn has_warning(&self) -> bool {
+        let distribution = &self.snapshot.distribution;
+        distribution.totals().is_none()
+            || distribution.counts().brokers.iter().any(|broker| broker.out.is_some())
+            || self.find_warning().is_some()
+    }
+
+    pub(super) fn history_links(&self) -> Option<ChartLinks> {
+        let view = encode(&[("part", "history"), ("topics", &self.params.topics)]);
+        let section = 1 + usize::from(self.comparison.is_some());
+        Some(self.links(Pin { evidence: self.history.as_ref()?.id, view }, "history", section))
+    }
+
+    fn links(&self, pin: Pin, part: &str, section: usize) -> ChartLinks {
+        let chart = self.build_query_string(&[("file", "true"), ("part", part)]);
+        let table = self.build_query_string(&[("sheet", &section.to_string())]);
+        ChartLinks {
+            page: format!("leadership?of={}&{}", pin.evidence, pin.view),
+            svg: format!("leadership/chart.svg?{chart}"),
+            csv: format!("leadership/table.csv?{table}"),
+            pin,
+        }
+    }
+
+    fn overview_card(&self) -> ChartCard {
+        let LeadershipParams { at, topics, signal, .. } = &self.params;
+        let is_default = self.default_signal.is_some_and(|id| id.to_string() == *signal);
+        let signal = if is_default { "" } else { signal };
+        let view = encode(&[("minute", at), ("topics", topics), ("signal", signal)]);
+        let links = self.links(Pin { evidence: self.snapshot.id, view }, "ranking", 0);
+        let (figure, detail) = self
+            .describe_skew()
+            .unwrap_or_else(|| ("Not enough data".to_owned(), "for an even share".to_owned()));
+        ChartCard {
+            figure,
+            detail,
+            warning: self.find_warning(),
+            as_of: Some(self.snapshot.at),
+            html: self.leader_bars().to_compact(),
+            ..ChartCard::new(self.add_topics("Leadership per broker"), links)
+        }
+    }
+
+    fn history_card(&self) -> Option<ChartCard> {
+        let chart = summarize_option(&self.chart("history", "")?)?;
+        Some(ChartCard {
+            figure: chart.figure,
+            detail: chart.detail,
+            html: chart.html,
+            as_of: Some(self.history.as_ref()?.window.end),
+            ..ChartCard::new(self.add_topics("Partitions led over time"), self.history_links()?)
+        })
+    }
+
+    fn add_topics(&self, title: &str) -> String {
+        match self.params.topics.trim() {
+            topics if self.has_topics && !topics.is_empty() => format!("{title} ({topics})"),
+            _ => title.to_owned(),
+        }
+    }
+
+    fn find_warning(&self) -> Option<String> {
+        if self.disagreements.iter().any(|one| one.is_direct()) {
+            return Some("Sources disagree".to_owned());
+        }
+        let distribution = &self.snapshot.distribution;
+        if let Some(count) = distribution.counts().no_leader.filter(|count| *count > 0) {
+            return Some(format!("{count} without a leader"));
+        }
+        let coverage = distribution.coverage();
+        let reporting = coverage.reporting.filter(|count| *count < coverage.expected)?;
+        Some(format!("{reporting} of {} reporting", coverage.expected))
+    }
+
+    /// The broker that leads most, and its share. `None` if the total is unknown.
+    fn describe_skew(&self) -> Option<(String, String)> {
+        let distribution = &self.snapshot.distribution;
+        let totals = distribution.totals()?;
+        let (broker, led) = *totals.by_load().first()?;
+        let bound = if distribution.counts().only_leaders { "at least " } else { "" };
+        let detail = format!("leads {bound}{:.2}× an even share", totals.ratio(led)?);
+        Some((label_broker(broker, &distribution.counts().brokers), detail))
+    }
+
+    fn leader_bars(&self) -> BarChart {
+        let distribution = &self.snapshot.distribution;
+        let all = &distribution.counts().brokers;
+        let bar = |broker: &Broker, condition: Option<Condition>| Bar {
+            name: label_broker(broker, all),
+            value: broker.led.map(|led| led as f64),
+            status: self.find_status(broker, condition),
+        };
+        let mut bars: Vec<Bar> = match &self.ranking {
+            Some(ranked) => ranked.rows.iter().map(|row| bar(&row.broker, row.condition)).collect(),
+            None => all.iter().map(|broker| bar(broker, None)).collect(),
+        };
+        let share = distribution.totals().map(Totals::even_share);
+        if share.is_some() {
+            bars.sort_by(|one, other| {
+                other.value.unwrap_or(0.0).total_cmp(&one.value.unwrap_or(0.0))
+            });
+        }
+        let reference =
+            share.map(|share| (format!("Even share {}", format_value(share, "")), share));
+        BarChart { title: "Partitions led".to_owned(), bars, unit: String::new(), reference }
+    }
+
+    fn find_status(&self, broker: &Broker, condition: Option<Condition>) -> Option<Status> {
+        let (tone, label) = match (condition, broker.out) {
+            (Some(Condition::Blocked), _) => (Tone::Danger, "Blocked"),
+            (Some(Condition::Elevated), _) => (Tone::Warning, "Elevated"),
+            (_, Some(Out::InSyncNowhere)) => (Tone::Neutral, "Not in any ISR"),
+            (_, Some(Out::BeingAdded)) => (Tone::Neutral, "Being added"),
+            (_, Some(Out::DidNotReport)) => (Tone::Neutral, "Not reporting"),
+            (Some(Condition::Clean | Condition::AtBaseline), _) => (Tone::Success, "Healthy"),
+            (Some(Condition::Starting), _) => (Tone::Info, "Starting"),
+            (Some(Condition::Falling), _) => (Tone::Info, "Recovering"),
+            (Some(_), _) => (Tone::Info, "No baseline"),
+            (None, _) => self.ranking.as_ref().map(|_| (Tone::Neutral, "Unknown"))?,
+        };
+        Some(Status { tone, label })
+    }
+
+    fn signal_card(&self) -> Option<ChartCard> {
+        let ranked = self.ranking.as_ref()?;
+        let (title, unit, factor) = match &ranked.signal {
+            Signal::FollowerLocalTime => ("FetchFollower local time", "ms", 1.0),
+            Signal::ProcessorIdle => ("Network threads idle", "%", 100.0),
+            Signal::ProcessorIdlePercent => ("Network threads idle", "%", 1.0),
+            Signal::RequestQueue => ("Request queue size", "", 1.0),
+            Signal::Other(names) => (names.as_str(), "", 1.0),
+        };
+        let all = &self.snapshot.distribution.counts().brokers;
+        let bars = ranked.rows.iter().map(|row| Bar {
+            name: label_broker(&row.broker, all),
+            value: row.value.map(|value| value * factor),
+            status: None,
+        });
+        let (title, unit) = (title.to_owned(), unit.to_owned());
+        let chart = BarChart { title, bars: bars.collect(), unit, reference: None };
+        let detail = match ranked.ranking.as_ref().map(|rank| (rank.same_order, rank.spearman)) {
+            Some((true, Some(_))) => "Same rank order as partitions led".to_owned(),
+            Some((false, Some(rho))) => format!("Rank correlation {rho:.2}"),
+            _ => "Not ranked".to_owned(),
+        };
+        let is_current = is_close(ranked.at, self.snapshot.at);
+        let pin = Pin { evidence: ranked.id, view: String::new() };
+        Some(ChartCard {
+            detail,
+            warning: (!is_current).then(|| format!("From {}", ranked.at.short())),
+            html: chart.to_rows(MAX_BARS),
+            ..ChartCard::new(&chart.title, ChartLinks::for_item(ranked.id.into(), pin))
+        })
+    }
+}
+
+/// A broker's host name without its domain and port, unless that is ambiguous or an IP address.
+pub(super) fn label_broker(broker: &Broker, all: &[Broker]) -> String {
+    fn host(broker: &Broker) -> &str {
+        broker.host.as_ref().unwrap_or(&broker.id).split(['.', ':']).next().unwrap_or_default()
+    }
+    let name = host(broker);
+    let is_unique = all.iter().filter(|other| host(other) == name).count() == 1;
+    if is_unique && name.starts_with(char::is_alphabetic) {
+        name.to_owned()
+    } else {
+        broker.called()
+    }
+}
+
+fn encode(fields: &[(&str, &str)]) -> String {
+    let fields = fields.iter().filter(|(_, value)| !value.is_empty());
+    form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish()
+}
