@@ -6,6 +6,7 @@
 pub mod account;
 pub mod actions;
 pub mod admin;
+pub mod charts;
 pub mod codec;
 pub mod document;
 pub mod hypotheses;

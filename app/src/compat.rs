@@ -2,6 +2,7 @@
 
 mod accounts;
 mod actions;
+mod charts;
 mod evidence;
 mod files;
 mod findings;

@@ -18,6 +18,7 @@ pub(crate) enum Kind {
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let builders: &[Builder] = &[
         // One per feature.
+        crate::features::charts::dialogs::build,
         crate::layout::dialogs::build,
         crate::features::note::dialogs::build,
         crate::features::questions::dialogs::build,

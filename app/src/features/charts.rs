@@ -1,3 +1,8 @@
 //! Charts, their menu, the time range picker and the overview's chart cards.
 
+pub mod cards;
 pub mod chart;
+pub mod dialogs;
+pub mod menu;
+pub mod refresh;
+pub mod time_range;

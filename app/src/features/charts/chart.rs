@@ -2,6 +2,7 @@
 
 use crate::glue;
 use crate::live::Live;
+use crate::ui::page::PageContext;
 use ledger::id::{AnyId, Slug};
 use leptos::html;
 use leptos::prelude::*;
@@ -29,8 +30,11 @@ pub fn Chart(
     let element = NodeRef::<html::Div>::new();
     let live = use_context::<Live>().unwrap_or_default();
     let omit_markers = Memo::new(move |_| live.past.is_on() && !dated);
+    let markers = follow_markers(live, address.rsplit('/').nth(1).and_then(|id| id.parse().ok()));
+    let page = use_context::<PageContext>();
     Effect::new(move |_| {
         noted.track();
+        markers.track();
         omit_markers.track();
         if let Some(element) = element.get() {
             glue::enhance("charts", &element);
@@ -49,11 +53,34 @@ pub fn Chart(
             role="img"
             aria-label=sentence
             node_ref=element
+            data-markable=move || page.is_some_and(PageContext::can_write)
             data-spec=move || url("json", omit_markers.get())
         >
             <img src=image alt="" width=width height=height loading="lazy"/>
         </div>
     }
+}
+
+/// Fires when an action is done or a timeline entry cites the charted item.
+fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
+    let changed = Trigger::new();
+    Effect::new(move |previous: Option<Option<usize>>| {
+        let count = live.room.with(|room| {
+            let state = &room.as_ref()?.state;
+            let citing = state.cited_by.get(&id?).into_iter().flatten();
+            let entries = citing
+                .filter(|id| matches!(id, AnyId::MomentId(_)) && !state.fallen.contains_key(id));
+            Some(
+                entries.count()
+                    + state.actions.values().filter(|action| action.done.is_some()).count(),
+            )
+        })?;
+        if previous.flatten().is_some_and(|previous| previous != count) {
+            changed.notify();
+        }
+        Some(count)
+    });
+    changed
 }
 
 /// The URL, without a file extension, of the chart of evidence or of a measured action.

@@ -3,12 +3,12 @@
 use crate::features::actions::list::Actions;
 use crate::features::evidence::absence::absence_mark;
 use crate::features::hypotheses::list::{next_view, state_view};
-use crate::panels::note::may_write;
 use crate::features::overview::share::{ChatCopy, InviteLink};
 use crate::features::timeline::entries::Moments;
 use crate::format::span;
 use crate::layout::frame::PageContext;
 use crate::live::Live;
+use crate::panels::note::may_write;
 use crate::ui::chip::{Chip, chip_list, id_class};
 use crate::ui::prose::InlineProse;
 use crate::ui::time::{Form, TimeOf};

@@ -2,12 +2,12 @@
 
 use crate::api::read;
 use crate::features::incidents::first_query::FirstQuery;
-use crate::panels::note::Note;
 use crate::features::overview::board::Board;
 use crate::features::overview::status::Stand;
 use crate::features::overview::streams::Streams;
 use crate::layout::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::live::live_view;
+use crate::panels::note::Note;
 use crate::ui::asof::fetched_time;
 use ledger::view::room::WarRoom;
 use leptos::prelude::*;

@@ -1,9 +1,9 @@
 //! The streams: who owns each source, how it answers, what it was asked, what runs.
 
 use crate::api::write::{AskQuestion, OpenStream, OwnStream};
-use crate::panels::question_row::QuestionLine;
 use crate::format::{count, millis};
 use crate::layout::frame::PageContext;
+use crate::panels::question_row::QuestionLine;
 use crate::ui::chip::Chip;
 use crate::ui::field::stream_options;
 use crate::ui::form::CommandForm;

@@ -1,0 +1,129 @@
+//! The overview's charts. The server draws them, so they show before any script runs.
+
+use super::menu::chart_menu;
+use super::refresh::keep_current;
+use super::time_range::default_range;
+use crate::api::charts::{chart_cards, find_kafka_stream};
+use crate::api::leadership::TakeLeadership;
+use crate::ui::chip::{chip_list, id_chip};
+use crate::ui::dialog::dialog_button;
+use crate::ui::field::hidden;
+use crate::ui::form::CommandForm;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, badge, empty_state, status};
+use crate::ui::submission::Submission;
+use crate::ui::time::short_time;
+use api::charts::{ChartCard, ChartCards};
+use api::records::RunStarted;
+use ledger::id::{ActionId, StreamKey};
+use ledger::rules::Verdict;
+use ledger::view::chip::Chips;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+#[component]
+pub(crate) fn ChartRow(initial: ChartCards) -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    let seq = initial.seq;
+    let data = RwSignal::new(initial);
+    keep_current(data, seq, move |at| chart_cards(page.slug(), at));
+    let chips = Signal::derive(move || data.read().chips.clone());
+    let shown = Memo::new(move |_| data.with(|data| (data.cards.clone(), data.notice.clone())));
+    let cards = move || match shown.get() {
+        (cards, notice) if cards.is_empty() => empty_card(page, &notice),
+        (cards, _) => cards.into_iter().map(|one| card(one, chips)).collect_view().into_any(),
+    };
+    view! { <div class="chart-cards">{cards}</div> }
+}
+
+fn card(card: ChartCard, chips: Signal<Chips>) -> AnyView {
+    let ChartCard { title, figure, detail, warning, as_of, html, actions, links } = card;
+    let cited = chip_list([links.pin.evidence], chips);
+    let menu = chart_menu(&title, links);
+    view! {
+        <section class="card">
+            <header class="card-header">
+                <h2 class="truncate" title=title.clone()>{title.clone()}</h2>
+                {as_of.map(|at| view! { <span class="badge neutral">{short_time(at)}</span> })}
+                <span class="push">{cited}</span>
+                {menu}
+            </header>
+            <div class="card-body">
+                <p class="key-figure">
+                    <span class="figure">{figure}</span> " " <span class="meta">{detail}</span> " "
+                    {warning.map(|text| badge(Tone::Warning, Icon::Warn, &text))}
+                </p>
+                <div inner_html=html></div>
+                {actions.into_iter().map(action_row).collect_view()}
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+fn action_row((id, title, verdict): (ActionId, String, Option<Verdict>)) -> AnyView {
+    let outcome = match verdict {
+        Some(Verdict::Improved) => Some(status(Tone::Success, Icon::Ok, "Improved")),
+        Some(Verdict::None) => Some(status(Tone::Neutral, Icon::Equal, "No effect")),
+        Some(Verdict::Worse) => Some(status(Tone::Danger, Icon::Stop, "Worse")),
+        Some(Verdict::Mixed) => Some(status(Tone::Warning, Icon::Warn, "Mixed")),
+        _ => None,
+    };
+    view! {
+        <p class="cluster">{id_chip(id)} <span class="grow truncate">{title}</span> {outcome}</p>
+    }
+    .into_any()
+}
+
+fn empty_card(page: PageContext, notice: &str) -> AnyView {
+    let content = if notice.is_empty() {
+        let text = "Query results and pinned charts appear here.";
+        empty_state(Icon::Bars, "No charts yet", text, Some(offer_leadership(page)))
+    } else {
+        let retry = dialog_button("Choose another time", "button", "query-leadership", &[]);
+        empty_state(Icon::None, "No leadership data", notice, Some(retry))
+    };
+    view! { <section class="card">{content}</section> }.into_any()
+}
+
+/// A button that charts leadership, shown if the user can query a source with Kafka metrics.
+pub(crate) fn offer_leadership(page: PageContext) -> AnyView {
+    let stream = RwSignal::new(None);
+    let can_query = Memo::new(move |_| page.can_write() && !page.header.read().me.asks.is_empty());
+    Effect::new(move |_| {
+        if can_query.get() {
+            let lookup = find_kafka_stream(page.slug());
+            spawn_local(async move {
+                stream.try_set(lookup.await.ok().flatten());
+            });
+        }
+    });
+    let form = move || stream.get().filter(|_| can_query.get()).map(|key| query_form(page, key));
+    form.into_any()
+}
+
+fn query_form(page: PageContext, stream: StreamKey) -> AnyView {
+    let action = Submission::to::<TakeLeadership>();
+    let (from, to) = default_range(page);
+    view! {
+        <CommandForm action name="chart-leadership">
+            {hidden("stream", stream.0)} {hidden("what", "overview")}
+            {hidden("from", from)} {hidden("to", to)}
+            <button type="submit" class="button">"Chart Kafka leadership"</button>
+            {run_status(action)}
+        </CommandForm>
+    }
+    .into_any()
+}
+
+/// Says that a query is running, or why it was not sent.
+pub(crate) fn run_status(action: Submission<RunStarted>) -> AnyView {
+    let text = move || match action.value.get()?.ok()? {
+        RunStarted::InLine { evidence, .. } => Some(format!("Running {evidence}…")),
+        RunStarted::NotSent { reason, .. } => {
+            Some(format!("Not sent: {}. {}", reason.what, reason.todo))
+        }
+    };
+    view! { <p class="meta" role="status">{text}</p> }.into_any()
+}

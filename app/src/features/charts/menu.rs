@@ -1,0 +1,118 @@
+//! A chart's overflow menu.
+
+use crate::api::document::Pin as IncludeInPostMortem;
+use crate::api::incident::PinChart;
+use crate::live::Live;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
+use crate::ui::toast::Toasts;
+use api::charts::{ACTION_VIEW, ChartLinks};
+use ledger::event::Pin;
+use ledger::id::AnyId;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use server_fn::ServerFn;
+use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen_futures::JsFuture;
+
+#[wasm_bindgen(module = "/src/features/charts/png.js")]
+extern "C" {
+    #[wasm_bindgen(js_name = copyPng)]
+    fn copy_png(url: &str) -> js_sys::Promise;
+}
+
+/// The menu of the chart of evidence or of a measured action.
+#[component]
+pub(crate) fn ChartMenu(
+    #[prop(into)] id: AnyId,
+    /// The query string of the chart's URL.
+    #[prop(optional)]
+    query: String,
+    /// Offers no downloads, for an image or a single value.
+    #[prop(optional)]
+    pin_only: bool,
+) -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let pin = Memo::new(move |_| match id {
+        AnyId::EvidenceId(evidence) => Some(Pin { evidence, view: String::new() }),
+        AnyId::ActionId(action) => live.shown(|room| {
+            let (_, _, after) = room?.state.actions.get(&action)?.measured.as_ref()?;
+            Some(Pin { evidence: after.evidence, view: format!("{ACTION_VIEW}{action}") })
+        }),
+        _ => None,
+    });
+    move || {
+        let mut links = ChartLinks { page: String::new(), ..ChartLinks::for_item(id, pin.get()?) };
+        if pin_only {
+            (links.svg, links.csv) = Default::default();
+        } else if !query.is_empty() {
+            links.svg = format!("{}&{query}", links.svg);
+        }
+        Some(chart_menu(&id.to_string(), links))
+    }
+}
+
+/// The menu of the chart called `name`.
+pub(crate) fn chart_menu(name: &str, links: ChartLinks) -> AnyView {
+    let Some(page) = use_context::<PageContext>() else { return ().into_any() };
+    let live = use_context::<Live>().unwrap_or_default();
+    let (label, pin) = (format!("Chart options for {name}"), links.pin.clone());
+    let flags = Memo::new(move |_| {
+        let pins = live.shown(|room| {
+            let state = &room?.state;
+            Some((state.overview_pins.contains(&pin), state.pinned.contains(&pin.evidence.into())))
+        });
+        (page.can_write().then(|| pins.unwrap_or_default()), live.past.is_on())
+    });
+    let render = move || {
+        let (pins, is_past) = flags.get();
+        let mut items = Vec::new();
+        if !links.page.is_empty() {
+            items.push(MenuItem::link("Open", page.path(&links.page)));
+        }
+        items.extend(pins.into_iter().flat_map(|pins| list_edits(&links.pin, pins)));
+        items.extend(list_downloads(page, &links, is_past));
+        menu(&label, items)
+    };
+    render.into_any()
+}
+
+fn list_edits(pin: &Pin, (is_pinned, is_included): (bool, bool)) -> [MenuItem; 4] {
+    let id = pin.evidence.to_string();
+    let toggle = |is_on| ("pinned", if is_on { "false" } else { "true" });
+    [
+        MenuItem::command(
+            if is_pinned { "Unpin from overview" } else { "Pin to overview" },
+            PinChart::url(),
+            &[("evidence", &id), ("view", &pin.view), toggle(is_pinned)],
+        ),
+        MenuItem::command(
+            if is_included { "Remove from post-mortem" } else { "Add to post-mortem" },
+            IncludeInPostMortem::url(),
+            &[("id", &id), toggle(is_included)],
+        ),
+        MenuItem::item_dialog("Rename", "rename", pin.evidence),
+        MenuItem::item_dialog("Mark a time", "mark-time", pin.evidence),
+    ]
+}
+
+fn list_downloads(page: PageContext, links: &ChartLinks, is_past: bool) -> Vec<MenuItem> {
+    let mut items = Vec::new();
+    if !links.svg.is_empty() {
+        let url = page.path(&links.svg) + if is_past { "&alone=true" } else { "" };
+        let (toasts, download) = (Toasts::current(), MenuItem::external("Download SVG", &url));
+        let copy = move || {
+            let copying = JsFuture::from(copy_png(&url));
+            spawn_local(async move {
+                if let Some(message) = copying.await.ok().and_then(|text| text.as_string()) {
+                    toasts.show(message);
+                }
+            });
+        };
+        items.extend([MenuItem::action("Copy as PNG", copy), download]);
+    }
+    if !links.csv.is_empty() {
+        items.push(MenuItem::external("Download CSV", page.path(&links.csv)));
+    }
+    items
+}

@@ -1,0 +1,53 @@
+//! Reloads data that the server derives from stored evidence.
+
+use crate::live::Live;
+use api::charts::chart_revision;
+use api::error::ApiError;
+use evidence::time::Micros;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+/// Reloads `data`, which shows sequence number `seq`, when the displayed evidence changes. At most
+/// one request runs at a time. Setting the returned signal forces a reload.
+pub(crate) fn keep_current<T, Loading>(
+    data: RwSignal<T>,
+    seq: u64,
+    load: impl Fn(Option<Micros>) -> Loading + 'static,
+) -> RwSignal<bool>
+where
+    T: Send + Sync + 'static,
+    Loading: Future<Output = Result<T, ApiError>> + 'static,
+{
+    let live = use_context::<Live>().unwrap_or_default();
+    let (is_stale, is_loading) = (detect_changes(live, seq), RwSignal::new(false));
+    Effect::new(move |_| {
+        if is_loading.get() || !is_stale.get() {
+            return;
+        }
+        is_stale.set(false);
+        is_loading.set(true);
+        let loading = untrack(|| load(live.past.at.get()));
+        spawn_local(async move {
+            // The header reports a lost connection, and the next change tries again.
+            if let Ok(fresh) = loading.await {
+                data.try_set(fresh);
+            }
+            is_loading.try_set(false);
+        });
+    });
+    is_stale
+}
+
+fn detect_changes(live: Live, seq: u64) -> RwSignal<bool> {
+    let is_stale = RwSignal::new(false);
+    Effect::new(move |previous: Option<Option<(u64, usize)>>| {
+        let previous = previous.flatten();
+        let Some(room) = live.shown(|room| room.cloned()) else { return previous };
+        let revision = (chart_revision(&room.state), room.state.questions.len());
+        if previous.map_or(room.state.seq != seq, |previous| previous != revision) {
+            is_stale.set(true);
+        }
+        Some(revision)
+    });
+    is_stale
+}

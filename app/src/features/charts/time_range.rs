@@ -1,0 +1,191 @@
+//! The time range picker. Each incident's last range is kept in the browser's storage, which
+//! `web/src/range.js` also writes when a chart is zoomed.
+
+use crate::glue::storage;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::MenuItem;
+use crate::ui::page::PageContext;
+use crate::ui::time::use_wall_clock;
+use evidence::time::{Micros, parse_timestamp};
+use ledger::event::IncidentState;
+use leptos::prelude::*;
+
+const RECENT: [(&str, &str); 5] = [
+    ("Last 15 minutes", "now-15m"),
+    ("Last hour", "now-1h"),
+    ("Last 6 hours", "now-6h"),
+    ("Last 24 hours", "now-24h"),
+    ("Last 7 days", "now-7d"),
+];
+const HOUR_SECS: i64 = 3_600;
+/// The least time shown before the onset, as a baseline.
+const MARGIN_SECS: i64 = 1_800;
+/// A longer incident opens at its onset, because its whole window would have too coarse a step.
+const MAX_DEFAULT_SECS: i64 = 12 * HOUR_SECS;
+
+/// The texts of the fields From and To.
+type Range = (String, String);
+
+/// Form fields for a time range. An empty range is replaced by the remembered or default one.
+#[component]
+pub(crate) fn TimeRangePicker(
+    from: RwSignal<String>,
+    to: RwSignal<String>,
+    #[prop(default = ("from", "to"))] names: (&'static str, &'static str),
+) -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    let apply = move |range: Range| {
+        from.set(range.0);
+        to.set(range.1);
+    };
+    let is_empty = move || from.read().is_empty() && to.read().is_empty();
+    let was_empty = untrack(is_empty);
+    if was_empty {
+        apply(default_range(page));
+    }
+    let restore = move || remembered_range(page).into_iter().for_each(apply);
+    Effect::new(move |_| {
+        if was_empty {
+            restore();
+        }
+        let listener = window_event_listener_untyped("inquest:range", move |_| restore());
+        on_cleanup(move || listener.remove());
+    });
+    let save = move || {
+        let range = format!("{}|{}", from.get_untracked(), to.get_untracked());
+        storage::write(&storage_key(page), &range);
+    };
+    let preset = move |(text, range): (&str, Range)| {
+        let choose = move || {
+            apply(range.clone());
+            save();
+        };
+        MenuItem::action(text, choose).render()
+    };
+    let now = use_wall_clock().get_untracked();
+    view! {
+        <details class="menu-anchor time-range" aria-label="Time range">
+            <summary class="button">
+                {icon(Icon::Clock)} <span class="sr-only">"Time range: "</span>
+                <span class="truncate">{move || describe(&from.read(), &to.read(), now)}</span>
+                {icon(Icon::Down)}
+            </summary>
+            <div class="menu">
+                {list_presets(page).into_iter().map(preset).collect_view()}
+                <div class="stack tight" on:input=move |_| save()>
+                    {time_field("From", names.0, from)} {time_field("To", names.1, to)}
+                    <span class="meta">"UTC, or relative such as now-3h"</span>
+                </div>
+            </div>
+        </details>
+    }
+}
+
+fn time_field(label: &'static str, name: &'static str, value: RwSignal<String>) -> AnyView {
+    view! {
+        <label class="field">
+            <b>{label}</b>
+            <input
+                class="input"
+                type="text"
+                name=name
+                autocomplete="off"
+                data-draft=""
+                value=value
+                prop:value=value
+                on:input=move |event| value.set(event_target_value(&event))
+            />
+        </label>
+    }
+    .into_any()
+}
+
+fn storage_key(page: PageContext) -> String {
+    format!("inquest:range:{}", page.slug())
+}
+
+fn remembered_range(page: PageContext) -> Option<Range> {
+    let stored = storage::read(&storage_key(page))?;
+    stored.split_once('|').map(|(from, to)| (from.to_owned(), to.to_owned()))
+}
+
+/// The incident with a baseline before it, or the last hour if the onset is unknown.
+pub(crate) fn default_range(page: PageContext) -> Range {
+    let last_hour = || ("now-1h".to_owned(), "now".to_owned());
+    IncidentSpan::of(page).map_or_else(last_hour, IncidentSpan::default_range)
+}
+
+fn list_presets(page: PageContext) -> Vec<(&'static str, Range)> {
+    let incident = IncidentSpan::of(page).into_iter().flat_map(|span| {
+        [("Whole incident", span.whole()), ("Around the onset", span.around_onset())]
+    });
+    incident.chain(RECENT.map(|(text, from)| (text, (from.to_owned(), "now".to_owned())))).collect()
+}
+
+#[derive(Clone, Copy)]
+struct IncidentSpan {
+    onset: Micros,
+    end: Micros,
+    now: Micros,
+}
+
+impl IncidentSpan {
+    fn of(page: PageContext) -> Option<Self> {
+        let (header, now) = (page.header.read_untracked(), use_wall_clock().get_untracked());
+        let end = if header.state == IncidentState::Resolved { header.state_since } else { now };
+        Some(Self { onset: header.onset.filter(|onset| *onset <= end)?, end, now })
+    }
+
+    fn default_range(self) -> Range {
+        let is_long = self.onset.plus_secs(MAX_DEFAULT_SECS) < self.end;
+        if is_long { self.around_onset() } else { self.whole() }
+    }
+
+    fn whole(self) -> Range {
+        let hours = (self.end.secs() - self.onset.secs()) / HOUR_SECS;
+        let margin = MARGIN_SECS.max(hours * HOUR_SECS / 10);
+        self.format(self.onset.plus_secs(-margin), self.end.plus_secs(margin))
+    }
+
+    fn around_onset(self) -> Range {
+        self.format(self.onset.plus_secs(-MARGIN_SECS), self.onset.plus_secs(HOUR_SECS))
+    }
+
+    fn format(self, start: Micros, end: Micros) -> Range {
+        let text = |at: Micros| Micros::from_secs(at.secs()).rfc3339().replacen('T', " ", 1);
+        (text(start), if end < self.now { text(end) } else { "now".to_owned() })
+    }
+}
+
+fn describe(from: &str, to: &str, now: Micros) -> String {
+    let to = if to.is_empty() { "now" } else { to };
+    if let Some((text, _)) = RECENT.iter().find(|(_, start)| (*start, "now") == (from, to)) {
+        return (*text).to_owned();
+    }
+    let [start, end] = [from, to].map(|text| match parse_timestamp(text, now) {
+        Ok(at) if !text.starts_with("now") && !text.starts_with('-') => at.short(),
+        _ => text.to_owned(),
+    });
+    match start.rsplit_once(' ').zip(end.rsplit_once(' ')) {
+        _ if from.is_empty() => end.clone(),
+        Some(((day, _), (end_day, time))) if day == end_day => format!("{start}–{time}"),
+        _ => format!("{start} – {end}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// 10 Sep 2026 13:00 UTC.
+    const ONSET: Micros = Micros(1_789_045_200_000_000);
+
+    #[test]
+    fn the_default_starts_before_the_onset_and_stays_near_it_for_an_old_incident() {
+        for (hours, expected) in [(2, "10 Sep 12:30 – now"), (500, "10 Sep 12:30–14:00")] {
+            let now = ONSET.plus_secs(hours * HOUR_SECS);
+            let (from, to) = IncidentSpan { onset: ONSET, end: now, now }.default_range();
+            assert_eq!(describe(&from, &to, now), expected);
+        }
+    }
+}
