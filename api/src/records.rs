@@ -123,6 +123,8 @@ pub struct IncidentSummary {
     pub chips: Chips,
 }
 
+pub const DEMO_SLUG: &str = "lock-convoy";
+
 /// A user that a demo visitor can switch to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DemoPerson {

@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod actions;
+pub(crate) mod admin;
 pub(crate) mod charts;
 pub(crate) mod evidence;
 pub(crate) mod files;
@@ -12,6 +13,7 @@ pub(crate) mod items;
 pub(crate) mod kafka;
 pub(crate) mod note;
 pub(crate) mod overview;
+pub(crate) mod people;
 pub(crate) mod post_mortem;
 pub(crate) mod query;
 pub(crate) mod questions;

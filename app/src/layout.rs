@@ -17,5 +17,6 @@ mod preview;
 pub(crate) mod shortcuts;
 mod sidebar;
 pub(crate) mod site;
+pub(crate) mod site_page;
 pub(crate) mod wall;
 pub(crate) mod watch;

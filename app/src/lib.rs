@@ -55,6 +55,10 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/") view={Lazy::<routes::Incidents>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/new") view={Lazy::<routes::NewIncident>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/search") view={Lazy::<routes::Search>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/account") view={Lazy::<routes::Account>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/admin/users") view={Lazy::<routes::Users>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/admin/sources") view={Lazy::<routes::Sources>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/people") view={Lazy::<routes::People>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/sign-in") view=SignInPage ssr=SsrMode::Async/>
                 <Route path=path!("/join/:secret") view={Lazy::<routes::Join>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/setup/:secret") view={Lazy::<routes::Setup>::new()} ssr=SsrMode::Async/>

@@ -3,8 +3,11 @@
 //! What is hard here: that code may not come. A page that the server rendered then stays as it is, whole and with forms that work. One
 //! that was to be made here says so, and leads to the server's.
 
+use crate::features::accounts::account::AccountPage;
 use crate::features::accounts::join::JoinPage;
 use crate::features::accounts::setup::SetupPage;
+use crate::features::admin::sources::SourcesPage;
+use crate::features::admin::users::UsersPage;
 use crate::features::hypotheses::page::HypothesesPage;
 use crate::features::incidents::create::NewIncidentPage;
 use crate::features::incidents::list::IncidentsPage;
@@ -12,6 +15,7 @@ use crate::features::incidents::search::SearchPage;
 use crate::features::items::page::ThingPageView;
 use crate::features::kafka::leadership::LeadershipPageView;
 use crate::features::kafka::request_path::QueueMapPageView;
+use crate::features::people::page::PeoplePage;
 use crate::features::post_mortem::brief::BriefPageView;
 use crate::features::post_mortem::page::PostMortemPageView;
 use crate::features::streams::page::StreamPageView;
@@ -70,6 +74,10 @@ late! {
     Search: SearchPage in doors, search_page, fetch_search;
     Join: JoinPage in doors, join_page, fetch_join;
     Setup: SetupPage in doors, setup_page, fetch_setup;
+    People: PeoplePage in doors, people_page, fetch_people;
+    Account: AccountPage in doors, account_page, fetch_account;
+    Users: UsersPage in doors, users_page, fetch_users;
+    Sources: SourcesPage in doors, sources_page, fetch_sources;
 }
 
 /// The router takes clicks before it has a page, and shows the next one only after the first: until then links are the browser's.

@@ -113,7 +113,7 @@ pub enum DemoError {
 }
 
 pub fn slug() -> Slug {
-    Slug("lock-convoy".to_owned())
+    Slug::from(api::records::DEMO_SLUG)
 }
 
 /// The ledger ID is fixed so that the hash chain is the same on every machine.

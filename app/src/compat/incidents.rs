@@ -2,9 +2,20 @@
 
 pub mod pages {
     pub mod incidents {
-        pub use crate::features::incidents::list::{
-            IncidentsPage, IncidentsPageProps, PlainTop, PlainTopProps,
-        };
+        pub use crate::features::incidents::list::{IncidentsPage, IncidentsPageProps};
+        use crate::layout::account_menu::AccountMenu;
+        use api::records::Incidents;
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn PlainTop(list: StoredValue<Incidents>, here: &'static str) -> impl IntoView {
+            let Incidents { me, demo, .. } = list.get_value();
+            let pages = [("/", "Incidents"), ("/new", "New incident"), ("/search", "Search")];
+            let links = pages.map(|(href, name)| {
+                view! { <a href=href aria-current=(href == here).then_some("page")>{name}</a> }
+            });
+            view! { <header class="topbar">{links.collect_view()} <AccountMenu me demo/></header> }
+        }
     }
     pub mod new_incident {
         pub use crate::features::incidents::create::{NewIncidentPage, NewIncidentPageProps};
@@ -16,6 +27,15 @@ pub mod pages {
 
 pub mod panels {
     pub mod first_query {
-        pub use crate::features::incidents::first_query::{FirstQuery, FirstQueryProps, keep};
+        use crate::features::incidents::first_query::AlertQuery;
+        pub use crate::features::incidents::first_query::save_alert_query as keep;
+        use crate::ui::page::PageContext;
+        use ledger::view::room::WarRoom;
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn FirstQuery(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+            view! { <Show when=move || !room.read().streams.is_empty()><AlertQuery page/></Show> }
+        }
     }
 }

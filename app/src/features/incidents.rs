@@ -1,5 +1,6 @@
 //! Listing, opening and searching incidents.
 
+mod alert;
 pub(crate) mod create;
 pub(crate) mod first_query;
 pub(crate) mod list;

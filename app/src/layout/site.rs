@@ -57,7 +57,10 @@ pub(crate) fn SiteFrame(
 pub(crate) fn PlainFrame(#[prop(into)] title: String, children: Children) -> impl IntoView {
     view! {
         <PageTitle text=move || format!("{title} · Inquest")/>
-        <main id="main" class="page plain-page stack" tabindex="-1">{children()}</main>
+        <main id="main" class="page plain-page stack" tabindex="-1">
+            <p class="figure">"Inquest"</p>
+            {children()}
+        </main>
     }
 }
 

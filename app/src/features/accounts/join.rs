@@ -1,54 +1,73 @@
-//! The page behind a join link. A guest enters a name; an account continues as itself.
+//! The page behind an invite link. A guest enters a name; an account continues as itself.
 
-use crate::api::account::{Join, account_name};
-use crate::features::accounts::sign_in::DoorTop;
+use super::sign_in::{name_field, session_form};
+use crate::api::account::{Join, account_name, preview_invitation};
+use crate::format::role_word;
+use crate::layout::site::PlainFrame;
 use crate::ui::error::FormError;
-use crate::ui::form::form_error;
-use crate::ui::submission::Sending;
+use crate::ui::field::hidden;
+use crate::ui::submission::Submission;
+use api::error::ApiError;
+use api::records::InvitationPreview;
 use leptos::prelude::*;
-use leptos_meta::Title;
 use leptos_router::hooks::use_params_map;
 
-/// The page.
 #[component]
 pub fn JoinPage() -> impl IntoView {
     let params = use_params_map();
-    let join = Sending::to::<Join>();
-    let error = form_error(join);
-    let secret =
-        move || params.with(|params| params.get_str("secret").unwrap_or_default().to_owned());
-    let account = Resource::new_serde_wb(|| (), |()| account_name());
-    let fields = move || {
+    let secret = move || params.read().get("secret").unwrap_or_default();
+    let invitation = Resource::new_serde_wb(secret, |secret| async move {
+        Ok::<_, ApiError>((preview_invitation(secret).await?, account_name().await?))
+    });
+    let content = move || {
+        let secret = secret();
         Suspend::new(async move {
-            account.await.ok().flatten().map_or_else(guest_fields, account_button)
+            match invitation.await {
+                Ok((invitation, account)) => join_form(&secret, invitation, account),
+                Err(error) => unusable_link(error),
+            }
         })
     };
     view! {
-        <Title text="Join, Inquest"/>
-        <DoorTop/>
-        <main id="main" class="page" tabindex="-1">
-            <h1>"You were invited to an incident"</h1>
-            <div class="door">
-                <form method="post" action=join.url on:submit=move |event| join.submit(&event)>
-                    <input type="hidden" name="secret" value=secret/>
-                    <Transition>{fields}</Transition>
-                </form>
-                <FormError error/>
-            </div>
-        </main>
+        <PlainFrame title="Join">
+            <section class="card card-body stack welcome">
+                <Transition>{content}</Transition>
+            </section>
+        </PlainFrame>
     }
 }
 
-fn account_button(name: String) -> AnyView {
-    view! { <div class="tools"><button type="submit" class="primary" autofocus>"Continue as " {name}</button></div> }.into_any()
+fn join_form(secret: &str, invitation: InvitationPreview, account: Option<String>) -> AnyView {
+    let access = format!("Guests get {} access. ", role_word(invitation.role));
+    let sign_in = format!("/sign-in?next=/join/{secret}");
+    let controls = match account {
+        Some(name) => {
+            view! { <button class="button primary" autofocus>"Continue as " {name}</button> }
+                .into_any()
+        }
+        None => view! {
+            {name_field("Your name", true)}
+            <button class="button primary">"Join as a guest"</button>
+            <p class="meta">{access} <a class="link" href=sign_in>"Sign in instead"</a></p>
+        }
+        .into_any(),
+    };
+    let fields = (hidden("secret", secret), controls).into_any();
+    view! {
+        <div>
+            <p class="meta">{invitation.invited_by} " invited you to"</p>
+            <h1>{invitation.title}</h1>
+        </div>
+        {session_form(Submission::to::<Join>(), fields)}
+    }
+    .into_any()
 }
 
-fn guest_fields() -> AnyView {
+fn unusable_link(error: ApiError) -> AnyView {
     view! {
-        <label for="name">"Your name"</label>
-        <input type="text" id="name" name="name" required maxlength="80" autocomplete="name" autofocus/>
-        <p class="meta">"The others see this name, marked \"by link\"."</p>
-        <div class="tools"><button type="submit" class="primary">"Join as a guest"</button></div>
+        <h1>"This invite link does not work"</h1>
+        <FormError error=Some(error)/>
+        <a class="button" href="/sign-in">"Sign in"</a>
     }
     .into_any()
 }

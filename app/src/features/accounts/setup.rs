@@ -1,35 +1,44 @@
 //! The form behind the one-time link that creates the first administrator.
 
+use super::sign_in::{name_field, session_form};
 use crate::api::account::CreateAdmin;
-use crate::features::accounts::sign_in::DoorTop;
-use crate::ui::error::FormError;
-use crate::ui::form::form_error;
-use crate::ui::submission::Sending;
+use crate::layout::site::PlainFrame;
+use crate::ui::field::hidden;
+use crate::ui::submission::Submission;
 use leptos::prelude::*;
-use leptos_meta::Title;
 use leptos_router::hooks::use_params_map;
 
 #[component]
 pub(crate) fn SetupPage() -> impl IntoView {
-    let params = use_params_map();
-    let create = Sending::to::<CreateAdmin>();
-    let error = form_error(create);
+    let secret = use_params_map().read_untracked().get("secret").unwrap_or_default();
+    let fields = view! {
+        {hidden("secret", secret)} {name_field("Name", true)} {new_password_field("Password")}
+        <button class="button primary">"Create account"</button>
+    };
     view! {
-        <Title text="Set up, Inquest"/>
-        <DoorTop/>
-        <main id="main" class="page" tabindex="-1">
-            <h1>"Create the administrator account"</h1>
-            <div class="door">
-                <form method="post" action=create.url on:submit=move |event| create.submit(&event)>
-                    <input type="hidden" name="secret" value=move || params.read().get("secret")/>
-                    <label for="name">"Name"</label>
-                    <input type="text" id="name" name="name" required autocomplete="username" autofocus/>
-                    <label for="password">"Password (at least 10 characters)"</label>
-                    <input type="password" id="password" name="password" required minlength="10" autocomplete="new-password"/>
-                    <div class="tools"><button type="submit" class="primary">"Create account"</button></div>
-                </form>
-                <FormError error/>
-            </div>
-        </main>
+        <PlainFrame title="Set up">
+            <section class="card card-body stack welcome">
+                <h1>"Create the administrator account"</h1>
+                {session_form(Submission::to::<CreateAdmin>(), fields.into_any())}
+            </section>
+        </PlainFrame>
     }
+}
+
+pub(crate) fn new_password_field(label: &'static str) -> AnyView {
+    view! {
+        <label class="field">
+            <b>{label}</b>
+            <input
+                class="input"
+                type="password"
+                name="password"
+                minlength="10"
+                autocomplete="new-password"
+                required
+            />
+            <span class="meta">"At least 10 characters."</span>
+        </label>
+    }
+    .into_any()
 }

@@ -1,68 +1,55 @@
-//! The query of the alert an incident was opened from. It waits on the device of whoever pasted the alert until it is opened.
+//! Offers the query of the alert that an incident was created from. It is stored in the browser.
 
 use crate::api::codec::from_json;
 use crate::features::query::fields::Fields;
 use crate::glue::storage;
-use crate::layout::frame::PageContext;
+use crate::live::Live;
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, notice};
 use evidence::query::Query;
-use ledger::view::room::WarRoom;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-const KEY: &str = "inquest:first-query";
+const STORAGE_KEY: &str = "inquest:first-query";
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Kept {
+#[derive(Clone, Serialize, Deserialize)]
+struct SavedQuery {
+    /// Identifies the incident, which has no slug yet.
     title: String,
     source: String,
     query: Query,
 }
 
-/// Keeps the first query of the incident that is about to be opened under a title.
-pub fn keep(title: &str, source: &str, query: &Query) {
-    let kept = Kept { title: title.to_owned(), source: source.to_owned(), query: query.clone() };
-    if let Ok(text) = serde_json::to_string(&kept) {
-        storage::write(KEY, &text);
+pub fn save_alert_query(title: &str, source: &str, query: &Query) {
+    let saved = SavedQuery { title: title.into(), source: source.into(), query: query.clone() };
+    if let Ok(text) = serde_json::to_string(&saved) {
+        storage::write(STORAGE_KEY, &text);
     }
 }
 
-/// Offers the kept query in the stream it belongs to.
 #[component]
-pub fn FirstQuery(
-    /// The page.
-    page: PageContext,
-    /// The war room.
-    room: Memo<WarRoom>,
-) -> impl IntoView {
-    let kept = RwSignal::new(None::<Kept>);
+pub(crate) fn AlertQuery(page: PageContext) -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let saved = RwSignal::new(None::<SavedQuery>);
     Effect::new(move |_| {
-        let found = storage::read(KEY).and_then(|text| from_json::<Kept>(&text).ok());
-        kept.set(
-            found.filter(|kept| page.header.with_untracked(|header| header.title == kept.title)),
-        );
+        let found = storage::read(STORAGE_KEY).and_then(|text| from_json::<SavedQuery>(&text).ok());
+        saved.set(found.filter(|found| found.title == page.header.read_untracked().title));
     });
-    let forget = move |_| {
-        storage::remove(KEY);
-        kept.set(None);
+    let dismiss = move |_| {
+        storage::remove(STORAGE_KEY);
+        saved.set(None);
     };
     move || {
-        let Kept { source, query, .. } = kept.get()?;
-        let key = room.with(|room| {
-            let asks = room.streams.iter().find(|stream| stream.source.as_ref() == Some(&source));
-            asks.map(|stream| stream.key.clone())
-        })?;
-        let address = format!("/i/{}/s/{key}{}", page.slug(), Fields::of(&query).address(None));
-        Some(view! {
-            <p class="net on">
-                <span>
-                    "The alert's query is ready: " <a href=address on:click=forget>
-                        "open it in " {source}
-                    </a>
-                </span>
-                <button type="button" class="bare" on:click=forget>
-                    "Dismiss"
-                </button>
-            </p>
-        })
+        let SavedQuery { source, query, .. } = saved.get()?;
+        let incident = live.room.get()?;
+        let mut streams = incident.state.streams.iter();
+        let stream = streams.find(|stream| stream.source.as_ref() == Some(&source))?;
+        let href = page.path(&format!("s/{}{}", stream.key, Fields::of(&query).address(None)));
+        let content = view! {
+            "The alert's query is ready. "
+            <a class="link" href=href on:click=dismiss>"Open it in " {stream.name.clone()}</a>
+            " · " <button class="link" on:click=dismiss>"Dismiss"</button>
+        };
+        Some(notice(Tone::Info, content))
     }
 }

@@ -1,7 +1,7 @@
 //! The war room: impact and where we stand first, then streams, the running note and the board.
 
 use crate::api::read;
-use crate::features::incidents::first_query::FirstQuery;
+use crate::features::incidents::first_query::AlertQuery;
 use crate::features::overview::board::Board;
 use crate::features::overview::status::Stand;
 use crate::features::overview::streams::Streams;
@@ -34,7 +34,7 @@ fn room(page: PageContext, view: WarRoom) -> impl IntoView {
         move || room.with(|room| room.streams.iter().map(|card| card.open.len()).sum::<usize>());
     let found = move || room.with(|room| room.findings.len());
     view! {
-        <FirstQuery page room/>
+        <AlertQuery page/>
         <main id="main" tabindex="-1">
             <div class="standing">
                 <Stand page room/>

@@ -1,0 +1,132 @@
+//! The signed-in user's password and personal tokens.
+
+use super::setup::new_password_field;
+use crate::api::account::ChangePassword;
+use crate::api::people::{CreatePersonalToken, list_personal_tokens};
+use crate::features::people::secret::reveal_once;
+use crate::features::people::tokens::{limit_fields, revoke_form};
+use crate::layout::site_page::{in_site_frame, load_site_page};
+use crate::ui::dialog::{DialogForm, Modal};
+use crate::ui::field::{CopyField, TextField};
+use crate::ui::form::CommandForm;
+use crate::ui::reload::reloading;
+use crate::ui::submission::Submission;
+use api::records::{Incidents, IssuedToken, TokenInfo};
+use leptos::prelude::*;
+
+#[derive(Clone)]
+enum TokenDialog {
+    Create,
+    Revoke(TokenInfo),
+}
+
+#[component]
+pub(crate) fn AccountPage() -> impl IntoView {
+    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_personal_tokens()));
+    in_site_frame("Account", page, render)
+}
+
+fn render(site: Incidents, tokens: Vec<TokenInfo>) -> AnyView {
+    view! {
+        <div class="stack form-page">
+            <header class="page-header">
+                <h1>"Account"</h1> <span class="meta">{site.me.name.name}</span>
+            </header>
+            {password_card()}
+            {token_card(tokens)}
+        </div>
+    }
+    .into_any()
+}
+
+fn password_card() -> AnyView {
+    view! {
+        <section class="card" id="password">
+            <header class="card-header"><h2>"Password"</h2></header>
+            <CommandForm action={Submission::to::<ChangePassword>()} name="password" class="card-body">
+                <div class="stack">
+                    <TextField
+                        name="current"
+                        label="Current password"
+                        kind="password"
+                        autocomplete="current-password"
+                        required=true
+                    />
+                    {new_password_field("New password")}
+                    <TextField
+                        name="confirmation"
+                        label="Repeat the new password"
+                        kind="password"
+                        autocomplete="new-password"
+                        required=true
+                    />
+                    <div class="cluster">
+                        <button class="button primary">"Change password"</button>
+                        <span class="meta">"Signs you out on other devices."</span>
+                    </div>
+                </div>
+            </CommandForm>
+        </section>
+    }
+    .into_any()
+}
+
+fn token_card(initial: Vec<TokenInfo>) -> AnyView {
+    let dialog = RwSignal::new(None::<TokenDialog>);
+    let tokens = reloading(initial, move || {
+        dialog.track();
+        list_personal_tokens()
+    });
+    let modal = move || {
+        let (title, content) = match dialog.get()? {
+            TokenDialog::Create => ("Create a personal token", create_form()),
+            TokenDialog::Revoke(token) => ("Revoke token", revoke_form(&token.id, &token.name)),
+        };
+        Some(view! { <Modal title on_close=move || dialog.set(None)>{content}</Modal> })
+    };
+    let create = move |_| dialog.set(Some(TokenDialog::Create));
+    let row = move |token| token_row(token, dialog);
+    view! {
+        <section class="card" id="tokens" aria-label="Personal tokens">
+            <header class="card-header">
+                <h2>"Personal tokens"</h2>
+                <button class="link push needs-script" on:click=create>"New token"</button>
+            </header>
+            <p class="card-body meta">
+                "A script with a personal token acts as you. "
+                <a class="link" href="/api/v1/docs" rel="external">"API reference"</a>
+            </p>
+            <ul><For each=move || tokens.get() key=|token| token.id.clone() children=row/></ul>
+        </section>
+        {modal}
+    }
+    .into_any()
+}
+
+fn token_row(token: TokenInfo, dialog: RwSignal<Option<TokenDialog>>) -> AnyView {
+    let TokenInfo { name, expires, queries_used, query_budget, .. } = token.clone();
+    let limits =
+        format!("Expires {} · {queries_used} of {query_budget} queries used", expires.day());
+    let label = format!("Revoke {name}");
+    let revoke = move |_| dialog.set(Some(TokenDialog::Revoke(token.clone())));
+    view! {
+        <li class="row">
+            <div class="grow"><p>{name}</p> <p class="meta">{limits}</p></div>
+            <button class="button needs-script" aria-label=label on:click=revoke>"Revoke"</button>
+        </li>
+    }
+    .into_any()
+}
+
+fn create_form() -> AnyView {
+    let action = Submission::to::<CreatePersonalToken>();
+    let form = view! {
+        <DialogForm action name="create-token" submit="Create token">
+            <TextField name="name" label="Name" placeholder="Alertmanager" required=true/>
+            {limit_fields(&[("720", "30 days"), ("2160", "90 days"), ("8760", "1 year")])}
+        </DialogForm>
+    };
+    reveal_once(action, form.into_any(), |token: IssuedToken| {
+        view! { <CopyField text=token.secret what="token"/> }.into_any()
+    })
+}

@@ -1,0 +1,4 @@
+//! Pages for administrators.
+
+pub(crate) mod sources;
+pub(crate) mod users;

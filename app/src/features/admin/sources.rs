@@ -1,0 +1,105 @@
+//! The health and limits of the configured sources.
+
+use crate::api::admin::{CheckSources, list_source_statuses};
+use crate::format::{capitalize, count, millis, span};
+use crate::layout::site_page::{in_site_frame, load_site_page};
+use crate::ui::form::CommandForm;
+use crate::ui::icon::Icon;
+use crate::ui::reload::reloading;
+use crate::ui::status::{Tone, badge, empty_state, notice};
+use crate::ui::submission::Submission;
+use api::records::{Health, Incidents, SourceCard, SourceStatus};
+use leptos::prelude::*;
+
+/// The `Date` header that reveals a source's clock has a resolution of one second.
+const MIN_REPORTED_SKEW_MS: i64 = 2000;
+
+#[component]
+pub(crate) fn SourcesPage() -> impl IntoView {
+    let page = Resource::new_serde_wb(|| (), |()| load_site_page(list_source_statuses()));
+    in_site_frame("Sources", page, render)
+}
+
+fn render(_: Incidents, initial: Vec<SourceStatus>) -> AnyView {
+    let empty = initial.is_empty().then(|| {
+        let text = "Add Prometheus or Elasticsearch to the configuration file and restart.";
+        view! { <div class="card">{empty_state(Icon::Bars, "No sources", text, None)}</div> }
+    });
+    let check = Submission::to::<CheckSources>();
+    let sources = reloading(initial, move || {
+        check.version.track();
+        list_source_statuses()
+    });
+    view! {
+        <header class="page-header">
+            <h1>"Sources"</h1>
+            <span class="meta">"Defined in the configuration file"</span>
+            <CommandForm action=check name="check-sources" class="push">
+                <button class="button">"Check now"</button>
+            </CommandForm>
+        </header>
+        {empty}
+        {move || sources.read().iter().map(source_card).collect_view()}
+    }
+    .into_any()
+}
+
+fn source_card(source: &SourceStatus) -> AnyView {
+    let card = &source.card;
+    view! {
+        <section class="card source-status" aria-label=card.name.clone()>
+            <header class="card-header"><h2>{card.name.clone()}</h2> {health_badge(card)}</header>
+            <div class="card-body stack">
+                {failure_notice(&card.health)}
+                {properties(&list_facts(source))}
+                <details class="disclosure">
+                    <summary>"Query limits"</summary> {properties(&card.policy)}
+                </details>
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+fn health_badge(card: &SourceCard) -> AnyView {
+    match card.health {
+        _ if card.recording => badge(Tone::Neutral, Icon::Play, "Recorded demo data"),
+        Health::Unknown => badge(Tone::Unknown, Icon::Ask, "Not checked"),
+        Health::Answers { .. } => badge(Tone::Success, Icon::Ok, "Healthy"),
+        Health::Fails { .. } => badge(Tone::Danger, Icon::Stop, "Failing"),
+    }
+}
+
+fn failure_notice(health: &Health) -> Option<AnyView> {
+    let Health::Fails { reason, .. } = health else { return None };
+    let content = view! { <b>{capitalize(&reason.what)} ". "</b> {reason.todo.clone()} };
+    Some(notice(Tone::Danger, content))
+}
+
+fn list_facts(source: &SourceStatus) -> Vec<(&'static str, String)> {
+    let version = source.card.build.clone().unwrap_or_default();
+    let mut facts = vec![("URL", source.url.clone()), ("Version", version)];
+    match &source.card.health {
+        Health::Unknown => {}
+        Health::Answers { millis: latency, at, skew_millis } => {
+            facts.push(("Last check", format!("{} UTC, in {}", at.day_time(), millis(*latency))));
+            if let Some(skew) = skew_millis.filter(|skew| skew.abs() >= MIN_REPORTED_SKEW_MS) {
+                let direction = if skew > 0 { "ahead" } else { "behind" };
+                facts.push(("Clock", format!("{} {direction}", span(skew.abs() * 1000))));
+            }
+        }
+        Health::Fails { reason, since } => {
+            facts.push(("Failing since", format!("{} UTC", since.day_time())));
+            facts.push(("Error", reason.detail.clone()));
+        }
+    }
+    facts.push(("Queue", capitalize(&count(source.pending_queries, "query", "queries"))));
+    facts
+}
+
+fn properties(pairs: &[(impl AsRef<str>, String)]) -> AnyView {
+    let rows = pairs.iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| {
+        view! { <dt>{capitalize(name.as_ref())}</dt> <dd>{value.clone()}</dd> }
+    });
+    view! { <dl class="properties">{rows.collect_view()}</dl> }.into_any()
+}

@@ -1,0 +1,9 @@
+//! An incident's members: roles, handover, invitations and agents.
+
+pub(crate) mod dialogs;
+mod handover;
+pub(crate) mod invitations;
+pub(crate) mod page;
+mod roster;
+pub(crate) mod secret;
+pub(crate) mod tokens;

@@ -1,0 +1,116 @@
+//! The dialogs that change an incident's members.
+
+use super::{handover, invitations, tokens};
+use crate::api::people::{RemoveMember, SetRole};
+use crate::api::write::OwnStream;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
+use crate::ui::field::{RadioGroup, SelectField, hidden, options};
+use crate::ui::icon::Icon;
+use crate::ui::status::empty_state;
+use crate::ui::submission::Submission;
+use ledger::event::Role;
+use ledger::id::ActorId;
+use ledger::state::Stream;
+use leptos::prelude::*;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    match request.name {
+        "hand-over" => handover::hand_over(request),
+        "end-solo" => Some(handover::end_solo(request)),
+        "invite" => Some(invitations::invite()),
+        "connect-agent" => Some(tokens::connect_agent(request)),
+        "revoke-token" => {
+            let name = name_of(request, &request.param("member")?.into());
+            Some(Dialog::new("Revoke token", tokens::revoke_form(request.param("token")?, &name)))
+        }
+        "assign-member" => assign_stream(request),
+        "change-role" => change_role(request),
+        "remove-member" => remove_member(request),
+        _ => None,
+    }
+}
+
+/// Marks guests, because they choose their own names.
+pub(super) fn name_of(request: &DialogRequest<'_>, id: &ActorId) -> String {
+    match request.names.0.get(id) {
+        Some(known) if known.by_link => format!("{} (guest)", known.name),
+        Some(known) => known.name.clone(),
+        None => id.0.clone(),
+    }
+}
+
+/// Names the owner who would lose the stream.
+pub(super) fn describe_stream(request: &DialogRequest<'_>, stream: &Stream) -> String {
+    match &stream.owner {
+        Some(owner) => format!("{} (replaces {})", stream.name, name_of(request, owner)),
+        None => stream.name.clone(),
+    }
+}
+
+pub(super) fn role_field(selected: Role) -> AnyView {
+    let options = options(&[
+        ("investigator", "Investigator: owns streams and runs queries"),
+        ("responder", "Responder: records actions and notes"),
+        ("reader", "Reader: view only"),
+    ]);
+    let value = match selected {
+        Role::Coordinator | Role::Investigator => "investigator",
+        Role::Responder => "responder",
+        Role::Reader => "reader",
+    };
+    view! { <RadioGroup name="role" label="Role" options value/> }.into_any()
+}
+
+fn assign_stream(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let id = ActorId::from(request.param("member")?);
+    let can_query = request.state.members.get(&id)?.role == Role::Investigator;
+    let title = format!("Assign a stream to {}", name_of(request, &id));
+    let mut streams: Vec<_> = request.state.streams.iter().collect();
+    streams.retain(|one| one.owner.as_ref() != Some(&id) && (can_query || one.source.is_none()));
+    streams.sort_by_key(|stream| stream.owner.is_some());
+    if streams.is_empty() {
+        let add = dialog_button("Add stream", "button", "add-stream", &[]);
+        let text = "No other stream fits this member's role.";
+        return Some(Dialog::new(title, empty_state(Icon::Path, "No streams", text, Some(add))));
+    }
+    let options: Vec<_> =
+        streams.iter().map(|one| (one.key.0.clone(), describe_stream(request, one))).collect();
+    let form = view! {
+        <DialogForm action={Submission::to::<OwnStream>()} name="assign-member" submit="Assign">
+            {hidden("owner", id)}
+            <SelectField name="stream" label="Stream" options/>
+        </DialogForm>
+    };
+    Some(Dialog::new(title, form))
+}
+
+fn change_role(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let id = ActorId::from(request.param("member")?);
+    let role = request.state.members.get(&id)?.role;
+    let title = format!("Change the role of {}", name_of(request, &id));
+    let form = view! {
+        <DialogForm action={Submission::to::<SetRole>()} name="change-role" submit="Change role">
+            {hidden("member", id)}
+            {role_field(role)}
+        </DialogForm>
+    };
+    Some(Dialog::new(title, form))
+}
+
+fn remove_member(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let id = ActorId::from(request.param("member")?);
+    let effect = if request.state.members.get(&id)?.by_link {
+        "They lose access at once."
+    } else {
+        "They can still read the incident. Agents that they connected are disconnected."
+    };
+    let title = format!("Remove {}", name_of(request, &id));
+    let action = Submission::to::<RemoveMember>();
+    let form = view! {
+        <DialogForm action name="remove-member" submit="Remove" danger=true>
+            {hidden("member", id)}
+            <p>{effect} " Their streams become unassigned. Everything they recorded stays."</p>
+        </DialogForm>
+    };
+    Some(Dialog::new(title, form))
+}

@@ -1,0 +1,113 @@
+//! The People page.
+
+use super::dialogs::role_field;
+use super::invitations::invitation_list;
+use super::roster::roster_table;
+use crate::api::account::RevokeJoinLink;
+use crate::api::people::{SetRole, read_people};
+use crate::format::count;
+use crate::layout::frame::{Tab, in_frame};
+use crate::live::Live;
+use crate::ui::asof::fetched_time;
+use crate::ui::dialog::{DialogForm, Modal, Overlays, dialog_button};
+use crate::ui::field::SelectField;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::{MenuItem, button_menu};
+use crate::ui::page::{PageContext, use_slug};
+use crate::ui::reload::reloading;
+use crate::ui::status::{Tone, notice};
+use crate::ui::submission::Submission;
+use api::records::{Colleague, Roster};
+use ledger::event::Role;
+use leptos::prelude::*;
+use leptos_router::hooks::use_query_map;
+
+#[component]
+pub(crate) fn PeoplePage() -> impl IntoView {
+    let (slug, query) = (use_slug(), use_query_map());
+    let page = Resource::new_serde_wb(
+        move || slug.get(),
+        move |slug| read_people(slug, fetched_time(query)),
+    );
+    in_frame(page, || Tab::Other("People".to_owned()), render)
+}
+
+fn render(page: PageContext, initial: Roster) -> AnyView {
+    let revoke = Submission::to::<RevokeJoinLink>();
+    let roster = follow_roster(page, initial, revoke);
+    let can_manage = Memo::new(move |_| roster.read().can_manage);
+    let links = Memo::new(move |_| roster.read().links.clone());
+    let is_adding = RwSignal::new(false);
+    view! {
+        <main id="main" class="page stack" tabindex="-1">
+            <header class="page-header">
+                <h1>"People"</h1>
+                <span class="meta">{move || count_members(&roster.read())}</span>
+                <div class="cluster push">
+                    {move || can_manage.get().then(|| page_actions(page, roster, is_adding))}
+                </div>
+            </header>
+            <Show when=move || page.header.read().solo>{solo_notice(can_manage)}</Show>
+            <section class="card">{roster_table(page, roster)}</section>
+            <Show when=move || can_manage.get()>{invitation_list(page, links, revoke)}</Show>
+            <Show when=move || is_adding.get()>
+                <Modal title="Add a person" on_close=move || is_adding.set(false)>
+                    {add_member_form(roster.get_untracked().candidates)}
+                </Modal>
+            </Show>
+        </main>
+    }
+    .into_any()
+}
+
+/// Reloads after each event, and after the dialogs and revocations that write none.
+fn follow_roster(page: PageContext, initial: Roster, revoke: Submission<()>) -> Memo<Roster> {
+    let (overlays, past) = (Overlays::current(), use_context::<Live>().unwrap_or_default().past);
+    let position = Memo::new(move |_| (page.header.read().seq, past.at.get()));
+    reloading(initial, move || {
+        overlays.dialog.track();
+        revoke.version.track();
+        let response = read_people(page.slug(), position.get().1);
+        async move { Ok(response.await?.view) }
+    })
+}
+
+fn count_members(roster: &Roster) -> String {
+    let agents = roster.members.iter().filter(|member| member.kind.is_agent()).count();
+    let people = count(roster.members.len() - agents, "person", "people");
+    format!("{people} · {}", count(agents, "agent", "agents"))
+}
+
+fn page_actions(page: PageContext, roster: Memo<Roster>, is_adding: RwSignal<bool>) -> AnyView {
+    let mut items = Vec::new();
+    if !roster.read().candidates.is_empty() {
+        items.push(MenuItem::action("Add a person", move || is_adding.set(true)));
+    }
+    items.push(MenuItem::dialog("Invite a guest", "invite", &[]));
+    items.push(MenuItem::dialog("Connect an agent", "connect-agent", &[]));
+    let coordinates = page.header.read().me.coordinates;
+    let handover = if coordinates { "Hand over coordination" } else { "Change coordinator" };
+    let face = view! { {icon(Icon::Plus)} "Add person or agent" }.into_any();
+    view! {
+        {dialog_button(handover, "button", "hand-over", &[])}
+        {button_menu("Add person or agent", "button primary", face, items)}
+    }
+    .into_any()
+}
+
+fn solo_notice(can_manage: Memo<bool>) -> AnyView {
+    let end =
+        move || can_manage.get().then(|| dialog_button("End solo mode", "link", "end-solo", &[]));
+    notice(Tone::Info, view! { "Solo mode: the coordinator also runs queries. " {end} })
+}
+
+fn add_member_form(candidates: Vec<Colleague>) -> AnyView {
+    let options: Vec<_> = candidates.into_iter().map(|one| (one.id.0, one.name)).collect();
+    view! {
+        <DialogForm action={Submission::to::<SetRole>()} name="add-member" submit="Add person">
+            <SelectField name="member" label="Person" options/>
+            {role_field(Role::Investigator)}
+        </DialogForm>
+    }
+    .into_any()
+}

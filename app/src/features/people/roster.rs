@@ -1,0 +1,100 @@
+//! The table of members.
+
+use super::tokens::describe_limits;
+use crate::format::{capitalize, role_word};
+use crate::ui::icon::Icon;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, badge, status};
+use crate::ui::table::action_table;
+use crate::ui::time::Age;
+use api::records::{AgentRole, MemberKind, Roster, RosterMember, TokenInfo, TokenScope};
+use ledger::event::Role;
+use ledger::id::ActorId;
+use leptos::prelude::*;
+
+pub(super) fn roster_table(page: PageContext, roster: Memo<Roster>) -> AnyView {
+    let ids = move || roster.read().members.iter().map(|one| one.id.clone()).collect::<Vec<_>>();
+    let row = move |id: ActorId| {
+        let member = Memo::new(move |_| {
+            let roster = roster.read();
+            Some((roster.members.iter().find(|one| one.id == id)?.clone(), roster.can_manage))
+        });
+        move || member.get().map(|(member, can_manage)| member_row(page, &member, can_manage))
+    };
+    let rows = view! { <For each=ids key=ActorId::clone children=row/> };
+    action_table("Members", &["Name", "Type", "Role", "Stream", "Last active"], rows.into_any())
+}
+
+fn member_row(page: PageContext, member: &RosterMember, can_manage: bool) -> AnyView {
+    let name = format!("{}{}", member.name, if member.id == page.me() { " (you)" } else { "" });
+    let limits =
+        token_of(member).map(|token| view! { <p class="meta">{describe_limits(token)}</p> });
+    let streams = member.streams.iter().enumerate().map(|(index, (key, name))| {
+        let href = page.path(&format!("s/{key}"));
+        view! { {(index > 0).then_some(", ")} <a href=href>{name.clone()}</a> }
+    });
+    let last_active = member.last_active.map(|at| view! { <Age at/> " ago" });
+    let actions = list_actions(page, member, can_manage);
+    view! {
+        <tr>
+            <td><b>{name}</b> {limits}</td>
+            <td>{kind_label(&member.kind)}</td>
+            <td>{role_label(member)}</td>
+            <td>{streams.collect_view()} {member.streams.is_empty().then_some("–")}</td>
+            <td>{last_active} {member.last_active.is_none().then_some("–")}</td>
+            <td class="number">{menu(&format!("Actions for {}", member.name), actions)}</td>
+        </tr>
+    }
+    .into_any()
+}
+
+fn token_of(member: &RosterMember) -> Option<&TokenInfo> {
+    if let MemberKind::Agent(token) = &member.kind { token.as_ref() } else { None }
+}
+
+fn kind_label(kind: &MemberKind) -> AnyView {
+    match kind {
+        MemberKind::Person => status(Tone::Neutral, Icon::Person, "Person"),
+        MemberKind::Guest => status(Tone::Neutral, Icon::Person, "Guest"),
+        MemberKind::AgentAccount | MemberKind::Agent(_) => {
+            status(Tone::Neutral, Icon::Agent, "Agent")
+        }
+    }
+}
+
+fn role_label(member: &RosterMember) -> AnyView {
+    let scope = token_of(member).map(|token| &token.scope);
+    if member.kind == MemberKind::Agent(None) {
+        status(Tone::Warning, Icon::Lock, "Disconnected")
+    } else if matches!(scope, Some(TokenScope::Agent { role: AgentRole::Coordinator, .. })) {
+        "Coordinating agent".into_any()
+    } else if member.role == Role::Coordinator {
+        badge(Tone::Info, Icon::Flag, "Coordinator")
+    } else {
+        capitalize(role_word(member.role)).into_any()
+    }
+}
+
+fn list_actions(page: PageContext, member: &RosterMember, can_manage: bool) -> Vec<MenuItem> {
+    let item = |text, dialog| MenuItem::dialog(text, dialog, &[("member", &member.id.0)]);
+    let is_editable = can_manage && member.role != Role::Coordinator;
+    let can_write = member.role != Role::Reader;
+    let mut items = Vec::new();
+    // An agent's role and stream are fixed by its token.
+    if is_editable && !matches!(member.kind, MemberKind::Agent(_)) {
+        items.extend(can_write.then(|| item("Assign a stream", "assign-member")));
+        items.push(item("Change role", "change-role"));
+    }
+    if is_editable && can_write && !member.kind.is_agent() {
+        items.push(item("Make coordinator", "hand-over"));
+    }
+    if let Some(token) = token_of(member)
+        && (can_manage || token.created_by == page.me() && page.can_write())
+    {
+        let params = [("member", member.id.0.as_str()), ("token", token.id.as_str())];
+        items.push(MenuItem::dialog("Revoke token", "revoke-token", &params).danger());
+    }
+    items.extend(is_editable.then(|| item("Remove from incident", "remove-member").danger()));
+    items
+}

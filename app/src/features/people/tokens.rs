@@ -1,0 +1,125 @@
+//! Connecting an agent, and the form parts that all API tokens share.
+
+use super::dialogs::describe_stream;
+use super::secret::reveal_once;
+use crate::api::people::{ConnectAgent, RevokeToken};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{CopyField, SelectField, TextField, hidden, options};
+use crate::ui::form::FormResponse;
+use crate::ui::submission::Submission;
+use crate::ui::tabs::{TabPanel, Tabs};
+use api::records::{IssuedToken, NewToken, TokenInfo};
+use leptos::prelude::*;
+
+impl FormResponse for IssuedToken {}
+
+pub(super) fn connect_agent(request: &DialogRequest<'_>) -> Dialog {
+    let mut streams: Vec<_> = request.state.streams.iter().collect();
+    streams.sort_by_key(|stream| stream.owner.is_some());
+    let investigators = streams.iter().map(|stream| {
+        (
+            format!("stream:{}", stream.key),
+            format!("Investigate {}", describe_stream(request, stream)),
+        )
+    });
+    let others = options(&[
+        ("coordinator", "Coordinate: ask questions and write the note"),
+        ("reader", "Read only"),
+    ]);
+    let options: Vec<_> = investigators.chain(others).collect();
+    let stream = request.param("stream").and_then(|key| request.state.stream(&key.into()));
+    let (name, role) = stream
+        .map(|stream| (format!("{} agent", stream.name), format!("stream:{}", stream.key)))
+        .unwrap_or_default();
+    let action = Submission::to::<ConnectAgent>();
+    let form = view! {
+        <DialogForm action name="connect-agent" submit="Create token">
+            <TextField name="name" label="Name" value=name placeholder="Log agent" required=true/>
+            <SelectField name="role" label="Role" options value=role/>
+            {limit_fields(&[("24", "1 day"), ("72", "3 days"), ("168", "7 days")])}
+            <p class="meta">"Agents can propose actions. Only people approve and take them."</p>
+        </DialogForm>
+    };
+    Dialog::new("Connect an agent", reveal_once(action, form.into_any(), show_configuration)).wide()
+}
+
+fn show_configuration(token: IssuedToken) -> AnyView {
+    let (url, secret) = (&token.server_url, &token.secret);
+    let panel = |key, label, text: String| {
+        let rows = u32::try_from(text.lines().count()).unwrap_or_default() + 2;
+        TabPanel::new(key, label, move || {
+            view! { <CopyField text=text.clone() what="configuration" rows/> }.into_any()
+        })
+    };
+    let command = format!(
+        "claude mcp add --transport http inquest {url}/mcp \\\n  \
+         --header 'Authorization: Bearer {secret}'"
+    );
+    let http = [
+        r#""type": "http""#.to_owned(),
+        format!(r#""url": "{url}/mcp""#),
+        format!(r#""headers": {{ "Authorization": "Bearer {secret}" }}"#),
+    ];
+    let stdio = [
+        r#""command": "inquest""#.to_owned(),
+        format!(r#""args": ["mcp", "--server", "{url}"]"#),
+        format!(r#""env": {{ "INQUEST_TOKEN": "{secret}" }}"#),
+    ];
+    let panels = vec![
+        panel("http", "HTTP", format_mcp_json(&http)),
+        panel("stdio", "stdio", format_mcp_json(&stdio)),
+        panel("claude", "Claude Code", command),
+        panel("token", "Token", secret.clone()),
+    ];
+    let next_step = format!("Add this to the MCP client of {}.", token.info.name);
+    view! { <p>{next_step}</p> <Tabs label="Client" param="client" panels/> }.into_any()
+}
+
+fn format_mcp_json(fields: &[String]) -> String {
+    let fields = fields.join(",\n      ");
+    format!("{{\n  \"mcpServers\": {{\n    \"inquest\": {{\n      {fields}\n    }}\n  }}\n}}")
+}
+
+/// The expiry and budget of a new token. `lifetimes` pairs hours with their labels.
+pub(crate) fn limit_fields(lifetimes: &[(&str, &str)]) -> AnyView {
+    let options = options(lifetimes);
+    view! {
+        <div class="columns">
+            <SelectField name="hours" label="Expires after" options/>
+            <label class="field">
+                <b>"Query budget"</b>
+                <input
+                    class="input"
+                    type="number"
+                    name="query_budget"
+                    value=NewToken::DEFAULT_QUERY_BUDGET
+                    min=0
+                    max=u32::MAX
+                    required
+                />
+            </label>
+        </div>
+    }
+    .into_any()
+}
+
+pub(crate) fn describe_limits(token: &TokenInfo) -> String {
+    let expiry = format!("Expires {} UTC", token.expires.short());
+    match token.scope.stream() {
+        Some(_) => {
+            format!("{expiry} · {} of {} queries used", token.queries_used, token.query_budget)
+        }
+        None => expiry,
+    }
+}
+
+pub(crate) fn revoke_form(id: &str, name: &str) -> AnyView {
+    let (id, action) = (id.to_owned(), Submission::to::<RevokeToken>());
+    let effect = format!("{name} loses access at once. Everything it recorded stays.");
+    view! {
+        <DialogForm action name="revoke-token" submit="Revoke" danger=true>
+            {hidden("id", id)} <p>{effect}</p>
+        </DialogForm>
+    }
+    .into_any()
+}
