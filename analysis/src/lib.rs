@@ -1,1 +1,28 @@
 //! Decodes and analyzes thread dumps, logs and command output.
+//!
+//! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
+//! lines decide its [`FileKind`], and that kind's reader builds a [`Report`].
+
+pub mod election;
+pub mod entries;
+pub mod gc_log;
+pub mod groups;
+mod histogram;
+pub mod input;
+mod kind;
+pub mod log;
+
+mod readers;
+mod report;
+pub mod request_log;
+mod text;
+pub mod thread_dump;
+mod time;
+pub mod topics;
+pub mod viewer;
+
+pub use histogram::Histogram;
+pub use input::InputReport;
+pub use kind::{FileKind, UnknownFileKind};
+pub use readers::{Options, analyze};
+pub use report::{Analysis, Report, Section, SectionContent};

@@ -1,0 +1,100 @@
+//! Chat exports, alert lists and tables with a time column.
+
+use crate::input::{Input, Sample, find_json};
+use crate::report::{Present, Report, Section, row};
+use crate::time::{describe_span, extend_span};
+use evidence::entries::{Entry, Unread, scan_entries};
+use evidence::reading::Line;
+use evidence::time::Micros;
+use serde::{Serialize, Serializer};
+use serde_json::json;
+use std::io;
+
+pub(crate) const MAX_PREVIEW_ENTRIES: usize = 200;
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Entries {
+    pub format: &'static str,
+    pub entries: usize,
+    pub entries_skipped: usize,
+    #[serde(serialize_with = "crate::time::serialize")]
+    pub first: Option<Micros>,
+    #[serde(serialize_with = "crate::time::serialize")]
+    pub last: Option<Micros>,
+    /// The first entries.
+    #[serde(serialize_with = "serialize_preview")]
+    pub preview: Vec<Entry>,
+}
+
+pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+    find_json(sample.text).is_some()
+        || match scan_entries(sample.text, sample.options.recorded_at, drop) {
+            Ok(overview) => overview.unit == "row",
+            // A later date may settle the order of day and month.
+            Err(error) => matches!(error, Unread::Unsure(_)),
+        }
+}
+
+pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+    let text = input.read_document()?;
+    let mut report = Entries::default();
+    let scanned =
+        scan_entries(find_json(&text).unwrap_or(&text), input.options.recorded_at, |entry| {
+            let entry = convert_to_utc(entry, input);
+            extend_span(&mut report.first, &mut report.last, entry.at);
+            if report.preview.len() < MAX_PREVIEW_ENTRIES {
+                report.preview.push(entry);
+            }
+        });
+    if let Err(error @ Unread::Unsure(_)) = &scanned {
+        input.warn(&format!("The times were not read: {error}. {}", error.todo()));
+    }
+    Ok(scanned.ok().map(|overview| {
+        input.times.note_ambiguous_zone(overview.ambiguous_zone);
+        input.warnings.extend(overview.describe_omissions());
+        Report::Entries(Entries {
+            format: overview.form,
+            entries: overview.count,
+            entries_skipped: overview.left_out,
+            ..report
+        })
+    }))
+}
+
+/// The first entries of a file that is about to be read line by line.
+pub(crate) fn preview(input: &Input<'_>) -> Vec<Line> {
+    let found = evidence::entries::entries(input.peek(), input.options.recorded_at);
+    let entries = found.into_iter().flat_map(|found| found.entries).take(MAX_PREVIEW_ENTRIES);
+    entries.map(|entry| convert_to_utc(entry, input).to_line()).collect()
+}
+
+fn convert_to_utc(entry: Entry, input: &Input<'_>) -> Entry {
+    let convert = |at| if entry.local { input.times.to_utc(at) } else { at };
+    Entry { at: convert(entry.at), until: entry.until.map(convert), ..entry }
+}
+
+fn serialize_preview<S: Serializer>(entries: &[Entry], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(entries.iter().map(|entry| {
+        let (at, until) = (entry.at.rfc3339(), entry.until.map(Micros::rfc3339));
+        json!({ "at": at, "until": until, "author": entry.who, "text": entry.text })
+    }))
+}
+
+impl Present for Entries {
+    fn summarize(&self) -> String {
+        let noun = if self.entries == 1 { "entry" } else { "entries" };
+        format!(
+            "{} {noun} ({}){}.",
+            self.entries,
+            self.format,
+            describe_span(self.first, self.last)
+        )
+    }
+
+    fn build_sections(&self) -> Vec<Section<'_>> {
+        let rows =
+            self.preview.iter().map(|entry| row![entry.index, entry.at, entry.who, entry.text]);
+        let title = if self.preview.len() < self.entries { "First entries" } else { "Entries" };
+        vec![Section::table(title, ["Entry", "Time", "Author", "Text"], rows)]
+    }
+}

@@ -1,0 +1,264 @@
+//! Garbage collection pauses, from unified JVM logging (`-Xlog:gc*`) or the JDK 8 format.
+
+use crate::Histogram;
+use crate::input::{Input, Line, LineResult, Sample};
+use crate::report::{Present, Report, Section, row};
+use crate::text::{after, before, contains_any, copy_field, format_count, word_after};
+use crate::time::{describe_span, extend_span};
+use evidence::time::Micros;
+use serde::Serialize;
+use std::io;
+
+const MAX_LONGEST: usize = 20;
+const UNREADABLE: &str = "with a pause whose duration is missing";
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct GcLog {
+    pub collector: Option<String>,
+    pub pauses: u64,
+    pub total_pause_ms: f64,
+    pub full_collections: u64,
+    /// How often ZGC stopped a single thread for lack of memory.
+    pub allocation_stalls: u64,
+    pub longest_stall_ms: Option<f64>,
+    /// The longest stop of all threads for any reason, if safepoints are logged.
+    pub longest_safepoint_ms: Option<f64>,
+    #[serde(serialize_with = "crate::time::serialize")]
+    pub first: Option<Micros>,
+    #[serde(serialize_with = "crate::time::serialize")]
+    pub last: Option<Micros>,
+    /// The longest comes first.
+    pub longest: Vec<Pause>,
+    /// The longest pause in each interval, in milliseconds.
+    pub over_time: Option<Histogram>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Pause {
+    pub line: u32,
+    #[serde(serialize_with = "crate::time::serialize")]
+    pub at: Option<Micros>,
+    pub uptime_secs: Option<f64>,
+    /// The phase and cause, such as `Young (Normal) (G1 Evacuation Pause)`.
+    pub name: String,
+    /// Heap use before and after, as logged.
+    pub heap: Option<String>,
+    pub duration_ms: f64,
+}
+
+fn is_gc_line(line: &str) -> bool {
+    contains_any(line, &["[gc", "GC(", "[safepoint", "[GC ", "[Full GC", "threads were stopped"])
+}
+
+pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+    sample.has_share(30, is_gc_line) || sample.has_share(5, |line| line.contains(" secs]"))
+}
+
+pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+    let mut parser = Parser::default();
+    input.read_lines(|line| parser.read_line(line))?;
+    if let Some(pause) = parser.unfinished {
+        input.skipped.add(pause.line, UNREADABLE);
+    }
+    if parser.is_gc_log && parser.log.pauses == 0 {
+        input.warn("ZGC logs its pauses only with -Xlog:gc*, and other collectors with -Xlog:gc.");
+    }
+    parser.log.total_pause_ms = round_ms(parser.log.total_pause_ms);
+    Ok(parser.is_gc_log.then_some(Report::GcLog(parser.log)))
+}
+
+#[derive(Default)]
+struct Parser {
+    log: GcLog,
+    is_gc_log: bool,
+    /// The JDK 8 format has many untagged lines.
+    is_legacy: bool,
+    /// A JDK 8 pause whose duration is on a later line.
+    unfinished: Option<Pause>,
+}
+
+impl Parser {
+    fn read_line(&mut self, line: &Line<'_>) -> LineResult {
+        let text = line.text.trim_ascii_end();
+        if let Some(message) = after(text, "GC(") {
+            self.is_gc_log = true;
+            return self.read_collection(line, message);
+        }
+        let last_ms = || parse_decimal(text.strip_suffix("ms")?.rsplit(' ').next()?);
+        if let Some(nanos) = word_after(text, "Total: ").filter(|_| text.contains("Safepoint")) {
+            keep_max(
+                &mut self.log.longest_safepoint_ms,
+                parse_decimal(nanos).map(|nanos| nanos / 1e6),
+            );
+        } else if let Some(secs) = word_after(text, "were stopped: ") {
+            keep_max(
+                &mut self.log.longest_safepoint_ms,
+                parse_decimal(secs).map(|secs| secs * 1e3),
+            );
+        } else if text.contains("Allocation Stall (") {
+            self.log.allocation_stalls += 1;
+            keep_max(&mut self.log.longest_stall_ms, last_ms());
+        } else if let Some(name) = after(text, "] Using ").and_then(identify_collector) {
+            self.log.collector = Some(name.to_owned());
+        } else {
+            self.read_legacy(line);
+            if !self.is_legacy && !is_gc_line(text) {
+                return Err("not written by the garbage collector");
+            }
+        }
+        self.is_gc_log = true;
+        Ok(())
+    }
+
+    /// Reads `12) Pause Young (Normal) 199M->48M(640M) 75.120ms`.
+    fn read_collection(&mut self, line: &Line<'_>, message: &str) -> LineResult {
+        let message = after(message, ") ").unwrap_or_default();
+        // Generational ZGC puts the generation first.
+        let message =
+            ["Y: ", "y: ", "O: "].iter().find_map(|it| message.strip_prefix(it)).unwrap_or(message);
+        let Some(pause) = message.strip_prefix("Pause ") else { return Ok(()) };
+        let Some((name, duration)) = pause.strip_suffix("ms").and_then(|it| it.rsplit_once(' '))
+        else {
+            // The line at the start of a pause has neither sizes nor a duration.
+            return if pause.contains("->") { Err(UNREADABLE) } else { Ok(()) };
+        };
+        let sizes = name.rsplit_once(' ').filter(|(_, heap)| heap.contains("->"));
+        self.log.add(Pause {
+            duration_ms: parse_decimal(duration).ok_or(UNREADABLE)?,
+            heap: sizes.map(|(_, heap)| copy_field(heap)),
+            ..Pause::start(line, sizes.map_or(name, |(name, _)| name))
+        });
+        Ok(())
+    }
+
+    /// Reads `12.345: [GC pause (G1 Evacuation Pause) (young), 0.0123 secs]`.
+    fn read_legacy(&mut self, line: &Line<'_>) {
+        let text = before(line.text, "[Times");
+        let start = ["[Full GC", "[GC (", "[GC pause", "[GC remark", "[GC cleanup"]
+            .iter()
+            .find_map(|marker| Some((marker, after(text, marker)?)));
+        if let Some((marker, rest)) = start {
+            let cause = before(before(rest, "["), ",");
+            let cause = cause.rfind(')').and_then(|end| cause.get(..=end)).unwrap_or_default();
+            let name = format!("{}{cause}", marker.trim_start_matches('['));
+            (self.unfinished, self.is_legacy) = (Some(Pause::start(line, &name)), true);
+        }
+        // Nested phases print their own durations first, and concurrent ones may interrupt.
+        let end = text.trim_end().strip_suffix(" secs]").filter(|_| !text.contains("concurrent-"));
+        if let Some(secs) = end.and_then(|rest| parse_decimal(rest.rsplit(' ').next()?))
+            && let Some(pause) = self.unfinished.take()
+        {
+            self.log.add(Pause { duration_ms: round_ms(secs * 1e3), ..pause });
+        }
+    }
+}
+
+impl Pause {
+    fn start(line: &Line<'_>, name: &str) -> Self {
+        let mut decorations = before(line.content(), "GC").split(['[', ']', ' ']);
+        let uptime_secs = decorations.find_map(|word| match word.strip_suffix("ms") {
+            Some(millis) => Some(parse_decimal(millis)? / 1e3),
+            None => parse_decimal(word.strip_suffix(['s', ':'])?),
+        });
+        Self {
+            line: line.number,
+            at: line.parse_time(),
+            uptime_secs,
+            name: copy_field(name),
+            heap: None,
+            duration_ms: 0.0,
+        }
+    }
+}
+
+impl GcLog {
+    fn add(&mut self, pause: Pause) {
+        self.pauses += 1;
+        self.total_pause_ms += pause.duration_ms;
+        self.full_collections += u64::from(pause.name.starts_with("Full"));
+        if self.collector.is_none() {
+            self.collector = identify_collector(&pause.name).map(str::to_owned);
+        }
+        if let Some(at) = pause.at {
+            extend_span(&mut self.first, &mut self.last, at);
+        }
+        let chart = self.over_time.get_or_insert_with(|| Histogram::of_maxima(pause.at.is_none()));
+        let time = if chart.is_uptime() {
+            pause.uptime_secs.and_then(Micros::from_secs_f64)
+        } else {
+            pause.at
+        };
+        if let Some(time) = time {
+            chart.add(time, pause.duration_ms);
+        }
+        let rank = self.longest.partition_point(|longer| longer.duration_ms >= pause.duration_ms);
+        self.longest.insert(rank, pause);
+        self.longest.truncate(MAX_LONGEST);
+    }
+}
+
+fn identify_collector(text: &str) -> Option<&'static str> {
+    let is_zgc = contains_any(text, &["Z Garbage", "Relocate Start"]);
+    let others = ["G1", "Shenandoah", "Parallel", "Serial", "Concurrent Mark Sweep"];
+    if is_zgc { Some("ZGC") } else { others.into_iter().find(|name| text.contains(name)) }
+}
+
+/// The JVM writes a decimal comma in some locales.
+fn parse_decimal(text: &str) -> Option<f64> {
+    let number: f64 = text.parse().or_else(|_| text.replace(',', ".").parse()).ok()?;
+    (0.0..1e15).contains(&number).then_some(number)
+}
+
+fn round_ms(ms: f64) -> f64 {
+    (ms * 1e3).round() / 1e3
+}
+
+fn keep_max(max_ms: &mut Option<f64>, ms: Option<f64>) {
+    if ms > *max_ms {
+        *max_ms = ms.map(round_ms);
+    }
+}
+
+impl Present for GcLog {
+    fn summarize(&self) -> String {
+        let noun = format!("{} pause", self.collector.as_deref().unwrap_or("GC"));
+        let mut summary = match self.longest.first() {
+            None => format!("No {noun}s are logged."),
+            Some(longest) => format!(
+                "{}{}. The longest took {} ms, and all together {} ms.",
+                format_count(self.pauses, &noun),
+                describe_span(self.first, self.last),
+                longest.duration_ms,
+                self.total_pause_ms
+            ),
+        };
+        if self.full_collections > 0 {
+            summary += &format!(" {}.", format_count(self.full_collections, "full collection"));
+        }
+        if let Some(ms) = self.longest_stall_ms {
+            summary += &format!(
+                " {} of up to {ms} ms.",
+                format_count(self.allocation_stalls, "allocation stall")
+            );
+        }
+        if let Some(ms) = self.longest_safepoint_ms {
+            summary += &format!(" Longest safepoint: {ms} ms.");
+        }
+        summary
+    }
+
+    fn build_sections(&self) -> Vec<Section<'_>> {
+        let rows = self
+            .longest
+            .iter()
+            .map(|it| row![it.duration_ms, it.at, it.uptime_secs, it.name, it.heap, it.line]);
+        let table = Section::table(
+            "Longest pauses",
+            ["Pause, ms", "Time", "Uptime, s", "Phase", "Heap", "Line"],
+            rows,
+        );
+        let chart =
+            self.over_time.iter().map(|histogram| Section::chart("Longest pause in ms", histogram));
+        chart.chain([table]).collect()
+    }
+}

@@ -1,0 +1,277 @@
+//! The decoding step that all files and pastes share.
+
+mod decode;
+mod framing;
+
+pub use decode::Decoder;
+pub use framing::find_json;
+
+use crate::Options;
+use crate::time::TimeReader;
+use evidence::skipped::Skipped;
+use evidence::time::Micros;
+use framing::{Prefix, is_framing, unwrap_docker};
+use serde::Serialize;
+use std::borrow::Cow;
+use std::io::{self, Read};
+
+/// The most text that is held in memory, for formats that cannot be read line by line.
+pub const MAX_DOCUMENT_BYTES: usize = 64 * 1024 * 1024;
+const SAMPLE_LINES: usize = 2_000;
+/// The reason for skipping lines once a reader holds as many items as it may.
+pub(crate) const OVER_LIMIT: &str = "beyond the reader's limits";
+
+/// How a file was decoded, and how much of it was used.
+#[derive(Clone, Debug, Serialize)]
+pub struct InputReport {
+    /// `None` for a binary file.
+    pub encoding: Option<&'static str>,
+    pub gzip: bool,
+    pub lines: usize,
+    pub lines_read: usize,
+    pub lines_skipped: usize,
+    pub skipped: Skipped,
+    /// Whether times without a zone were read as UTC.
+    pub assumed_utc: bool,
+}
+
+impl InputReport {
+    pub fn is_binary(&self) -> bool {
+        self.encoding.is_none()
+    }
+}
+
+/// Decodes a whole file. Returns `None` if its text exceeds [`MAX_DOCUMENT_BYTES`].
+pub fn decode_document(source: &mut dyn Read) -> io::Result<Option<String>> {
+    let mut decoder = Decoder::open(source)?;
+    let mut text = String::new();
+    while let Some(chunk) = decoder.read_chunk()? {
+        if !append_bounded(&mut text, &chunk) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(text))
+}
+
+/// Returns `false` if the document would become too large.
+fn append_bounded(document: &mut String, chunk: &str) -> bool {
+    let fits = document.len() + chunk.len() <= MAX_DOCUMENT_BYTES;
+    if fits {
+        // Untouched pages cost no memory, whereas the copies of a growing string do.
+        if document.len() > MAX_DOCUMENT_BYTES / 16 {
+            document.reserve_exact(MAX_DOCUMENT_BYTES - document.len());
+        }
+        document.push_str(chunk);
+    }
+    fits
+}
+
+pub(crate) struct Line<'a> {
+    pub number: u32,
+    /// The whole line, including a collector's prefix.
+    pub text: &'a str,
+    pub times: &'a TimeReader,
+    prefix: Prefix,
+}
+
+impl<'a> Line<'a> {
+    /// The line as the program wrote it.
+    pub fn content(&self) -> &'a str {
+        self.prefix.strip(self.text)
+    }
+
+    pub fn parse_time(&self) -> Option<Micros> {
+        self.times.parse(self.text).map(|(at, _)| at)
+    }
+}
+
+/// `Err` holds the reason for skipping the line.
+pub(crate) type LineResult = Result<(), &'static str>;
+
+/// The start of a file, which decides its kind.
+pub(crate) struct Sample<'a> {
+    pub text: &'a str,
+    pub options: &'a Options,
+    pub times: &'a TimeReader,
+    lines: Vec<Cow<'a, str>>,
+    prefix: Prefix,
+}
+
+impl Sample<'_> {
+    /// The lines without prefixes or indentation.
+    pub fn contents(&self) -> impl Iterator<Item = &str> {
+        self.lines.iter().map(|line| self.prefix.strip(line).trim())
+    }
+
+    /// Whether at least `percent` of the lines match, not counting indented ones that do not.
+    pub fn has_share(&self, percent: usize, matches: impl Fn(&str) -> bool) -> bool {
+        let (matching, others): (Vec<_>, Vec<_>) =
+            self.lines.iter().partition(|line| matches(line));
+        let others = others.iter().filter(|line| !self.prefix.strip(line).starts_with([' ', '\t']));
+        !matching.is_empty() && 100 * matching.len() >= percent * (matching.len() + others.count())
+    }
+}
+
+/// A file that is being read.
+pub(crate) struct Input<'a> {
+    decoder: Decoder<'a>,
+    /// The next text to read; `None` at the end.
+    chunk: Option<String>,
+    /// Whether `chunk` begins with the rest of an overlong line.
+    is_mid_line: bool,
+    lines: u32,
+    prefix: Prefix,
+    pause_marker: Option<&'static str>,
+    pub options: &'a Options,
+    pub times: TimeReader,
+    pub skipped: Skipped,
+    pub warnings: Vec<String>,
+}
+
+impl<'a> Input<'a> {
+    pub fn open(source: &'a mut dyn Read, options: &'a Options) -> io::Result<Self> {
+        let mut decoder = Decoder::open(source)?;
+        let chunk = decoder.read_chunk()?;
+        let head = chunk.as_deref().unwrap_or_default();
+        Ok(Self {
+            prefix: Prefix::detect(head),
+            times: TimeReader::new(head, options),
+            decoder,
+            chunk,
+            is_mid_line: false,
+            lines: 0,
+            pause_marker: None,
+            options,
+            skipped: Skipped::default(),
+            warnings: Vec::new(),
+        })
+    }
+
+    /// The start of the unread text.
+    pub fn peek(&self) -> &str {
+        self.chunk.as_deref().unwrap_or_default()
+    }
+
+    pub fn sample(&self) -> Sample<'_> {
+        let lines = self.peek().lines().filter(|line| !line.trim().is_empty() && !is_framing(line));
+        let lines = lines.map(|line| unwrap_docker(line).map_or(Cow::Borrowed(line), Cow::Owned));
+        Sample {
+            text: self.peek(),
+            options: self.options,
+            times: &self.times,
+            lines: lines.take(SAMPLE_LINES).collect(),
+            prefix: self.prefix,
+        }
+    }
+
+    /// Makes [`Self::read_lines`] stop before the chunk in which a line starts with `marker`.
+    pub fn pause_at(&mut self, marker: &'static str) {
+        self.pause_marker = Some(marker);
+    }
+
+    fn is_paused(&self) -> bool {
+        self.pause_marker.is_some_and(|marker| {
+            let starts_with_marker = |line: &str| {
+                self.prefix
+                    .strip(unwrap_docker(line).as_deref().unwrap_or(line))
+                    .trim_start()
+                    .starts_with(marker)
+            };
+            self.peek().contains(marker) && self.peek().lines().any(starts_with_marker)
+        })
+    }
+
+    /// If reading has paused, counts the lines so far as skipped and lets another reader continue.
+    pub fn resume(&mut self, reason: &'static str) -> bool {
+        let is_paused = self.is_paused();
+        if is_paused {
+            (self.pause_marker, self.skipped, self.warnings) = Default::default();
+            (1..=self.lines).for_each(|line| self.skipped.add(line, reason));
+        }
+        is_paused
+    }
+
+    /// Passes each remaining line to `read`. Blank lines, prompts and code fences do not count as
+    /// skipped.
+    pub fn read_lines(&mut self, mut read: impl FnMut(&Line<'_>) -> LineResult) -> io::Result<()> {
+        while !self.is_paused() && self.read_chunk(&mut read)? {}
+        Ok(())
+    }
+
+    /// Like [`Self::read_lines`], for one chunk. Returns `false` at the end of the file.
+    pub fn read_chunk(
+        &mut self,
+        mut read: impl FnMut(&Line<'_>) -> LineResult,
+    ) -> io::Result<bool> {
+        let Some(chunk) = self.chunk.take() else { return Ok(false) };
+        for text in split_lines(&chunk).skip(usize::from(self.is_mid_line)) {
+            self.lines = self.lines.saturating_add(1);
+            let unwrapped = unwrap_docker(text);
+            let text = unwrapped.as_deref().unwrap_or(text);
+            let line = Line { number: self.lines, text, times: &self.times, prefix: self.prefix };
+            if let Err(reason) = read(&line)
+                && !line.content().trim().is_empty()
+                && !is_framing(text)
+            {
+                self.skipped.add(self.lines, reason);
+            }
+        }
+        if self.is_mid_line {
+            self.warn("Lines longer than 4 MiB were read only in part.");
+        }
+        self.is_mid_line = !chunk.ends_with('\n');
+        self.chunk = self.decoder.read_chunk()?;
+        Ok(true)
+    }
+
+    /// Returns the remaining text, up to [`MAX_DOCUMENT_BYTES`].
+    pub fn read_document(&mut self) -> io::Result<String> {
+        let mut text = String::new();
+        while self.chunk.as_ref().is_some_and(|chunk| append_bounded(&mut text, chunk)) {
+            self.chunk = self.decoder.read_chunk()?;
+        }
+        self.lines = self
+            .lines
+            .saturating_add(u32::try_from(split_lines(&text).count()).unwrap_or(u32::MAX));
+        if self.chunk.is_some() {
+            self.warn("Only the first 64 MiB of this format are analyzed. Split the file.");
+            self.is_mid_line = !text.ends_with('\n');
+            self.read_lines(|_| Err(OVER_LIMIT))?;
+        }
+        Ok(text)
+    }
+
+    pub fn warn(&mut self, warning: &str) {
+        if !self.warnings.iter().any(|known| known == warning) {
+            self.warnings.push(warning.to_owned());
+        }
+    }
+
+    pub fn finish(self) -> (InputReport, Vec<String>) {
+        let warnings = self.decoder.problem.into_iter().chain(self.warnings);
+        let warnings = warnings
+            .chain(self.times.describe_ambiguity())
+            .chain(self.skipped.describe("line"))
+            .collect();
+        let (lines, lines_skipped) = (self.lines as usize, self.skipped.count());
+        let report = InputReport {
+            encoding: self.decoder.encoding.map(|encoding| encoding.name()),
+            gzip: self.decoder.is_gzip,
+            lines,
+            lines_read: lines.saturating_sub(lines_skipped),
+            lines_skipped,
+            skipped: self.skipped,
+            assumed_utc: self.times.has_assumed_utc(),
+        };
+        (report, warnings)
+    }
+}
+
+/// Like [`str::lines`] for normalized text, but vectorized.
+fn split_lines(text: &str) -> impl Iterator<Item = &str> {
+    let last = (!text.is_empty() && !text.ends_with('\n')).then_some(text.len());
+    let mut start = 0;
+    memchr::memchr_iter(b'\n', text.as_bytes())
+        .chain(last)
+        .filter_map(move |end| text.get(std::mem::replace(&mut start, end + 1)..end))
+}

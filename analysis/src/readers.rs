@@ -1,0 +1,77 @@
+//! Detects the kind of a file and runs its reader.
+
+use crate::input::{Input, Sample};
+use crate::{Analysis, FileKind, Report};
+use crate::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
+use evidence::time::{Micros, Zone};
+use std::io::{self, Read};
+
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// `None` detects the kind.
+    pub kind: Option<FileKind>,
+    /// The file name or title, which identifies an empty file.
+    pub name: String,
+    /// A date without a year precedes this time.
+    pub recorded_at: Micros,
+    /// The zone of times that state none. The default is UTC.
+    pub zone: Option<Zone>,
+}
+
+type Detect = fn(&Sample<'_>) -> bool;
+/// Returns `None` if the file has nothing of its kind.
+type Reader = fn(&mut Input<'_>) -> io::Result<Option<Report>>;
+
+/// The first match wins, so specific formats come before general ones.
+const READERS: &[(FileKind, Detect, Reader)] = &[
+    (FileKind::ThreadDump, thread_dump::detect, thread_dump::read),
+    (FileKind::Topics, topics::detect, topics::read),
+    (FileKind::Groups, groups::detect, groups::read),
+    (FileKind::LeaderElection, election::detect, election::read),
+    (FileKind::RequestLog, request_log::detect, request_log::read),
+    (FileKind::GcLog, gc_log::detect, gc_log::read),
+    (FileKind::BrokerLog, log::detect_broker, log::read),
+    (FileKind::Entries, entries::detect, entries::read),
+    (FileKind::Log, log::detect, log::read),
+];
+
+/// Decodes a file, detects its kind unless `options` names one, and parses it.
+///
+/// # Errors
+/// Fails only if `source` does. Problems with the content are part of the result.
+pub fn analyze(mut source: impl Read, options: &Options) -> io::Result<Analysis> {
+    analyze_input(Input::open(&mut source, options)?, options)
+}
+
+fn analyze_input(mut input: Input<'_>, options: &Options) -> io::Result<Analysis> {
+    let mut kind = options.kind.unwrap_or_else(|| detect(&input.sample()));
+    // SIGQUIT writes a thread dump into the log, possibly far below the sample.
+    if options.kind.is_none() && kind != FileKind::ThreadDump {
+        input.pause_at(thread_dump::TITLE);
+    }
+    let mut report = read(kind, &mut input)?;
+    if input.resume(thread_dump::OUTSIDE_DUMP)
+        && let Some(dumps) = read(FileKind::ThreadDump, &mut input)?
+    {
+        (kind, report) = (FileKind::ThreadDump, Some(dumps));
+    }
+    let (input, mut warnings) = input.finish();
+    if report.is_none() {
+        if options.kind.is_some_and(|kind| kind != FileKind::Text) {
+            warnings.insert(0, format!("The file could not be read as \"{}\".", kind.label()));
+        }
+        kind = if input.is_binary() { FileKind::Binary } else { FileKind::Text };
+    }
+    Ok(Analysis::new(kind, report.unwrap_or(Report::Text {}), input, warnings))
+}
+
+fn detect(sample: &Sample<'_>) -> FileKind {
+    READERS.iter().find(|(_, detect, _)| detect(sample)).map_or(FileKind::Text, |reader| reader.0)
+}
+
+fn read(kind: FileKind, input: &mut Input<'_>) -> io::Result<Option<Report>> {
+    match READERS.iter().find(|reader| reader.0 == kind) {
+        Some((_, _, read)) => read(input),
+        None => input.read_lines(|_| Ok(())).map(|()| None),
+    }
+}

@@ -1,0 +1,46 @@
+//! String helpers that the parsers share.
+
+use std::fmt::Display;
+
+/// Bounds the memory of a name or message that is copied from a file.
+const MAX_FIELD_BYTES: usize = 500;
+
+/// The text after the first `marker`.
+pub(crate) fn after<'a>(text: &'a str, marker: &str) -> Option<&'a str> {
+    // Unlike `str::find`, this needs no setup, which dominates on short lines.
+    let mut starts = memchr::memchr_iter(*marker.as_bytes().first()?, text.as_bytes());
+    starts.find_map(|start| text.get(start..)?.strip_prefix(marker))
+}
+
+/// The text up to the first `marker`, or all of it.
+pub(crate) fn before<'a>(text: &'a str, marker: &str) -> &'a str {
+    after(text, marker)
+        .and_then(|rest| text.get(..text.len() - rest.len() - marker.len()))
+        .unwrap_or(text)
+}
+
+pub(crate) fn word_after<'a>(text: &'a str, marker: &str) -> Option<&'a str> {
+    after(text, marker)?.split_ascii_whitespace().next()
+}
+
+pub(crate) fn truncate(text: &str, max_bytes: usize) -> &str {
+    text.get(..text.floor_char_boundary(max_bytes)).unwrap_or(text)
+}
+
+pub(crate) fn copy_field(text: &str) -> String {
+    truncate(text, MAX_FIELD_BYTES).to_owned()
+}
+
+pub(crate) fn starts_with_any(text: &str, starts: &[&str]) -> bool {
+    starts.iter().any(|start| text.starts_with(start))
+}
+
+pub(crate) fn contains_any(text: &str, parts: &[&str]) -> bool {
+    parts.iter().any(|part| text.contains(part))
+}
+
+/// `1 line`, `2 lines`.
+pub(crate) fn format_count(count: impl Display, noun: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
+}

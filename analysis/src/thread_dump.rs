@@ -1,0 +1,156 @@
+//! JVM thread dumps: contended locks, deadlocks, pools and stacks.
+
+mod collector;
+mod json;
+mod locks;
+mod pools;
+mod stack;
+mod syntax;
+mod text;
+mod thread;
+
+pub use locks::{ContendedLock, Deadlock};
+pub use pools::{Pool, StackGroup};
+pub use stack::{Stack, shorten_frame};
+pub use thread::{Activity, ThreadState};
+
+use crate::input::{Input, Sample};
+use crate::report::{Present, Report, Section, row};
+use crate::text::format_count;
+use collector::Collector;
+use evidence::time::Micros;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::io;
+
+pub(crate) const TITLE: &str = "Full thread dump";
+pub(crate) const OUTSIDE_DUMP: &str = "outside a thread dump";
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct ThreadDumps {
+    /// In the order of the file.
+    pub dumps: Vec<Dump>,
+}
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Dump {
+    /// Where it starts in the file.
+    pub line: u32,
+    #[serde(serialize_with = "crate::time::serialize")]
+    pub taken_at: Option<Micros>,
+    pub jvm: Option<String>,
+    /// The node ID in the names of Kafka's network threads.
+    pub broker_id: Option<u32>,
+    /// Java threads.
+    pub threads: usize,
+    /// Internal threads of the JVM, such as the garbage collector's.
+    pub vm_threads: usize,
+    pub states: BTreeMap<ThreadState, usize>,
+    pub truncated: bool,
+    pub headers_only: bool,
+    /// If not, an empty `contended_locks` proves nothing.
+    pub shows_locks: bool,
+    pub warnings: Vec<String>,
+    /// The lock with the most waiters comes first.
+    pub contended_locks: Vec<ContendedLock>,
+    pub deadlocks: Vec<Deadlock>,
+    pub pools: Vec<Pool>,
+    /// Threads with identical stacks: waiting ones first, then by size.
+    pub stacks: Vec<StackGroup>,
+}
+
+pub(crate) fn detect(sample: &Sample<'_>) -> bool {
+    json::detect(sample.text) || sample.contents().any(text::starts_dump)
+}
+
+pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
+    let mut collector = Collector::default();
+    if input.peek().contains("Unknown diagnostic command") {
+        input.warn("jcmd reported an unknown command. Before JDK 21, use Thread.print -l.");
+    }
+    if json::detect(input.peek()) {
+        json::read(&input.read_document()?, &input.times, &mut collector);
+    } else {
+        let mut parser = text::Parser::new(&mut collector);
+        input.read_lines(|line| parser.read_line(line))?;
+        parser.finish_dump();
+    }
+    let (dumps, warnings) = collector.finish();
+    input.warnings.extend(warnings);
+    Ok((!dumps.is_empty()).then_some(Report::ThreadDumps(ThreadDumps { dumps })))
+}
+
+impl Dump {
+    /// States the deadlock, the worst lock and the full queues, or that there are none.
+    pub fn describe(&self) -> String {
+        let deadlock = self
+            .deadlocks
+            .first()
+            .map(|it| format!("Deadlock between {}.", it.threads.join(" and ")));
+        let lock = match self.contended_locks.first() {
+            Some(lock) => lock.describe(),
+            None if !self.shows_locks => "This dump cannot show lock contention.".to_owned(),
+            None if self.truncated => "No contended locks in the part that is present.".to_owned(),
+            None => "No contended locks.".to_owned(),
+        };
+        let queues = self.pools.iter().filter(|pool| pool.on_full_queue > 0).take(3);
+        let queues = queues.map(|it| {
+            format!(
+                "Blocked on a full queue: {} of {} {}.",
+                it.on_full_queue,
+                it.threads,
+                pools::name_members(&it.name)
+            )
+        });
+        deadlock.into_iter().chain([lock]).chain(queues).collect::<Vec<_>>().join(" ")
+    }
+}
+
+impl Present for ThreadDumps {
+    fn summarize(&self) -> String {
+        let severity = |dump: &Dump| {
+            (dump.deadlocks.len(), dump.contended_locks.first().map(|lock| lock.waiters))
+        };
+        match (
+            self.dumps.iter().enumerate().rev().max_by_key(|(_, dump)| severity(dump)),
+            self.dumps.len(),
+        ) {
+            (None, _) => "No thread dumps.".to_owned(),
+            (Some((_, dump)), 1) => {
+                format!("{}. {}", format_count(dump.threads, "thread"), dump.describe())
+            }
+            (Some((index, dump)), count) => {
+                format!("{count} thread dumps. Dump {}: {}", index + 1, dump.describe())
+            }
+        }
+    }
+
+    fn build_sections(&self) -> Vec<Section<'_>> {
+        let numbered =
+            || (1_usize..).map(|number| (self.dumps.len() > 1).then_some(number)).zip(&self.dumps);
+        let locks = numbered().flat_map(|(number, dump)| {
+            dump.contended_locks.iter().map(move |it| {
+                let (holder, frame) =
+                    (it.owner.as_deref().or(it.owner_note), it.frame.as_deref().map(shorten_frame));
+                row![number, it.id, it.waiters, frame, holder, it.line]
+            })
+        });
+        let pools = numbered().flat_map(|(number, dump)| {
+            dump.pools
+                .iter()
+                .map(move |it| row![number, it.name, it.threads, it.waiting, it.running, it.idle])
+        });
+        vec![
+            Section::table(
+                "Contended locks",
+                ["Dump", "Lock", "Waiters", "Waiting in", "Holder", "Line"],
+                locks,
+            ),
+            Section::table(
+                "Thread pools",
+                ["Dump", "Pool", "Threads", "Waiting", "Running", "Idle"],
+                pools,
+            ),
+        ]
+    }
+}

@@ -1,0 +1,70 @@
+//! Stack traces, reduced to class and method names so that all formats compare equal.
+
+use crate::text::{before, contains_any, starts_with_any, truncate};
+use serde::{Serialize, Serializer};
+use std::sync::Arc;
+
+const MAX_FRAME_BYTES: usize = 500;
+/// Deeper frames of a runaway recursion are dropped.
+const MAX_STACK_BYTES: usize = 256 * 1024;
+
+/// One frame per line, innermost first. Threads with the same stack share it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct Stack(pub(super) Arc<str>);
+
+impl Stack {
+    pub fn frames(&self) -> impl DoubleEndedIterator<Item = &str> {
+        self.0.split_terminator('\n')
+    }
+
+    /// The innermost frame outside the JDK and locking helpers, or else the innermost of all.
+    pub fn find_application_frame(&self) -> Option<&str> {
+        self.frames().find(|frame| is_application_frame(frame)).or(self.frames().next())
+    }
+
+    /// The frames above the application's, which show the library call that a thread is in.
+    pub(super) fn library_frames(&self) -> impl Iterator<Item = &str> {
+        self.frames().take_while(|frame| is_library_frame(frame))
+    }
+
+    /// Identifies a shared stack without comparing its frames.
+    pub(super) fn address(&self) -> usize {
+        self.0.as_ptr().addr()
+    }
+}
+
+impl Serialize for Stack {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.frames())
+    }
+}
+
+fn is_library_frame(frame: &str) -> bool {
+    starts_with_any(frame, &["java.", "jdk.", "sun.", "scala.", "kotlin."])
+}
+
+pub(super) fn is_application_frame(frame: &str) -> bool {
+    !is_library_frame(frame)
+        && !contains_any(frame, &[".inLock", ".inReadLock", ".inWriteLock", ".withLock"])
+}
+
+/// Drops the package: `kafka.log.UnifiedLog.append` becomes `UnifiedLog.append`.
+pub fn shorten_frame(frame: &str) -> &str {
+    frame.rmatch_indices('.').nth(1).and_then(|(dot, _)| frame.get(dot + 1..)).unwrap_or(frame)
+}
+
+/// Appends a printed frame such as `app//a.B.run(B.java:7)` as `a.B.run`.
+pub(super) fn push_frame(frames: &mut String, printed: &str) {
+    let name = truncate(before(printed, "(").trim_ascii(), MAX_FRAME_BYTES);
+    // Generated lambda classes have a different name in each process, and some formats hide them.
+    if name.contains("$$Lambda") || frames.len() > MAX_STACK_BYTES {
+        return;
+    }
+    let start = memchr::memrchr(b'/', name.as_bytes()).map_or(0, |slash| slash + 1);
+    let name = name.get(start..).unwrap_or(name);
+    // So do other hidden classes, whose name ends in an address.
+    if !name.starts_with("0x") {
+        frames.push_str(name);
+        frames.push('\n');
+    }
+}
