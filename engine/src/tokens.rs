@@ -103,8 +103,7 @@ impl Engine {
         let TokenScope::Agent { incident, role } = &token.scope else { return Ok(()) };
         let ledger = self.ledger_at(incident).await?;
         let agent = identify_agent(token, role).actor;
-        let role = may(&*self.state(&ledger).await?, &agent, Act::ReadIncident)?.role();
-        let join = Command::Join { role };
+        let join = Command::Join { role: role.into() };
         self.bind(token).execute(&agent, &ledger, &ids::command(), &join).await?;
         let Some(stream) = token.scope.stream() else { return Ok(()) };
         let assigned = Event::StreamOwned { stream: stream.clone(), owner: Some(agent.id) };

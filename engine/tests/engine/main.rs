@@ -20,3 +20,4 @@ mod request_path;
 mod stub;
 #[path = "../../../store/tests/store/support.rs"]
 mod support;
+mod tokens;
