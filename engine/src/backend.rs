@@ -125,7 +125,7 @@ impl Backend for Engine {
         command_id: CommandId,
         command: Command,
     ) -> Result<CommandResult, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command)
             .await?
             .made)
@@ -137,7 +137,7 @@ impl Backend for Engine {
         slug: &Slug,
         seq: u64,
     ) -> Result<State, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         Engine::state_after(self, &ledger, seq).await
     }
 
@@ -151,7 +151,7 @@ impl Backend for Engine {
         slug: &Slug,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.preview_redaction(&signed_in(session)?.actor, &ledger, &form).await
     }
 
@@ -162,7 +162,7 @@ impl Backend for Engine {
         command_id: CommandId,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Pages reload during a redaction, which cancels the request. The redaction must still run
         // to its end.
@@ -180,7 +180,7 @@ impl Backend for Engine {
         command_id: CommandId,
         form: RunForm,
     ) -> Result<RunStarted, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         Engine::run(self, &signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
@@ -202,7 +202,7 @@ impl Backend for Engine {
         action: ActionId,
         windows: (EvidenceId, EvidenceId),
     ) -> Result<CommandResult, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
         let command = Command::Action(ActionCommand::Measure { action, before, after });
         Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command)
@@ -217,7 +217,7 @@ impl Backend for Engine {
         evidence: EvidenceId,
         windows: (Window, Window),
     ) -> Result<String, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         self.describe_change(&ledger, &state, evidence, windows).await
     }
 
@@ -228,7 +228,7 @@ impl Backend for Engine {
         command_id: CommandId,
         evidence: EvidenceId,
     ) -> Result<(), ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         Engine::cancel(self, &signed_in(session)?.actor, &ledger, &command_id, evidence).await
     }
 
@@ -286,7 +286,7 @@ impl Backend for Engine {
         slug: &Slug,
         evidence: EvidenceId,
     ) -> Result<ResultView, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         Engine::result(self, &ledger, &state, evidence, &slug.0).await
     }
 
@@ -308,7 +308,7 @@ impl Backend for Engine {
         evidence: EvidenceId,
         filter: &str,
     ) -> Result<TimestampedEntries, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         self.list_entries(&ledger, &state, evidence, filter).await
     }
 
@@ -319,7 +319,7 @@ impl Backend for Engine {
         command_id: CommandId,
         form: TimelineImportForm,
     ) -> Result<CommandResult, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.import_entries(&signed_in(session)?.actor, &ledger, &command_id, &form).await
     }
 
@@ -330,7 +330,7 @@ impl Backend for Engine {
         command_id: CommandId,
         first: EvidenceId,
     ) -> Result<CommandResult, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         Engine::feed_timeline(
             self,
             &signed_in(session)?.actor,
@@ -348,7 +348,7 @@ impl Backend for Engine {
         state: &State,
         ask: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         Ok(self.leadership_page(&ledger, state, ask).await?.page)
     }
 
@@ -359,7 +359,7 @@ impl Backend for Engine {
         state: &State,
         params: LeadershipParams,
     ) -> Result<LeadershipDashboard, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.leadership_page(&ledger, state, params).await
     }
 
@@ -369,7 +369,7 @@ impl Backend for Engine {
         slug: &Slug,
         state: &State,
     ) -> Result<ChartCards, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         Ok(self.load_chart_cards(&ledger, slug, state).await)
     }
 
@@ -378,7 +378,7 @@ impl Backend for Engine {
         session: &Session,
         slug: &Slug,
     ) -> Result<Option<StreamKey>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         Ok(self.find_leadership_stream(&signed_in(session)?.actor, &ledger, &state).await)
     }
 
@@ -389,7 +389,7 @@ impl Backend for Engine {
         command_id: CommandId,
         form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         Engine::take_leadership(
             self,
             &signed_in(session)?.actor,
@@ -407,7 +407,7 @@ impl Backend for Engine {
         state: &State,
         ask: QueueMapParams,
     ) -> Result<QueueMapPage, ApiError> {
-        let (ledger, ..) = self.authorize_read(session, slug).await?;
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
         super::queue_map::page(self.bodies.as_ref(), &ledger, state, ask).await
     }
 
@@ -418,7 +418,7 @@ impl Backend for Engine {
         command_id: CommandId,
         form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         Engine::take_queue_map(
             self,
             &signed_in(session)?.actor,
@@ -438,7 +438,7 @@ impl Backend for Engine {
         media_type: &str,
         bytes: &[u8],
     ) -> Result<CommandResult, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         let Command::AddEvidence { stream, title, material, question, .. } = command else {
             return Err(ApiError::Missing);
@@ -493,7 +493,7 @@ impl Backend for Engine {
         stream: &StreamKey,
         hours: u32,
     ) -> Result<UploadToken, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         state.stream(stream).ok_or(ApiError::Missing)?;
         may(&state, actor, Act::MakeUploadToken(stream))?;
@@ -534,7 +534,7 @@ impl Backend for Engine {
         slug: &Slug,
         stream: &StreamKey,
     ) -> Result<u64, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::MakeUploadToken(stream))?;
         self.reject_token("manage upload tokens")?;
         self.auth.revoke_upload_tokens(&ledger, stream, self.clock.now()).await.map_err(failed)
@@ -587,6 +587,17 @@ impl Engine {
         session: &Session,
         slug: &Slug,
     ) -> Result<(LedgerId, Arc<State>, Names), ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let names = self.visible_names(session, &state).await?;
+        Ok((ledger, state, names))
+    }
+
+    /// Like [`authorize_read`](Self::authorize_read), without loading the names.
+    pub async fn authorize_incident(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<(LedgerId, Arc<State>), ApiError> {
         let me = signed_in(session)?;
         if session.only.as_ref().is_some_and(|only| only != slug) {
             return Err(ApiError::Missing);
@@ -594,8 +605,7 @@ impl Engine {
         let ledger = self.ledger_at(slug).await?;
         let state = self.state(&ledger).await?;
         may(&state, &me.actor, Act::ReadIncident).map_err(|_| ApiError::Missing)?;
-        let names = self.visible_names(session, &state).await?;
-        Ok((ledger, state, names))
+        Ok((ledger, state))
     }
 
     /// Lists the sources of an incident's streams, with that incident's queued queries.

@@ -1,6 +1,7 @@
 //! Server startup, background tasks and graceful shutdown.
 
 use crate::http::{build_id, router};
+use axum::serve::ListenerExt;
 use engine::auth::Auth;
 use engine::{Engine, Parts};
 use sources::Sources;
@@ -154,6 +155,8 @@ pub(crate) async fn run_with_default_config(
     let watch_runner = tokio::spawn(engine.clone().keep_watching());
     let purger = tokio::spawn(engine.clone().keep_purging());
     let sweeper = tokio::spawn(remove_orphaned_blobs(engine.clone()));
+    // Live events are small writes, which Nagle's algorithm would hold back.
+    let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let server =
         axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {

@@ -13,7 +13,7 @@ use evidence::transport::{self, Failure};
 use ledger::event::{BodyRef, Replayed};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
-use store::blobs::{BlobError, BlobStore};
+use store::blobs::{BlobError, BlobStore, BlobWriter};
 use tokio_util::sync::CancellationToken;
 
 #[derive(Clone, Debug)]
@@ -168,26 +168,41 @@ async fn run(
             }
         }
     };
-    let stored = match stored {
-        Ok(stored) => stored,
-        Err(error) => {
-            answer.took_us = micros_since(started);
-            answer.summary = storage_failure(&error).summary();
-            return answer;
-        }
-    };
-    answer.raw = stored.raw;
-    answer.took_us = stored.took_us;
-    answer.status = stored.fetched.status;
-    (answer.summary, _) =
-        summarize_in_background(target, request, &request.query, stored.fetched).await;
-    answer.summary.remarks.extend(stored.remark);
+    let completed = async { complete_answer(&mut answer, target, request, stored?).await }.await;
+    if let Err(error) = completed {
+        answer.took_us = micros_since(started);
+        answer.summary = storage_failure(&error).summary();
+    }
     answer
+}
+
+/// Parses the response while its blob is being synced.
+async fn complete_answer(
+    answer: &mut Answer,
+    target: &Target,
+    request: &QueryRequest,
+    stored: StoredResponse,
+) -> Result<(), BlobError> {
+    let StoredResponse { fetched, writer, took_us, remark } = stored;
+    let (status, cut) = (fetched.status, fetched.failure.is_some());
+    let sync = async {
+        let Some(writer) = writer else { return Ok(None) };
+        writer.finish(cut).await.map(|(raw, _)| Some(raw))
+    };
+    let parse = summarize_in_background(target, request, &request.query, fetched);
+    let (raw, (summary, _)) = tokio::join!(sync, parse);
+    answer.raw = raw?;
+    answer.took_us = took_us;
+    answer.status = status;
+    answer.summary = summary;
+    answer.summary.remarks.extend(remark);
+    Ok(())
 }
 
 pub(super) struct StoredResponse {
     fetched: FetchResult,
-    raw: Option<BodyRef>,
+    /// Holds the whole body, which is not durable yet.
+    writer: Option<BlobWriter>,
     took_us: i64,
     /// Explains why a split query is incomplete.
     pub remark: Option<Remark>,
@@ -205,7 +220,7 @@ async fn fetch_and_store(
     else {
         return Ok(StoredResponse {
             fetched: invalid_request(),
-            raw: None,
+            writer: None,
             took_us: 0,
             remark: None,
         });
@@ -214,7 +229,7 @@ async fn fetch_and_store(
     let Some(media_type) = pending.media_type() else {
         return Ok(StoredResponse {
             fetched: pending.finish(),
-            raw: None,
+            writer: None,
             took_us: micros_since(started),
             remark: None,
         });
@@ -226,8 +241,7 @@ async fn fetch_and_store(
     let fetched = pending.finish();
     let took_us = micros_since(started);
     if fetched.failure.is_none() {
-        let raw = Some(writer.finish(false).await?.0);
-        return Ok(StoredResponse { fetched, raw, took_us, remark: None });
+        return Ok(StoredResponse { fetched, writer: Some(writer), took_us, remark: None });
     }
     // Store only the start of an incomplete response. The partial blob may be as large as the
     // limit.
@@ -240,7 +254,7 @@ pub(super) fn invalid_request() -> FetchResult {
     FetchResult { status: None, media_type: String::new(), date: None, body: Vec::new(), failure }
 }
 
-/// Stores a buffered response, marked `cut` if incomplete.
+/// Writes a buffered response, unless it failed before its first byte.
 pub(super) async fn store_response(
     fetched: FetchResult,
     request: &QueryRequest,
@@ -249,12 +263,11 @@ pub(super) async fn store_response(
 ) -> Result<StoredResponse, BlobError> {
     let cut = fetched.failure.is_some();
     if cut && fetched.body.is_empty() {
-        return Ok(StoredResponse { fetched, raw: None, took_us, remark: None });
+        return Ok(StoredResponse { fetched, writer: None, took_us, remark: None });
     }
     let mut writer = bodies.begin(&request.ledger, &fetched.media_type).await?;
     writer.write(&fetched.body).await?;
-    let raw = Some(writer.finish(cut).await?.0);
-    Ok(StoredResponse { fetched, raw, took_us, remark: None })
+    Ok(StoredResponse { fetched, writer: Some(writer), took_us, remark: None })
 }
 
 /// Parses on a blocking thread, because large responses take seconds.

@@ -1,8 +1,8 @@
 //! Blob storage for the bodies of evidence: responses, files and images.
 //!
 //! A blob must be durable before an event refers to it, and an aborted write must leave nothing
-//! behind. Each blob is therefore written to a temporary file, synced and renamed, and then its
-//! directory is synced.
+//! behind. Each blob is therefore written to a temporary file, renamed, and then synced along with
+//! its directory.
 //!
 //! Ledgers never share blobs, so a redaction affects only one incident.
 

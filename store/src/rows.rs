@@ -24,6 +24,15 @@ pub(super) const HEAD: &str = "select e.seq, e.at_us, e.hash from ledgers l left
 pub(super) const FIND_COMMAND: &str =
     "select first_seq, last_seq from commands where ledger_id = $1 and command_id = $2";
 
+/// The columns of [`HEAD`] and [`FIND_COMMAND`] in one round trip.
+pub(super) const HEAD_AND_COMMAND: &str = "select e.seq, e.at_us, e.hash, c.first_seq, c.last_seq from ledgers l \
+     left join events e on e.ledger_id = $1 and e.seq = (select max(seq) from events where ledger_id = $1) \
+     left join commands c on c.ledger_id = $1 and c.command_id = $2 \
+     where l.ledger_id = $1";
+
+/// A row of [`HEAD_AND_COMMAND`].
+pub(super) type AppendRow = (Option<i64>, Option<i64>, Option<Vec<u8>>, Option<i64>, Option<i64>);
+
 pub(super) const INSERT_COMMAND: &str =
     "insert into commands (ledger_id, command_id, first_seq, last_seq) values ($1, $2, $3, $4)";
 

@@ -1,6 +1,6 @@
 //! The SQLite event store.
 
-use super::rows::{self, EventRow, HeadRow, SearchRow, bind_event};
+use super::rows::{self, AppendRow, EventRow, HeadRow, SearchRow, bind_event};
 use super::{
     Appended, Created, DataFolder, Head, LedgerKind, LedgerRow, Ledgers, People, SearchHit,
     StoreError, WriterLock, migrations,
@@ -133,21 +133,17 @@ impl SqliteStore {
             .begin_with("begin immediate")
             .await
             .map_err(StoreError::database("start writing to a ledger"))?;
-        let row: Option<(i64, i64)> = sqlx::query_as(rows::FIND_COMMAND)
+        let row: Option<AppendRow> = sqlx::query_as(rows::HEAD_AND_COMMAND)
             .bind(&ledger.0)
             .bind(&command.0)
             .fetch_optional(&mut *transaction)
             .await
-            .map_err(StoreError::database("look up a command"))?;
-        if let Some((first_seq, last_seq)) = rows::to_seq_range(command, row)? {
+            .map_err(StoreError::database("read the head of a ledger"))?;
+        let previous = row.as_ref().and_then(|(.., first, last)| first.zip(*last));
+        if let Some((first_seq, last_seq)) = rows::to_seq_range(command, previous)? {
             return Ok(Appended::Repeated { first_seq, last_seq });
         }
-        let row: Option<HeadRow> = sqlx::query_as(rows::HEAD)
-            .bind(&ledger.0)
-            .fetch_optional(&mut *transaction)
-            .await
-            .map_err(StoreError::database("read the head of a ledger"))?;
-        let head = rows::to_head(ledger, row)?;
+        let head = rows::to_head(ledger, row.map(|(seq, at, hash, ..)| (seq, at, hash)))?;
         if head.seq != expected_seq {
             return Ok(Appended::Conflict { last_seq: head.seq });
         }

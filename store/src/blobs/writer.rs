@@ -7,7 +7,9 @@ use ledger::id::BodyId;
 use sha2::{Digest, Sha256};
 use std::fs::File;
 use std::io::{self, Write};
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
+use std::thread;
 use tempfile::NamedTempFile;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -15,6 +17,8 @@ use zstd::stream::write::Encoder;
 
 const CHANNEL_CAPACITY: usize = 4;
 const ZSTD_LEVEL: i32 = 3;
+/// Blobs up to this size are compressed in one step.
+const BUFFER_BYTES: usize = 256 * 1024;
 
 /// Dropping the writer before [`finish`](Self::finish) discards the blob.
 pub struct BlobWriter {
@@ -77,9 +81,8 @@ fn write_blob(
     mut receiver: mpsc::Receiver<Message>,
 ) -> Result<(BodyRef, String), BlobError> {
     create_durably(folder)?;
-    let unfinished = create_temp_file(&body, folder)?;
-    let mut encoder =
-        Encoder::new(unfinished, ZSTD_LEVEL).map_err(io_error("compress into", folder))?;
+    let mut encoder = Compressor::new(create_temp_file(&body, folder)?)
+        .map_err(io_error("compress into", folder))?;
     let mut plain = Sha256::new();
     let mut salted = Sha256::new_with_prefix(salt);
     let mut size_bytes: u64 = 0;
@@ -89,7 +92,7 @@ fn write_blob(
                 plain.update(&bytes);
                 salted.update(&bytes);
                 size_bytes += bytes.len() as u64;
-                encoder.write_all(&bytes).map_err(io_error("write a body into", folder))?;
+                encoder.write(&bytes).map_err(io_error("write a body into", folder))?;
             }
             Some(Message::Finish { cut }) => break cut,
             // The writer was dropped. Returning deletes the temporary file.
@@ -108,11 +111,42 @@ fn write_blob(
     let mut sidecar_file = create_temp_file(&body, folder)?;
     sidecar_file.write_all(&sidecar.to_bytes()).map_err(io_error("write metadata in", folder))?;
     // Rename the sidecar first, so that a visible blob is always readable.
-    persist_file(sidecar_file, &folder.join(format!("{body}.json")))?;
-    persist_file(finished, &folder.join(format!("{body}.zst")))?;
-    sync_directory(folder)?;
+    let path = |extension| folder.join(format!("{body}.{extension}"));
+    publish([(sidecar_file, path("json")), (finished, path("zst"))], folder)?;
     let raw = BodyRef { body, digest: hex::encode(salted.finalize()), size_bytes, media_type, cut };
     Ok((raw, sha256))
+}
+
+/// Holds input back, because Zstandard sets up megabytes of tables unless it knows that the input
+/// is small.
+struct Compressor {
+    encoder: Encoder<'static, NamedTempFile>,
+    /// `None` once the input has outgrown it.
+    buffer: Option<Vec<u8>>,
+}
+
+impl Compressor {
+    fn new(file: NamedTempFile) -> io::Result<Self> {
+        Ok(Self { encoder: Encoder::new(file, ZSTD_LEVEL)?, buffer: Some(Vec::new()) })
+    }
+
+    fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        if let Some(full) = self.buffer.take_if(|held| held.len() + bytes.len() > BUFFER_BYTES) {
+            self.encoder.write_all(&full)?;
+        }
+        match &mut self.buffer {
+            Some(buffer) => buffer.write_all(bytes),
+            None => self.encoder.write_all(bytes),
+        }
+    }
+
+    fn finish(mut self) -> io::Result<NamedTempFile> {
+        if let Some(whole) = self.buffer {
+            self.encoder.set_pledged_src_size(Some(whole.len() as u64))?;
+            self.encoder.write_all(&whole)?;
+        }
+        self.encoder.finish()
+    }
 }
 
 /// The name starts with the blob's ID, which the sweep relies on.
@@ -124,9 +158,34 @@ fn create_temp_file(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BlobE
         .map_err(io_error("create a file in", folder))
 }
 
-fn persist_file(file: NamedTempFile, path: &Path) -> Result<(), BlobError> {
-    file.as_file().sync_all().map_err(io_error("sync", path))?;
-    file.persist(path).map(drop).map_err(|error| io_error("rename a file to", path)(error.error))
+/// Renames the files, then syncs them together with their folder.
+///
+/// A crash in between can leave an incomplete blob, but no event refers to it yet.
+fn publish(files: [(NamedTempFile, PathBuf); 2], folder: &Path) -> Result<(), BlobError> {
+    let mut renamed = Vec::new();
+    for (file, path) in files {
+        // An event may refer to the file that this one replaces.
+        if path.exists() {
+            file.as_file().sync_all().map_err(io_error("sync", &path))?;
+        }
+        let persisted = file.persist(&path).map_err(|error| error.error);
+        renamed.push(persisted.map_err(io_error("rename a file to", &path))?);
+    }
+    sync_concurrently(&renamed, folder).map_err(io_error("sync a body in", folder))
+}
+
+/// Concurrent syncs can share one journal commit and one flush of the disk's cache.
+fn sync_concurrently(files: &[File], folder: &Path) -> io::Result<()> {
+    thread::scope(|scope| {
+        let mut syncs = Vec::new();
+        for file in files {
+            syncs.push(thread::Builder::new().spawn_scoped(scope, move || file.sync_all())?);
+        }
+        File::open(folder)?.sync_all()?;
+        syncs
+            .into_iter()
+            .try_for_each(|sync| sync.join().unwrap_or_else(|panic| resume_unwind(panic)))
+    })
 }
 
 /// Also syncs the parent, or a crash could lose the directory with its blobs.
