@@ -111,7 +111,7 @@ test("disabling an account revokes its sessions, tokens and links, and enabling 
 });
 
 test("account commands refuse an unknown name", () => {
-  for (const command of ["passwd", "disable", "enable"]) {
+  for (const command of ["passwd", "disable", "enable", "promote", "demote"]) {
     const { status, stderr } = user([command, "Nobody"], room.password);
     assert.equal(status, 1);
     assert.match(stderr, /no account has this name/);
@@ -134,6 +134,25 @@ test("revoking a link also revokes the links and tokens that descend from it", a
   await assertCutOff(child, slug, () => guest.send("revoke-join-link", { slug, link: id }));
   await assertSignedOut(guest, slug);
   await assert.rejects(join(childLink, "Late"), /revoked/);
+  assert.equal(await upload(room.address, slug, token), 401);
+});
+
+test("removing a guest ends their session and upload tokens, but not those of the link's other guests", async () => {
+  const slug = await newIncident();
+  const link = await createLink(room.ada, slug);
+  const [guest, other] = [await join(link, "Gil"), await join(link, "Kim")];
+  const token = await createUploadHeaders(guest, slug);
+  const { me } = await (await guest.get("/rpc/incidents")).json();
+  await assertCutOff(guest, slug, () => room.ada.send("remove-member", { slug, member: me.actor.id }));
+  assert.equal(await upload(room.address, slug, token), 401);
+  await snapshot(other, slug);
+});
+
+test("an account that becomes a reader can no longer use its upload token", async () => {
+  const slug = await newIncident();
+  const token = await createUploadHeaders(room.ben, slug);
+  const { me } = await (await room.ben.get("/rpc/incidents")).json();
+  await room.ada.send("set-role", { slug, member: me.actor.id, role: "reader" });
   assert.equal(await upload(room.address, slug, token), 401);
 });
 
@@ -163,6 +182,8 @@ test("a guest sees only the incident's people and sources", async () => {
   assert.deepEqual(await names(), ["Ada", "Rae"]);
   await upload(room.address, slug, await createUploadHeaders(room.ben, slug));
   assert.deepEqual(await names(), ["Ada", "Ben", "Rae"]);
+
+  assert.deepEqual(await (await guest.get("/rpc/colleagues")).json(), []);
 
   const sources = async (client) => (await (await client.get("/rpc/incidents")).json()).sources.map(({ name }) => name);
   assert.deepEqual(await sources(guest), ["metrics"]);
@@ -206,6 +227,7 @@ test("in a browser, an account follows a join link as itself", async () => {
   const { address } = await createLink(room.ada, slug);
   const { context, page, complaints } = await room.open(browser, room.ben, `/i/${slug}`);
   await page.goto(address);
+  await page.getByRole("heading", { name: "Access" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("button", { name: "Continue as Ben" }).click();
   await page.waitForURL(`**/i/${slug}`);
@@ -218,17 +240,22 @@ test("in a browser, an account follows a join link as itself", async () => {
 
 test("in a browser, the coordinator sees who used each link and revokes one", async () => {
   const slug = await newIncident();
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${slug}`);
-  await page.getByText("Join links", { exact: true }).click();
+  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${slug}/people`);
+  await page.getByRole("link", { name: "Create link" }).click();
+  await page.getByRole("radio", { name: "Reader" }).check();
   await page.getByRole("button", { name: "Create link" }).click();
-  await page.getByText("No guests yet").waitFor();
-  const guest = await room.open(browser, await join(await createLink(room.ada, slug, "reader"), "<b>Val</b>"), `/i/${slug}`);
-  await page.getByRole("heading", { name: "Active links (2)" }).waitFor();
+  const secret = (await page.getByRole("textbox", { name: "invite link" }).inputValue()).split("/").pop();
+  await page.getByRole("button", { name: "Done" }).click();
+  await page.getByText("Not used yet").waitFor();
+  const guest = await room.open(browser, await join({ secret }, "<b>Val</b>"), `/i/${slug}`);
+  await page.getByRole("row", { name: "<b>Val</b> Guest Reader" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
 
-  await page.getByRole("button", { name: /^Revoke reader link from Ada.*<b>Val<\/b>/ }).press("Enter");
-  await page.locator("h3:focus", { hasText: "Active links (1)" }).waitFor();
-  await guest.page.getByText(/^Reload this page: your (access|session)/).waitFor();
+  await page.getByRole("button", { name: "Revoke Reader access. Used by <b>Val</b>" }).press("Enter");
+  await page.getByText("No active links").waitFor();
+  await page.locator("h2:focus", { hasText: "Invite links" }).waitFor();
+  await room.ada.send("write-paragraph", { slug, text: "Written after the revocation." });
+  await guest.page.getByText(/your (access|session)/i).waitFor();
   assert.deepEqual(complaints, []);
   await Promise.all([context.close(), guest.context.close()]);
 });

@@ -78,6 +78,8 @@ const OWNER_OR_COORDINATOR = [401, 404, 403, 403, 403, 200, 200];
 const MEMBERS = [401, 404, 200, 200, 200, 200, 200];
 const MEMBERS_PAGE = [303, 404, 200, 200, 200, 200, 200];
 const ACCOUNTS = [401, 403, 403, 403, 403, 200, 200];
+// None of the columns is an administrator; people.test.mjs makes these requests as one.
+const ADMINS = [401, 403, 403, 403, 403, 403, 403];
 const SIGNED_IN = [401, 200, 200, 200, 200, 200, 200];
 const SIGNED_IN_PAGE = [303, 200, 200, 200, 200, 200, 200];
 const everyone = (status) => columns.map(() => status);
@@ -106,6 +108,15 @@ const addFollowUp = () => create("record-follow-up", { text });
 const addParagraph = () => create("write-paragraph", { text });
 const addLink = async () => (await send("join-link", { role: "reader", hours: "1" })).address.split("/").pop();
 const newestLink = () => addLink().then(async () => (await send("list-join-links"))[0].id);
+
+const token = { name: "Robot", hours: "1", query_budget: "10" };
+const addAgent = async () => (await send("connect-agent", { ...token, role: "reader" })).info;
+
+async function addStream() {
+  const name = `extra-${++serial}`;
+  await send("open-stream", { name, source: "" });
+  return name;
+}
 
 let endlessQuery;
 async function startEndlessQuery() {
@@ -204,6 +215,20 @@ const writes = [
   ["open-stream", { name: "more", source: "" }, OWNER_OR_COORDINATOR],
   ["own-stream", { stream: "prometheus", owner: () => ownerId }, OWNER_OR_COORDINATOR],
   ["revoke-join-link", { link: newestLink }, COORDINATOR],
+  ["set-role", { member: () => ownerId, role: "investigator" }, COORDINATOR],
+  ["remove-member", { member: async () => (await addAgent()).actor }, COORDINATOR],
+  ["transfer-command", { to: "nobody-here" }, [401, 404, 403, 403, 403, 403, 404]],
+  ["connect-agent", { ...token, role: "coordinator" }, COORDINATOR],
+  ["connect-agent", async () => ({ ...token, role: `stream:${await addStream()}` }), OWNER_OR_COORDINATOR],
+  ["revoke-token", { id: async () => (await addAgent()).id }, COORDINATOR],
+  ["create-personal-token", token, ACCOUNTS],
+  ["change-password", { current: "incorrect", password: "a new password", confirmation: "a new password" }, [401, 403, 403, 403, 403, 422, 422]],
+  ["create-account", { name: "Cy", password: "a new password" }, ADMINS],
+  ["change-account", { account: () => ownerId, change: "promote" }, ADMINS],
+  ["reset-password", { account: () => ownerId, password: "a new password" }, ADMINS],
+  ["check-sources", {}, ADMINS],
+  ["create-incident", { title: "Another", severity: "3", onset: "", description: "", labels: "" }, ACCOUNTS],
+  ["preview-invitation", { secret: addLink }, everyone(200)],
   ["see-question", { question: addQuestion }, OWNER],
   ["take-question", { question: addQuestion }, OWNER],
   ["reassign-question", { question: addQuestion, stream: "people" }, COORDINATOR],
@@ -267,6 +292,12 @@ const queries = [
   ["timed", "evidence=E-3", MEMBERS],
   ["moved", "evidence=E-2&before[start]=0&before[end]=1&after[start]=1&after[end]=2", MEMBERS],
   ["since", "version=1", MEMBERS],
+  ["navigation", "", MEMBERS],
+  ["people", "", MEMBERS],
+  ["colleagues", "", SIGNED_IN],
+  ["personal-tokens", "", ACCOUNTS],
+  ["accounts", "", ADMINS],
+  ["source-statuses", "", ADMINS],
   ["incidents", "", SIGNED_IN],
   ["incident-page", "", SIGNED_IN],
   ["search", "text=disks", SIGNED_IN],
@@ -275,6 +306,8 @@ const queries = [
 ];
 // Routes outside an incident.
 const siteRoutes = [
+  ["/account", ACCOUNTS.with(0, 303)],
+  ...["/admin/users", "/admin/sources"].map((path) => [path, ADMINS.with(0, 303)]),
   ...["/", "/new", "/search"].map((path) => [path, SIGNED_IN_PAGE]),
   ...["/sign-in", "/join/secret", "/setup/secret", "/healthz", "/readyz", "/metrics", "/pkg/BUILD/inquest.css"].map((path) => [path, everyone(200)]),
 ];
@@ -302,6 +335,7 @@ const reads = [
   ["/leadership/chart.json?part=ranking", MEMBERS],
   ["/leadership/chart.svg?part=ranking", MEMBERS],
   ["/leadership/table.csv", MEMBERS_PAGE],
+  ["/people", MEMBERS_PAGE],
   ["/brief", MEMBERS_PAGE],
   ["/post-mortem?for=customer", MEMBERS_PAGE],
   ["/post-mortem.html?profile=management", MEMBERS_PAGE],
@@ -434,7 +468,7 @@ test("a command that is sent twice is carried out once", async () => {
 
 test("every server function is in this table", async () => {
   const folder = new URL("../../app/src/api/", import.meta.url);
-  const files = (await readdir(folder)).filter((name) => name.endsWith(".rs"));
+  const files = (await readdir(folder, { recursive: true })).filter((name) => name.endsWith(".rs"));
   const sources = await Promise.all(files.map((name) => readFile(new URL(name, folder), "utf8")));
   const all = sources.flatMap((text) => [...text.matchAll(/endpoint = "([a-z-]+)"/g)].map(([, endpoint]) => endpoint));
   const listed = new Set([...writes, ...queries].map(([endpoint]) => endpoint));

@@ -1,64 +1,67 @@
-// Searching over incidents: parts of words, what fell, and what may be brought into another incident.
+// Searching across incidents, and the demo's sign-in page.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { afterEach, test } from "node:test";
+import { hydrated } from "./demo.mjs";
 import { browser, demo } from "./on-demo.mjs";
-import { findBarriers } from "./support.mjs";
+import { findBarriers, openPage } from "./support.mjs";
 
-test("a part of a metric's name finds its queries, by keyboard alone", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/search");
-  await page.getByRole("searchbox").focus();
+const { page, complaints } = await openPage(browser);
+const results = page.getByRole("list", { name: "Results" }).getByRole("listitem");
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+async function visit(path) {
+  await page.goto(`${demo.address}${path}`);
+  await hydrated(page);
+}
+
+test("the demo opens with one click", async () => {
+  await visit("/");
+  await page.getByRole("button", { name: "Explore the demo" }).click();
+  await page.waitForURL("**/i/lock-convoy");
+  await hydrated(page);
+});
+
+test("part of a metric's name finds its queries, by keyboard alone", async () => {
+  await visit("/search");
   await page.keyboard.type("RequestHandlerAvgIdle");
   await page.keyboard.press("Enter");
-  await page.getByText(/found\.$/).waitFor();
-  assert.ok((await page.locator(".hits li").count()) > 0);
+  await results.first().waitFor();
+  await hydrated(page);
   assert.deepEqual(await findBarriers(page), []);
-  await page.goBack();
-  await context.close();
-  assert.deepEqual(complaints, []);
 });
 
-test("a query that was found shows what it asked and what came, with the searched words marked", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/search?q=partition_leader+count");
-  const hit = page.locator(".hits li", { has: page.getByRole("link", { name: "E-55", exact: true }) });
+test("a query is shown with its result and the search words highlighted", async () => {
+  await visit("/search?q=partition_leader+count");
+  const hit = results.filter({ has: page.getByRole("link", { name: /^E-55 / }) });
   const marked = await hit.locator("mark").allInnerTexts();
-  const text = await hit.innerText();
-  await context.close();
   assert.deepEqual(new Set(marked.map((word) => word.toLowerCase())), new Set(["partition_leader", "count"]));
-  assert.match(text, /8 series, 77 to 864/);
-  assert.deepEqual(complaints, []);
+  assert.match(await hit.innerText(), /8 series, 77 to 864/);
 });
 
-test("what fell is shown as fallen", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", "/search?q=never+logged");
-  const fallen = page.locator(".hits li", { hasText: "fell" });
-  await fallen.first().locator("s").waitFor();
-  await context.close();
+test("a retracted claim is struck through and labelled", async () => {
+  await visit("/search?q=never+logged");
+  await results.filter({ hasText: "Retracted" }).locator("s").first().waitFor();
 });
 
-test("a claim of another incident comes in as a hunch, never as a fact", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", "/new");
-  await page.getByLabel("What is failing").fill("It happens again");
-  await page.getByLabel("I do all of it").check();
-  await page.getByRole("button", { name: /Open/ }).click();
-  await page.waitForURL(/\/i\/it-happens-again/);
-  await page.goto(`${demo.address}/search?q=leadership&into=it-happens-again`);
-  await page.getByRole("button", { name: "Bring it in as a hunch" }).first().click();
-  await page.goto(`${demo.address}/i/it-happens-again/hypotheses`);
-  await page.getByText(/As in lock-convoy\/[FH]-\d+/).first().waitFor();
-  await context.close();
+test("a search term that is too short says so", async () => {
+  await visit("/search?q=ab");
+  await page.getByText("at least three characters").waitFor();
 });
 
-test("one short word finds nothing and says what to write", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", "/search?q=ab");
-  await page.getByText("at least one word of three letters").waitFor();
-  await context.close();
-});
-
-test("an id that somebody read out leads to what it names", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", "/search?q=e-55");
-  await page.locator(".hits").getByRole("link", { name: "E-55", exact: true }).click();
+test("an ID in any case leads to its item", async () => {
+  await visit("/search?q=e-55");
+  await results.getByRole("link", { name: /^E-55 / }).click();
   await page.waitForURL("**/i/lock-convoy/E-55");
-  await context.close();
-  assert.deepEqual(complaints, []);
+});
+
+test("a claim of another incident is copied as a hunch", async () => {
+  const form = { command_id: "search-test", title: "Again", severity: 2, onset: "", description: "", labels: "" };
+  await page.request.post(`${demo.address}/rpc/create-incident`, { form, headers: { "sec-fetch-site": "same-origin" } });
+  await visit("/search?q=leadership&into=again");
+  await page.getByRole("button", { name: "Add as a hunch" }).first().click();
+  await page.getByText("H-1 saved").waitFor();
+  const { state } = await (await page.request.get(`${demo.address}/i/again/state`)).json();
+  assert.match(state.hypotheses["H-1"].text, /^As in `lock-convoy\/[FH]-\d+`/);
+  assert.deepEqual(state.findings, {});
 });
