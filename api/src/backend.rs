@@ -323,6 +323,14 @@ pub trait Backend: Send + Sync + 'static {
         slug: &Slug,
         stream: &StreamKey,
     ) -> Result<u64, ApiError>;
+    /// The pasted texts that the internal post-mortem quotes.
+    async fn post_mortem_excerpts(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Vec<(ledger::id::AnyId, String)>, ApiError> {
+        Ok(Vec::new())
+    }
     /// Returns the session cookie's value.
     async fn sign_in(&self, name: &str, password: &str) -> Result<String, ApiError>;
     async fn sign_out(&self, cookie: &str);

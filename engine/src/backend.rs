@@ -131,6 +131,14 @@ impl Backend for Engine {
             .made)
     }
 
+    async fn post_mortem_excerpts(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<(ledger::id::AnyId, String)>, ApiError> {
+        Ok(Vec::from_iter(self.list_post_mortem_excerpts(session, slug).await?))
+    }
+
     async fn state_after(
         &self,
         session: &Session,

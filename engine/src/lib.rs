@@ -23,6 +23,7 @@ pub mod drawing;
 mod effects;
 mod entries;
 mod execute;
+pub mod exports;
 mod feeds;
 pub mod ids;
 mod incident_cache;

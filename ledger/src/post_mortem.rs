@@ -3,34 +3,47 @@
 //!
 //! The web page, the Markdown export and the HTML export all render the same [`Document`].
 
-use crate::event::{IncidentState, QuestionEnd};
+use crate::event::{Material, Profile};
 use crate::id::{AnyId, EvidenceId};
-use crate::rules::state_since;
-use crate::state::State;
-use crate::text::Prose;
+use crate::state::{EvidenceKind, State};
+use crate::text::{Prose, citations, images};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+mod aliases;
+mod appendix;
 mod brief;
 mod closing;
 mod customer;
 mod diff;
+mod evidence_list;
+mod figures;
+mod findings;
 mod format;
 mod html;
+mod investigation;
 mod lint;
 mod markdown;
+mod note;
 mod profile;
+mod references;
 mod sections;
+mod summary;
 mod timeline;
 
-pub use brief::{PassDraft, brief, pass_draft};
+pub use appendix::Appendix;
+pub use brief::{PassDraft, brief, brief_with_names, pass_draft};
 pub use diff::{Difference, diff};
-pub use html::html;
+pub use findings::findings_file;
+pub(crate) use format::status_label;
+pub use html::{Article, html, html_with_attachments};
 pub use lint::{Lint, Place, lint};
-pub use markdown::{chart_file, markdown};
-pub use profile::for_profile;
+pub use markdown::{chart_file, markdown, markdown_with_attachments};
+pub use note::running_note;
+pub use profile::{build, for_profile};
 pub use sections::heading;
+pub use summary::written_conclusion;
 
 #[doc(hidden)]
 pub use crate::compat::post_mortem::*;
@@ -53,13 +66,44 @@ pub struct Document {
 }
 
 impl Document {
+    fn new(
+        state: &State,
+        title: String,
+        facts: Vec<(String, String)>,
+        mut sections: Vec<Section>,
+    ) -> Self {
+        sections.retain(|section| !section.blocks.is_empty());
+        let fallen =
+            ids_in(&sections).into_iter().filter(|id| state.fallen.contains_key(id)).collect();
+        Self { title, facts, lint: Vec::new(), sections, fallen, seq: state.seq }
+    }
+
+    /// The image evidence that is embedded in the text.
+    pub fn list_images(&self, state: &State) -> Vec<EvidenceId> {
+        let is_image =
+            |id: &EvidenceId| matches!(material_of(state, *id), Some(Material::Picture { .. }));
+        images_in(&self.sections).into_iter().filter(is_image).collect()
+    }
+
+    /// The pasted texts that are quoted in place of a chart.
+    pub fn list_excerpts(&self, state: &State) -> Vec<EvidenceId> {
+        let pasted = |id| match id {
+            AnyId::EvidenceId(id) if material_of(state, id) == Some(&Material::Paste) => Some(id),
+            _ => None,
+        };
+        charts_of(self).into_iter().filter_map(pasted).collect()
+    }
+
     /// The IDs to flag as retracted in `section`.
     fn retracted_in(&self, section: &Section) -> &[AnyId] {
         if section.anchor == RETRACTIONS { &[] } else { &self.fallen }
     }
 }
 
-/// Anchor of the retractions section.
+// Anchors of the sections that are rendered specially.
+const KEY_FIGURES: &str = "key-figures";
+const LEAD_CHART: &str = "key-chart";
+const APPENDIX: &str = "appendix";
 const RETRACTIONS: &str = "retractions";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,6 +115,16 @@ pub struct Section {
 }
 
 impl Section {
+    fn texts(&self) -> impl Iterator<Item = &Prose> {
+        self.blocks.iter().flat_map(|block| match block {
+            Block::Heading(_) => Vec::new(),
+            Block::Prose(text)
+            | Block::Drawing { caption: text, .. }
+            | Block::Chart { caption: text, .. } => vec![text],
+            Block::Table { rows, .. } => rows.iter().flatten().collect(),
+        })
+    }
+
     fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
         self.blocks.iter_mut().flat_map(|block| match block {
             Block::Heading(_) => Vec::new(),
@@ -85,7 +139,7 @@ impl Section {
 /// The heading of the internal export's last section.
 pub const OPEN_POINTS: &str = "Appendix: open points";
 
-/// A unit of section content. Text uses the note's markup, so IDs become links.
+/// A unit of section content. Headings and column names are plain text; the rest is Markdown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Block {
@@ -114,6 +168,15 @@ pub enum Block {
 /// Rendered SVG charts, keyed by the item they plot.
 pub type Charts = BTreeMap<AnyId, Arc<str>>;
 
+/// Content that a document refers to, but that is stored outside the ledger.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Attachments {
+    /// The URL of each image.
+    pub images: BTreeMap<EvidenceId, String>,
+    /// The first lines of each pasted text.
+    pub excerpts: BTreeMap<AnyId, String>,
+}
+
 /// Inputs to an export other than the document.
 #[derive(Clone, Copy)]
 pub struct ExportOptions<'a> {
@@ -121,12 +184,25 @@ pub struct ExportOptions<'a> {
     pub exporter: &'a str,
     /// Open points for the appendix.
     pub lint: &'a [String],
-    /// Hex hash of the last event, which ties the export to the ledger.
+    /// Hex hash of the last event, which ties the export to the ledger. Omitted if empty.
     pub head: &'a str,
     /// A chart missing from this map is exported as its caption only.
     pub charts: &'a Charts,
     /// Whether SVG files accompany the Markdown export.
     pub has_files: bool,
+}
+
+impl ExportOptions<'_> {
+    /// The closing line of an export. The exporter is named only beside open points.
+    fn describe_provenance(&self, document: &Document) -> String {
+        let Self { exporter, lint, head, .. } = self;
+        let sentences = [
+            (!lint.is_empty()).then(|| format!("Exported by {exporter}.")),
+            (!head.is_empty())
+                .then(|| format!("Generated from {} events. Ledger head {head}.", document.seq)),
+        ];
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
 }
 
 /// Returns the file name and SVG of each timeline drawing.
@@ -151,76 +227,42 @@ pub fn charts_of(document: &Document) -> Vec<AnyId> {
         .collect()
 }
 
-/// Severity, status and the main times; `None` before the incident is opened.
-fn status_facts(state: &State) -> Option<Vec<(String, String)>> {
-    let incident = state.incident.as_ref()?;
-    let since = state_since(state)?.day_time();
-    let status = match (&incident.closed, incident.state) {
-        (Some((stamp, _)), _) => format!("closed {} UTC", stamp.at.day_time()),
-        (None, IncidentState::Investigating) => "investigating".to_owned(),
-        (None, IncidentState::Mitigated) => format!("mitigated, {since} UTC"),
-        (None, IncidentState::Resolved) => format!("resolved, {since} UTC"),
-    };
-    let mut facts =
-        vec![("Severity".to_owned(), incident.severity.to_string()), ("State".to_owned(), status)];
-    facts.extend(
-        incident.onset.map(|onset| ("Onset".to_owned(), format!("{} UTC", onset.day_time()))),
-    );
-    facts.push(("Investigated since".to_owned(), format!("{} UTC", incident.opened.at.day_time())));
-    Some(facts)
-}
-
-/// Builds the full post-mortem; `None` before the incident is opened.
+/// Builds the internal post-mortem with the default appendices; `None` before the incident is
+/// opened.
 pub fn post_mortem(state: &State) -> Option<Document> {
-    let incident = state.incident.as_ref()?;
-    let mut facts = status_facts(state)?;
-    facts.extend(incident.labels.iter().map(|(name, value)| (name.clone(), value.clone())));
-    let sections = sections::build_all(state);
-    let fallen = find_retracted(state, &sections);
-    Some(Document {
-        title: incident.title.clone(),
-        facts,
-        lint: lint(state),
-        sections,
-        fallen,
-        seq: state.seq,
-    })
+    build(state, Profile::Internal, &Appendix::defaults())
 }
 
-/// Returns every ID that the document mentions.
+/// Returns every ID that the document mentions, in reading order.
 pub fn ids_of(document: &Document) -> Vec<AnyId> {
-    ids_in(&document.sections)
+    let mut seen = BTreeSet::new();
+    cited_in(&document.sections).filter(|id| seen.insert(*id)).collect()
 }
 
-fn find_retracted(state: &State, sections: &[Section]) -> Vec<AnyId> {
-    ids_in(sections).into_iter().filter(|id| state.fallen.contains_key(id)).collect()
+fn cited_in(sections: &[Section]) -> impl Iterator<Item = AnyId> {
+    sections.iter().flat_map(Section::texts).flat_map(|text| citations(&text.0)).map(|(id, _)| id)
 }
 
-fn ids_in(sections: &[Section]) -> Vec<AnyId> {
-    let mut ids = Vec::new();
-    let texts = sections.iter().flat_map(|section| &section.blocks).flat_map(|block| match block {
-        Block::Heading(_) => Vec::new(),
-        Block::Prose(text)
-        | Block::Drawing { caption: text, .. }
-        | Block::Chart { caption: text, .. } => vec![text],
-        Block::Table { rows, .. } => rows.iter().flatten().collect(),
-    });
-    for (id, _) in texts.flat_map(|text| crate::text::citations(&text.0)) {
-        if !ids.contains(&id) {
-            ids.push(id);
-        }
+fn ids_in(sections: &[Section]) -> BTreeSet<AnyId> {
+    cited_in(sections).collect()
+}
+
+fn images_in(sections: &[Section]) -> BTreeSet<EvidenceId> {
+    let texts = sections.iter().flat_map(Section::texts).filter(|text| text.0.contains("!["));
+    texts.flat_map(|text| images(&text.0)).collect()
+}
+
+/// The IDs that start a table row. Only these can be looked up in the document.
+fn list_row_ids(sections: &[Section]) -> BTreeSet<AnyId> {
+    let blocks = sections.iter().flat_map(|section| &section.blocks);
+    let tables = blocks
+        .filter_map(|block| if let Block::Table { rows, .. } = block { Some(rows) } else { None });
+    tables.flatten().filter_map(|row| row.first()?.0.parse().ok()).collect()
+}
+
+fn material_of(state: &State, id: EvidenceId) -> Option<&Material> {
+    match &state.evidence.get(&id)?.what {
+        EvidenceKind::Material { material, .. } => Some(material),
+        EvidenceKind::Run(_) => None,
     }
-    ids
-}
-
-fn question_end_label(how: QuestionEnd) -> &'static str {
-    match how {
-        QuestionEnd::Answered => "answered",
-        QuestionEnd::Unproven => "looked, unproven",
-        QuestionEnd::CouldNotLook => "could not look",
-    }
-}
-
-fn join_ids(ids: &[EvidenceId]) -> String {
-    ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
 }

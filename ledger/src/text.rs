@@ -14,6 +14,7 @@ pub(crate) mod scan;
 pub(crate) mod tokens;
 
 pub use html::{Resolver, to_html, to_inline_html};
+pub(crate) use markdown::{code_block, code_span, to_source, write_markdown};
 pub use markdown::{escape_markdown, to_markdown};
 
 #[doc(hidden)]

@@ -9,5 +9,26 @@ pub(crate) mod http {
 }
 
 pub(crate) mod export {
-    pub use crate::http::export::render as written;
+    pub use crate::http::export::ExportParams as Wanted;
+    use crate::http::export::Format;
+    use engine::exports::ExportContent;
+    use ledger::event::Profile;
+    use ledger::post_mortem::{Appendix, Charts, Document, build};
+    use ledger::state::State;
+
+    pub fn document(state: &State, profile: Profile) -> Option<Document> {
+        build(state, profile, &Appendix::defaults())
+    }
+
+    pub fn written(
+        format: Format,
+        document: &Document,
+        exporter: &str,
+        head: &str,
+        charts: &Charts,
+    ) -> Option<Vec<u8>> {
+        ExportContent::new(document.clone(), format.for_document()?, charts.clone())
+            .render(exporter, head)
+            .ok()
+    }
 }

@@ -160,11 +160,7 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
         .ok_or(ApiError::Missing)?;
     let then = backend.state_after(&session, &slug, published.upto).await?;
     let document = |state| {
-        Some(for_profile(
-            ledger::post_mortem::post_mortem(state)?,
-            published.profile,
-            &snapshot.state,
-        ))
+        Some(for_profile(ledger::post_mortem::post_mortem(state)?, published.profile, state))
     };
     Ok(diff(
         &document(&then).ok_or(ApiError::Missing)?,

@@ -67,7 +67,7 @@ fn set_alias(context: &Context<'_>, name: &str, alias: &str) -> Result<Decision,
     Ok(Event::AliasSet { name, alias }.into())
 }
 
-/// Open issues do not block publishing; the document lists them on its first page.
+/// Open points do not block publishing.
 fn publish(context: &Context<'_>, profile: Profile, why: &str) -> Result<Decision, Refusal> {
     let why = context.optional_text("the change summary", why, MAX_SENTENCE_CHARS)?;
     let last = context.state.published.last();

@@ -1,43 +1,54 @@
-//! The one-page handover brief for the next coordinator.
+//! The handover brief for the next coordinator, and the summary that ends a pass.
 
-use super::format::{format_time, single_line, state_label, stream_name};
-use super::sections::{prose_blocks, section, table};
-use super::{Block, Document, find_retracted, join_ids, post_mortem};
-use crate::id::AnyId;
+use super::format::{
+    cite, describe_question, describe_retraction, format_time, join_ids, single_line, stream_name,
+};
+use super::sections::{prose, prose_blocks, section, table, truncate};
+use super::{Block, Document, summary};
+use crate::actor::Names;
+use crate::event::Attribute;
+use crate::id::ActorId;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{HypothesisState, state_of};
-use crate::state::State;
-use crate::text::Prose;
+use crate::state::{Contradiction, Incident, Question, State};
+use crate::text::escape_markdown;
+use crate::view::action_list::{action_summaries, describe_status};
+use crate::view::context::claim_text;
+use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use serde::{Deserialize, Serialize};
 
-const MAX_RETRACTIONS: usize = 6;
+const MAX_RETRACTIONS: usize = 3;
+
+/// The brief without people's names; `None` before the incident is opened.
+pub fn brief(state: &State) -> Option<Document> {
+    brief_with_names(state, &Names::default())
+}
 
 /// Returns `None` before the incident is opened.
-pub fn brief(state: &State) -> Option<Document> {
-    let Document { title, facts, seq, .. } = post_mortem(state)?;
-    let sections = [
-        section("stand", "Where we stand", prose_blocks(state.stand.last())),
+pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
+    let incident = state.incident.as_ref()?;
+    let mut facts = summary::list_facts(state, incident);
+    facts.extend(
+        name_of(names, &incident.coordinator)
+            .map(|name| ("Coordinator".to_owned(), name.to_owned())),
+    );
+    facts.extend(state.update_due.map(|due| ("Next update".to_owned(), format_time(due))));
+    let next_step = Vec::from_iter(state.attribute(None, Attribute::NextStep).map(prose));
+    let sections = vec![
+        section("description", "Description", describe_incident(state, incident)),
         section("impact", "Impact", prose_blocks(state.impact.last())),
-        section("pass", "The last pass", summarize_last_pass(state)),
-        section("live", "Possible causes", list_live_hypotheses(state)),
+        section("stand", "Current status", prose_blocks(state.stand.last())),
+        section("next-step", "Next step", next_step),
+        section("live", "Hypotheses", list_hypotheses(state)),
         section("questions", "Open questions", list_open_questions(state)),
-        section("decisions", "Pending and recent actions", list_actions(state)),
+        section("decisions", "Actions", list_actions(state, names)),
         section("contradictions", "Open contradictions", list_contradictions(state)),
         section("fell", "Recent retractions", list_retractions(state)),
         section("marked", "Items that depend on retracted claims", list_flagged(state)),
-        section("streams", "Streams", list_streams(state)),
+        section("pass", "Latest pass", summarize_last_pass(state)),
+        section("streams", "Streams", list_streams(state, names)),
     ];
-    let sections: Vec<_> =
-        sections.into_iter().filter(|section| !section.blocks.is_empty()).collect();
-    let fallen = find_retracted(state, &sections);
-    Some(Document {
-        title: format!("{title}: handover brief"),
-        facts,
-        lint: Vec::new(),
-        sections,
-        fallen,
-        seq,
-    })
+    Some(Document::new(state, incident.title.clone(), facts, sections))
 }
 
 /// Prefilled values for the form that ends a pass.
@@ -54,171 +65,157 @@ pub struct PassDraft {
 /// Drafts the summary of the current pass. Fields with nothing to report are empty.
 pub fn pass_draft(state: &State) -> PassDraft {
     let began = state.passes.last().map_or(0, |pass| pass.started.seq);
-    let believed =
-        state.hypotheses.values().filter_map(|hypothesis| match state_of(state, hypothesis) {
-            alive @ (HypothesisState::Surviving(_) | HypothesisState::Contradicted) => {
-                Some(format!(
-                    "- {} {} ({})",
-                    hypothesis.id,
-                    single_line(&hypothesis.text),
-                    state_label(alive)
-                ))
-            }
-            _ => None,
-        });
-    let fell = state.retractions.values().filter(|retraction| retraction.stamp.seq > began);
-    let fell = fell.map(|retraction| {
+    let believed = state.hypotheses.values().filter_map(|hypothesis| {
+        let remark = match state_of(state, hypothesis) {
+            HypothesisState::Surviving(_) => "",
+            HypothesisState::Contradicted => " (contradicted)",
+            _ => return None,
+        };
+        Some(format!("- {} {}{remark}", hypothesis.id, single_line(&hypothesis.text)))
+    });
+    let recent = state.retractions.values().filter(|retraction| retraction.stamp.seq > began);
+    let retracted = recent.map(|retraction| {
         format!("- {}: {} {}", retraction.id, retraction.claim, single_line(&retraction.why))
     });
-    let disputed =
-        state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
-    let disputed = disputed.map(|contradiction| {
-        format!("- {}: which is correct? {}", contradiction.id, single_line(&contradiction.text))
-    });
-    let open = state
-        .questions
-        .values()
-        .filter(|question| question.answers.is_empty() && question.closed.is_none());
-    let open = open.map(|question| format!("- {} {}", question.id, single_line(&question.text)));
+    let disputed = open_contradictions(state)
+        .map(|open| format!("- {}: which is correct? {}", open.id, single_line(&open.text)));
+    let questions =
+        open_questions(state).map(|open| format!("- {} {}", open.id, describe_question(open)));
     let lines = |lines: Vec<String>| lines.join("\n");
     PassDraft {
         believed: lines(believed.collect()),
-        fell: lines(fell.collect()),
-        next: lines(disputed.chain(open).collect()),
+        fell: lines(retracted.collect()),
+        next: lines(disputed.chain(questions).collect()),
     }
+}
+
+fn name_of<'a>(names: &'a Names, actor: &ActorId) -> Option<&'a str> {
+    names.0.get(actor).map(|known| known.name.as_str())
+}
+
+fn open_questions(state: &State) -> impl Iterator<Item = &Question> {
+    let all = state.questions.values().map(|question| &**question);
+    all.filter(|question| question.answers.is_empty() && question.closed.is_none())
+}
+
+fn open_contradictions(state: &State) -> impl Iterator<Item = &Contradiction> {
+    state.contradictions.values().map(|item| &**item).filter(|item| item.explained.is_none())
+}
+
+fn describe_incident(state: &State, incident: &Incident) -> Vec<Block> {
+    let description = (!incident.description.is_empty()).then(|| prose(&incident.description));
+    let call = state.call_link().map(|link| prose(format!("Call: {}", escape_markdown(link))));
+    description.into_iter().chain(call).collect()
 }
 
 fn summarize_last_pass(state: &State) -> Vec<Block> {
-    let Some(pass) = state.passes.last() else { return Vec::new() };
-    let Some(ended) = state.passes.iter().rev().find_map(|pass| Some((pass, pass.ended.as_ref()?)))
+    let Some((pass, ended)) =
+        state.passes.iter().rev().find_map(|pass| Some((pass, pass.ended.as_ref()?)))
     else {
-        return vec![Block::Prose(Prose(format!(
-            "Pass {}, {}, since {} UTC.",
-            pass.number,
-            single_line(&pass.title),
-            format_time(pass.started.at)
-        )))];
+        let current = state.passes.last().map(|pass| {
+            prose(format!(
+                "Pass {}: {} (since {})",
+                pass.number,
+                escape_markdown(&pass.title),
+                format_time(pass.started.at)
+            ))
+        });
+        return Vec::from_iter(current);
     };
-    let (pass, ended) = ended;
-    let mut blocks = vec![Block::Heading(format!(
-        "{}. {}, ended {} UTC",
-        pass.number,
-        single_line(&pass.title),
-        format_time(ended.stamp.at)
-    ))];
-    for (name, text) in
-        [("Believed", &ended.believed), ("Retracted", &ended.fell), ("Next", &ended.next)]
-    {
-        if !text.is_empty() {
-            blocks.push(Block::Prose(Prose(format!("**{name}**\n\n{text}"))));
-        }
-    }
-    blocks
+    let heading =
+        format!("Pass {}: {} (ended {})", pass.number, pass.title, format_time(ended.stamp.at));
+    let parts = [("Believed", &ended.believed), ("Retracted", &ended.fell), ("Next", &ended.next)];
+    let written = parts.into_iter().filter(|(_, text)| !text.is_empty());
+    [Block::Heading(heading)]
+        .into_iter()
+        .chain(written.map(|(label, text)| prose(format!("**{label}**\n{text}"))))
+        .collect()
 }
 
-fn list_live_hypotheses(state: &State) -> Vec<Block> {
-    let rows = state.hypotheses.values().filter_map(|hypothesis| {
-        let text = match state_of(state, hypothesis) {
-            HypothesisState::Hunch
-            | HypothesisState::Refuted
-            | HypothesisState::Demoted
-            | HypothesisState::Retracted => return None,
-            alive => state_label(alive),
-        };
-        let unchecked = hypothesis
-            .refuters
-            .iter()
-            .filter(|refuter| refuter.looks.is_empty())
-            .map(|refuter| refuter.question.to_string());
-        Some([
-            hypothesis.id.to_string(),
-            single_line(&hypothesis.text),
-            text,
-            unchecked.collect::<Vec<_>>().join(" "),
-        ])
+fn list_hypotheses(state: &State) -> Vec<Block> {
+    let mut summaries = hypothesis_summaries(state);
+    summaries.retain(|summary| {
+        !matches!(summary.status, HypothesisStatus::Hunch | HypothesisStatus::Retracted)
     });
-    table(["Id", "Claim", "State", "Open tests"], rows.collect())
+    let rows = summaries.into_iter().filter_map(|summary| {
+        let text = single_line(&state.hypotheses.get(&summary.id)?.text);
+        let tests = format!("{} of {}", summary.passed, summary.tests);
+        Some([summary.id.to_string(), format!("**{}**", summary.status.label()), text, tests])
+    });
+    table(["ID", "Status", "Hypothesis", "Tests passed"], rows.collect())
 }
 
 fn list_open_questions(state: &State) -> Vec<Block> {
-    let open = state
-        .questions
-        .values()
-        .filter(|question| question.answers.is_empty() && question.closed.is_none());
-    let rows = open.map(|question| {
-        let status = match (&question.taken, &question.seen) {
-            (Some(_), _) => "taken",
-            (None, Some(_)) => "seen",
-            (None, None) => "not seen",
-        };
+    let rows = open_questions(state).map(|question| {
+        let status = if question.taken.is_some() { "In progress" } else { "Not answered yet" };
         [
             question.id.to_string(),
-            single_line(&question.text),
-            stream_name(state, &question.stream),
+            format!("{}{}", describe_question(question), cite(question.refutes)),
+            escape_markdown(&stream_name(state, &question.stream)),
             format_time(question.asked.at),
             status.to_owned(),
         ]
     });
-    table(["Id", "Question", "Stream", "Asked, UTC", "State"], rows.collect())
+    table(["ID", "Question", "Stream", "Asked", "Status"], rows.collect())
 }
 
-fn list_actions(state: &State) -> Vec<Block> {
-    let mut all: Vec<_> = state.actions.values().collect();
-    all.sort_by_key(|action| (action.done.is_some(), std::cmp::Reverse(action.proposed.seq)));
-    let rows = all.into_iter().map(|action| {
-        let status = match (&action.done, &action.decided) {
+fn list_actions(state: &State, names: &Names) -> Vec<Block> {
+    let rows = action_summaries(state, names).into_iter().filter_map(|summary| {
+        let action = state.actions.get(&summary.id)?;
+        let remark = match (&action.done, &action.decided) {
             (Some(done), _) if action.confirmed.is_none() && !done.by.is_empty() => {
-                format!("done {} UTC, not confirmed", format_time(done.at))
+                "; not confirmed".to_owned()
             }
-            (Some(done), _) => format!("done {} UTC", format_time(done.at)),
-            (None, Some((_, true, _))) => "approved, not done".to_owned(),
-            (None, Some((_, false, why))) => format!("declined: {}", single_line(why)),
-            (None, None) => "awaiting a decision".to_owned(),
+            (None, Some((_, false, why))) => format!(": {}", single_line(why)),
+            _ => String::new(),
         };
-        [action.id.to_string(), single_line(&action.text), status]
+        let done = action.done.as_ref().map_or("Not done".to_owned(), |done| format_time(done.at));
+        Some([
+            action.id.to_string(),
+            single_line(&action.text),
+            done,
+            describe_status(state, action) + &remark,
+        ])
     });
-    table(["Id", "Action", "State"], rows.collect())
+    table(["ID", "Action", "Done", "Status"], rows.collect())
 }
 
 fn list_contradictions(state: &State) -> Vec<Block> {
-    let open =
-        state.contradictions.values().filter(|contradiction| contradiction.explained.is_none());
-    let rows = open.map(|contradiction| {
-        let sides =
-            contradiction.sides.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-        [contradiction.id.to_string(), single_line(&contradiction.text), sides]
+    let rows = open_contradictions(state).map(|open| {
+        [open.id.to_string(), format!("{}{}", single_line(&open.text), cite(&open.sides))]
     });
-    table(["Id", "Contradiction", "Sides"], rows.collect())
+    table(["ID", "Contradiction"], rows.collect())
 }
 
 fn list_retractions(state: &State) -> Vec<Block> {
-    let mut all: Vec<_> = state.retractions.values().collect();
-    all.sort_by_key(|retraction| std::cmp::Reverse(retraction.stamp.seq));
-    let rows = all.into_iter().take(MAX_RETRACTIONS).map(|retraction| {
-        let refuting = join_ids(&retraction.killed_by);
+    let mut recent: Vec<_> = state.retractions.values().rev().collect();
+    let omitted = truncate(&mut recent, MAX_RETRACTIONS);
+    let rows = recent.into_iter().map(|retraction| {
+        let (claim, _) = claim_text(state, retraction.claim).unwrap_or_default();
         [
             retraction.id.to_string(),
-            retraction.claim.to_string(),
-            format!("{} ({refuting})", single_line(&retraction.why)),
+            describe_retraction(&claim, retraction),
             format_time(retraction.stamp.at),
         ]
     });
-    table(["Id", "What", "Refuted by", "When, UTC"], rows.collect())
+    table(["ID", "Claim", "Time"], rows.collect()).into_iter().chain(omitted).collect()
 }
 
 fn list_flagged(state: &State) -> Vec<Block> {
-    let ids: Vec<AnyId> = RetractionImpact::of(state).all();
-    if ids.is_empty() {
-        return Vec::new();
-    }
-    let text = ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-    vec![Block::Prose(Prose(format!("Not yet reaffirmed or revised: {text}.")))]
+    let ids = join_ids(RetractionImpact::of(state).all());
+    Vec::from_iter(
+        (!ids.is_empty()).then(|| prose(format!("Not yet reaffirmed or revised: {ids}."))),
+    )
 }
 
-fn list_streams(state: &State) -> Vec<Block> {
+fn list_streams(state: &State, names: &Names) -> Vec<Block> {
     let rows = state.streams.iter().map(|stream| {
-        let owner = if stream.owner.is_some() { "owned" } else { "unassigned" };
-        [stream.name.clone(), stream.source.clone().unwrap_or_default(), owner.to_owned()]
+        let owner = stream
+            .owner
+            .as_ref()
+            .map_or("Unassigned", |owner| name_of(names, owner).unwrap_or("Assigned"));
+        [stream.name.as_str(), stream.source.as_deref().unwrap_or_default(), owner]
+            .map(escape_markdown)
     });
     table(["Stream", "Source", "Owner"], rows.collect())
 }

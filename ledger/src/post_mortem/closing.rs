@@ -1,43 +1,70 @@
 //! The closing sections: follow-ups, investigation metrics, redactions and versions.
 
-use super::Block;
-use super::format::{format_duration, format_time, single_line};
-use super::sections::table;
-use crate::event::{Profile, QuestionEnd, Role};
+use super::format::{cite, format_duration, format_time, single_line};
+use super::sections::{table, truncate};
+use super::{Block, Lint, Section, list_row_ids};
+use crate::event::{Attribute, Profile, QuestionEnd, Role};
 use crate::id::{ActorId, AnyId};
 use crate::rules::{Absence, absence_of, hit_rate};
-use crate::state::State;
+use crate::state::{FollowUp, State};
+use crate::text::{escape_markdown, one_line};
+use crate::view::context::claim_text;
 use crate::view::room::median;
+use std::collections::BTreeSet;
 
-/// Lists open follow-ups first, by due date.
-pub(super) fn list_follow_ups(state: &State) -> Vec<Block> {
-    let mut all: Vec<_> = state.follow_ups.values().collect();
-    all.sort_by_key(|follow_up| {
-        (follow_up.closed.is_some(), follow_up.due.is_none(), follow_up.due, follow_up.id)
+const MAX_MANAGEMENT_FOLLOW_UPS: usize = 8;
+const MAX_EXCERPT_CHARS: usize = 110;
+
+/// Lists open follow-ups first, by priority and due date.
+pub(super) fn list_follow_ups(state: &State, profile: Profile) -> Vec<Block> {
+    let is_internal = profile == Profile::Internal;
+    let priority = |task: &FollowUp| state.attribute(Some(task.id.into()), Attribute::Priority);
+    let mut tasks: Vec<_> = state.follow_ups.values().collect();
+    tasks.sort_by_key(|task| {
+        (
+            task.closed.is_some(),
+            priority(task).is_none(),
+            priority(task),
+            task.due.is_none(),
+            task.due,
+        )
     });
-    let rows = all.into_iter().map(|follow_up| {
-        let answers = follow_up.answers.map(|id| format!(" ({id})")).unwrap_or_default();
-        let status = match &follow_up.closed {
-            None => "open".to_owned(),
-            Some((stamp, true, _)) => format!("done {} UTC", stamp.at.day()),
-            Some((_, false, why)) => format!("cancelled: {}", single_line(why)),
-        };
-        let ticket = if follow_up.ticket.is_empty() {
-            String::new()
-        } else {
-            format!("[ticket]({})", follow_up.ticket)
-        };
-        let due = follow_up.due.map_or_else(String::new, |due| due.day());
+    let omitted =
+        truncate(&mut tasks, if is_internal { usize::MAX } else { MAX_MANAGEMENT_FOLLOW_UPS });
+    let rows = tasks.into_iter().map(|task| {
+        let mut text = format!("{}{}", single_line(&task.text), cite(task.answers));
+        if !task.ticket.is_empty() {
+            text.push_str(&format!(" [Ticket](<{}>)", task.ticket));
+        }
         [
-            follow_up.id.to_string(),
-            format!("{}{answers}", single_line(&follow_up.text)),
-            single_line(&follow_up.owner),
-            due,
-            ticket,
-            status,
+            if is_internal { task.id.to_string() } else { String::new() },
+            text,
+            escape_markdown(priority(task).unwrap_or_default()),
+            escape_markdown(&task.owner),
+            task.due.map(|due| due.day()).unwrap_or_default(),
+            match &task.closed {
+                None => "To do".to_owned(),
+                Some((_, true, _)) => "Done".to_owned(),
+                Some((_, false, why)) => format!("Dropped: {}", single_line(why)),
+            },
         ]
     });
-    table(["Id", "What", "Owner", "Due", "Ticket", "State"], rows.collect())
+    let mut blocks = table(["ID", "Action", "Priority", "Owner", "Due", "Status"], rows.collect());
+    blocks.extend(omitted);
+    blocks
+}
+
+/// Identifies the items that open points refer to, unless `sections` list them already.
+pub(super) fn list_open_items(state: &State, points: &[Lint], sections: &[Section]) -> Vec<Block> {
+    let targets: BTreeSet<AnyId> = points.iter().filter_map(Lint::target).collect();
+    let rows = (&targets - &list_row_ids(sections)).into_iter().filter_map(|id| {
+        let text = match id {
+            AnyId::QuestionId(id) => state.questions.get(&id)?.text.clone(),
+            _ => claim_text(state, id)?.0,
+        };
+        Some([id.to_string(), escape_markdown(&one_line(&text, MAX_EXCERPT_CHARS))])
+    });
+    table(["ID", "Text"], rows.collect())
 }
 
 pub(super) fn list_metrics(state: &State) -> Vec<Block> {
@@ -53,10 +80,13 @@ pub(super) fn list_metrics(state: &State) -> Vec<Block> {
         state.evidence.keys().filter(|id| !state.cited_by.contains_key(&AnyId::from(**id))).count();
     let mut rows = vec![
         [
-            "Questions: total, could not be checked".to_owned(),
-            format!("{}, {}", state.questions.len(), could_not.count()),
+            "Questions that could not be checked".to_owned(),
+            format!("{} of {}", could_not.count(), state.questions.len()),
         ],
-        ["Evidence: total, never cited".to_owned(), format!("{}, {uncited}", state.evidence.len())],
+        [
+            "Evidence that was never cited".to_owned(),
+            format!("{uncited} of {}", state.evidence.len()),
+        ],
     ];
     if let Some(median) =
         median(state.retractions.values().map(|retraction| retraction.stood_us).collect())
@@ -75,6 +105,7 @@ pub(super) fn list_metrics(state: &State) -> Vec<Block> {
             format!("{} of {}", rate.hits, rate.hits + rate.misses),
         ]);
     }
+    rows.retain(|[_, value]| value != "0 of 0");
     table(["Measure", "Value"], rows)
 }
 
@@ -90,7 +121,7 @@ pub(super) fn list_redactions(state: &State) -> Vec<Block> {
             single_line(&one.why),
         ]
     });
-    table(["Redacted, UTC", "By", "Events", "Responses and files", "Why"], rows.collect())
+    table(["Redacted", "By", "Events", "Responses and files", "Why"], rows.collect())
 }
 
 pub(super) fn list_versions(state: &State) -> Vec<Block> {
@@ -115,7 +146,7 @@ pub(super) fn list_versions(state: &State) -> Vec<Block> {
         ]
     });
     table(
-        ["Version", "For", "Published, UTC", "Events included", "What is new", "Signed, UTC"],
+        ["Version", "For", "Published", "Events included", "What is new", "Signed"],
         rows.collect(),
     )
 }

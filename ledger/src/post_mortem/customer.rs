@@ -2,55 +2,29 @@
 //! the record stays internal.
 
 use super::format::single_line;
-use super::sections::{heading, prose_blocks, section, table};
-use super::{Block, Document, Section, find_retracted, status_facts};
-use crate::event::Part;
-use crate::state::State;
-use crate::text::Prose;
+use super::sections::{heading, part_section, prose, section, table};
+use super::{Block, Section, summary, timeline};
+use crate::event::{Attribute, Part};
+use crate::state::{Incident, State};
+use crate::text::tokens::{Element, Token, tokenize};
+use crate::text::{Prose, to_source};
 
-/// Replaces the content of `document` with the fields that customers may see.
-pub(super) fn restrict(document: Document, state: &State) -> Document {
-    let part = |part: Part, blocks| section(part.anchor(), heading(part), blocks);
-    let prose = |part: Part| state.parts.get(&part);
+pub(super) fn build_sections(state: &State, incident: &Incident) -> Vec<Section> {
+    let written = |attribute| Vec::from_iter(state.attribute(None, attribute).map(prose));
     let mut sections = vec![
-        part(Part::Summary, prose_blocks(prose(Part::Summary).or(state.stand.last()))),
-        part(Part::Impact, prose_blocks(prose(Part::Impact).or(state.impact.last()))),
-        part(Part::WhatHappened, prose_blocks(prose(Part::WhatHappened))),
-        section("timeline", "Timeline", list_key_events(state)),
-        part(
-            Part::FollowUps,
-            [prose_blocks(prose(Part::FollowUps)), list_follow_ups(state)].concat(),
-        ),
+        section("summary", heading(Part::Summary), summary::summarize(state, incident)),
+        summary::key_figures(state, &[]),
+        section("impact", heading(Part::Impact), summary::describe_impact(state)),
+        section("root-cause", heading(Part::Hypotheses), written(Attribute::RootCause)),
+        section("resolution", heading(Part::Actions), written(Attribute::Resolution)),
+        part_section(state, Part::WhatHappened, Vec::new()),
+        section("timeline", "Timeline", timeline::list_public_entries(state)),
+        part_section(state, Part::FollowUps, list_follow_ups(state)),
     ];
-    sections.retain(|section| !section.blocks.is_empty());
     for Prose(text) in sections.iter_mut().flat_map(Section::texts_mut) {
         *text = remove_links(text);
     }
-    Document {
-        facts: status_facts(state).unwrap_or_default(),
-        fallen: find_retracted(state, &sections),
-        sections,
-        ..document
-    }
-}
-
-/// Lists pinned entries and milestones only, because the full timeline includes imported chat
-/// messages and log lines.
-fn list_key_events(state: &State) -> Vec<Block> {
-    let mut entries: Vec<_> = state
-        .moments
-        .values()
-        .filter(|entry| !state.fallen.contains_key(&entry.id.into()))
-        .collect();
-    entries.retain(|entry| {
-        state.pinned.contains(&entry.id.into())
-            || state.milestones.values().any(|id| *id == entry.id)
-    });
-    entries.sort_by_key(|entry| (entry.occurred.at, entry.id));
-    table(
-        ["Time (UTC)", "Event"],
-        entries.iter().map(|entry| [entry.occurred.full(), single_line(&entry.text)]).collect(),
-    )
+    sections
 }
 
 fn list_follow_ups(state: &State) -> Vec<Block> {
@@ -67,24 +41,26 @@ fn list_follow_ups(state: &State) -> Vec<Block> {
 
 /// Reduces named links to their text and removes bare URLs. A URL does not reveal whether it is
 /// internal, so none is kept.
-fn remove_links(mut text: &str) -> String {
+fn remove_links(source: &str) -> String {
+    let mut tokens = tokenize(source);
+    tokens.retain(|token| {
+        !matches!(token, Token::Start(Element::Link(_)) | Token::End(Element::Link(_)))
+    });
+    for token in &mut tokens {
+        if let Token::Text(text) | Token::Code(text) | Token::CodeBlock { code: text, .. } = token {
+            *text = remove_urls(text);
+        }
+    }
+    to_source(&tokens)
+}
+
+fn remove_urls(mut text: &str) -> String {
     let mut kept = String::new();
     while let Some((before, after)) = text.split_once("://") {
-        let before = before.trim_end_matches(|character: char| character.is_ascii_alphanumeric());
-        let word = after
-            .split(|character: char| character.is_whitespace() || character == '`')
-            .next()
-            .unwrap_or_default();
-        let named = before.strip_suffix("](").and_then(|before| before.rsplit_once('['));
-        let url = word.trim_end_matches(['.', ',', ';', ')']);
-        text = after.strip_prefix(url).unwrap_or_default();
-        match named {
-            Some((before, label)) => {
-                kept.extend([before, label]);
-                text = text.strip_prefix(')').unwrap_or(text);
-            }
-            None => kept.extend([before, "(link removed)"]),
-        }
+        kept.push_str(before.trim_end_matches(|letter: char| letter.is_ascii_alphanumeric()));
+        kept.push_str("(link removed)");
+        let word = after.split(char::is_whitespace).next().unwrap_or_default();
+        text = after.strip_prefix(word.trim_end_matches(['.', ',', ';', ')'])).unwrap_or_default();
     }
     kept + text
 }

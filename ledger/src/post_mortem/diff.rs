@@ -68,12 +68,12 @@ fn compare(section: &Section, before: &[Piece], now: &[Piece], differences: &mut
         let prose = |piece: &Piece| Prose(piece.1.clone());
         Difference { section: section.heading.clone(), was: was.map(prose), now: now.map(prose) }
     };
-    for piece in now {
-        let old = before.iter().find(|old| old.0 == piece.0);
-        if old.is_none_or(|old| old.1 != piece.1) {
-            differences.push(difference(old, Some(piece)));
-        }
+    // Unchanged pieces are set aside first, because several rows can start with the same cell.
+    let mut removed: Vec<&Piece> = before.iter().filter(|old| !now.contains(old)).collect();
+    for piece in now.iter().filter(|piece| !before.contains(piece)) {
+        let old =
+            removed.iter().position(|old| old.0 == piece.0).map(|index| removed.remove(index));
+        differences.push(difference(old, Some(piece)));
     }
-    let removed = before.iter().filter(|old| !now.iter().any(|piece| piece.0 == old.0));
-    differences.extend(removed.map(|old| difference(Some(old), None)));
+    differences.extend(removed.into_iter().map(|old| difference(Some(old), None)));
 }

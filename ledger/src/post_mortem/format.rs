@@ -1,13 +1,55 @@
-//! Formats times, durations and states for the post-mortem.
+//! Phrases that several documents share.
 
+use crate::event::{Cite, IncidentState};
 use crate::id::StreamKey;
-use crate::rules::{Absence, HypothesisState};
-use crate::state::State;
+use crate::rules::Absence;
+use crate::state::{Incident, Question, Retraction, State};
+use crate::text::tokens::{is_plain, tokenize_line};
+use crate::text::{citations, to_source};
 use evidence::time::Micros;
 
-/// Puts text on one line so that it fits a table cell.
+/// Reduces Markdown to one line without blocks, so that it can be combined with other text.
 pub(super) fn single_line(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    if is_plain(text) { text.to_owned() } else { to_source(&tokenize_line(text)) }
+}
+
+pub(super) fn join_ids(ids: impl IntoIterator<Item = impl ToString>) -> String {
+    ids.into_iter().map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
+}
+
+/// For example, ` (E-1, E-2)`; empty without IDs.
+pub(super) fn cite(ids: impl IntoIterator<Item = impl ToString>) -> String {
+    let list = join_ids(ids);
+    if list.is_empty() { list } else { format!(" ({list})") }
+}
+
+/// Puts `text` on one line and appends the citations that it does not contain.
+pub(super) fn with_citations(text: &str, cites: &[Cite]) -> String {
+    let inline = citations(text);
+    let mut others: Vec<_> = cites.iter().map(|cite| cite.id).collect();
+    others.retain(|id| inline.iter().all(|(cited, _)| cited != id));
+    others.dedup();
+    format!("{}{}", single_line(text), cite(others))
+}
+
+/// The text of a test is a statement, which would read as a fact on its own.
+pub(super) fn describe_question(question: &Question) -> String {
+    let prefix = if question.refutes.is_some() { "Check whether: " } else { "" };
+    format!("{prefix}{}", single_line(&question.text))
+}
+
+pub(super) fn describe_retraction(claim: &str, retraction: &Retraction) -> String {
+    let [claim, reason] = [claim, &retraction.why].map(single_line);
+    format!("**Retracted:** ~~{claim}~~\nReason: {reason}{}", cite(&retraction.killed_by))
+}
+
+pub(crate) fn status_label(incident: &Incident) -> &'static str {
+    match incident.state {
+        IncidentState::Resolved => "Resolved",
+        _ if incident.closed.is_some() => "Closed",
+        IncidentState::Investigating => "Investigating",
+        IncidentState::Mitigated => "Mitigated",
+    }
 }
 
 pub(super) fn stream_name(state: &State, key: &StreamKey) -> String {
@@ -15,7 +57,7 @@ pub(super) fn stream_name(state: &State, key: &StreamKey) -> String {
 }
 
 pub(super) fn format_time(at: Micros) -> String {
-    at.day_time()
+    at.short()
 }
 
 /// Examples: `40 min`, `1 h 5 min`, `2 d 3 h`.
@@ -31,27 +73,14 @@ pub(super) fn format_duration(micros: i64) -> String {
 }
 
 pub(super) fn absence_label(absence: Absence) -> String {
-    match absence {
-        Absence::Proven { control } => format!("zero proven by control {control}"),
-        Absence::NoKnownEvent => "absence unproven, no known event to check it against".to_owned(),
-        Absence::Unproven => "absence unproven".to_owned(),
-        Absence::Partial => "absence unproven, the answer is partial".to_owned(),
-        Absence::ControlFailed { control } => format!("absence unproven, control {control} failed"),
-    }
-}
-
-pub(super) fn state_label(state: HypothesisState) -> String {
-    match state {
-        HypothesisState::Hunch => "hunch".to_owned(),
-        HypothesisState::Untested => "untested".to_owned(),
-        HypothesisState::Surviving(1) => "surviving, 1 attempt to refute it".to_owned(),
-        HypothesisState::Surviving(attempts) => {
-            format!("surviving, {attempts} attempts to refute it")
+    let reason = match absence {
+        Absence::Proven { control } => {
+            return format!("Zero verified by a control query ({control}).");
         }
-        HypothesisState::Inconclusive => "inconclusive".to_owned(),
-        HypothesisState::Contradicted => "contradicted".to_owned(),
-        HypothesisState::Demoted => "demoted to a trigger".to_owned(),
-        HypothesisState::Refuted => "refuted".to_owned(),
-        HypothesisState::Retracted => "retracted".to_owned(),
-    }
+        Absence::NoKnownEvent => "there is no known event to check it against".to_owned(),
+        Absence::Unproven => "no control query was run".to_owned(),
+        Absence::Partial => "the result is partial".to_owned(),
+        Absence::ControlFailed { control } => format!("the control query failed ({control})"),
+    };
+    format!("Unverified zero: {reason}.")
 }

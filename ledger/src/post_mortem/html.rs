@@ -1,191 +1,237 @@
-//! Exports a post-mortem as a self-contained, printable HTML file.
+//! Renders a document as HTML. The preview and the exported file share this code.
 
-use super::{Block, Document, ExportOptions, OPEN_POINTS};
-use crate::id::AnyId;
-use crate::text::escape_html;
-use crate::text::{self, Inline, Prose};
+use super::{
+    APPENDIX, Attachments, Block, Charts, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
+    OPEN_POINTS, Section, list_row_ids,
+};
+use crate::id::{AnyId, EvidenceId};
+use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, to_html, to_inline_html};
 use std::collections::BTreeSet;
-
-/// Renders a complete HTML file with the CSS in `style` embedded.
-pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
-    let ExportOptions { exporter, lint, head, charts, .. } = options;
-    let title = escape_html(&document.title);
-    let mut out = format!(
-        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
-         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <meta http-equiv=\"content-security-policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n\
-         <title>Post-mortem: {title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n<dl>\n"
-    );
-    for (name, value) in &document.facts {
-        out.push_str(&format!(
-            "<div><dt>{}</dt><dd>{}</dd></div>\n",
-            escape_html(name),
-            escape_html(value)
-        ));
-    }
-    out.push_str("</dl>\n");
-    let anchors = collect_anchors(document);
-    for section in &document.sections {
-        out.push_str(&format!(
-            "<section id=\"{}\">\n<h2>{}</h2>\n",
-            escape_html(&section.anchor),
-            escape_html(&section.heading)
-        ));
-        let ids = Ids { rows: &anchors, fallen: document.retracted_in(section) };
-        let mut caption = &section.heading;
-        for block in &section.blocks {
-            match block {
-                Block::Heading(heading) => {
-                    out.push_str(&format!("<h3>{}</h3>\n", escape_html(heading)));
-                    caption = heading;
-                }
-                Block::Prose(prose) => write_prose(prose, &ids, &mut out),
-                Block::Table { columns, rows } => {
-                    write_table(caption, (columns, rows), &ids, &mut out)
-                }
-                Block::Drawing { svg, caption } => {
-                    let caption = render_inline(&caption.inline(), &ids);
-                    out.push_str(&format!(
-                        "<figure>\n{svg}\n<figcaption>{caption}</figcaption>\n</figure>\n"
-                    ));
-                }
-                Block::Chart { of, caption } => {
-                    let drawing = charts.get(of).map_or("", |drawing| &**drawing);
-                    let caption = render_inline(&caption.inline(), &ids);
-                    out.push_str(&format!(
-                        "<figure>\n{drawing}\n<figcaption>{caption}</figcaption>\n</figure>\n"
-                    ));
-                }
-            }
-        }
-        out.push_str("</section>\n");
-    }
-    if !lint.is_empty() {
-        let points: String =
-            lint.iter().map(|point| format!("<li>{}</li>\n", escape_html(point))).collect();
-        let exporter = escape_html(exporter);
-        out.push_str(&format!(
-            "<section class=\"open\">\n<h2>{OPEN_POINTS}</h2>\n<ul>\n{points}</ul>\n<p>Exported by {exporter}.</p>\n</section>\n"
-        ));
-    }
-    out.push_str(&format!(
-        "<footer><p>Generated from {} events. Ledger head <code>{}</code>.</p></footer>\n</main>\n</body>\n</html>\n",
-        document.seq,
-        escape_html(head)
-    ));
-    out
-}
-
-/// Determines how IDs are rendered.
-struct Ids<'a> {
-    /// IDs that have a table row to link to.
-    rows: &'a BTreeSet<AnyId>,
-    fallen: &'a [AnyId],
-}
 
 /// Cells of up to this many characters, such as dates and names, do not wrap.
 const MAX_NOWRAP_CHARS: usize = 22;
 
-/// Collects the IDs that start a table row. Only these can be link targets.
-fn collect_anchors(document: &Document) -> BTreeSet<AnyId> {
-    let rows =
-        document.sections.iter().flat_map(|section| &section.blocks).flat_map(
-            |block| match block {
-                Block::Table { rows, .. } => rows.as_slice(),
-                Block::Heading(_)
-                | Block::Prose(_)
-                | Block::Drawing { .. }
-                | Block::Chart { .. } => &[],
-            },
-        );
-    rows.filter_map(|row| row.first()?.0.parse().ok()).collect()
+/// Renders a self-contained, printable file with the CSS in `style` embedded.
+pub fn html(document: &Document, style: &str, options: ExportOptions<'_>) -> String {
+    html_with_attachments(document, style, options, &Attachments::default())
 }
 
-fn write_prose(prose: &Prose, ids: &Ids<'_>, out: &mut String) {
-    for block in prose.blocks() {
-        match block {
-            text::Block::Paragraph(inlines) => {
-                out.push_str(&format!("<p>{}</p>\n", render_inline(&inlines, ids)))
-            }
-            text::Block::List(items) => {
-                let items: String = items
-                    .iter()
-                    .map(|item| format!("<li>{}</li>\n", render_inline(item, ids)))
-                    .collect();
-                out.push_str(&format!("<ul>\n{items}</ul>\n"));
-            }
+/// Like [`html`], with images, which must have `data:` URLs, and excerpts.
+pub fn html_with_attachments(
+    document: &Document,
+    style: &str,
+    options: ExportOptions<'_>,
+    attachments: &Attachments,
+) -> String {
+    let ExportOptions { lint: open_points, charts, .. } = options;
+    let article =
+        Article { kind: "Post-mortem", open_points, charts, attachments, incident_url: None }
+            .render(document);
+    let title = escape_html(&document.title);
+    let provenance = escape_html(&options.describe_provenance(document));
+    format!(
+        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
+         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
+         <meta http-equiv=\"content-security-policy\" \
+         content=\"default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n\
+         <title>Post-mortem: {title}</title>\n<style>\n{style}</style>\n</head>\n<body>\n\
+         <main class=\"sheet\">\n{article}</main>\n<footer>{provenance}</footer>\n\
+         </body>\n</html>\n"
+    )
+}
+
+/// Settings for rendering the content of a document.
+pub struct Article<'a> {
+    /// Shown above the title.
+    pub kind: &'a str,
+    pub open_points: &'a [String],
+    /// The markup of each chart.
+    pub charts: &'a Charts,
+    pub attachments: &'a Attachments,
+    /// Set on a page of Inquest, where IDs link to their items and the title is an `<h2>`.
+    pub incident_url: Option<&'a str>,
+}
+
+impl Article<'_> {
+    pub fn render(&self, document: &Document) -> String {
+        let listed = list_row_ids(&document.sections);
+        let mut writer =
+            Writer { article: self, listed, anchored: BTreeSet::new(), retracted: &[] };
+        let mut out = self.render_header(document);
+        for section in &document.sections {
+            writer.retracted = document.retracted_in(section);
+            out.push_str(&writer.render_section(section));
         }
+        if !self.open_points.is_empty() {
+            let points: Vec<String> =
+                self.open_points.iter().map(|point| escape_html(point)).collect();
+            out.push_str(&format!(
+                "<section id=\"open-points\">{}<ul><li>{}</li></ul></section>\n",
+                self.render_heading(1, "sheet-heading", OPEN_POINTS),
+                points.join("</li>\n<li>")
+            ));
+        }
+        out
+    }
+
+    fn render_heading(&self, depth: u8, class: &str, text: &str) -> String {
+        let level = 1 + depth + u8::from(self.incident_url.is_some());
+        format!("<h{level} class=\"{class}\">{}</h{level}>\n", escape_html(text))
+    }
+
+    fn render_header(&self, document: &Document) -> String {
+        let facts: String =
+            document.facts.iter().map(|(name, value)| render_fact(name, value)).collect();
+        format!(
+            "<header><p class=\"meta\">{} · All times are UTC</p>\n{}\
+             <p class=\"sheet-facts\">{facts}</p></header>\n",
+            escape_html(self.kind),
+            self.render_heading(0, "sheet-title", &document.title)
+        )
     }
 }
 
-/// A row whose first cell is a bare ID becomes the link target for that ID.
-fn write_table(
-    caption: &str,
-    (columns, rows): (&[String], &[Vec<Prose>]),
-    ids: &Ids<'_>,
-    out: &mut String,
-) {
-    let head: String = columns
-        .iter()
-        .map(|column| format!("<th scope=\"col\">{}</th>", escape_html(column)))
-        .collect();
-    out.push_str(&format!(
-        "<table>\n<caption>{}</caption>\n<thead><tr>{head}</tr></thead>\n<tbody>\n",
-        escape_html(caption)
-    ));
-    for row in rows {
-        let anchor = row.first().and_then(|cell| cell.0.parse::<AnyId>().ok());
-        let id = anchor.map(|id| format!(" id=\"{id}\"")).unwrap_or_default();
-        let cells: String = row
-            .iter()
-            .enumerate()
-            .map(|(index, cell)| match (index, anchor) {
-                (0, Some(id)) => format!("<th scope=\"row\">{id}</th>"),
-                _ if cell.0.chars().count() <= MAX_NOWRAP_CHARS => {
-                    format!("<td class=\"short\">{}</td>", render_inline(&cell.inline(), ids))
-                }
-                _ => format!("<td>{}</td>", render_inline(&cell.inline(), ids)),
-            })
-            .collect();
-        out.push_str(&format!("<tr{id}>{cells}</tr>\n"));
-    }
-    out.push_str("</tbody>\n</table>\n");
-}
-
-fn render_inline(inlines: &[Inline], ids: &Ids<'_>) -> String {
-    let piece = |piece: &Inline| match piece {
-        Inline::Text(text) => escape_html(text),
-        Inline::Bold(inner) => format!("<b>{}</b>", render_inline(inner, ids)),
-        Inline::Code(code) => format!("<code>{}</code>", escape_html(code)),
-        Inline::Link { text, url } => format!(
-            "<a href=\"{}\" rel=\"noopener noreferrer\">{}</a>",
-            escape_html(url),
-            escape_html(text)
-        ),
-        Inline::Id { id, line } => {
-            let line = line.map(|line| format!(":{line}")).unwrap_or_default();
-            let suffix = if ids.fallen.contains(id) { " (retracted)" } else { "" };
-            if ids.rows.contains(id) {
-                format!("<a class=\"id\" href=\"#{id}\">{id}{line}</a>{suffix}")
-            } else {
-                format!("<span class=\"id\">{id}{line}</span>{suffix}")
-            }
-        }
+fn render_fact(name: &str, value: &str) -> String {
+    let (class, text) = match (name, value) {
+        ("Severity", "SEV 1" | "SEV 2") => ("badge solid danger", value.to_owned()),
+        ("Status", "Mitigated" | "Resolved") => ("badge success", value.to_owned()),
+        ("Severity" | "Status", _) => ("badge neutral", value.to_owned()),
+        _ => ("meta", format!("{name}: {value}")),
     };
-    inlines.iter().map(piece).collect()
+    format!("<span class=\"{class}\">{}</span>\n", escape_html(&text))
+}
+
+struct Writer<'a> {
+    article: &'a Article<'a>,
+    /// IDs that have a table row to link to.
+    listed: BTreeSet<AnyId>,
+    /// IDs whose first row has been written.
+    anchored: BTreeSet<AnyId>,
+    retracted: &'a [AnyId],
+}
+
+impl Writer<'_> {
+    fn render_section(&mut self, section: &Section) -> String {
+        let class = match section.anchor.as_str() {
+            KEY_FIGURES | LEAD_CHART => "sr-only",
+            APPENDIX => "sheet-title",
+            _ => "sheet-heading",
+        };
+        let heading = self.article.render_heading(1, class, &section.heading);
+        let blocks: String =
+            section.blocks.iter().map(|block| self.render_block(section, block)).collect();
+        format!("<section id=\"{}\">\n{heading}{blocks}</section>\n", escape_html(&section.anchor))
+    }
+
+    fn render_block(&mut self, section: &Section, block: &Block) -> String {
+        match block {
+            Block::Heading(text) => self.article.render_heading(2, "sheet-subheading", text),
+            Block::Prose(text) => {
+                format!("<div class=\"markdown\">{}</div>\n", to_html(&text.0, self))
+            }
+            Block::Table { rows, .. } if section.anchor == KEY_FIGURES => {
+                self.render_key_figures(rows)
+            }
+            Block::Table { columns, rows } => self.render_table(&section.heading, columns, rows),
+            Block::Drawing { svg, caption } => self.render_figure(svg, caption),
+            Block::Chart { of, caption } => match self.article.attachments.excerpts.get(of) {
+                Some(text) => {
+                    self.render_figure(&format!("<pre>{}</pre>", escape_html(text)), caption)
+                }
+                None => {
+                    self.render_figure(self.article.charts.get(of).map_or("", |svg| svg), caption)
+                }
+            },
+        }
+    }
+
+    fn render_figure(&self, content: &str, caption: &Prose) -> String {
+        let caption = to_inline_html(&caption.0, self);
+        format!("<figure>\n{content}\n<figcaption>{caption}</figcaption>\n</figure>\n")
+    }
+
+    fn render_key_figures(&self, rows: &[Vec<Prose>]) -> String {
+        let figures = rows.iter().filter_map(|row| {
+            let [label, value] =
+                [row.first()?, row.last()?].map(|cell| to_inline_html(&cell.0, self));
+            Some(format!("<div><dt>{label}</dt><dd>{value}</dd></div>\n"))
+        });
+        format!("<dl class=\"key-figures\">{}</dl>\n", figures.collect::<String>())
+    }
+
+    fn render_table(&mut self, label: &str, columns: &[String], rows: &[Vec<Prose>]) -> String {
+        let head: Vec<String> = columns
+            .iter()
+            .map(|name| format!("<th scope=\"col\">{}</th>", escape_html(name)))
+            .collect();
+        let body: String = rows.iter().map(|row| self.render_row(row)).collect();
+        format!(
+            "<div class=\"sheet-table\" tabindex=\"0\" role=\"group\" aria-label=\"{}\">\
+             <table><thead><tr>{}</tr></thead>\n<tbody>\n{body}</tbody></table></div>\n",
+            escape_html(label),
+            head.concat()
+        )
+    }
+
+    /// The first row that starts with an ID is the link target for that ID.
+    fn render_row(&mut self, row: &[Prose]) -> String {
+        let id = row.first().and_then(|cell| cell.0.parse::<AnyId>().ok());
+        let mut out = match id {
+            Some(id) if self.anchored.insert(id) => format!("<tr id=\"{id}\">"),
+            _ => "<tr>".to_owned(),
+        };
+        out.extend(id.map(|id| {
+            format!("<th scope=\"row\">{}</th>", self.render_citation(Citation { id, line: None }))
+        }));
+        for Prose(cell) in row.iter().skip(usize::from(id.is_some())) {
+            let class = if cell.chars().count() <= MAX_NOWRAP_CHARS { " short" } else { "" };
+            out.push_str(&format!(
+                "<td class=\"markdown{class}\">{}</td>",
+                to_inline_html(cell, self)
+            ));
+        }
+        out + "</tr>\n"
+    }
+}
+
+impl Resolver for Writer<'_> {
+    fn render_citation(&self, citation: Citation) -> String {
+        let id = citation.id;
+        let warning = if self.retracted.contains(&id) { " (retracted)" } else { "" };
+        let is_listed = self.listed.contains(&id);
+        let target = match self.article.incident_url {
+            Some(url) if is_listed || !is_ambiguous(id) => {
+                format!("data-item=\"{id}\" href=\"{}/{id}\"", escape_html(url))
+            }
+            None if is_listed => format!("href=\"#{id}\""),
+            _ => return format!("{citation}{warning}"),
+        };
+        format!("<a class=\"chip\" {target}>{citation}</a>{warning}")
+    }
+
+    fn image_url(&self, id: EvidenceId) -> Option<String> {
+        self.article.attachments.images.get(&id).cloned()
+    }
+
+    fn render_image_source(&self, id: EvidenceId) -> String {
+        match AnyId::from(id) {
+            id if self.listed.contains(&id) => self.render_citation(Citation { id, line: None }),
+            id if self.retracted.contains(&id) => "(retracted)".to_owned(),
+            _ => String::new(),
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::post_mortem::Charts;
+    use crate::post_mortem::RETRACTIONS;
 
     static NO_CHARTS: Charts = Charts::new();
 
     fn options(lint: &[String]) -> ExportOptions<'_> {
         ExportOptions { exporter: "", lint, head: "00", charts: &NO_CHARTS, has_files: false }
     }
-    use crate::post_mortem::{RETRACTIONS, Section};
 
     fn document(blocks: Vec<Block>) -> Document {
         let section = Section { anchor: "x".to_owned(), heading: "H".to_owned(), blocks };
@@ -216,7 +262,7 @@ mod tests {
     fn an_id_without_a_row_is_not_a_link() {
         let out =
             html(&document(vec![Block::Prose(Prose("see Q-4".to_owned()))]), "", options(&[]));
-        assert!(out.contains("see <span class=\"id\">Q-4</span>"), "{out}");
+        assert!(out.contains("<p>see Q-4</p>"), "{out}");
     }
 
     #[test]
@@ -230,8 +276,8 @@ mod tests {
             blocks: prose(),
         });
         let out = html(&named, "", options(&[]));
-        assert_eq!(out.matches("F-7</span> (retracted)</p>").count(), 1, "{out}");
-        assert_eq!(out.matches("F-7</span></p>").count(), 1, "{out}");
+        assert_eq!(out.matches("F-7 (retracted)</p>").count(), 1, "{out}");
+        assert_eq!(out.matches("F-7</p>").count(), 1, "{out}");
     }
 
     #[test]
@@ -246,9 +292,8 @@ mod tests {
             options(&[]),
         );
         assert!(
-            out.contains(
-                "<tr id=\"E-17\"><th scope=\"row\">E-17</th><td class=\"short\">see <a class=\"id\" href=\"#E-17\">E-17</a></td></tr>"
-            ),
+            out.contains("<tr id=\"E-17\">")
+                && out.contains("see <a class=\"chip\" href=\"#E-17\">E-17</a>"),
             "{out}"
         );
     }

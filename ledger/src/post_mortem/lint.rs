@@ -1,6 +1,6 @@
 //! Finds open points to resolve before publishing a post-mortem. They never block an export.
 
-use crate::event::{CitationKind, Milestone, Part};
+use crate::event::{Attribute, CitationKind, Milestone, Part};
 use crate::id::{
     ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
 };
@@ -9,8 +9,9 @@ use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, missing_milestones,
     state_of, verdict_of,
 };
-use crate::state::{AuthoredText, State};
-use crate::text::{citations, one_line};
+use crate::state::State;
+use crate::text::tokens::{Element, Token, tokenize};
+use crate::text::{citations, code_span, one_line};
 use serde::{Deserialize, Serialize};
 
 /// An open point in the post-mortem.
@@ -78,30 +79,30 @@ impl Lint {
                 format!("{} depends on a retracted claim", place.label())
             }
             Self::AbsenceUnproven { finding, absence: Absence::ControlFailed { control } } => {
-                format!("{finding} is a finding of absence whose control failed ({control})")
+                format!("{finding} relies on a zero whose control query failed ({control})")
             }
             Self::AbsenceUnproven { finding, .. } => {
-                format!("{finding} is a finding of absence that no control has proven")
+                format!("{finding} relies on an unverified zero")
             }
             Self::OpenQuestion(question) => format!("{question} is open"),
             Self::OpenContradiction(contradiction) => format!("{contradiction} is not explained"),
             Self::NeverAttacked(hypothesis) => format!("{hypothesis} was never tested"),
             Self::CauseRefuted(hypothesis) => {
-                format!("{hypothesis} was proposed as the cause, and refuted since")
+                format!("{hypothesis} was marked as the root cause and later ruled out")
             }
             Self::Unmeasured { action, why: Unmeasured::NoExpectation } => {
-                format!("{action} is unmeasured: no expected effect was recorded")
+                format!("{action} has no recorded outcome")
             }
             Self::Unmeasured { action, why: Unmeasured::TooFewPoints } => {
                 format!("{action} was measured over too few points to tell")
             }
-            Self::Unmeasured { action, .. } => format!("{action} is unmeasured"),
+            Self::Unmeasured { action, .. } => format!("{action} has not been measured"),
             Self::Conflict(paragraph) => format!("{paragraph} has conflicting edits"),
             Self::FollowUpLacks { follow_up, lacks } => format!("{follow_up} has {lacks}"),
             Self::MendUnchecked(finding) => format!("{finding} has a fix that nobody has checked"),
             Self::MendMisses(finding) => format!("{finding} has a fix that does not address it"),
             Self::NoMoment(milestone) => {
-                format!("No timeline entry is marked as \"{}\"", milestone.as_str())
+                format!("The milestone \"{}\" has no time", milestone.as_str())
             }
         }
     }
@@ -133,7 +134,7 @@ impl Place {
     fn label(self) -> String {
         match self {
             Self::Impact => "The impact".to_owned(),
-            Self::Stand => "\"Where we stand\"".to_owned(),
+            Self::Stand => "The status summary".to_owned(),
             Self::Part(part) => format!("The text of \"{}\"", super::sections::heading(part)),
             Self::Thing(id) => id.to_string(),
         }
@@ -172,41 +173,71 @@ const RELATIVE_TIMES: [&str; 10] = [
 pub fn lint(state: &State) -> Vec<Lint> {
     let impact = RetractionImpact::of(state);
     let mut lints = Vec::new();
-    for (place, versions) in [(Place::Impact, &state.impact), (Place::Stand, &state.stand)] {
-        if let Some(latest) = versions.last().map(AsRef::<AuthoredText>::as_ref) {
-            check_text(place, &latest.text, &mut lints);
-            lints.extend(
-                impact.for_citations(state, &latest.cites).map(|_| Lint::TextRestsOnFallen(place)),
-            );
-        }
+    for check in
+        [check_sections, check_note, check_timeline, check_findings, check_hypotheses, check_tasks]
+    {
+        check(state, &impact, &mut lints);
     }
-    for (part, written) in &state.parts {
-        check_text(Place::Part(*part), &written.text, &mut lints);
+    let open = state
+        .questions
+        .values()
+        .filter(|question| question.answers.is_empty() && question.closed.is_none());
+    // An unanswered refuter is reported through its hypothesis.
+    lints.extend(
+        open.filter(|question| question.refutes.is_none())
+            .map(|question| Lint::OpenQuestion(question.id)),
+    );
+    lints
+}
+
+fn check_sections(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
+    let conclusion =
+        |part, attribute| (Place::Part(part), state.authored_attribute(None, attribute));
+    let texts = [
+        (Place::Impact, state.impact.last().map(|latest| &**latest)),
+        (Place::Stand, state.stand.last().map(|latest| &**latest)),
+        conclusion(Part::Hypotheses, Attribute::RootCause),
+        conclusion(Part::Actions, Attribute::Resolution),
+    ];
+    let parts = state.parts.iter().map(|(part, written)| (Place::Part(*part), &**written));
+    for (place, written) in
+        texts.into_iter().filter_map(|(place, text)| Some((place, text?))).chain(parts)
+    {
+        check_text(place, &written.text, lints);
         lints.extend(
-            impact
-                .for_citations(state, &written.cites)
-                .map(|_| Lint::TextRestsOnFallen(Place::Part(*part))),
+            impact.for_citations(state, &written.cites).map(|_| Lint::TextRestsOnFallen(place)),
         );
     }
-    for paragraph in state.paragraphs.values() {
+}
+
+fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
+    for paragraph in
+        state.paragraphs.values().filter(|paragraph| state.retraction_of(paragraph.id).is_none())
+    {
         for version in
             paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq))
         {
-            check_text(Place::Thing(paragraph.id.into()), &version.text, &mut lints);
+            check_text(Place::Thing(paragraph.id.into()), &version.text, lints);
         }
         lints.extend((paragraph.heads.len() > 1).then_some(Lint::Conflict(paragraph.id)));
-        check_dependencies(&impact, paragraph.id.into(), &mut lints);
+        check_dependencies(impact, paragraph.id.into(), lints);
     }
+}
+
+fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
     for moment in
         state.moments.values().filter(|moment| !state.fallen.contains_key(&moment.id.into()))
     {
         // An entry's citations cover its whole text.
         if !moment.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
-            check_text(Place::Thing(moment.id.into()), &moment.text, &mut lints);
+            check_text(Place::Thing(moment.id.into()), &moment.text, lints);
         }
-        check_dependencies(&impact, moment.id.into(), &mut lints);
+        check_dependencies(impact, moment.id.into(), lints);
     }
     lints.extend(missing_milestones(state).into_iter().map(Lint::NoMoment));
+}
+
+fn check_findings(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
     for finding in
         state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()))
     {
@@ -218,8 +249,11 @@ pub fn lint(state: &State) -> Vec<Lint> {
             Some((_, false, _)) => Some(Lint::MendMisses(finding.id)),
             Some((_, true, _)) => None,
         }));
-        check_dependencies(&impact, finding.id.into(), &mut lints);
+        check_dependencies(impact, finding.id.into(), lints);
     }
+}
+
+fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
     for hypothesis in state.hypotheses.values() {
         match state_of(state, hypothesis) {
             HypothesisState::Untested => lints.push(Lint::NeverAttacked(hypothesis.id)),
@@ -228,19 +262,24 @@ pub fn lint(state: &State) -> Vec<Lint> {
             }
             _ => {}
         }
-        check_dependencies(&impact, hypothesis.id.into(), &mut lints);
+        check_dependencies(impact, hypothesis.id.into(), lints);
     }
     for contradiction in state.contradictions.values() {
         lints.extend(
             contradiction.explained.is_none().then_some(Lint::OpenContradiction(contradiction.id)),
         );
-        check_dependencies(&impact, contradiction.id.into(), &mut lints);
+        check_dependencies(impact, contradiction.id.into(), lints);
     }
+}
+
+fn check_tasks(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
     for action in state.actions.values() {
-        if let Some(Verdict::Unmeasured(why)) = verdict_of(action) {
+        if let Some(Verdict::Unmeasured(why)) = verdict_of(action)
+            && state.stated_outcome(action.id).is_none()
+        {
             lints.push(Lint::Unmeasured { action: action.id, why });
         }
-        check_dependencies(&impact, action.id.into(), &mut lints);
+        check_dependencies(impact, action.id.into(), lints);
     }
     for follow_up in state.follow_ups.values().filter(|follow_up| follow_up.closed.is_none()) {
         let lacks = [
@@ -254,18 +293,8 @@ pub fn lint(state: &State) -> Vec<Lint> {
         if !lacks.is_empty() {
             lints.push(Lint::FollowUpLacks { follow_up: follow_up.id, lacks: lacks.join(", ") });
         }
-        check_dependencies(&impact, follow_up.id.into(), &mut lints);
+        check_dependencies(impact, follow_up.id.into(), lints);
     }
-    let open = state
-        .questions
-        .values()
-        .filter(|question| question.answers.is_empty() && question.closed.is_none());
-    // An unanswered refuter is reported through its hypothesis.
-    lints.extend(
-        open.filter(|question| question.refutes.is_none())
-            .map(|question| Lint::OpenQuestion(question.id)),
-    );
-    lints
 }
 
 fn check_dependencies(impact: &RetractionImpact, id: AnyId, lints: &mut Vec<Lint>) {
@@ -299,11 +328,30 @@ fn is_word(text: &str, at: usize, length: usize) -> bool {
     !before.is_some_and(char::is_alphanumeric) && !after.is_some_and(char::is_alphanumeric)
 }
 
+/// Returns one line per paragraph and list item, without code blocks and tables.
+fn extract_prose(source: &str) -> String {
+    let mut prose = String::new();
+    let mut table_start = 0;
+    for token in tokenize(source) {
+        match token {
+            Token::Text(text) | Token::Mention(text) => prose.push_str(&text),
+            Token::Code(code) => prose.push_str(&code_span(&code)),
+            Token::Citation(citation) => prose.push_str(&citation.to_string()),
+            Token::LineBreak => prose.push(' '),
+            Token::Start(Element::Table) => table_start = prose.len(),
+            Token::End(Element::Table) => prose.truncate(table_start),
+            Token::Start(element) if !element.is_inline() => prose.push('\n'),
+            _ => {}
+        }
+    }
+    prose
+}
+
 /// Splits at sentence ends and list items. A period between digits or before a lowercase letter
 /// does not end a sentence.
 fn split_sentences(text: &str) -> Vec<String> {
     let mut sentences = Vec::new();
-    for line in text.replace("\n- ", "\u{0}").split(['\u{0}']) {
+    for line in extract_prose(text).lines() {
         let characters: Vec<char> = line.chars().collect();
         let mut sentence = String::new();
         for (index, character) in characters.iter().enumerate() {
@@ -414,6 +462,7 @@ mod tests {
             "On 2026-09-10.",
             "With 3.7.0 and 2.x alike.",
             "`num.io.threads=36`",
+            "1. Restart\n2. Watch\n```\nKilled. Exit 137\n```",
         ] {
             assert_eq!(count_lints(text), 0, "{text}");
         }

@@ -1,54 +1,42 @@
-//! A post-mortem as Markdown (CommonMark with tables).
+//! Renders a document as Markdown (CommonMark with tables).
 
-use super::{Block, Document, ExportOptions, OPEN_POINTS, drawing_file};
-use crate::id::AnyId;
-use crate::text::{self, Inline, Prose};
+use super::{Attachments, Block, Document, ExportOptions, LEAD_CHART, OPEN_POINTS, drawing_file};
+use crate::id::{AnyId, EvidenceId};
+use crate::text::tokens::{Token, tokenize_line};
+use crate::text::{
+    Citation, Prose, Resolver, code_block, escape_markdown, to_markdown, write_markdown,
+};
 
 /// Renders a document. Charts are referenced as separate files; see [`chart_file`].
 pub fn markdown(document: &Document, options: ExportOptions<'_>) -> String {
-    let ExportOptions { exporter, lint, head, charts, has_files } = options;
-    let mut drawings = 0;
-    let mut out = format!("# {}\n\n", escape(&document.title));
-    for (name, value) in &document.facts {
-        out.push_str(&format!("- {}: {}\n", escape(name), escape(value)));
+    markdown_with_attachments(document, options, &Attachments::default())
+}
+
+/// Like [`markdown`], with images and excerpts.
+pub fn markdown_with_attachments(
+    document: &Document,
+    options: ExportOptions<'_>,
+    attachments: &Attachments,
+) -> String {
+    let mut writer = Writer { options, attachments, retracted: &[], drawings: 0 };
+    let facts: Vec<String> =
+        document.facts.iter().map(|(name, value)| format!("{name}: {value}")).collect();
+    let mut blocks = vec![format!("# {}", escape_markdown(&document.title)), render_list(&facts)];
+    let has_charts = !options.charts.is_empty();
+    for section in
+        document.sections.iter().filter(|section| has_charts || section.anchor != LEAD_CHART)
+    {
+        writer.retracted = document.retracted_in(section);
+        blocks.push(format!("## {}", escape_markdown(&section.heading)));
+        blocks.extend(section.blocks.iter().map(|block| writer.render_block(block)));
     }
-    out.push('\n');
-    for section in &document.sections {
-        out.push_str(&format!("## {}\n\n", escape(&section.heading)));
-        let retracted = document.retracted_in(section);
-        for block in &section.blocks {
-            match block {
-                Block::Heading(heading) => out.push_str(&format!("### {}\n\n", escape(heading))),
-                Block::Prose(prose) => write_prose(prose, retracted, &mut out),
-                Block::Table { columns, rows } => write_table(columns, rows, retracted, &mut out),
-                // The table that follows lists the entries.
-                Block::Drawing { .. } if !has_files => {}
-                Block::Drawing { caption, .. } => {
-                    out.push_str(&format!(
-                        "![Timeline]({})\n\n{}\n\n",
-                        drawing_file(drawings),
-                        render_inline(&caption.inline(), retracted)
-                    ));
-                    drawings += 1;
-                }
-                Block::Chart { of, caption } => {
-                    if charts.contains_key(of) {
-                        out.push_str(&format!("![{of}]({})\n\n", chart_file(*of)));
-                    }
-                    out.push_str(&format!("{}\n\n", render_inline(&caption.inline(), retracted)));
-                }
-            }
-        }
+    if !options.lint.is_empty() {
+        blocks.extend([format!("## {OPEN_POINTS}"), render_list(options.lint)]);
     }
-    if !lint.is_empty() {
-        let points: String = lint.iter().map(|point| format!("- {}\n", escape(point))).collect();
-        out.push_str(&format!(
-            "## {OPEN_POINTS}\n\n{points}\nExported by {}.\n\n",
-            escape(exporter)
-        ));
-    }
-    out.push_str(&format!("---\n\nGenerated from {} events. Ledger head {head}.\n", document.seq));
-    out
+    let footer = format!("All times are UTC. {}", options.describe_provenance(document));
+    blocks.push(format!("---\n\n{}\n", escape_markdown(footer.trim_end())));
+    blocks.retain(|block| !block.is_empty());
+    blocks.join("\n\n")
 }
 
 /// A chart's path relative to the Markdown file, such as `charts/E-7.svg`.
@@ -56,84 +44,82 @@ pub fn chart_file(of: AnyId) -> String {
     format!("charts/{of}.svg")
 }
 
-fn write_prose(prose: &Prose, retracted: &[AnyId], out: &mut String) {
-    for block in prose.blocks() {
+fn render_list(items: &[String]) -> String {
+    items.iter().map(|item| format!("- {}", escape_markdown(item))).collect::<Vec<_>>().join("\n")
+}
+
+struct Writer<'a> {
+    options: ExportOptions<'a>,
+    attachments: &'a Attachments,
+    retracted: &'a [AnyId],
+    /// The number of timeline drawings written so far.
+    drawings: usize,
+}
+
+impl Writer<'_> {
+    fn render_block(&mut self, block: &Block) -> String {
         match block {
-            text::Block::Paragraph(inlines) => {
-                out.push_str(&format!("{}\n\n", render_inline(&inlines, retracted)))
+            Block::Heading(text) => format!("### {}", escape_markdown(text)),
+            Block::Prose(text) => to_markdown(&text.0, self),
+            Block::Table { columns, rows } => self.render_table(columns, rows),
+            // The table that follows lists the entries.
+            Block::Drawing { .. } if !self.options.has_files => String::new(),
+            Block::Drawing { caption, .. } => {
+                let file = drawing_file(self.drawings);
+                self.drawings += 1;
+                format!("![Timeline]({file})\n\n{}", to_markdown(&caption.0, self))
             }
-            text::Block::List(items) => {
-                for item in items {
-                    out.push_str(&format!("- {}\n", render_inline(&item, retracted)));
-                }
-                out.push('\n');
-            }
-        }
-    }
-}
-
-fn write_table(columns: &[String], rows: &[Vec<Prose>], retracted: &[AnyId], out: &mut String) {
-    let line = |cells: Vec<String>| format!("| {} |\n", cells.join(" | "));
-    out.push_str(&line(columns.iter().map(|column| escape(column)).collect()));
-    out.push_str(&line(columns.iter().map(|_| "---".to_owned()).collect()));
-    for row in rows {
-        out.push_str(&line(
-            row.iter()
-                .map(|cell| {
-                    render_inline(&cell.inline(), retracted).replace("\\|", "|").replace('|', "\\|")
-                })
-                .collect(),
-        ));
-    }
-    out.push('\n');
-}
-
-fn render_inline(inlines: &[Inline], retracted: &[AnyId]) -> String {
-    let mut out = String::new();
-    for piece in inlines {
-        match piece {
-            Inline::Text(text) => out.push_str(&escape(text)),
-            Inline::Bold(inner) => {
-                out.push_str(&format!("**{}**", render_inline(inner, retracted)))
-            }
-            Inline::Code(code) => {
-                // CommonMark needs a longer fence around code that contains a backtick.
-                let fence = if code.contains('`') { "``" } else { "`" };
-                // A line break could start an HTML block, which takes precedence over the code
-                // span.
-                out.push_str(&format!("{fence}{}{fence}", code.replace(['\n', '\r'], " ")));
-            }
-            Inline::Link { text, url } => {
-                let target = url.replace('<', "%3C").replace('>', "%3E").replace('\\', "%5C");
-                out.push_str(&format!("[{}](<{target}>)", escape(text)));
-            }
-            Inline::Id { id, line } => {
-                out.push_str(&id.to_string());
-                if let Some(line) = line {
-                    out.push_str(&format!(":{line}"));
-                }
-                if retracted.contains(id) {
-                    out.push_str(" (retracted)");
+            Block::Chart { of, caption } => {
+                let caption = to_markdown(&caption.0, self);
+                match self.attachments.excerpts.get(of) {
+                    Some(text) => format!("{caption}\n\n{}", code_block("", text)),
+                    None if self.options.charts.contains_key(of) => {
+                        format!("{caption}\n\n![Chart]({})", chart_file(*of))
+                    }
+                    None => caption,
                 }
             }
         }
     }
-    out
+
+    fn render_table(&self, columns: &[String], rows: &[Vec<Prose>]) -> String {
+        let line = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
+        let mut lines = vec![
+            line(columns.iter().map(|name| escape_markdown(name)).collect()),
+            line(vec!["---".to_owned(); columns.len()]),
+        ];
+        lines.extend(
+            rows.iter().map(|row| line(row.iter().map(|cell| self.render_cell(cell)).collect())),
+        );
+        lines.join("\n")
+    }
+
+    fn render_cell(&self, cell: &Prose) -> String {
+        let mut tokens = tokenize_line(&cell.0);
+        for token in &mut tokens {
+            // A pipe ends a cell even inside a code span.
+            if let Token::Code(code) = token {
+                *code = code.replace('|', "\\|");
+            }
+        }
+        write_markdown(&tokens, self)
+    }
 }
 
-/// Escapes Markdown syntax and replaces line breaks with spaces.
-fn escape(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for character in text.chars() {
-        if matches!(
-            character,
-            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '#' | '|' | '~' | '!' | '&'
-        ) {
-            out.push('\\');
-        }
-        out.push(if matches!(character, '\n' | '\r') { ' ' } else { character });
+impl Resolver for Writer<'_> {
+    fn render_citation(&self, citation: Citation) -> String {
+        let warning = if self.retracted.contains(&citation.id) { " (retracted)" } else { "" };
+        format!("{citation}{warning}")
     }
-    out
+
+    fn image_url(&self, id: EvidenceId) -> Option<String> {
+        self.attachments.images.get(&id).filter(|_| !self.retracted.contains(&id.into())).cloned()
+    }
+
+    fn render_image_source(&self, id: EvidenceId) -> String {
+        let reason = if self.retracted.contains(&id.into()) { "retracted" } else { "not included" };
+        format!("(image {reason})")
+    }
 }
 
 #[cfg(test)]
@@ -156,7 +142,7 @@ mod tests {
             fallen: vec!["F-1".parse().unwrap()],
             seq: 7,
         };
-        let expected = "# T\n\n\n## H \\# 1\n\n| What | Shown |\n| --- | --- |\n| **A** \\<b\\> F-1 (retracted) | `a\\|b` E-2:4 |\n\n---\n\nGenerated from 7 events. Ledger head 00ff.\n";
+        let expected = "# T\n\n## H \\# 1\n\n| What | Shown |\n| --- | --- |\n| **A** \\<b\\> F-1 (retracted) | `a\\|b` E-2:4 |\n\n---\n\nAll times are UTC. Generated from 7 events. Ledger head 00ff.\n";
         assert_eq!(
             markdown(
                 &document,
@@ -235,7 +221,7 @@ mod tests {
             },
         );
         assert!(
-            text.contains("## Appendix: open points\n\n- Q-4 is open\n\nExported by Carla.\n\n---"),
+            text.contains("## Appendix: open points\n\n- Q-4 is open\n\n---\n\nAll times are UTC. Exported by Carla."),
             "{text}"
         );
     }

@@ -1,117 +1,126 @@
-//! Adapts a post-mortem to its audience by selecting sections and applying aliases.
+//! Assembles the post-mortem for an audience.
 
-use super::{Block, Document, customer};
-use crate::event::Profile;
-use crate::state::State;
-use crate::text::Prose;
+use super::sections::{part_section, prose, section};
+use super::{
+    APPENDIX, Appendix, Block, Document, Lint, Section, aliases, closing, customer, lint,
+    references, summary, timeline,
+};
+use crate::event::{Attribute, Part, Profile};
+use crate::state::{Incident, State};
+use crate::text::tokens::{Token, tokenize};
+use crate::text::{Prose, images, to_source};
 
-/// Sections of the management version, chosen to fit on two pages.
-const MANAGEMENT_SECTIONS: [&str; 7] =
-    ["summary", "impact", "what-happened", "hypotheses", "actions", "not-known", "follow-ups"];
-
-/// Adapts `document` to an audience. Except in the internal profile, aliases replace names in all
-/// text, including code spans.
-///
-/// The running note is internal, so other profiles include "What happened" only if it was written
-/// manually.
-pub fn for_profile(mut document: Document, profile: Profile, state: &State) -> Document {
-    match profile {
-        Profile::Internal => return document,
-        Profile::Management => {
-            let is_manual = state.parts.contains_key(&crate::event::Part::WhatHappened);
-            document.sections.retain(|section| {
-                MANAGEMENT_SECTIONS.contains(&section.anchor.as_str())
-                    && (section.anchor != "what-happened" || is_manual)
-            });
-        }
-        Profile::Customer => document = customer::restrict(document, state),
+/// Builds the post-mortem; `None` before the incident is opened. Only the internal version has
+/// appendices.
+pub fn build(state: &State, profile: Profile, appendices: &[Appendix]) -> Option<Document> {
+    let incident = state.incident.as_ref()?;
+    let is_internal = profile == Profile::Internal;
+    let points = if is_internal && appendices.contains(&Appendix::OpenPoints) {
+        lint(state)
+    } else {
+        Vec::new()
+    };
+    let mut sections = match profile {
+        Profile::Internal => build_internal(state, incident, appendices, &points),
+        Profile::Management => build_management(state, incident),
+        Profile::Customer => customer::build_sections(state, incident),
+    };
+    // Aliases cannot be applied inside charts and images.
+    if profile == Profile::Customer || (!is_internal && !state.aliases.is_empty()) {
+        sections.iter_mut().for_each(remove_graphics);
     }
-    // Open points quote the running note.
-    document.lint.clear();
-    let mut aliases: Vec<(&str, &str)> =
-        state.aliases.iter().map(|(name, alias)| (name.as_str(), alias.as_str())).collect();
-    // Longest first, because one name may contain another.
-    aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
-    let apply_aliases = |text: &mut String| *text = replace_names(text, &aliases);
-    let prose = |Prose(text): &mut Prose| apply_aliases(text);
-    apply_aliases(&mut document.title);
-    for (name, value) in &mut document.facts {
-        apply_aliases(name);
-        apply_aliases(value);
+    let facts = list_facts(state, incident, profile);
+    let mut document =
+        Document { lint: points, ..Document::new(state, incident.title.clone(), facts, sections) };
+    references::remove_unlisted(&mut document, state, profile);
+    if !is_internal {
+        aliases::apply(&mut document, state);
     }
-    for section in &mut document.sections {
-        // Aliases cannot be applied inside drawings.
-        section.blocks.retain(|block| {
-            aliases.is_empty() || !matches!(block, Block::Drawing { .. } | Block::Chart { .. })
-        });
-    }
-    for block in document.sections.iter_mut().flat_map(|section| &mut section.blocks) {
-        match block {
-            Block::Heading(text) => apply_aliases(text),
-            Block::Prose(text)
-            | Block::Drawing { caption: text, .. }
-            | Block::Chart { caption: text, .. } => prose(text),
-            Block::Table { rows, .. } => rows.iter_mut().flatten().for_each(prose),
-        }
-    }
-    document
+    Some(document)
 }
 
-/// Replaces whole names from left to right, without rescanning replacements.
-pub(super) fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
-    let mut out = String::with_capacity(text.len());
-    let mut rest = text;
-    let mut before = None;
-    while let Some(character) = rest.chars().next() {
-        let begins = !before.is_some_and(is_part_of_name);
-        let found = aliases.iter().filter(|_| begins).find_map(|(name, alias)| {
-            let after = rest.strip_prefix(name)?;
-            (!after.chars().next().is_some_and(is_part_of_name)).then_some((
-                *alias,
-                after,
-                name.chars().next_back(),
-            ))
-        });
-        if let Some((alias, after, last)) = found {
-            out.push_str(alias);
-            (rest, before) = (after, last);
-        } else {
-            out.push(character);
-            (rest, before) =
-                (rest.get(character.len_utf8()..).unwrap_or_default(), Some(character));
-        }
+/// Returns the version of an internal `document` for another audience. `state` is the state that
+/// the document was built from.
+pub fn for_profile(document: Document, profile: Profile, state: &State) -> Document {
+    if profile == Profile::Internal {
+        return document;
     }
-    out
+    build(state, profile, &[])
+        .unwrap_or_else(|| Document::new(state, document.title, Vec::new(), Vec::new()))
 }
 
-fn is_part_of_name(character: char) -> bool {
-    character.is_alphanumeric() || character == '_'
+fn list_facts(state: &State, incident: &Incident, profile: Profile) -> Vec<(String, String)> {
+    let mut facts = summary::list_facts(state, incident);
+    if profile != Profile::Customer {
+        let owner = state.attribute(None, Attribute::PostMortemOwner);
+        facts.extend(owner.map(|owner| ("Owner".to_owned(), owner.to_owned())));
+    }
+    if profile == Profile::Internal {
+        facts.extend(incident.labels.clone());
+    }
+    facts
 }
 
-#[cfg(test)]
-mod tests {
-    use super::replace_names;
+/// The part that the internal and management versions share.
+fn build_report(state: &State, incident: &Incident, profile: Profile) -> Vec<Section> {
+    let mut sections = summary::first_page(state, incident);
+    sections.extend([
+        part_section(state, Part::WhatHappened, Vec::new()),
+        section("key-times", "Key times", timeline::list_key_times(state)),
+        section("ruled-out", "Causes that were ruled out", summary::list_ruled_out(state)),
+        part_section(state, Part::FollowUps, closing::list_follow_ups(state, profile)),
+    ]);
+    sections
+}
 
-    const ALIASES: [(&str, &str); 2] = [("broker-10", "broker X"), ("broker-1", "broker A")];
+fn build_management(state: &State, incident: &Incident) -> Vec<Section> {
+    let mut sections = build_report(state, incident, Profile::Management);
+    sections.push(part_section(state, Part::NotKnown, Vec::new()));
+    sections
+}
 
-    #[test]
-    fn whole_names_are_replaced_in_text_and_code() {
-        assert_eq!(
-            replace_names("`up{host=\"broker-1\"}` on broker-10.", &ALIASES),
-            "`up{host=\"broker A\"}` on broker X."
-        );
+fn build_internal(
+    state: &State,
+    incident: &Incident,
+    appendices: &[Appendix],
+    points: &[Lint],
+) -> Vec<Section> {
+    let mut sections = build_report(state, incident, Profile::Internal);
+    let description = vec![prose(&incident.description)];
+    if !incident.description.is_empty()
+        && sections.iter().all(|section| section.blocks != description)
+    {
+        sections.push(section("description", "Initial report", description));
     }
-
-    #[test]
-    fn partial_matches_are_not_replaced() {
-        assert_eq!(
-            replace_names("xbroker-1, broker-12 and broker-1", &ALIASES),
-            "xbroker-1, broker-12 and broker A"
-        );
+    if !appendices.is_empty() {
+        sections.push(section(APPENDIX, "Appendix", vec![introduce_appendix(points.len())]));
     }
+    for appendix in Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix)) {
+        sections.extend(appendix.build(state, &sections));
+    }
+    let open_items = closing::list_open_items(state, points, &sections);
+    sections.extend([
+        section("redactions", "Redactions", closing::list_redactions(state)),
+        section("versions", "Versions", closing::list_versions(state)),
+        section("open-items", "Items named in the open points", open_items),
+    ]);
+    sections
+}
 
-    #[test]
-    fn replacements_are_not_rescanned() {
-        assert_eq!(replace_names("a b", &[("a", "b"), ("b", "a")]), "b a");
+fn introduce_appendix(open_points: usize) -> Block {
+    let remark = match open_points {
+        0 => String::new(),
+        1 => " One point is still open; it is listed at the end.".to_owned(),
+        count => format!(" {count} points are still open; they are listed at the end."),
+    };
+    prose(format!("The record of the investigation.{remark}"))
+}
+
+fn remove_graphics(section: &mut Section) {
+    section.blocks.retain(|block| !matches!(block, Block::Drawing { .. } | Block::Chart { .. }));
+    for Prose(text) in section.texts_mut().filter(|text| !images(&text.0).is_empty()) {
+        let mut tokens = tokenize(text);
+        tokens.retain(|token| !matches!(token, Token::Image { .. }));
+        *text = to_source(&tokens);
     }
 }

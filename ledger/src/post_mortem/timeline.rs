@@ -1,78 +1,134 @@
-//! The timeline section. It shows the pinned entries, or all entries if none is pinned.
+//! The timeline and the milestones.
 
 use super::Block;
-use super::format::{format_duration, single_line};
-use super::sections::table;
+use super::format::{format_duration, format_time, single_line, with_citations};
+use super::sections::{prose, table};
 use crate::actor::Names;
-use crate::event::format_time_range;
+use crate::event::{Milestone, format_time_range};
 use crate::id::AnyId;
 use crate::rules::milestone_times;
-use crate::state::State;
-use crate::text::Prose;
-use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, extent, items, layout, svg};
+use crate::state::{Moment, State};
+use crate::text::{Prose, escape_markdown};
+use crate::timeline::{Axis, Item, Kind, LEGEND, Lanes, Links, extent, items, layout, svg_for};
 use evidence::time::{Micros, Window};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Timeline entries listed between the milestones.
+const MAX_HIGHLIGHTS: usize = 6;
 /// In pixels, chosen to fit an A4 page.
 const LANE_WIDTH: f64 = 640.0;
 const DAY_SECS: i64 = 86_400;
 
-pub(super) fn blocks(state: &State) -> Vec<Block> {
-    let mut all: Vec<_> = state
+fn active_entries(state: &State) -> impl Iterator<Item = &Moment> {
+    state
         .moments
         .values()
-        .filter(|moment| !state.fallen.contains_key(&moment.id.into()))
-        .collect();
-    all.sort_by_key(|moment| (moment.occurred.at, moment.id));
-    let is_pinned =
-        |moment: &&std::sync::Arc<crate::state::Moment>| state.pinned.contains(&moment.id.into());
-    let count = all.len();
-    if all.iter().any(&is_pinned) {
-        all.retain(is_pinned);
+        .map(|entry| &**entry)
+        .filter(|entry| state.retraction_of(entry.id).is_none())
+}
+
+fn is_pinned(state: &State, entry: &Moment) -> bool {
+    state.pinned.contains(&entry.id.into())
+}
+
+fn is_milestone(state: &State, entry: &Moment) -> bool {
+    state.milestones.values().any(|id| *id == entry.id)
+}
+
+fn milestone_label(milestone: Milestone) -> &'static str {
+    match milestone {
+        Milestone::Onset => "Impact began",
+        Milestone::Detected => "Detected",
+        Milestone::Responding => "Response began",
+        Milestone::Mitigated => "Mitigated",
+        Milestone::Resolved => "Resolved",
     }
-    let omitted = count - all.len();
-    let shown: BTreeSet<AnyId> = all.iter().map(|moment| moment.id.into()).collect();
-    let rows = all.into_iter().map(|moment| {
-        let shown: Vec<String> = moment
-            .cites
-            .iter()
-            .filter(|cite| cite.is_evidential())
-            .map(|cite| cite.id.to_string())
-            .collect();
-        let cited = if shown.is_empty() { "uncited".to_owned() } else { shown.join(" ") };
-        [moment.occurred.full(), single_line(&moment.text), cited]
+}
+
+fn sort_rows<Row>(mut rows: Vec<(Micros, Row)>) -> Vec<Row> {
+    rows.sort_by_key(|(at, _)| *at);
+    rows.into_iter().map(|(_, row)| row).collect()
+}
+
+/// The milestones and a few pinned entries, with the time since the onset.
+pub(super) fn list_key_times(state: &State) -> Vec<Block> {
+    let milestones @ [onset, ..] = milestone_times(state);
+    let row = |at: Micros, time: String, event: String| {
+        let elapsed = onset
+            .at
+            .filter(|onset| *onset < at)
+            .map(|onset| format_duration(at.0.saturating_sub(onset.0)));
+        (at, [event, time, elapsed.unwrap_or_default()])
+    };
+    let reached = milestones.iter().filter_map(|time| {
+        let entry = time.moment.and_then(|id| state.moments.get(&id));
+        let text = entry.map_or(format_time(time.at?), |entry| entry.occurred.short());
+        Some(row(time.at?, text, format!("**{}**", milestone_label(time.milestone))))
     });
-    let mut blocks = draw(state, &shown);
-    let turns = milestone_times(state).into_iter().filter(|turn| turn.moment.is_some());
-    let turns = turns.filter_map(|turn| {
-        let after = turn
-            .since_onset_secs
-            .map_or_else(String::new, |secs| format_duration(secs.saturating_mul(1_000_000)));
-        Some([
-            turn.milestone.as_str().to_owned(),
-            turn.at?.short(),
-            after,
-            turn.moment?.to_string(),
-        ])
+    let mut pinned: Vec<_> = active_entries(state)
+        .filter(|entry| is_pinned(state, entry) && !is_milestone(state, entry))
+        .collect();
+    pinned.sort_by_key(|entry| state.title(entry.id).is_none());
+    let highlights = pinned.into_iter().take(MAX_HIGHLIGHTS).map(|entry| {
+        let text = state.title(entry.id).map_or_else(|| single_line(&entry.text), escape_markdown);
+        row(entry.occurred.at, entry.occurred.short(), text)
     });
-    blocks.extend(table(["Milestone", "When, UTC", "After the onset", "Entry"], turns.collect()));
-    blocks.extend(table(["Occurred, UTC", "What", "Evidence"], rows.collect()));
-    if omitted > 0 {
-        let subject = if omitted == 1 { "entry is" } else { "entries are" };
-        blocks.push(Block::Prose(Prose(format!("{omitted} more {subject} on record."))));
+    table(["Event", "Time", "Since impact began"], sort_rows(reached.chain(highlights).collect()))
+}
+
+/// Pinned entries and milestones only, because the full timeline includes imported chat messages
+/// and log lines.
+pub(super) fn list_public_entries(state: &State) -> Vec<Block> {
+    let chosen =
+        active_entries(state).filter(|entry| is_pinned(state, entry) || is_milestone(state, entry));
+    let mut rows: Vec<_> = chosen
+        .map(|entry| (entry.occurred.at, [entry.occurred.short(), single_line(&entry.text)]))
+        .collect();
+    for time in milestone_times(state).iter().filter(|time| time.moment.is_none()) {
+        rows.extend(
+            time.at.map(|at| (at, [format_time(at), milestone_label(time.milestone).to_owned()])),
+        );
+    }
+    table(["Time", "Event"], sort_rows(rows))
+}
+
+/// The pinned entries, or all entries if none is pinned, and the changes of status and command.
+pub(super) fn list_entries(state: &State) -> Vec<Block> {
+    let has_pins = active_entries(state).any(|entry| is_pinned(state, entry));
+    let (shown, omitted): (Vec<_>, Vec<_>) =
+        active_entries(state).partition(|entry| !has_pins || is_pinned(state, entry));
+    let recorded = shown.iter().map(|entry| {
+        (
+            entry.occurred.at,
+            [
+                entry.id.to_string(),
+                entry.occurred.short(),
+                with_citations(&entry.text, &entry.cites),
+            ],
+        )
+    });
+    let automatic = state.lifecycle.iter().map(|entry| {
+        (entry.at, [String::new(), format_time(entry.at), entry.describe(&Names::default())])
+    });
+    let mut blocks = draw(state, &shown.iter().map(|entry| entry.id.into()).collect());
+    blocks.extend(table(["ID", "Time", "Event"], sort_rows(recorded.chain(automatic).collect())));
+    if !omitted.is_empty() {
+        let subject = if omitted.len() == 1 { "entry is" } else { "entries are" };
+        blocks.push(prose(format!("{} more {subject} on record.", omitted.len())));
     }
     blocks
 }
 
 /// Draws the entries in `shown` and all completed actions.
 fn draw(state: &State, shown: &BTreeSet<AnyId>) -> Vec<Block> {
-    let mut list = items(state, &Names::default(), Lanes::Stream, Axis::Occurred);
+    let mut list = items(state, &Names::default(), Lanes::Kind, Axis::Occurred);
     list.retain(|item| shown.contains(&item.id) || (item.kind == Kind::Action && !item.fallen));
     let Some(window) = extent(&list, Axis::Occurred).filter(|_| list.len() > 1) else {
         return Vec::new();
     };
     let drawing = |window: Window| {
-        svg(
+        svg_for(
+            state,
             &layout(&list, window, Axis::Occurred, LANE_WIDTH),
             &list,
             &Links { thing: None, window: None, zone: None },

@@ -12,6 +12,11 @@ pub trait Resolver {
 
     /// Returns `None` if the evidence cannot be shown as an image. Its description is shown instead.
     fn image_url(&self, id: EvidenceId) -> Option<String>;
+
+    /// Returns the markup that follows an image.
+    fn render_image_source(&self, id: EvidenceId) -> String {
+        self.render_citation(Citation { id: id.into(), line: None })
+    }
 }
 
 pub fn to_html(source: &str, resolver: &dyn Resolver) -> String {
@@ -46,7 +51,7 @@ fn render(tokens: &[Token], resolver: &dyn Resolver) -> String {
 
 fn render_image(id: EvidenceId, alt: &str, resolver: &dyn Resolver) -> String {
     let alt = escape_html(if alt.is_empty() { "Screenshot" } else { alt });
-    let citation = resolver.render_citation(Citation { id: id.into(), line: None });
+    let citation = resolver.render_image_source(id);
     match resolver.image_url(id) {
         Some(url) => format!("<img src=\"{}\" alt=\"{alt}\">{citation}", escape_html(&url)),
         None => format!("{alt} {citation}"),

@@ -3,11 +3,29 @@
 
 use super::tokens::{Element, Token, tokenize};
 use super::{Citation, Resolver, printable};
+use crate::id::EvidenceId;
 use pulldown_cmark::Alignment;
 
 /// Normalizes `source` for use in a Markdown file.
 pub fn to_markdown(source: &str, resolver: &dyn Resolver) -> String {
     write_markdown(&tokenize(source), resolver)
+}
+
+/// Writes Markdown that parses back to `tokens`.
+pub(crate) fn to_source(tokens: &[Token]) -> String {
+    write_markdown(tokens, &Verbatim)
+}
+
+struct Verbatim;
+
+impl Resolver for Verbatim {
+    fn render_citation(&self, citation: Citation) -> String {
+        citation.to_string()
+    }
+
+    fn image_url(&self, id: EvidenceId) -> Option<String> {
+        Some(id.to_string())
+    }
 }
 
 pub(crate) fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> String {
@@ -25,10 +43,10 @@ pub(crate) fn write_markdown(tokens: &[Token], resolver: &dyn Resolver) -> Strin
             Token::Citation(citation) => writer.write(&resolver.render_citation(*citation)),
             Token::Image { id, alt } => {
                 let alt = escape_inline(alt);
-                let citation = Citation { id: (*id).into(), line: None };
+
                 writer.write(&match resolver.image_url(*id) {
                     Some(url) => format!("![{alt}]({url})"),
-                    None => format!("{alt} {}", resolver.render_citation(citation)),
+                    None => format!("{alt} {}", resolver.render_image_source(*id)),
                 });
             }
             Token::LineBreak => {
@@ -68,6 +86,9 @@ fn escape_inline(text: &str) -> String {
 }
 
 pub(crate) fn code_span(code: &str) -> String {
+    if code.is_empty() {
+        return String::new();
+    }
     let fence = fence_for(code, 1);
     let padding = if fence.len() > 1 { " " } else { "" };
     format!("{fence}{padding}{}{padding}{fence}", code.replace(['\n', '\r'], " "))

@@ -55,7 +55,7 @@ pub(crate) enum Element {
 }
 
 impl Element {
-    pub(super) fn is_inline(&self) -> bool {
+    pub(crate) fn is_inline(&self) -> bool {
         matches!(self, Self::Emphasis | Self::Strong | Self::Strikethrough | Self::Link(_))
     }
 }
@@ -65,7 +65,7 @@ const GUARD: char = '\u{ffff}';
 
 /// Whether `source` has no Markdown syntax. Most texts have none, and the timeline processes
 /// thousands per update.
-pub(super) fn is_plain(source: &str) -> bool {
+pub(crate) fn is_plain(source: &str) -> bool {
     source.starts_with(char::is_alphabetic)
         && !source.bytes().any(|byte| b"*_~`[<&\\\n\r".contains(&byte))
 }
@@ -307,4 +307,10 @@ pub(crate) fn flatten(tokens: Vec<Token>) -> Vec<Token> {
     }
     out.extend((!marker.is_empty()).then(|| Token::Text(marker.trim_end().to_owned())));
     out
+}
+
+/// Tokenizes `source` without blocks or line breaks.
+pub(crate) fn tokenize_line(source: &str) -> Vec<Token> {
+    let join = |token| if token == Token::LineBreak { Token::Text(" ".into()) } else { token };
+    flatten(tokenize(source)).into_iter().map(join).collect()
 }

@@ -2,8 +2,8 @@
 
 use crate::actor::Names;
 use crate::event::{Part, Profile};
-use crate::id::{ActorId, AnyId};
-use crate::post_mortem::{Document, Lint, brief, for_profile, ids_of, post_mortem};
+use crate::id::{ActorId, AnyId, EvidenceId};
+use crate::post_mortem::{Appendix, Document, Lint, brief_with_names, build, ids_of, lint};
 use crate::state::State;
 use crate::text::Prose;
 use crate::view::chip::Chips;
@@ -30,6 +30,18 @@ pub struct PostMortemPage {
     /// Whether the viewer is the coordinator.
     pub coordinates: bool,
     pub chips: Chips,
+}
+
+/// The page, and what its preview needs in order to match the export.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PostMortemEditor {
+    pub page: PostMortemPage,
+    pub appendices: Vec<Appendix>,
+    /// The open points that the export lists.
+    pub exported_points: Vec<String>,
+    pub images: Vec<EvidenceId>,
+    /// Pasted texts that the document quotes.
+    pub excerpts: Vec<EvidenceId>,
 }
 
 /// A published version.
@@ -60,9 +72,39 @@ pub fn post_mortem_page(
     viewer: &ActorId,
     profile: Profile,
 ) -> Option<PostMortemPage> {
-    let full = post_mortem(state)?;
+    Some(post_mortem_editor(state, names, viewer, profile, &Appendix::defaults())?.page)
+}
+
+/// Returns `None` before the incident is opened.
+pub fn post_mortem_editor(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    profile: Profile,
+    appendices: &[Appendix],
+) -> Option<PostMortemEditor> {
+    let mut document = build(state, profile, appendices)?;
+    let exported_points = document.lint.iter().map(Lint::message).collect();
     // The editor lists the open points for every audience.
-    let document = Document { lint: full.lint.clone(), ..for_profile(full, profile, state) };
+    if document.lint.is_empty() {
+        document.lint = lint(state);
+    }
+    Some(PostMortemEditor {
+        appendices: appendices.to_vec(),
+        exported_points,
+        images: document.list_images(state),
+        excerpts: document.list_excerpts(state),
+        page: build_page(state, names, viewer, profile, document),
+    })
+}
+
+fn build_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    profile: Profile,
+    document: Document,
+) -> PostMortemPage {
     let context = ViewContext::new(state, names, viewer);
     let mut referenced = ReferencedIds::default();
     referenced.ids(&ids_of(&document));
@@ -84,7 +126,7 @@ pub fn post_mortem_page(
     };
     let written =
         |part: Part| state.parts.get(&part).map(|written| written.text.clone()).unwrap_or_default();
-    Some(PostMortemPage {
+    PostMortemPage {
         chips: context.chips(&referenced),
         profile,
         parts: Part::ALL.into_iter().map(|part| (part, Prose(written(part)))).collect(),
@@ -97,12 +139,12 @@ pub fn post_mortem_page(
             .as_ref()
             .is_some_and(|incident| incident.coordinator == *viewer),
         document,
-    })
+    }
 }
 
 /// Returns `None` before the incident is opened.
 pub fn brief_page(state: &State, names: &Names, viewer: &ActorId) -> Option<BriefPage> {
-    let document = brief(state)?;
+    let document = brief_with_names(state, names)?;
     let mut referenced = ReferencedIds::default();
     referenced.ids(&ids_of(&document));
     Some(BriefPage { chips: ViewContext::new(state, names, viewer).chips(&referenced), document })

@@ -97,7 +97,8 @@ fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
     let timeline =
         document.sections.iter().find(|section| section.anchor == "timeline").expect("a timeline");
     let Some(Block::Table { rows, .. }) = timeline.blocks.first() else { panic!("a table") };
-    assert_eq!(rows.len(), 1);
+    let events: Vec<&str> = rows.iter().map(|row| row[2].0.as_str()).collect();
+    assert_eq!(events, ["broker-1 stalls (E-1)", "Incident opened"]);
     assert!(
         matches!(timeline.blocks.get(1), Some(Block::Prose(text)) if text.0 == "1 more entry is on record.")
     );
@@ -138,16 +139,20 @@ fn pinned_evidence_is_a_chart_and_a_single_value_is_its_caption() {
         );
     }
     let document = document(&fixture);
-    let charts =
-        document.sections.iter().find(|section| section.anchor == "charts").expect("charts");
-    let [Block::Prose(caption), Block::Chart { of, caption: of_chart }] = &charts.blocks[..] else {
-        panic!("{:?}", charts.blocks)
+    let blocks = |anchor: &str| {
+        &document
+            .sections
+            .iter()
+            .find(|section| section.anchor == anchor)
+            .expect("a section")
+            .blocks[..]
     };
-    assert!(
-        caption.0.starts_with(&single.to_string()) && caption.0.ends_with("`864`"),
-        "{}",
-        caption.0
-    );
+    let ([Block::Prose(caption)], [Block::Chart { of, caption: of_chart }]) =
+        (blocks("charts"), blocks("key-chart"))
+    else {
+        panic!("{document:?}")
+    };
+    assert!(caption.0.ends_with(&format!("({single}): `864`")), "{}", caption.0);
     assert_eq!(*of, AnyId::from(many));
     assert!(
         of_chart.0.ends_with("`77 to 864, partial: not answered from 10 Sep 2026 14:00:00 to 15:00:00 UTC, 1 of 2 pieces`"),

@@ -10,6 +10,7 @@
 mod absences;
 mod actions;
 mod attributes;
+mod audiences;
 mod chain;
 mod contradictions;
 mod corroboration;

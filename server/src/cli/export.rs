@@ -2,15 +2,15 @@
 
 use super::EXIT_SUCCESS;
 use super::error::CliError;
-use crate::http::export::{Format, document, written};
+use crate::http::export::Format;
 use clap::Args;
-use engine::draw_all;
 use engine::drawing::ChartRenderer;
+use engine::exports::ExportContent;
 use futures::{StreamExt, TryStreamExt, stream};
 use ledger::apply::fold;
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::Charts;
+use ledger::post_mortem::{Appendix, build};
 use ledger::record::decode;
 use std::fs::File;
 use std::io::Write;
@@ -50,7 +50,11 @@ pub(super) struct Arguments {
     /// Audience of the post-mortem
     #[arg(long, value_enum, default_value = "internal")]
     profile: Audience,
-    /// Name shown as the exporter above the open points
+    /// Appendices of the internal version, separated by commas: timeline, hypotheses, findings,
+    /// actions, note, evidence, uncited-evidence, open-points [default: all but uncited-evidence]
+    #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1)]
+    appendices: Option<Vec<Appendix>>,
+    /// Name shown as the exporter below the open points
     #[arg(long, value_name = "NAME", default_value = "the command line")]
     by: String,
 }
@@ -90,8 +94,8 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             "Check the slug: it follows /i/ in the incident's URL.",
         ));
     };
-    let mut chunks = match arguments.format {
-        Format::Json => {
+    let mut chunks = match arguments.format.for_document() {
+        None => {
             let bodies = Arc::new(FileBlobStore::new(folder.bodies()));
             let records = read_all(&store, &ledger)
                 .await
@@ -110,11 +114,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             }
             stream_bundle(outline, bodies).map_ok(String::into_bytes).boxed()
         }
-        format => {
+        Some(format) => {
             let records = read_all(&store, &ledger)
                 .await
                 .map_err(|error| CliError::from_store(&context, &error))?;
-            let head = records.last().map_or_else(String::new, |last| hex::encode(last.hash));
+            let profile = Profile::from(arguments.profile);
+            let last = records.last().filter(|_| profile == Profile::Internal);
+            let head = last.map_or_else(String::new, |last| hex::encode(last.hash));
             let state = fold(records.iter().map(decode));
             let unreadable = || {
                 CliError::with_cause(
@@ -123,23 +129,13 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
                     "Run `inquest verify`.",
                 )
             };
-            let document = document(&state, arguments.profile.into()).ok_or_else(unreadable)?;
-            let charts = if format.has_charts() {
-                draw_all(
-                    &ChartRenderer::default(),
-                    &FileBlobStore::new(folder.bodies()),
-                    &ledger,
-                    &state,
-                    &document,
-                )
-                .await
-            } else {
-                Charts::new()
-            };
-            stream::iter([Ok(
-                written(format, &document, &arguments.by, &head, &charts).ok_or_else(unreadable)?
-            )])
-            .boxed()
+            let appendices = arguments.appendices.unwrap_or_else(Appendix::defaults);
+            let document = build(&state, profile, &appendices).ok_or_else(unreadable)?;
+            let (renderer, bodies) =
+                (ChartRenderer::default(), FileBlobStore::new(folder.bodies()));
+            let content =
+                ExportContent::load(&renderer, &bodies, &ledger, &state, document, format).await;
+            stream::iter([content.render(&arguments.by, &head)]).boxed()
         }
     };
     store.close().await;

@@ -1,4 +1,4 @@
-//! Downloads of the post-mortem and the incident bundle.
+//! Downloads of the post-mortem, findings files and the incident bundle.
 
 use super::AppState;
 use super::evidence::{error_response, stream_download};
@@ -9,22 +9,14 @@ use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use engine::drawing::{add_caption, to_standalone_svg};
+use engine::exports::{ExportFormat, ExportRequest};
 use ledger::event::Profile;
-use ledger::id::Slug;
-use ledger::post_mortem::{
-    Charts, Document, ExportOptions, chart_file, drawings_of, for_profile, html, markdown,
-    post_mortem,
-};
-use ledger::state::State as Incident;
-use serde::Deserialize;
+use ledger::id::{Slug, StreamKey};
+use ledger::post_mortem::Appendix;
+use serde::{Deserialize, Deserializer, de};
 
 #[doc(hidden)]
 pub use crate::compat::export::*;
-
-/// Inlined, so that the HTML export is self-contained.
-const STYLE: &str =
-    concat!(include_str!("../../../style/tokens.css"), include_str!("../../../style/export.css"));
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
@@ -52,6 +44,16 @@ impl Format {
         matches!(self, Self::Html | Self::Tar)
     }
 
+    /// `None` for the bundle, which is not a document.
+    pub(crate) fn for_document(self) -> Option<ExportFormat> {
+        match self {
+            Self::Md => Some(ExportFormat::Markdown),
+            Self::Tar => Some(ExportFormat::Archive),
+            Self::Html => Some(ExportFormat::Html),
+            Self::Json => None,
+        }
+    }
+
     fn extension(self) -> &'static str {
         match self {
             Self::Md => "md",
@@ -62,60 +64,35 @@ impl Format {
     }
 }
 
-/// Builds the post-mortem for an audience; `None` if the ledger has no incident yet.
-pub fn document(state: &Incident, profile: Profile) -> Option<Document> {
-    Some(for_profile(post_mortem(state)?, profile, state))
-}
-
-/// Renders a post-mortem; `None` for [`Format::Json`]. `exporter` is named above the open issues,
-/// and `head` is the last event's hash in hex.
-pub fn render(
-    format: Format,
-    document: &Document,
-    exporter: &str,
-    head: &str,
-    charts: &Charts,
-) -> Option<Vec<u8>> {
-    let lint: Vec<String> = document.lint.iter().map(ledger::post_mortem::Lint::message).collect();
-    let imprint =
-        ExportOptions { exporter, lint: &lint, head, charts, has_files: format == Format::Tar };
-    match format {
-        Format::Md => Some(markdown(document, imprint).into_bytes()),
-        Format::Html => Some(html(document, STYLE, imprint).into_bytes()),
-        Format::Tar => build_archive(&markdown(document, imprint), document, charts),
-        Format::Json => None,
-    }
-}
-
-/// Packs the Markdown with standalone SVGs of its charts and timeline; `None` if writing fails.
-fn build_archive(text: &str, document: &Document, charts: &Charts) -> Option<Vec<u8>> {
-    let mut archive = tar::Builder::new(Vec::new());
-    let mut add = |name: &str, bytes: &[u8]| {
-        let mut header = tar::Header::new_ustar();
-        header.set_mode(0o644);
-        header.set_size(bytes.len() as u64);
-        archive.append_data(&mut header, name, bytes)
-    };
-    add("post-mortem.md", text.as_bytes()).ok()?;
-    for (id, drawing) in charts {
-        add(&chart_file(*id), to_standalone_svg(drawing).as_bytes()).ok()?;
-    }
-    for (file, drawing) in drawings_of(document) {
-        add(
-            &file,
-            to_standalone_svg(&add_caption(drawing, "Times are UTC.", &document.title)).as_bytes(),
-        )
-        .ok()?;
-    }
-    archive.into_inner().ok()
-}
-
 /// The query parameters of an export.
 #[derive(Clone, Copy, Default, Deserialize)]
 pub struct ExportParams {
     /// The audience. Defaults to the complete document.
     #[serde(default)]
     profile: Profile,
+    #[serde(default, deserialize_with = "parse_appendices")]
+    appendices: Option<AppendixSet>,
+    version: Option<u32>,
+    upto: Option<u64>,
+}
+
+/// An array instead of a list, because the parameters are `Copy`.
+type AppendixSet = [Option<Appendix>; Appendix::ALL.len()];
+
+fn parse_appendices<'de, D: Deserializer<'de>>(input: D) -> Result<Option<AppendixSet>, D::Error> {
+    let chosen = Appendix::parse_list(&String::deserialize(input)?).map_err(de::Error::custom)?;
+    Ok(Some(Appendix::ALL.map(|appendix| chosen.contains(&appendix).then_some(appendix))))
+}
+
+impl ExportParams {
+    fn to_request(self, format: ExportFormat) -> ExportRequest {
+        let mut request = ExportRequest::new(self.profile, format);
+        (request.version, request.upto) = (self.version, self.upto);
+        if let Some(chosen) = self.appendices {
+            request.appendices = chosen.into_iter().flatten().collect();
+        }
+        request
+    }
 }
 
 pub async fn as_markdown(
@@ -159,39 +136,46 @@ async fn download(
     State(state): State<AppState>,
     Extension(session): Extension<Session>,
     Path(slug): Path<Slug>,
-    ExportParams { profile }: ExportParams,
+    params: ExportParams,
 ) -> Response {
-    let result = async {
-        if format == Format::Json {
-            return state.engine.download_bundle(&session, &slug).await.map(stream_download);
-        }
-        let (ledger, incident, _) = state.engine.authorize_read(&session, &slug).await?;
-        let exporter = session.me.as_ref().map_or_else(String::new, |me| me.name.name.clone());
-        let head = state.engine.store.head(&ledger).await.map_err(engine::failed)?;
-        let document = document(&incident, profile).ok_or(ApiError::Missing)?;
-        let charts = if format.has_charts() {
-            state.engine.render_document_charts(&ledger, &incident, &document).await
-        } else {
-            Charts::new()
-        };
-        render(format, &document, &exporter, &hex::encode(head.hash), &charts)
-            .map(Body::from)
-            .ok_or(ApiError::Missing)
+    let body = match format.for_document() {
+        Some(format) => state
+            .engine
+            .export_post_mortem(&session, &slug, &params.to_request(format))
+            .await
+            .map(Body::from),
+        None => state.engine.download_bundle(&session, &slug).await.map(stream_download),
     };
-    match result.await {
-        Ok(text) => {
-            let name = format!("attachment; filename=\"{slug}.{}\"", format.extension());
-            let headers = [
-                (header::CONTENT_TYPE, format.media_type().to_owned()),
-                (header::CONTENT_DISPOSITION, name),
-                (header::CACHE_CONTROL, "private, no-store".to_owned()),
-                (
-                    header::CONTENT_SECURITY_POLICY,
-                    "sandbox; default-src 'none'; style-src 'unsafe-inline'".to_owned(),
-                ),
-            ];
-            (headers, text).into_response()
-        }
+    // Distinct names make it harder to send the wrong version.
+    let suffix = match (params.version, params.profile) {
+        (Some(version), _) => format!("-v{version}"),
+        (None, Profile::Internal) => String::new(),
+        (None, Profile::Management) => "-management".to_owned(),
+        (None, Profile::Customer) => "-customer".to_owned(),
+    };
+    attach(&format!("{slug}{suffix}.{}", format.extension()), format.media_type(), body)
+}
+
+pub(super) async fn findings(
+    State(state): State<AppState>,
+    Extension(session): Extension<Session>,
+    Path((slug, stream)): Path<(Slug, StreamKey)>,
+) -> Response {
+    let body = state.engine.export_findings(&session, &slug, &stream).await.map(Body::from);
+    attach(&format!("{slug}-{stream}-findings.md"), Format::Md.media_type(), body)
+}
+
+fn attach(file_name: &str, media_type: &str, body: Result<Body, ApiError>) -> Response {
+    let disposition = format!("attachment; filename=\"{file_name}\"");
+    let policy = "sandbox; default-src 'none'; img-src data:; style-src 'unsafe-inline'";
+    let headers = [
+        (header::CONTENT_TYPE, media_type),
+        (header::CONTENT_DISPOSITION, disposition.as_str()),
+        (header::CACHE_CONTROL, "private, no-store"),
+        (header::CONTENT_SECURITY_POLICY, policy),
+    ];
+    match body {
+        Ok(body) => (headers, body).into_response(),
         Err(error) => error_response(&error),
     }
 }

@@ -103,6 +103,7 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .route("/i/{slug}/post-mortem.tar", get(export::as_archive))
         .route("/i/{slug}/post-mortem.html", get(export::as_html))
         .route("/i/{slug}/post-mortem.json", get(export::as_bundle))
+        .route("/i/{slug}/s/{stream}/findings.md", get(export::findings))
         .route("/i/{slug}/timeline.csv", get(timeline::as_csv))
         .route("/i/{slug}/timeline.svg", get(timeline::as_svg))
         .route("/i/{slug}/log", get(log::chunk))

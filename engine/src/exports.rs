@@ -1,0 +1,134 @@
+//! Exports the post-mortem, the handover brief, the running note and findings files.
+
+mod render;
+
+pub use render::{ExportContent, ExportFormat};
+
+use crate::backend::signed_in;
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::error::ApiError;
+use ledger::event::Profile;
+use ledger::id::{AnyId, LedgerId, Slug, StreamKey};
+use ledger::post_mortem::{
+    Appendix, Charts, Document, ExportOptions, brief_with_names, build, findings_file, markdown,
+    running_note,
+};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ExportRequest {
+    pub profile: Profile,
+    pub format: ExportFormat,
+    pub appendices: Vec<Appendix>,
+    /// Exports a published version, for the audience that it was published for.
+    pub version: Option<u32>,
+    /// Exports the incident as of this sequence number.
+    pub upto: Option<u64>,
+}
+
+impl ExportRequest {
+    /// Requests the current post-mortem with the default appendices.
+    pub fn new(profile: Profile, format: ExportFormat) -> Self {
+        Self { profile, format, appendices: Appendix::defaults(), version: None, upto: None }
+    }
+}
+
+impl Engine {
+    /// Returns UTF-8 text, except for [`ExportFormat::Archive`].
+    pub async fn export_post_mortem(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &ExportRequest,
+    ) -> Result<Vec<u8>, ApiError> {
+        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        let published =
+            current.published.iter().find(|known| Some(known.version) == request.version);
+        let (profile, upto) = match published {
+            Some(published) => (published.profile, Some(published.upto)),
+            None if request.version.is_some() => return Err(ApiError::Missing),
+            None => (request.profile, request.upto),
+        };
+        let state = match upto.filter(|upto| *upto < current.seq) {
+            Some(upto) => {
+                let mut earlier = self.state_after(&ledger, upto).await?;
+                // Redactions apply to earlier versions too.
+                earlier.redactions.clone_from(&current.redactions);
+                Arc::new(earlier)
+            }
+            None => current.clone(),
+        };
+        let mut document = build(&state, profile, &request.appendices).ok_or(ApiError::Missing)?;
+        document.facts.extend(
+            published.map(|known| (format!("Version {}", known.version), known.stamp.at.day())),
+        );
+        let head = match profile {
+            Profile::Internal => self.find_hash(&ledger, state.seq).await?,
+            Profile::Management | Profile::Customer => String::new(),
+        };
+        let content = ExportContent::load(
+            &self.0.renderer,
+            self.bodies.as_ref(),
+            &ledger,
+            &state,
+            document,
+            request.format,
+        )
+        .await;
+        content.render(&signed_in(session)?.name.name, &head).map_err(failed)
+    }
+
+    /// The pasted texts that the internal post-mortem quotes.
+    pub async fn list_post_mortem_excerpts(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<BTreeMap<AnyId, String>, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let document = build(&state, Profile::Internal, &Appendix::ALL).ok_or(ApiError::Missing)?;
+        Ok(render::load_excerpts(self.bodies.as_ref(), &ledger, &state, &document).await)
+    }
+
+    /// A stream's findings with their queries, as Markdown.
+    pub async fn export_findings(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+    ) -> Result<String, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        to_markdown(findings_file(&state, stream))
+    }
+
+    /// The running note as Markdown.
+    pub async fn export_note(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        to_markdown(running_note(&state))
+    }
+
+    /// The handover brief as Markdown.
+    pub async fn export_brief(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
+        let (_, state, names) = self.authorize_read(session, slug).await?;
+        to_markdown(brief_with_names(&state, &names))
+    }
+
+    async fn find_hash(&self, ledger: &LedgerId, seq: u64) -> Result<String, ApiError> {
+        let records =
+            self.store.read_after(ledger, seq.saturating_sub(1), 1).await.map_err(failed)?;
+        records.first().map(|record| hex::encode(record.hash)).ok_or(ApiError::Missing)
+    }
+}
+
+fn to_markdown(document: Option<Document>) -> Result<String, ApiError> {
+    let options = ExportOptions {
+        exporter: "",
+        lint: &[],
+        head: "",
+        charts: &Charts::new(),
+        has_files: false,
+    };
+    Ok(markdown(&document.ok_or(ApiError::Missing)?, options))
+}

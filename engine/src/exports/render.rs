@@ -1,0 +1,172 @@
+//! Combines a document with its charts, images and pasted texts into one file.
+
+use crate::drawing::{ChartRenderer, add_caption, to_standalone_svg};
+use crate::{draw_all, is_redacted, raw_of};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use futures::StreamExt;
+use ledger::event::BodyRef;
+use ledger::id::{AnyId, EvidenceId, LedgerId};
+use ledger::post_mortem::{
+    Attachments, Charts, Document, ExportOptions, Lint, chart_file, drawings_of,
+    html_with_attachments, markdown_with_attachments,
+};
+use ledger::state::State;
+use std::collections::BTreeMap;
+use std::io;
+use store::blobs::BlobStore;
+
+const STYLE: &str = concat!(
+    include_str!("../../../style/tokens.css"),
+    include_str!("../../../style/export.css"),
+    include_str!("../../../style/features/markdown.css"),
+    include_str!("../../../style/features/document.css"),
+);
+const IMAGE_TYPES: [&str; 4] = ["png", "jpeg", "webp", "gif"];
+/// Images beyond this total are exported as their description.
+const MAX_IMAGE_BYTES: u64 = 32 << 20;
+const MAX_EXCERPT_LINES: usize = 20;
+const MAX_EXCERPT_CHARS: usize = 2_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExportFormat {
+    /// Text only.
+    Markdown,
+    /// One self-contained file.
+    Html,
+    /// A tar archive of the Markdown with its charts and images.
+    Archive,
+}
+
+pub struct ExportContent {
+    document: Document,
+    format: ExportFormat,
+    charts: Charts,
+    attachments: Attachments,
+    /// The path and content of each image in an archive.
+    image_files: Vec<(String, Vec<u8>)>,
+}
+
+impl ExportContent {
+    /// Content without images and pasted texts.
+    pub fn new(document: Document, format: ExportFormat, charts: Charts) -> Self {
+        Self {
+            document,
+            format,
+            charts,
+            attachments: Attachments::default(),
+            image_files: Vec::new(),
+        }
+    }
+
+    /// Loads what `format` can show. Anything that cannot be read is exported as its caption.
+    pub async fn load(
+        renderer: &ChartRenderer,
+        bodies: &dyn BlobStore,
+        ledger: &LedgerId,
+        state: &State,
+        document: Document,
+        format: ExportFormat,
+    ) -> Self {
+        let mut content = Self::new(document, format, Charts::new());
+        content.attachments.excerpts =
+            load_excerpts(bodies, ledger, state, &content.document).await;
+        if format != ExportFormat::Markdown {
+            content.charts = draw_all(renderer, bodies, ledger, state, &content.document).await;
+            content.charts.retain(|id, _| !content.attachments.excerpts.contains_key(id));
+            content.load_images(bodies, ledger, state).await;
+        }
+        content
+    }
+
+    /// `head` is the hex hash of the last event, or empty to omit it.
+    pub fn render(&self, exporter: &str, head: &str) -> io::Result<Vec<u8>> {
+        let Self { document, charts, attachments, .. } = self;
+        let lint: Vec<String> = document.lint.iter().map(Lint::message).collect();
+        let has_files = self.format == ExportFormat::Archive;
+        let options = ExportOptions { exporter, lint: &lint, head, charts, has_files };
+        let markdown = || markdown_with_attachments(document, options, attachments);
+        match self.format {
+            ExportFormat::Markdown => Ok(markdown().into_bytes()),
+            ExportFormat::Html => {
+                Ok(html_with_attachments(document, STYLE, options, attachments).into_bytes())
+            }
+            ExportFormat::Archive => self.pack(&markdown()),
+        }
+    }
+
+    async fn load_images(&mut self, bodies: &dyn BlobStore, ledger: &LedgerId, state: &State) {
+        let mut budget = MAX_IMAGE_BYTES;
+        for id in self.document.list_images(state) {
+            if let Some(raw) = find_body(state, id)
+                && raw.size_bytes <= budget
+                && let Some(kind) = raw.media_type.strip_prefix("image/")
+                && IMAGE_TYPES.contains(&kind)
+                && let Ok(bytes) = bodies.read(ledger, &raw.body).await
+            {
+                budget -= raw.size_bytes;
+                self.add_image(id, kind, bytes);
+            }
+        }
+    }
+
+    fn add_image(&mut self, id: EvidenceId, kind: &str, bytes: Vec<u8>) {
+        let url = if self.format == ExportFormat::Archive {
+            let path = format!("images/{id}.{kind}");
+            self.image_files.push((path.clone(), bytes));
+            path
+        } else {
+            format!("data:image/{kind};base64,{}", BASE64_STANDARD.encode(bytes))
+        };
+        self.attachments.images.insert(id, url);
+    }
+
+    fn pack(&self, markdown: &str) -> io::Result<Vec<u8>> {
+        let mut archive = tar::Builder::new(Vec::new());
+        let mut add = |path: &str, bytes: &[u8]| {
+            let mut header = tar::Header::new_ustar();
+            header.set_mode(0o644);
+            header.set_size(bytes.len() as u64);
+            archive.append_data(&mut header, path, bytes)
+        };
+        add("post-mortem.md", markdown.as_bytes())?;
+        for (id, svg) in &self.charts {
+            add(&chart_file(*id), to_standalone_svg(svg).as_bytes())?;
+        }
+        for (path, svg) in drawings_of(&self.document) {
+            let captioned = add_caption(svg, "Times are UTC.", &self.document.title);
+            add(&path, to_standalone_svg(&captioned).as_bytes())?;
+        }
+        for (path, bytes) in &self.image_files {
+            add(path, bytes)?;
+        }
+        archive.into_inner()
+    }
+}
+
+fn find_body(state: &State, id: EvidenceId) -> Option<&BodyRef> {
+    raw_of(state.evidence.get(&id)?).filter(|raw| !is_redacted(state, &raw.body))
+}
+
+pub(super) async fn load_excerpts(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    state: &State,
+    document: &Document,
+) -> BTreeMap<AnyId, String> {
+    let mut excerpts = BTreeMap::new();
+    for id in document.list_excerpts(state) {
+        if let Some(raw) = find_body(state, id)
+            && let Ok(mut chunks) = bodies.stream(ledger, &raw.body).await
+            && let Some(Ok(start)) = chunks.next().await
+        {
+            excerpts.insert(id.into(), shorten(String::from_utf8_lossy(&start).trim_end()));
+        }
+    }
+    excerpts
+}
+
+fn shorten(text: &str) -> String {
+    let lines = text.split_inclusive('\n').take(MAX_EXCERPT_LINES);
+    let excerpt: String = lines.flat_map(str::chars).take(MAX_EXCERPT_CHARS).collect();
+    if excerpt.len() < text.len() { excerpt + "…" } else { excerpt }
+}

@@ -1,0 +1,88 @@
+//! Replaces internal names in documents that leave the team.
+
+use super::{Block, Document};
+use crate::state::State;
+use crate::text::{Prose, escape_markdown};
+
+/// Applies the incident's aliases to all text, including code and URLs.
+pub(super) fn apply(document: &mut Document, state: &State) {
+    // In Markdown, a name can also appear with its punctuation escaped.
+    let escaped: Vec<_> =
+        state.aliases.iter().map(|(name, alias)| (escape_markdown(name), alias)).collect();
+    let spellings = state.aliases.iter().chain(escaped.iter().map(|(name, alias)| (name, *alias)));
+    let mut aliases: Vec<_> =
+        spellings.map(|(name, alias)| (name.as_str(), alias.as_str())).collect();
+    aliases.retain(|(name, _)| !name.is_empty());
+    // Longest first, because one name may contain another.
+    aliases.sort_by_key(|(name, _)| std::cmp::Reverse(name.len()));
+    let replace = |text: &mut String| *text = replace_names(text, &aliases);
+    replace(&mut document.title);
+    document.facts.iter_mut().flat_map(|(name, value)| [name, value]).for_each(replace);
+    for section in &mut document.sections {
+        section.texts_mut().for_each(|Prose(text)| replace(text));
+        for block in &mut section.blocks {
+            if let Block::Heading(text) = block {
+                replace(text);
+            }
+        }
+    }
+}
+
+/// Replaces whole names from left to right, without rescanning replacements.
+fn replace_names(text: &str, aliases: &[(&str, &str)]) -> String {
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    let mut before = None;
+    while let Some(character) = rest.chars().next() {
+        let begins = !before.is_some_and(is_part_of_name);
+        let found = aliases.iter().filter(|_| begins).find_map(|(name, alias)| {
+            let after = rest.strip_prefix(name)?;
+            (!after.chars().next().is_some_and(is_part_of_name)).then_some((
+                *alias,
+                after,
+                name.chars().next_back(),
+            ))
+        });
+        if let Some((alias, after, last)) = found {
+            out.push_str(alias);
+            (rest, before) = (after, last);
+        } else {
+            out.push(character);
+            (rest, before) =
+                (rest.get(character.len_utf8()..).unwrap_or_default(), Some(character));
+        }
+    }
+    out
+}
+
+fn is_part_of_name(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
+}
+
+#[cfg(test)]
+mod tests {
+    use super::replace_names;
+
+    const ALIASES: [(&str, &str); 2] = [("broker-10", "broker X"), ("broker-1", "broker A")];
+
+    #[test]
+    fn whole_names_are_replaced_in_text_and_code() {
+        assert_eq!(
+            replace_names("`up{host=\"broker-1\"}` on broker-10.", &ALIASES),
+            "`up{host=\"broker A\"}` on broker X."
+        );
+    }
+
+    #[test]
+    fn partial_matches_are_not_replaced() {
+        assert_eq!(
+            replace_names("xbroker-1, broker-12 and broker-1", &ALIASES),
+            "xbroker-1, broker-12 and broker A"
+        );
+    }
+
+    #[test]
+    fn replacements_are_not_rescanned() {
+        assert_eq!(replace_names("a b", &[("a", "b"), ("b", "a")]), "b a");
+    }
+}

@@ -1,0 +1,139 @@
+//! Tables of hypotheses, retractions, predictions, contradictions and actions.
+
+use super::Block;
+use super::format::{cite, format_duration, format_time, single_line, stream_name};
+use super::sections::{prose, table};
+use crate::event::{Attribute, Score};
+use crate::rules::{TestOutcome, already_seen, describe_change, evaluate_test, score_of};
+use crate::state::{Action, Refuter, State};
+use crate::text::{code_span, escape_markdown};
+use crate::view::action_list::describe_status;
+use crate::view::context::claim_text;
+use crate::view::hypothesis_board::hypothesis_summaries;
+use crate::view::room::median;
+
+pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {
+    let rows = hypothesis_summaries(state).into_iter().filter_map(|summary| {
+        let hypothesis = state.hypotheses.get(&summary.id)?;
+        let mut tests: Vec<String> =
+            hypothesis.refuters.iter().map(|test| describe_test(state, test)).collect();
+        tests.extend(
+            hypothesis
+                .demoted
+                .as_ref()
+                .map(|(_, why)| format!("Only a trigger: {}", single_line(why))),
+        );
+        let text = format!("**{}:** {}", summary.status.label(), single_line(&hypothesis.text));
+        Some([hypothesis.id.to_string(), text, tests.join("\n")])
+    });
+    table(["ID", "Hypothesis", "Tests"], rows.collect())
+}
+
+/// The observation is phrased as a condition, so that it cannot be read as a fact.
+fn describe_test(state: &State, test: &Refuter) -> String {
+    let results = test.looks.iter().map(|result| {
+        let label = match evaluate_test(state, result) {
+            TestOutcome::Seen => "Test failed",
+            TestOutcome::NotSeen => "Test passed",
+            TestOutcome::Unproven => "Inconclusive, no control query",
+            TestOutcome::Undecided => "Inconclusive",
+            TestOutcome::Fallen => "Evidence retracted",
+        };
+        format!("**{label}**{}", cite(&result.evidence))
+    });
+    let results = if test.looks.is_empty() {
+        "**Not tested**".to_owned()
+    } else {
+        results.collect::<Vec<_>>().join(", ")
+    };
+    let observation =
+        state.questions.get(&test.question).map(|question| single_line(&question.text));
+    format!("Refuted if: {} {results}", observation.unwrap_or_default())
+}
+
+/// Attributes retractions to streams rather than people.
+pub(super) fn list_retractions(state: &State) -> Vec<Block> {
+    let Some(median) =
+        median(state.retractions.values().map(|retraction| retraction.stood_us).collect())
+    else {
+        return Vec::new();
+    };
+    let rows = state.retractions.values().map(|retraction| {
+        let (text, stream) = claim_text(state, retraction.claim).unwrap_or_default();
+        [
+            retraction.claim.to_string(),
+            single_line(&text),
+            format!("{}{}", single_line(&retraction.why), cite(&retraction.killed_by)),
+            stream.map(|key| escape_markdown(&stream_name(state, key))).unwrap_or_default(),
+            format_duration(retraction.stood_us),
+        ]
+    });
+    let mut blocks = vec![prose(match state.retractions.len() {
+        1 => "One claim was retracted.".to_owned(),
+        count => {
+            format!("{count} claims were retracted, after a median of {}.", format_duration(median))
+        }
+    })];
+    blocks.extend(table(["ID", "Retracted claim", "Reason", "Stream", "After"], rows.collect()));
+    blocks
+}
+
+pub(super) fn list_predictions(state: &State) -> Vec<Block> {
+    let rows = state.predictions.values().map(|prediction| {
+        let mut outcome = score_of(state, prediction).map_or("Not scored".to_owned(), |scored| {
+            let label = match scored.score {
+                Score::Hit => "Correct",
+                Score::Miss => "Wrong",
+                Score::NotDecidable => "Inconclusive",
+            };
+            format!("**{label}**{}. {}", cite(&scored.evidence), single_line(&scored.why))
+        });
+        outcome.extend(
+            already_seen(state, prediction)
+                .map(|id| format!("\nThe result was already known ({id}).")),
+        );
+        let text = format!("{}{}", single_line(&prediction.text), cite(prediction.hypothesis));
+        [prediction.id.to_string(), text, outcome, format_time(prediction.sealed.at)]
+    });
+    table(["ID", "Prediction", "Outcome", "Recorded"], rows.collect())
+}
+
+pub(super) fn list_contradictions(state: &State) -> Vec<Block> {
+    let rows = state.contradictions.values().map(|contradiction| {
+        let explanation =
+            contradiction.explained.as_ref().map_or("Not explained", |explained| &explained.text);
+        let text = format!("{}{}", single_line(&contradiction.text), cite(&contradiction.sides));
+        [contradiction.id.to_string(), text, single_line(explanation)]
+    });
+    table(["ID", "Contradiction", "Explanation"], rows.collect())
+}
+
+pub(super) fn list_actions(state: &State) -> Vec<Block> {
+    let done_at = |action: &Action| action.done.as_ref().map(|done| done.at);
+    let mut actions: Vec<_> = state.actions.values().collect();
+    actions.sort_by_key(|action| (action.done.is_none(), done_at(action)));
+    let rows = actions.into_iter().map(|action| {
+        let text = format!("{}\n{}", single_line(&action.text), code_span(&action.command));
+        [
+            action.id.to_string(),
+            text,
+            describe_effect(state, action),
+            done_at(action).map(format_time).unwrap_or_default(),
+        ]
+    });
+    table(["ID", "Action", "Outcome", "Done"], rows.collect())
+}
+
+fn describe_effect(state: &State, action: &Action) -> String {
+    let mut text = format!("**{}**", describe_status(state, action));
+    if let Some((_, before, after)) = &action.measured {
+        text.push_str(&format!(
+            ": {}{}",
+            describe_change(before, after),
+            cite([before.evidence, after.evidence])
+        ));
+    }
+    let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
+    text.extend(note.map(|note| format!("\n{}", single_line(note))));
+    text
+}

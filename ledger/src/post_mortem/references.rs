@@ -1,0 +1,190 @@
+//! Removes the IDs that the reader of a document cannot look up in it.
+
+use super::{Document, RETRACTIONS, list_row_ids};
+use crate::event::Profile;
+use crate::id::AnyId;
+use crate::retraction_impact::RetractionImpact;
+use crate::state::State;
+use crate::text::tokens::{Token, tokenize};
+use crate::text::{Citation, Prose, citations, one_line, to_source};
+use crate::view::context::claim_text;
+use std::collections::{BTreeSet, VecDeque};
+
+const SEPARATORS: [&str; 6] = ["", ",", ";", "and", ", and", "to"];
+/// After these words, a citation is part of the sentence.
+const PREPOSITIONS: [&str; 13] =
+    ["and", "at", "by", "for", "from", "in", "is", "of", "on", "per", "see", "to", "with"];
+const MAX_QUOTE_CHARS: usize = 120;
+
+/// Drops a citation that is an aside, and describes one that is part of a sentence. A warning
+/// remains wherever the cited claim was retracted.
+pub(super) fn remove_unlisted(document: &mut Document, state: &State, profile: Profile) {
+    let rewriter = Rewriter {
+        state,
+        profile,
+        listed: list_row_ids(&document.sections),
+        impact: RetractionImpact::of(state),
+    };
+    for section in &mut document.sections {
+        let warns = section.anchor != RETRACTIONS;
+        for Prose(text) in section.texts_mut() {
+            if citations(text).iter().any(|(id, _)| !rewriter.keeps(*id)) {
+                *text = to_source(&rewriter.rewrite(tokenize(text).into(), warns));
+            }
+        }
+    }
+}
+
+struct Rewriter<'a> {
+    state: &'a State,
+    profile: Profile,
+    listed: BTreeSet<AnyId>,
+    impact: RetractionImpact,
+}
+
+impl Rewriter<'_> {
+    /// Text that only looks like an ID is kept too.
+    fn keeps(&self, id: AnyId) -> bool {
+        self.listed.contains(&id) || !self.state.has(id)
+    }
+
+    fn rewrite(&self, mut rest: VecDeque<Token>, warns: bool) -> Vec<Token> {
+        let mut out = Vec::new();
+        while let Some(token) = rest.pop_front() {
+            let Token::Citation(first) = token else {
+                out.push(token);
+                continue;
+            };
+            let (group, original) = take_group(first, &mut rest);
+            if group.iter().all(|cited| self.keeps(cited.id)) {
+                out.extend(original);
+                continue;
+            }
+            let (before, after) =
+                (text_of(out.last()).to_owned(), text_of(rest.front()).to_owned());
+            out.truncate(out.len() - usize::from(!before.is_empty()));
+            rest.drain(..usize::from(!after.is_empty()));
+            out.push(Token::Text(self.replace(&before, &group, &after, warns)));
+        }
+        out
+    }
+
+    /// Rewrites adjacent citations together with the text around them.
+    fn replace(&self, before: &str, group: &[Citation], after: &str, warns: bool) -> String {
+        let (kept, removed): (Vec<Citation>, Vec<Citation>) =
+            group.iter().partition(|cited| self.keeps(cited.id));
+        let mut asides =
+            Vec::from_iter(self.find_warning(&removed).filter(|_| warns).map(str::to_owned));
+        let (start, end) = match trim_aside(before, group, after) {
+            Some((before, after)) => {
+                asides.splice(..0, kept.iter().map(ToString::to_string));
+                (before.to_owned(), after)
+            }
+            None => {
+                let mut names: Vec<String> =
+                    group.iter().map(|cited| self.describe(*cited)).collect();
+                names.dedup();
+                let mut names = names.join(" and ");
+                if let Some(first) = names.get_mut(..1).filter(|_| ends_sentence(before)) {
+                    first.make_ascii_uppercase();
+                }
+                (format!("{before}{names}"), after)
+            }
+        };
+        if asides.is_empty() {
+            format!("{start}{end}")
+        } else {
+            format!("{start} ({}){end}", asides.join(", "))
+        }
+    }
+
+    fn find_warning(&self, removed: &[Citation]) -> Option<&'static str> {
+        if removed.iter().any(|cited| self.state.fallen.contains_key(&cited.id)) {
+            return Some("since retracted");
+        }
+        removed
+            .iter()
+            .find_map(|cited| self.impact.for_item(cited.id))
+            .map(|_| "depends on a retracted claim")
+    }
+
+    /// Customers learn only the kind of item, and only the internal version quotes findings.
+    fn describe(&self, cited: Citation) -> String {
+        let id = cited.id;
+        if self.keeps(id) {
+            return cited.to_string();
+        }
+        let may_quote = match id {
+            AnyId::HypothesisId(_) | AnyId::ActionId(_) => self.profile != Profile::Customer,
+            AnyId::FindingId(_) | AnyId::MomentId(_) => self.profile == Profile::Internal,
+            _ => false,
+        };
+        let text =
+            self.state.title(id).map(str::to_owned).or_else(|| Some(claim_text(self.state, id)?.0));
+        match text.filter(|text| may_quote && citations(text).is_empty()) {
+            Some(text) => format!("“{}”", one_line(&text, MAX_QUOTE_CHARS).trim_end_matches('.')),
+            None => describe_kind(id).to_owned(),
+        }
+    }
+}
+
+fn text_of(token: Option<&Token>) -> &str {
+    if let Some(Token::Text(text)) = token { text } else { "" }
+}
+
+/// Consumes the rest of a list such as `E-1, E-2 and F-3`. Returns its citations and its tokens.
+fn take_group(first: Citation, rest: &mut VecDeque<Token>) -> (Vec<Citation>, Vec<Token>) {
+    let (mut group, mut tokens) = (vec![first], vec![Token::Citation(first)]);
+    while let (Some(Token::Text(between)), Some(Token::Citation(next))) =
+        (rest.front(), rest.get(1))
+        && SEPARATORS.contains(&between.trim())
+    {
+        group.push(*next);
+        tokens.extend(rest.drain(..2));
+    }
+    (group, tokens)
+}
+
+fn ends_sentence(text: &str) -> bool {
+    text.is_empty() || text.trim_end().ends_with(['.', '!', '?'])
+}
+
+/// If the sentence is complete without the citations, returns the text on either side without the
+/// punctuation that set them off.
+fn trim_aside<'a>(
+    before: &'a str,
+    group: &[Citation],
+    after: &'a str,
+) -> Option<(&'a str, &'a str)> {
+    let opened = before.trim_end_matches("see ").strip_suffix(['(', '[']);
+    if let Some((before, after)) = opened.zip(after.strip_prefix([')', ']'])) {
+        return Some((before.trim_end(), after));
+    }
+    let (start, next) = (before.trim_end(), after.trim_start());
+    if ends_sentence(start) && !start.is_empty() {
+        let is_alone = next.chars().next().is_none_or(|first| first == '.' || first.is_uppercase());
+        return is_alone.then(|| (start, after.trim_start_matches('.')));
+    }
+    let last_word = start.rsplit(' ').next().unwrap_or_default().to_lowercase();
+    let is_source =
+        group.iter().all(|cited| matches!(cited.id, AnyId::EvidenceId(_) | AnyId::FindingId(_)));
+    let ends_clause = next.is_empty() || next.starts_with(['.', ',', ';', ')']);
+    (is_source && ends_clause && !PREPOSITIONS.contains(&last_word.as_str()))
+        .then(|| (start.trim_end_matches([':', ',', ';']), after))
+}
+
+fn describe_kind(id: AnyId) -> &'static str {
+    match id {
+        AnyId::EvidenceId(_) => "our data",
+        AnyId::FindingId(_) => "our analysis",
+        AnyId::HypothesisId(_) => "one hypothesis",
+        AnyId::QuestionId(_) => "a question",
+        AnyId::RetractionId(_) => "a retraction",
+        AnyId::ParagraphId(_) => "a note",
+        AnyId::MomentId(_) => "an event",
+        AnyId::PredictionId(_) => "a prediction",
+        AnyId::ContradictionId(_) => "a contradiction",
+        AnyId::ActionId(_) => "a mitigation",
+        AnyId::FollowUpId(_) => "a follow-up",
+    }
+}

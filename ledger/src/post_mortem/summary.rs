@@ -1,0 +1,149 @@
+//! Page one: what happened, for how long, why, and what fixed it.
+
+use super::format::{format_duration, format_time, single_line, status_label};
+use super::sections::{bullets, heading, prose, prose_blocks, section, table};
+use super::{Block, KEY_FIGURES, LEAD_CHART, Section, figures};
+use crate::event::{Attribute, IncidentState, Milestone, Part};
+use crate::rules::{milestone_times, state_since};
+use crate::state::{Incident, State};
+use crate::text::escape_markdown;
+use crate::view::action_list::describe_status;
+use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+
+const MAX_KEY_FIGURES: usize = 4;
+/// Limits generated lists, so that the management version stays short.
+const MAX_LISTED: usize = 4;
+
+pub(super) fn first_page(state: &State, incident: &Incident) -> Vec<Section> {
+    let mut summary = summarize(state, incident);
+    if summary.is_empty() && !incident.description.is_empty() {
+        summary.push(prose(&incident.description));
+    }
+    let written =
+        |attribute, part| written_conclusion(state, attribute, part).map(|text| vec![prose(text)]);
+    let cause =
+        written(Attribute::RootCause, Part::Hypotheses).unwrap_or_else(|| describe_cause(state));
+    let resolution = written(Attribute::Resolution, Part::Actions)
+        .unwrap_or_else(|| list_completed_actions(state));
+    let mut sections = vec![
+        section("summary", heading(Part::Summary), summary),
+        key_figures(state, &state.key_figures()),
+        section("impact", heading(Part::Impact), describe_impact(state)),
+        section("root-cause", heading(Part::Hypotheses), cause),
+        section("resolution", heading(Part::Actions), resolution),
+    ];
+    sections.extend(
+        figures::lead_chart(state).map(|chart| section(LEAD_CHART, "Key chart", vec![chart])),
+    );
+    sections
+}
+
+/// The root cause or resolution. Text written for the corresponding `part` stands in for it, except
+/// in the customer version.
+pub fn written_conclusion(state: &State, attribute: Attribute, part: Part) -> Option<&str> {
+    state.attribute(None, attribute).or_else(|| Some(state.parts.get(&part)?.text.as_str()))
+}
+
+/// Severity, status and onset, which every audience may see.
+pub(super) fn list_facts(state: &State, incident: &Incident) -> Vec<(String, String)> {
+    let [onset, ..] = milestone_times(state);
+    let (label, at) = onset.at.map_or(("Opened", incident.opened.at), |at| ("Impact began", at));
+    vec![
+        ("Severity".to_owned(), format!("SEV {}", incident.severity)),
+        ("Status".to_owned(), status_label(incident).to_owned()),
+        (label.to_owned(), at.day()),
+    ]
+}
+
+/// A status update from before the resolution is dated, so that it does not read as current.
+pub(super) fn summarize(state: &State, incident: &Incident) -> Vec<Block> {
+    let written = state.parts.get(&Part::Summary);
+    let (None, Some(update)) = (written, state.stand.last()) else { return prose_blocks(written) };
+    let is_outdated =
+        incident.state == IncidentState::Resolved && update.stamp.at < incident.state_since;
+    let introduction = state_since(state).filter(|_| is_outdated).map(|resolved| {
+        let [resolved, updated] = [resolved, update.stamp.at].map(format_time);
+        prose(format!(
+            "The incident was resolved on {resolved}. The last status update, on {updated}, said:"
+        ))
+    });
+    introduction.into_iter().chain([prose(&update.text)]).collect()
+}
+
+pub(super) fn describe_impact(state: &State) -> Vec<Block> {
+    prose_blocks(state.parts.get(&Part::Impact).or(state.impact.last()))
+}
+
+/// Durations, followed by the `authored` values and labels.
+pub(super) fn key_figures(state: &State, authored: &[(&str, &str)]) -> Section {
+    let times = milestone_times(state);
+    let time_of = |wanted| times.iter().find(|time| time.milestone == wanted)?.at;
+    let duration = |(milestone, verb): (Milestone, &str)| {
+        let (start, basis) = match time_of(Milestone::Onset) {
+            Some(onset) => (onset, ""),
+            None => (time_of(Milestone::Responding)?, " after opening"),
+        };
+        let micros = time_of(milestone)?.0.checked_sub(start.0).filter(|micros| *micros >= 0)?;
+        Some([format!("Time to {verb}{basis}"), format_duration(micros)])
+    };
+    let wanted = [
+        (Milestone::Mitigated, "mitigate"),
+        (Milestone::Resolved, "resolve"),
+        (Milestone::Detected, "detect"),
+    ];
+    let room = MAX_KEY_FIGURES.saturating_sub(authored.len()).max(1);
+    let mut rows: Vec<_> = wanted.into_iter().filter_map(duration).take(room).collect();
+    rows.extend(authored.iter().map(|(value, label)| [*label, *value].map(escape_markdown)));
+    section(KEY_FIGURES, "Key figures", table(["Measure", "Value"], rows))
+}
+
+fn list_hypotheses(state: &State, wanted: HypothesisStatus) -> Vec<String> {
+    let matching =
+        hypothesis_summaries(state).into_iter().filter(|summary| summary.status == wanted);
+    let hypotheses = matching.filter_map(|summary| state.hypotheses.get(&summary.id));
+    hypotheses
+        .map(|hypothesis| format!("{} ({})", single_line(&hypothesis.text), hypothesis.id))
+        .collect()
+}
+
+fn describe_cause(state: &State) -> Vec<Block> {
+    let find = |status| list_hypotheses(state, status).pop();
+    let leading = || {
+        Some(format!(
+            "**Not confirmed.** The leading hypothesis: {}",
+            find(HypothesisStatus::Leading)?
+        ))
+    };
+    let cause = find(HypothesisStatus::RootCause).or_else(leading);
+    let mut blocks =
+        vec![prose(cause.as_deref().unwrap_or("The root cause has not been identified."))];
+    let triggers =
+        list_hypotheses(state, HypothesisStatus::TriggerOnly).into_iter().take(MAX_LISTED);
+    blocks.extend(triggers.map(|text| prose(format!("**A trigger, but not the cause:** {text}"))));
+    blocks
+}
+
+pub(super) fn list_ruled_out(state: &State) -> Vec<Block> {
+    bullets(list_hypotheses(state, HypothesisStatus::RuledOut), MAX_LISTED)
+}
+
+/// Lists the latest first, because it is the most likely to have ended the incident.
+fn list_completed_actions(state: &State) -> Vec<Block> {
+    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+    let mut done: Vec<_> =
+        active.filter_map(|action| Some((action.done.as_ref()?.at, action))).collect();
+    if done.is_empty() {
+        return vec![prose("No completed action has been recorded.")];
+    }
+    done.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
+    let items = done.into_iter().map(|(at, action)| {
+        let (text, outcome) = (single_line(&action.text), describe_status(state, action));
+        format!(
+            "**{}:** {} ({}). {outcome}.",
+            format_time(at),
+            text.trim_end_matches('.'),
+            action.id
+        )
+    });
+    bullets(items.collect(), MAX_LISTED)
+}

@@ -1,0 +1,163 @@
+//! What each audience reads: page one, citations, the brief and the findings file.
+
+use crate::fixture::{Fixture, names, person, record};
+use evidence::reading::Outcome;
+use ledger::command::{Command, DocumentCommand, NewRefuter};
+use ledger::event::{Attribute, IncidentState, Part, Profile};
+use ledger::id::{EvidenceId, FindingId};
+use ledger::post_mortem::{
+    Appendix, Charts, Document, ExportOptions, brief_with_names, build, findings_file, markdown,
+};
+
+/// E-1 supports F-1, nothing cites E-2, and H-1 has an unanswered test.
+fn fixture() -> Fixture {
+    let mut fixture = Fixture::open();
+    let run = fixture.run_query(Outcome::Value, "54 s");
+    fixture.run_query(Outcome::Value, "9 min");
+    fixture.execute(&person("max"), record("The disk is slow.", vec![run]));
+    let test = NewRefuter::Ask {
+        observation: "500s continue after the rollback".into(),
+        stream: "metrics".into(),
+        component: None,
+        window: None,
+    };
+    let text = "The release broke db_main.".into();
+    fixture.execute(
+        &person("carla"),
+        Command::ProposeHypothesis { hunch: None, text, refuters: vec![test] },
+    );
+    fixture
+}
+
+fn render(document: Option<Document>) -> String {
+    let options = ExportOptions {
+        exporter: "",
+        lint: &[],
+        head: "",
+        charts: &Charts::new(),
+        has_files: false,
+    };
+    markdown(&document.expect("a document"), options)
+}
+
+fn export(fixture: &Fixture, profile: Profile) -> String {
+    render(build(&fixture.state, profile, &Appendix::defaults()))
+}
+
+fn write(fixture: &mut Fixture, part: Part, text: &str) {
+    fixture.execute(
+        &person("carla"),
+        Command::Document(DocumentCommand::Write { part, text: text.into() }),
+    );
+}
+
+#[track_caller]
+fn assert_contains(text: &str, expected: &str) {
+    assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+}
+
+#[test]
+fn ids_that_the_reader_cannot_look_up_are_removed() {
+    let mut fixture = fixture();
+    for (written, expected) in [
+        ("It stalled (F-1, E-1). Twice (see E-1).", "It stalled. Twice."),
+        ("It stalled. F-1 E-1", "It stalled."),
+        ("It stalled: E-1.", "It stalled."),
+        ("It **stalled** (54 s, E-1).", "It **stalled** (54 s)."),
+        (
+            "E-1 and E-2 showed it, as noted in F-1.",
+            "Our data showed it, as noted in our analysis.",
+        ),
+        ("We tested H-1.", "We tested one hypothesis."),
+        ("P-99 rose on `E-1` ![graph](E-1)", "P-99 rose on `E-1` "),
+    ] {
+        write(&mut fixture, Part::Summary, written);
+        assert_contains(&export(&fixture, Profile::Customer), &format!("Summary\n\n{expected}\n"));
+    }
+    write(&mut fixture, Part::Summary, "It stalled (F-1, E-1).");
+    assert_contains(&export(&fixture, Profile::Internal), "It stalled (F-1, E-1).");
+    assert_contains(
+        &render(build(&fixture.state, Profile::Internal, &[Appendix::Findings])),
+        "It stalled (F-1).",
+    );
+}
+
+#[test]
+fn aliases_apply_to_quoted_and_escaped_text() {
+    let mut fixture = fixture();
+    write(&mut fixture, Part::Summary, "On db_main we tested H-1.");
+    let alias = DocumentCommand::SetAlias { name: "db_main".into(), alias: "storage".into() };
+    fixture.execute(&person("carla"), Command::Document(alias));
+    assert_contains(
+        &export(&fixture, Profile::Management),
+        "On storage we tested “The release broke storage”.",
+    );
+}
+
+#[test]
+fn every_audience_sees_a_retraction() {
+    let mut fixture = fixture();
+    write(&mut fixture, Part::Summary, "A disk failed (F-1).");
+    let retract = Command::RetractClaim {
+        claim: FindingId(1).into(),
+        killed_by: vec![EvidenceId(2)],
+        why: "Wrong host.".into(),
+        believed: String::new(),
+    };
+    fixture.execute(&person("max"), retract);
+    assert_contains(&export(&fixture, Profile::Internal), "A disk failed (F-1 (retracted)).");
+    for profile in [Profile::Management, Profile::Customer] {
+        assert_contains(&export(&fixture, profile), "A disk failed (since retracted).");
+    }
+    let file = render(findings_file(&fixture.state, &"metrics".into()));
+    assert_contains(&file, "**Retracted:** ~~The disk is slow.~~  \nReason: Wrong host. (E-2)");
+    assert_contains(&file, "Result: `9 min`");
+}
+
+#[test]
+fn uncited_evidence_is_listed_only_on_request() {
+    let fixture = fixture();
+    let default = export(&fixture, Profile::Internal);
+    assert!(default.contains("| E-1 |") && !default.contains("E-2"), "{default}");
+    assert_contains(&render(build(&fixture.state, Profile::Internal, &Appendix::ALL)), "| E-2 |");
+}
+
+#[test]
+fn customers_see_only_a_root_cause_that_was_written_as_such() {
+    let mut fixture = fixture();
+    assert_contains(&export(&fixture, Profile::Management), "has not been identified");
+    write(&mut fixture, Part::Hypotheses, "We suspect the vendor.");
+    assert_contains(&export(&fixture, Profile::Management), "Root cause\n\nWe suspect the vendor.");
+    assert!(!export(&fixture, Profile::Customer).contains("vendor"));
+    fixture
+        .execute(&person("carla"), Command::set_attribute(None, Attribute::RootCause, "A leak."));
+    assert_contains(&export(&fixture, Profile::Customer), "Root cause\n\nA leak.");
+    assert_contains(&export(&fixture, Profile::Internal), "We suspect the vendor.");
+}
+
+#[test]
+fn resolving_dates_an_outdated_status_and_reaches_the_timeline() {
+    let mut fixture = fixture();
+    fixture.execute(&person("carla"), Command::WriteStand { text: "Rolling back.".into() });
+    fixture.now = fixture.now.plus_secs(600);
+    fixture.execute(&person("carla"), Command::ChangeState { state: IncidentState::Resolved });
+    let text = export(&fixture, Profile::Customer);
+    for expected in [
+        "The incident was resolved on",
+        "said:\n\nRolling back.",
+        "Time to resolve",
+        "| Resolved |",
+    ] {
+        assert_contains(&text, expected);
+    }
+}
+
+#[test]
+fn the_brief_names_owners_and_phrases_tests_as_questions() {
+    let brief = render(brief_with_names(&fixture().state, &names())).to_lowercase();
+    for expected in
+        ["coordinator: carla", "| max |", "check whether: 500s continue", "not answered yet"]
+    {
+        assert_contains(&brief, expected);
+    }
+}
