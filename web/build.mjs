@@ -6,7 +6,7 @@
 // --quick compresses less hard: for development.
 
 import { existsSync } from "node:fs";
-import { readFile, readdir, rm, writeFile } from "node:fs/promises";
+import { copyFile, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { brotliCompress, constants, gzip } from "node:zlib";
@@ -19,6 +19,7 @@ const smallest_bytes = 1000; // Below this a compressed copy saves no packet.
 
 const bindings = join(folder, ".bindgen", "inquest.js");
 const entries = {
+  "api-viewer": join(folder, "src", "api-viewer.js"),
   editor: join(folder, "src", "editor.js"),
   charts: join(folder, "src", "charts.js"),
   timeline: join(folder, "src", "timeline.js"),
@@ -79,6 +80,9 @@ async function compress(name) {
 }
 
 await bundle(entries);
+for (const name of ["swagger-ui-bundle.js", "swagger-ui-bundle.js.LICENSE.txt", "swagger-ui.css"]) {
+  await copyFile(join(folder, "node_modules", "swagger-ui-dist", name), join(dist, name));
+}
 await bundleDrawing();
 if (existsSync(bindings)) await bundle({ inquest: bindings });
 

@@ -1,1 +1,43 @@
 //! The REST API, the MCP server and webhooks.
+//!
+//! Everything an investigator can do is an operation: a function from a typed input to a typed
+//! output, listed once in `operations`. REST routes, the OpenAPI document and MCP tools are all
+//! derived from that list. The engine authorizes every call.
+
+#![cfg(clippy)]
+
+mod auth;
+mod context;
+mod mcp;
+mod notifications;
+mod operation;
+mod operations;
+mod paging;
+mod problem;
+mod rest;
+mod schema;
+mod shorten;
+
+pub use mcp::bridge::run_stdio_bridge;
+pub use notifications::Notifier;
+
+use axum::{Router, middleware};
+use engine::Engine;
+use sources::config::AutomationConfig;
+use tokio::sync::watch;
+
+/// The limit on JSON request bodies. Larger files go through the upload route.
+const MAX_REQUEST_BYTES: usize = 4 * 1024 * 1024;
+
+/// Serves `/mcp` and `/api/v1`. Waiting requests return early once `stopped` becomes true.
+pub fn router(
+    engine: &Engine,
+    config: &AutomationConfig,
+    stopped: watch::Receiver<bool>,
+) -> Router {
+    let authenticator = auth::Authenticator::new(engine.clone(), config, stopped);
+    rest::routes()
+        .merge(mcp::routes(&engine.public_url))
+        .route_layer(middleware::from_fn_with_state(authenticator, auth::authenticate))
+        .merge(rest::public_routes(&engine.build))
+}

@@ -4,6 +4,7 @@ use crate::Engine;
 use crate::backend::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
+use evidence::reading::Reason;
 use ledger::id::{Slug, StreamKey};
 use ledger::may::{Act, may};
 use sources::{CompletionItem, CompletionRequest};
@@ -17,12 +18,23 @@ impl Engine {
         stream: &StreamKey,
         request: CompletionRequest,
     ) -> Result<Option<Vec<CompletionItem>>, ApiError> {
+        Ok(self.look_up_names(session, slug, stream, request).await?.ok())
+    }
+
+    /// Like [`list_completions`](Self::list_completions), with the reason for a failed lookup.
+    pub async fn look_up_names(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        stream: &StreamKey,
+        request: CompletionRequest,
+    ) -> Result<Result<Vec<CompletionItem>, Reason>, ApiError> {
         let (_, state, _) = self.authorize_read(session, slug).await?;
         may(&state, &signed_in(session)?.actor, Act::GetHelp(stream))?;
         let source = state
             .stream(stream)
             .and_then(|stream| stream.source.clone())
             .ok_or(ApiError::Missing)?;
-        Ok(self.sources.complete(&source, request).await.ok())
+        Ok(self.sources.complete(&source, request).await)
     }
 }

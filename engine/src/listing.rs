@@ -28,6 +28,7 @@ pub(super) struct Summary {
     resolved: Option<Micros>,
     chips: Chips,
     seq: u64,
+    labels: BTreeMap<String, String>,
     /// The highest ID of each kind.
     last_ids: Vec<AnyId>,
 }
@@ -89,6 +90,20 @@ impl Engine {
         Ok(summaries)
     }
 
+    /// Finds the newest incident within the session's scope that has a label.
+    pub async fn find_by_label(
+        &self,
+        session: &Session,
+        name: &str,
+        value: &str,
+    ) -> Result<Option<IncidentRow>, ApiError> {
+        super::backend::signed_in(session)?;
+        let mut summaries = self.list_summaries(session).await?.into_iter();
+        let found =
+            summaries.find(|summary| summary.labels.get(name).is_some_and(|own| own == value));
+        Ok(found.map(|summary| summary.row.clone()))
+    }
+
     async fn summarize(&self, stored: LedgerRow) -> Result<Option<Arc<Summary>>, ApiError> {
         let state = self.state(&stored.ledger).await?;
         let Some(row) = incident_row(&stored.slug, &state) else { return Ok(None) };
@@ -100,6 +115,7 @@ impl Engine {
             chips: cited.filter_map(|(id, _)| Some((id, chip(&state, id)?))).collect(),
             row,
             seq: state.seq,
+            labels: state.incident.iter().flat_map(|incident| incident.labels.clone()).collect(),
             last_ids: find_last_ids(&state),
         });
         self.0.summaries.lock().insert(stored.ledger, summary.clone());

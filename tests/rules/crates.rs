@@ -63,15 +63,23 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the product crates that it may depend on.
-const LAYERS: [(&str, &[&str]); 9] = [
+const LAYERS: [(&str, &[&str]); 11] = [
     ("assets", &[]),
     ("evidence", &[]),
+    ("analysis", &["evidence"]),
     ("ledger", &["evidence"]),
     ("api", &["evidence", "ledger"]),
     ("charts", &["evidence", "ledger"]),
     ("store", &["evidence", "ledger"]),
     ("sources", &["evidence", "ledger", "store"]),
-    ("engine", &["api", "assets", "charts", "evidence", "ledger", "sources", "store"]),
+    ("engine", &["analysis", "api", "assets", "charts", "evidence", "ledger", "sources", "store"]),
+    (
+        "automation",
+        &[
+            "analysis", "api", "assets", "charts", "engine", "evidence", "ledger", "sources",
+            "store",
+        ],
+    ),
     ("app", &["api", "charts", "evidence", "ledger"]),
 ];
 

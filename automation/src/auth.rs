@@ -1,0 +1,98 @@
+//! Bearer authentication and rate limits. Cookies are ignored, so other sites cannot forge requests.
+
+use crate::problem::{Problem, ProblemCode};
+use api::error::ApiError;
+use api::records::{AgentRole, TokenScope};
+use axum::extract::{Request, State};
+use axum::http::{HeaderMap, HeaderValue, header};
+use axum::middleware::Next;
+use axum::response::Response;
+use engine::{Caller, Engine};
+use governor::clock::Clock;
+use governor::{DefaultKeyedRateLimiter, Quota, RateLimiter};
+use sources::config::AutomationConfig;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::watch;
+
+pub(crate) struct Authenticator {
+    engine: Engine,
+    /// Keyed by token ID.
+    limiter: DefaultKeyedRateLimiter<String>,
+    stopped: watch::Receiver<bool>,
+}
+
+/// The sender of an authenticated request.
+#[derive(Clone)]
+pub(crate) struct Client {
+    pub caller: Caller,
+    secret: String,
+    stopped: watch::Receiver<bool>,
+}
+
+impl Authenticator {
+    pub fn new(
+        engine: Engine,
+        config: &AutomationConfig,
+        stopped: watch::Receiver<bool>,
+    ) -> Arc<Self> {
+        let limiter = RateLimiter::keyed(Quota::per_minute(config.requests_per_minute));
+        Arc::new(Self { engine, limiter, stopped })
+    }
+
+    fn check_rate(&self, caller: &Caller) -> Result<(), Problem> {
+        self.limiter.check_key(&caller.token.id).map_err(|denial| {
+            let secs = denial.wait_time_from(self.limiter.clock().now()).as_secs() + 1;
+            let hint = format!("Retry in {secs} s.");
+            Problem::new(ProblemCode::RateLimited, "this token sent too many requests", hint)
+                .retry_after(secs)
+        })
+    }
+}
+
+impl Client {
+    /// `None` for a personal token.
+    pub fn agent_role(&self) -> Option<&AgentRole> {
+        match &self.caller.token.scope {
+            TokenScope::Agent { role, .. } => Some(role),
+            TokenScope::Personal => None,
+        }
+    }
+
+    /// Fails if the token has expired or been revoked since the request arrived.
+    pub async fn reauthenticate(&self) -> Result<(), ApiError> {
+        self.caller.engine.authenticate_token(&self.secret).await.map(drop)
+    }
+
+    /// Completes after `duration`, or earlier at shutdown.
+    pub async fn sleep(&self, duration: Duration) {
+        let mut stopped = self.stopped.clone();
+        let _ = tokio::time::timeout(duration, stopped.wait_for(|stopped| *stopped)).await;
+    }
+}
+
+/// Attaches the [`Client`] to the request.
+pub(crate) async fn authenticate(
+    State(authenticator): State<Arc<Authenticator>>,
+    mut request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    let secret = find_bearer_token(request.headers()).ok_or(ApiError::SignIn)?.to_owned();
+    let caller = authenticator.engine.authenticate_token(&secret).await?;
+    authenticator.check_rate(&caller)?;
+    request.extensions_mut().insert(Client {
+        caller,
+        secret,
+        stopped: authenticator.stopped.clone(),
+    });
+    let mut response = next.run(request).await;
+    response
+        .headers_mut()
+        .insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-store"));
+    Ok(response)
+}
+
+fn find_bearer_token(headers: &HeaderMap) -> Option<&str> {
+    let (scheme, token) = headers.get(header::AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+}

@@ -1,0 +1,157 @@
+//! The caller and the incident of one operation.
+
+use crate::auth::Client;
+use crate::paging::Pager;
+use crate::problem::{Problem, ProblemCode};
+use api::backend::{Backend, Session};
+use api::records::AgentRole;
+use engine::Engine;
+use evidence::time::{Micros, Window, parse_timestamp, parse_window};
+use ledger::actor::Names;
+use ledger::command::{Command, CommandResult};
+use ledger::id::{ActorId, CommandId, LedgerId, Slug, StreamKey};
+use ledger::state::{State, Stream};
+use serde::Serialize;
+use std::sync::Arc;
+use std::time::Duration;
+use utoipa::ToSchema;
+
+/// Below the usual 60 s timeout of MCP clients and proxies.
+pub(crate) const MAX_WAIT_SECS: u64 = 50;
+
+pub(crate) struct Context {
+    pub client: Client,
+    pub slug: Slug,
+    pub ledger: LedgerId,
+    pub state: Arc<State>,
+    /// Repeating a call with the same ID writes nothing new.
+    pub command_id: CommandId,
+    pub pager: Pager,
+    names: Names,
+}
+
+/// Confirms that a write is on disk.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Receipt {
+    /// The ID of the new item, if one was created.
+    pub id: Option<String>,
+    /// Advice that did not block the write.
+    pub warnings: Vec<String>,
+}
+
+impl From<CommandResult> for Receipt {
+    fn from(result: CommandResult) -> Self {
+        Self {
+            id: result.ids.first().map(ToString::to_string),
+            warnings: result.hint.into_iter().collect(),
+        }
+    }
+}
+
+impl Context {
+    /// Fails unless the client may read the incident.
+    pub async fn load(client: Client, slug: Slug, command_id: CommandId) -> Result<Self, Problem> {
+        let caller = &client.caller;
+        let (ledger, state, names) = caller.engine.authorize_read(&caller.session, &slug).await?;
+        Ok(Self { client, slug, ledger, state, command_id, pager: Pager::default(), names })
+    }
+
+    pub fn engine(&self) -> &Engine {
+        &self.client.caller.engine
+    }
+
+    pub fn session(&self) -> &Session {
+        &self.client.caller.session
+    }
+
+    pub async fn execute(&self, command: Command) -> Result<CommandResult, Problem> {
+        self.execute_step("main", command).await
+    }
+
+    /// Executes one of several commands of an operation. `step` must be unique among them.
+    pub async fn execute_step(
+        &self,
+        step: &str,
+        command: Command,
+    ) -> Result<CommandResult, Problem> {
+        let id = engine::ids::derive_command(&self.command_id, step);
+        Ok(Backend::execute(self.engine(), self.session(), &self.slug, id, command).await?)
+    }
+
+    /// Loads the current state, and checks again that the client may read it.
+    pub async fn refresh(&mut self) -> Result<(), Problem> {
+        (_, self.state, self.names) =
+            self.engine().authorize_read(self.session(), &self.slug).await?;
+        Ok(())
+    }
+
+    /// Advances the state until it satisfies `is_ready`, for at most `secs`.
+    pub async fn wait_until(
+        &mut self,
+        secs: u64,
+        is_ready: &(dyn Fn(&State) -> bool + Sync),
+    ) -> Result<(), Problem> {
+        let deadline = self.client.sleep(Duration::from_secs(secs));
+        self.state = self.engine().wait_until(&self.ledger, is_ready, deadline).await?;
+        Ok(())
+    }
+
+    /// The stream that an investigating agent's token is limited to.
+    pub fn own_stream(&self) -> Option<&StreamKey> {
+        match self.client.agent_role()? {
+            AgentRole::Investigator { stream } => Some(stream),
+            AgentRole::Coordinator | AgentRole::Reader => None,
+        }
+    }
+
+    /// Defaults to the token's stream.
+    pub fn find_stream(&self, key: Option<String>) -> Result<Arc<Stream>, Problem> {
+        let refuse = |code, detail: &str| {
+            let keys = to_strings(self.state.streams.iter().map(|stream| &stream.key));
+            Problem::new(code, detail, format!("Set `stream` to one of: {}.", keys.join(", ")))
+        };
+        let key = key.map(StreamKey).or_else(|| self.own_stream().cloned());
+        let key = key.ok_or_else(|| refuse(ProblemCode::InvalidInput, "`stream` is missing"))?;
+        let stream = self.state.stream(&key).cloned();
+        stream
+            .ok_or_else(|| refuse(ProblemCode::NotFound, &format!("there is no stream \"{key}\"")))
+    }
+
+    pub fn find_stream_key(&self, key: Option<String>) -> Result<StreamKey, Problem> {
+        Ok(self.find_stream(key)?.key.clone())
+    }
+
+    pub fn display_name(&self, actor: &ActorId) -> String {
+        match self.names.0.get(actor) {
+            Some(name) if name.agent => format!("{} (agent)", name.name),
+            Some(name) => name.name.clone(),
+            None => actor.to_string(),
+        }
+    }
+
+    pub fn parse_time(&self, text: Option<&str>) -> Result<Option<Micros>, Problem> {
+        Ok(text.map(|text| parse_timestamp(text, self.engine().now())).transpose()?)
+    }
+
+    pub fn parse_window(
+        &self,
+        from: Option<&str>,
+        to: Option<&str>,
+    ) -> Result<Option<Window>, Problem> {
+        match (from, to) {
+            (None, None) => Ok(None),
+            (None, Some(_)) => Err(Problem::invalid("`to` needs `from`")),
+            (Some(from), to) => {
+                Ok(Some(parse_window(from, to.unwrap_or("now"), self.engine().now())?))
+            }
+        }
+    }
+}
+
+pub(crate) fn to_strings(values: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
+    values.into_iter().map(|value| value.to_string()).collect()
+}
+
+pub(crate) fn non_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
+}

@@ -1,0 +1,116 @@
+//! Connects a client that speaks MCP over standard input and output to a server's `/mcp`.
+//!
+//! The server has no sessions and answers each request with one JSON message, so messages are
+//! forwarded unchanged.
+
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
+use reqwest::header::{ACCEPT, CONTENT_TYPE};
+use reqwest::{Client, RequestBuilder, Url};
+use rmcp::ErrorData;
+use serde_json::{Value, json};
+use std::io;
+use std::sync::OnceLock;
+use std::time::Duration;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(300);
+
+struct Bridge {
+    client: Client,
+    endpoint: Url,
+    token: String,
+    /// The version agreed by `initialize`. Newer clients name theirs in each request.
+    protocol_version: OnceLock<String>,
+}
+
+/// Forwards messages concurrently until standard input closes and all replies are written.
+///
+/// # Errors
+/// If `server` is not a base URL, or standard input or output fails.
+pub async fn run_stdio_bridge(server: &Url, token: &str) -> io::Result<()> {
+    let client = Client::builder().no_proxy().connect_timeout(CONNECT_TIMEOUT).timeout(TIMEOUT);
+    let bridge = Bridge {
+        client: client.build().map_err(io::Error::other)?,
+        endpoint: server.join("/mcp").map_err(io::Error::other)?,
+        token: token.trim().to_owned(),
+        protocol_version: OnceLock::new(),
+    };
+    let mut input = BufReader::new(tokio::io::stdin()).lines();
+    let mut output = tokio::io::stdout();
+    let mut pending = FuturesUnordered::new();
+    let mut is_open = true;
+    loop {
+        tokio::select! {
+            line = input.next_line(), if is_open => match line? {
+                Some(line) if line.trim().is_empty() => {}
+                Some(line) => pending.push(bridge.forward(line)),
+                None => is_open = false,
+            },
+            Some(reply) = pending.next() => if let Some(reply) = reply {
+                output.write_all(format!("{reply}\n").as_bytes()).await?;
+                output.flush().await?;
+            },
+            else => return Ok(()),
+        }
+    }
+}
+
+impl Bridge {
+    /// Returns `None` for a notification.
+    async fn forward(&self, line: String) -> Option<Value> {
+        let fail =
+            |id: &Value, error: ErrorData| json!({ "jsonrpc": "2.0", "id": id, "error": error });
+        let message: Value = match serde_json::from_str(&line) {
+            Ok(message) => message,
+            Err(error) => {
+                return Some(fail(&Value::Null, ErrorData::parse_error(error.to_string(), None)));
+            }
+        };
+        let reply = self.send(&message).await;
+        let id = message.get("id")?;
+        Some(reply.unwrap_or_else(|cause| fail(id, ErrorData::internal_error(cause, None))))
+    }
+
+    async fn send(&self, message: &Value) -> Result<Value, String> {
+        let describe = |error: reqwest::Error| {
+            format!("could not reach {}: {}", self.endpoint, error.without_url())
+        };
+        let response = self.build_request(message).send().await.map_err(describe)?;
+        let status = response.status();
+        let reply: Value = response.text().await.map_err(describe)?.parse().unwrap_or_default();
+        if reply.get("jsonrpc").is_none() {
+            let detail =
+                find_text(&reply, "/detail").unwrap_or("the response is not an MCP message");
+            return Err(format!("{} answered {status}: {detail}", self.endpoint));
+        }
+        if let Some(version) = find_text(&reply, "/result/protocolVersion") {
+            self.protocol_version.get_or_init(|| version.to_owned());
+        }
+        Ok(reply)
+    }
+
+    /// The HTTP transport repeats parts of the message in headers.
+    fn build_request(&self, message: &Value) -> RequestBuilder {
+        let version = find_text(message, "/params/_meta/io.modelcontextprotocol~1protocolVersion");
+        let headers = [
+            ("mcp-protocol-version", version.or(self.protocol_version.get().map(String::as_str))),
+            ("mcp-method", find_text(message, "/method")),
+            ("mcp-name", find_text(message, "/params/name").or(find_text(message, "/params/uri"))),
+        ];
+        let request = self
+            .client
+            .post(self.endpoint.clone())
+            .bearer_auth(&self.token)
+            .header(ACCEPT, "application/json, text/event-stream")
+            .header(CONTENT_TYPE, "application/json")
+            .body(message.to_string());
+        let present = headers.into_iter().filter_map(|(name, value)| Some((name, value?)));
+        present.fold(request, |request, (name, value)| request.header(name, value))
+    }
+}
+
+fn find_text<'a>(message: &'a Value, pointer: &str) -> Option<&'a str> {
+    message.pointer(pointer)?.as_str()
+}

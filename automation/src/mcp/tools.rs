@@ -1,0 +1,51 @@
+//! Operations as MCP tools.
+
+use crate::context::Context;
+use crate::operation::{Access, Operation, Route};
+use crate::operations;
+use crate::problem::Problem;
+use crate::schema::Object;
+use crate::shorten::shorten;
+use rmcp::model::{CallToolResult, Tool, ToolAnnotations};
+use serde_json::json;
+
+/// Results share the model's context window with the whole investigation.
+const DEFAULT_MAX_BYTES: usize = 8_000;
+
+pub(super) fn list(context: &Context) -> Vec<Tool> {
+    let has_source = context.find_stream(None).is_ok_and(|stream| stream.source.is_some());
+    operations::all()
+        .filter(|operation| operation.is_tool && (has_source || operation.access != Access::Query))
+        .filter(|operation| operation.access.check(context.client.agent_role()).is_ok())
+        .map(describe)
+        .collect()
+}
+
+fn describe(operation: &Operation) -> Tool {
+    let annotations = ToolAnnotations::new()
+        .read_only(matches!(operation.route, Route::Get(_)))
+        .destructive(false)
+        .open_world(operation.access == Access::Query);
+    Tool::new(operation.name, operation.description, operation.input.without_nulls().to_object())
+        .with_annotations(annotations)
+}
+
+/// A refusal is a tool result, so that the model sees it. Only an unknown tool is a protocol error.
+pub(super) async fn call(
+    mut context: Context,
+    name: &str,
+    mut arguments: Object,
+) -> Result<CallToolResult, Problem> {
+    let operation = operations::all()
+        .find(|operation| operation.is_tool && operation.name == name)
+        .ok_or_else(|| Problem::invalid(format!("there is no tool \"{name}\"")))?;
+    context.pager.max_bytes = DEFAULT_MAX_BYTES;
+    // Some models fill in every field, and mark the unused ones like this.
+    arguments.retain(|_, value| !value.is_null() && value != "");
+    Ok(match operation.call(context, arguments).await {
+        Ok(result) => CallToolResult::structured(result),
+        Err(problem) => {
+            CallToolResult::structured_error(shorten(json!(problem), DEFAULT_MAX_BYTES))
+        }
+    })
+}

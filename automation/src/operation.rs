@@ -1,0 +1,136 @@
+//! An operation on one incident, with its types erased so that transports need no generics.
+
+use crate::context::Context;
+use crate::paging::PageParams;
+use crate::problem::{Problem, ProblemCode};
+use crate::schema::{InputSchema, NamedSchema, Object, decode};
+use crate::shorten::{remove_nulls, shorten};
+use api::records::AgentRole;
+use futures::future::BoxFuture;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use utoipa::ToSchema;
+
+const PAGE_FIELDS: [&str; 3] = ["cursor", "limit", "max_bytes"];
+
+type Handler = dyn Fn(Context, Object) -> BoxFuture<'static, Result<Value, Problem>> + Send + Sync;
+
+/// The REST method, and the path below `/api/v1/incidents/{incident}`.
+#[derive(Clone, Copy)]
+pub(crate) enum Route {
+    Get(&'static str),
+    Post(&'static str),
+}
+
+/// Which agents are offered an operation. This only narrows what the engine permits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Access {
+    Read,
+    Contribute,
+    Query,
+    Coordinate,
+    PeopleOnly,
+}
+
+pub(crate) struct Operation {
+    /// The tool name and OpenAPI operation ID.
+    pub name: &'static str,
+    pub description: &'static str,
+    pub route: Route,
+    pub access: Access,
+    pub is_tool: bool,
+    pub input: InputSchema,
+    pub output: NamedSchema,
+    handler: Box<Handler>,
+}
+
+impl Access {
+    pub fn check(self, role: Option<&AgentRole>) -> Result<(), Problem> {
+        let (detail, hint) = match (self, role) {
+            (_, None)
+            | (Self::Read, _)
+            | (Self::Contribute | Self::Query, Some(AgentRole::Investigator { .. }))
+            | (Self::Contribute | Self::Coordinate, Some(AgentRole::Coordinator)) => return Ok(()),
+            (_, Some(AgentRole::Reader)) => {
+                ("this token is read-only", "Ask for a token with another role.")
+            }
+            (Self::Query, _) => {
+                ("the coordinator cannot query sources", "Ask a stream with ask_question.")
+            }
+            (Self::Coordinate, _) => (
+                "only the coordinator may do this",
+                "Report to the coordinator with record_finding.",
+            ),
+            (Self::PeopleOnly, _) => ("an agent cannot do this", "Ask the person in command."),
+        };
+        Err(Problem::new(ProblemCode::Forbidden, detail, hint))
+    }
+}
+
+impl Operation {
+    pub fn new<Input, Output, Reply>(
+        name: &'static str,
+        route: Route,
+        access: Access,
+        run: impl Fn(Context, Input) -> Reply + Copy + Send + Sync + 'static,
+    ) -> Self
+    where
+        Input: DeserializeOwned + ToSchema + Send + 'static,
+        Output: Serialize + ToSchema,
+        Reply: Future<Output = Result<Output, Problem>> + Send + 'static,
+    {
+        Self {
+            name,
+            description: "",
+            route,
+            access,
+            is_tool: true,
+            input: NamedSchema::of::<Input>().into_input(),
+            output: NamedSchema::of::<Output>(),
+            handler: Box::new(move |context, arguments| {
+                Box::pin(async move {
+                    let reply = run(context, decode(arguments)?);
+                    serde_json::to_value(reply.await?).map_err(Problem::internal)
+                })
+            }),
+        }
+    }
+
+    pub fn describe(self, description: &'static str) -> Self {
+        Self { description, ..self }
+    }
+
+    pub fn rest_only(self) -> Self {
+        Self { is_tool: false, ..self }
+    }
+
+    pub fn paged(self) -> Self {
+        self.with_page_fields(&PAGE_FIELDS)
+    }
+
+    /// Accepts `max_bytes`, for a result that can be large but has no pages.
+    pub fn sized(self) -> Self {
+        self.with_page_fields(&["max_bytes"])
+    }
+
+    pub fn with_page_fields(mut self, names: &[&str]) -> Self {
+        let fields = NamedSchema::of::<PageParams>().into_input().properties.into_iter();
+        self.input.properties.extend(fields.filter(|(name, _)| names.contains(&name.as_str())));
+        self
+    }
+
+    pub async fn call(&self, mut context: Context, arguments: Object) -> Result<Value, Problem> {
+        self.access.check(context.client.agent_role())?;
+        self.input.check(&arguments)?;
+        let (page, arguments): (Object, Object) =
+            arguments.into_iter().partition(|(name, _)| PAGE_FIELDS.contains(&name.as_str()));
+        context.pager = context.pager.with_params(decode(page)?)?;
+        let max_bytes = context.pager.max_bytes;
+        // In its own task, a write runs to its end even if the client disconnects.
+        let task = tokio::spawn((self.handler)(context, arguments));
+        let mut result = task.await.map_err(Problem::internal)??;
+        remove_nulls(&mut result);
+        Ok(shorten(result, max_bytes))
+    }
+}

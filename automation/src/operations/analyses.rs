@@ -1,0 +1,34 @@
+//! Built-in analyses. Querying is separate from analyzing, so that a coordinator can analyze too.
+
+mod collect;
+mod leadership;
+mod request_path;
+
+use crate::context::Context;
+use crate::operation::{Access, Operation, Route};
+use crate::problem::Problem;
+use ledger::id::EvidenceId;
+
+const NO_EVIDENCE: &str =
+    "No evidence yet. The owner of a Prometheus stream collects it with run_analysis_queries.";
+
+pub(super) fn operations() -> Vec<Operation> {
+    vec![
+        Operation::new("run_analysis_queries", Route::Post("/analyses/queries"), Access::Query, collect::run)
+            .describe("Collect the evidence for a built-in analysis from Prometheus. Inquest finds the metric names and writes the queries; each counts against your budget. Then call the matching analyze_ tool."),
+        Operation::new("analyze_leadership", Route::Get("/analyses/leadership"), Access::Read, leadership::analyze)
+            .describe("Show how many Kafka partitions each broker led, when leadership shifted, and which broker stalled, from recorded evidence. Set `at` and `compare_at` to see where leadership moved.")
+            .sized(),
+        Operation::new("analyze_request_path", Route::Get("/analyses/request-path"), Access::Read, request_path::analyze)
+            .describe("Find the first stage at which a Kafka broker's requests were slower than in a healthy window, from recorded evidence.")
+            .sized(),
+    ]
+}
+
+/// Formats an optional choice of evidence. The engine picks a default for an empty text.
+fn format_choice(context: &Context, choice: Option<EvidenceId>) -> Result<String, Problem> {
+    match choice {
+        Some(id) if !context.state.has(id.into()) => Err(Problem::missing_item(id)),
+        _ => Ok(choice.map(String::from).unwrap_or_default()),
+    }
+}

@@ -1,0 +1,152 @@
+//! Runs the queries that an analysis needs.
+
+use crate::context::{Context, MAX_WAIT_SECS};
+use crate::operations::queries::{find_run, is_pending, require_queued};
+use crate::operations::results::Outcome;
+use crate::operations::source::find_source;
+use crate::problem::{Problem, ProblemCode};
+use api::backend::Backend;
+use api::error::ApiError;
+use api::records::{LeadershipQueryForm, QueueMapQueryForm};
+use ledger::id::{EvidenceId, StreamKey};
+use ledger::state::State;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct RunAnalysisQueries {
+    analysis: Analysis,
+    /// The window's start: RFC 3339, or relative such as `now-3h`.
+    from: String,
+    /// Default: now.
+    to: Option<String>,
+    /// `request_path` only: the start of a healthy window to compare with.
+    #[serde(default)]
+    healthy_from: String,
+    #[serde(default)]
+    healthy_to: String,
+    /// `leadership` only: a regular expression that selects topics.
+    #[serde(default)]
+    topics: String,
+    /// Label matchers that select one cluster, such as `cluster="prod"`.
+    #[serde(default)]
+    matchers: String,
+    /// Default: your own stream.
+    stream: Option<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum Analysis {
+    Leadership,
+    RequestPath,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CollectedEvidence {
+    evidence: Vec<CollectedRun>,
+    hint: &'static str,
+}
+
+#[derive(Serialize, ToSchema)]
+struct CollectedRun {
+    id: String,
+    outcome: Outcome,
+}
+
+impl RunAnalysisQueries {
+    fn check_options(&self) -> Result<(), Problem> {
+        let has_baseline = !self.healthy_from.is_empty() || !self.healthy_to.is_empty();
+        if has_baseline && self.analysis != Analysis::RequestPath {
+            return Err(Problem::invalid("a healthy window applies only to `request_path`"));
+        }
+        if !self.topics.is_empty() && self.analysis != Analysis::Leadership {
+            return Err(Problem::invalid("`topics` applies only to `leadership`"));
+        }
+        Ok(())
+    }
+
+    fn end(&self) -> String {
+        self.to.clone().unwrap_or_else(|| "now".to_owned())
+    }
+}
+
+pub(super) async fn run(
+    mut context: Context,
+    input: RunAnalysisQueries,
+) -> Result<CollectedEvidence, Problem> {
+    input.check_options()?;
+    let (stream, source) = find_source(&context, input.stream.clone())?;
+    let actor = context.session().me.as_ref().ok_or(ApiError::SignIn)?.actor.clone();
+    // The lookups of metric names wait in the source's queue too.
+    let admission = context.engine().admit_query(&actor, &source.name)?;
+    let (ids, hint) = match input.analysis {
+        Analysis::Leadership => {
+            (query_leadership(&context, stream, input).await?, "Call analyze_leadership.")
+        }
+        Analysis::RequestPath => {
+            (query_request_path(&context, stream, input).await?, "Call analyze_request_path.")
+        }
+    };
+    drop(admission);
+    // An analysis may queue supporting queries besides the ones that it names.
+    let is_done = |state: &State| {
+        !state
+            .evidence
+            .values()
+            .any(|record| record.recorded.by == actor.id && is_pending(state, record.id))
+    };
+    context.wait_until(MAX_WAIT_SECS, &is_done).await?;
+    let describe = |id: EvidenceId| {
+        Some(CollectedRun { outcome: Outcome::of(find_run(&context.state, id)?), id: id.into() })
+    };
+    Ok(CollectedEvidence { evidence: ids.into_iter().filter_map(describe).collect(), hint })
+}
+
+async fn query_leadership(
+    context: &Context,
+    stream: StreamKey,
+    input: RunAnalysisQueries,
+) -> Result<Vec<EvidenceId>, Problem> {
+    let form = LeadershipQueryForm {
+        stream,
+        what: "overview".to_owned(),
+        to: input.end(),
+        from: input.from,
+        topics: input.topics,
+        group: String::new(),
+        only: input.matchers,
+    };
+    let (engine, id) = (context.engine(), context.command_id.clone());
+    let started =
+        Backend::take_leadership(engine, context.session(), &context.slug, id, form).await?;
+    Ok(vec![require_queued(started)?])
+}
+
+async fn query_request_path(
+    context: &Context,
+    stream: StreamKey,
+    input: RunAnalysisQueries,
+) -> Result<Vec<EvidenceId>, Problem> {
+    let has_baseline = !input.healthy_from.is_empty();
+    let form = QueueMapQueryForm {
+        stream,
+        to: input.end(),
+        from: input.from,
+        healthy_from: input.healthy_from,
+        healthy_to: input.healthy_to,
+        only: input.matchers,
+        requests: Vec::new(),
+    };
+    let (engine, id) = (context.engine(), context.command_id.clone());
+    let queued =
+        Backend::take_queue_map(engine, context.session(), &context.slug, id, form).await?;
+    if queued.of.is_none() || has_baseline && queued.healthy.is_none() {
+        return Err(Problem::new(
+            ProblemCode::QueryRejected,
+            queued.said.join(" "),
+            "Shorten the window.",
+        ));
+    }
+    Ok(queued.of.into_iter().chain(queued.healthy).collect())
+}

@@ -1,0 +1,102 @@
+//! Partition leadership per broker.
+
+use super::{NO_EVIDENCE, format_choice};
+use crate::context::{Context, non_empty, to_strings};
+use crate::operations::results::{Table, format_table};
+use crate::problem::Problem;
+use api::backend::Backend;
+use api::records::{LeadershipParams, LeadershipSection};
+use ledger::id::EvidenceId;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct AnalyzeLeadership {
+    /// The time to show, as RFC 3339.
+    #[serde(default)]
+    at: String,
+    /// A second time to compare with.
+    #[serde(default)]
+    compare_at: String,
+    /// Leader metrics or `kafka-topics --describe` output. Default: the latest.
+    #[schema(value_type = Option<String>)]
+    evidence: Option<EvidenceId>,
+    /// Other evidence to compare with.
+    #[schema(value_type = Option<String>)]
+    compare_evidence: Option<EvidenceId>,
+    /// Comma-separated topics, a `/regex/`, or `group:NAME`. Needs evidence per topic.
+    #[serde(default)]
+    topics: String,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Leadership {
+    at: Option<String>,
+    summary: String,
+    advice: Option<String>,
+    warning: Option<String>,
+    sections: Vec<Section>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct Section {
+    title: String,
+    scope: String,
+    summary: String,
+    /// Missing data and assumptions.
+    warnings: Vec<String>,
+    table: Option<Table>,
+    /// Set if the table holds only the first rows.
+    total_rows: Option<usize>,
+    /// Cite these in findings.
+    evidence: Vec<String>,
+}
+
+pub(super) async fn analyze(
+    context: Context,
+    input: AnalyzeLeadership,
+) -> Result<Leadership, Problem> {
+    let params = LeadershipParams {
+        of: format_choice(&context, input.evidence)?,
+        with: format_choice(&context, input.compare_evidence)?,
+        at: input.at,
+        then: input.compare_at,
+        topics: input.topics,
+        ..LeadershipParams::default()
+    };
+    let page = context
+        .engine()
+        .leadership(context.session(), &context.slug, &context.state, params)
+        .await?;
+    if let Some(error) = page.unread {
+        return Err(error.into());
+    }
+    Ok(Leadership {
+        at: non_empty(&page.ask.at),
+        summary: non_empty(&page.said).unwrap_or_else(|| NO_EVIDENCE.to_owned()),
+        advice: non_empty(&page.advice),
+        warning: page.missed.map(|missed| {
+            format!(
+                "{} has no sample near {}, so another time is shown.",
+                missed.of,
+                missed.asked.rfc3339()
+            )
+        }),
+        sections: page.sheets.into_iter().map(Section::from).collect(),
+    })
+}
+
+impl From<LeadershipSection> for Section {
+    fn from(section: LeadershipSection) -> Self {
+        let table = section.table.as_ref();
+        Self {
+            title: section.title,
+            scope: section.about,
+            summary: section.said,
+            warnings: section.remarks,
+            total_rows: table.filter(|table| table.rows.len() < section.rows).map(|_| section.rows),
+            table: table.map(format_table),
+            evidence: to_strings(section.cites),
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! Hypotheses, their tests and predictions.
+
+use super::items::{Item, describe_item};
+use super::questions::close_unanswered;
+use crate::context::{Context, Receipt};
+use crate::operation::{Access, Operation, Route};
+use crate::problem::{Problem, ProblemCode};
+use api::error::ApiError;
+use ledger::command::{Command, CommandResult, Expectation, NewPrediction, NewRefuter};
+use ledger::event::Observed;
+use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+pub(super) fn operations() -> Vec<Operation> {
+    vec![
+        Operation::new("propose_hypothesis", Route::Post("/hypotheses"), Access::Contribute, propose_hypothesis)
+            .describe("Propose a possible cause with at least one test that could refute it, or add tests to an existing hypothesis. Each test becomes a question to its stream."),
+        Operation::new("record_test_result", Route::Post("/questions/{id}/test-result"), Access::Contribute, record_test_result)
+            .describe("Answer a question that tests a hypothesis. `observed` means that you saw the refuting observation, so the hypothesis is refuted. Returns the hypothesis with its new status."),
+        Operation::new("record_prediction", Route::Post("/predictions"), Access::Contribute, record_prediction)
+            .describe("Record what you expect a measurement to show, before anyone looks. A person scores it against later evidence."),
+    ]
+}
+
+#[derive(Deserialize, ToSchema)]
+struct ProposeHypothesis {
+    /// The proposed cause, citing findings or evidence by ID. Required for a new hypothesis.
+    text: Option<String>,
+    /// Instead of `text`: an existing hypothesis, such as H-1.
+    #[schema(value_type = Option<String>)]
+    hypothesis: Option<HypothesisId>,
+    #[schema(min_items = 1)]
+    tests: Vec<NewTest>,
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewTest {
+    /// An observation that would prove the hypothesis wrong.
+    refuted_if: String,
+    /// The stream that looks for it. Default: your own stream.
+    stream: Option<String>,
+    /// The start of the window to look in.
+    from: Option<String>,
+    to: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct HypothesisReceipt {
+    hypothesis: Item,
+    warnings: Vec<String>,
+}
+
+async fn propose_hypothesis(
+    context: Context,
+    input: ProposeHypothesis,
+) -> Result<HypothesisReceipt, Problem> {
+    let refuters =
+        input.tests.into_iter().map(|test| parse_test(&context, test)).collect::<Result<_, _>>()?;
+    let command = match (input.text, input.hypothesis) {
+        (Some(text), hunch) => Command::ProposeHypothesis { hunch, text, refuters },
+        (None, Some(hypothesis)) => Command::AddRefuters { hypothesis, refuters },
+        (None, None) => return Err(Problem::invalid("`text` is missing")),
+    };
+    let result = context.execute(command).await?;
+    let id = input
+        .hypothesis
+        .map(AnyId::from)
+        .or(result.ids.first().copied())
+        .ok_or(ApiError::Missing)?;
+    confirm(context, id, result).await
+}
+
+fn parse_test(context: &Context, test: NewTest) -> Result<NewRefuter, Problem> {
+    Ok(NewRefuter::Ask {
+        observation: test.refuted_if,
+        stream: context.find_stream_key(test.stream)?,
+        component: None,
+        window: context.parse_window(test.from.as_deref(), test.to.as_deref())?,
+    })
+}
+
+async fn confirm(
+    mut context: Context,
+    id: AnyId,
+    result: CommandResult,
+) -> Result<HypothesisReceipt, Problem> {
+    context.refresh().await?;
+    let hypothesis = describe_item(&context, id).ok_or(ApiError::Missing)?;
+    Ok(HypothesisReceipt { hypothesis, warnings: result.hint.into_iter().collect() })
+}
+
+#[derive(Deserialize, ToSchema)]
+struct RecordTestResult {
+    /// The test's question, such as Q-2.
+    #[schema(value_type = String)]
+    id: QuestionId,
+    result: TestResult,
+    /// What you measured. With `cannot_tell`: what you would need.
+    text: String,
+    /// Evidence IDs. Required unless the result is `cannot_tell`.
+    #[serde(default)]
+    #[schema(value_type = Vec<String>)]
+    evidence: Vec<EvidenceId>,
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum TestResult {
+    Observed,
+    NotObserved,
+    CannotTell,
+}
+
+async fn record_test_result(
+    context: Context,
+    input: RecordTestResult,
+) -> Result<HypothesisReceipt, Problem> {
+    let RecordTestResult { id, result, text, evidence } = input;
+    let question = context.state.questions.get(&id).ok_or_else(|| Problem::missing_item(id))?;
+    let hypothesis = question.refutes.ok_or_else(|| {
+        let detail = format!("{id} does not test a hypothesis");
+        Problem::new(ProblemCode::InvalidInput, detail, "Use record_finding or answer_question.")
+    })?;
+    let observed = match result {
+        TestResult::Observed => Observed::Yes,
+        TestResult::NotObserved => Observed::No,
+        TestResult::CannotTell => Observed::CantTell,
+    };
+    let result = if observed == Observed::CantTell && evidence.is_empty() {
+        close_unanswered(&context, id, text, &[]).await?
+    } else {
+        context.execute(Command::LookFor { question: id, observed, evidence, text }).await?
+    };
+    confirm(context, hypothesis.into(), result).await
+}
+
+#[derive(Deserialize, ToSchema)]
+struct RecordPrediction {
+    /// What will be measured, such as "the next thread dump of broker 3".
+    subject: String,
+    /// The expected value, ranking, stack frame or direction.
+    expected: String,
+    /// The hypothesis that implies it, such as H-1.
+    #[schema(value_type = Option<String>)]
+    hypothesis: Option<HypothesisId>,
+    /// The stream that will measure it. Default: your own stream.
+    stream: Option<String>,
+}
+
+async fn record_prediction(context: Context, input: RecordPrediction) -> Result<Receipt, Problem> {
+    let prediction = NewPrediction {
+        stream: context.find_stream_key(input.stream)?,
+        expects: Expectation { text: input.expected, hypothesis: input.hypothesis },
+        concerns: None,
+        about: input.subject,
+    };
+    Ok(context.execute(Command::SealPrediction(prediction)).await?.into())
+}

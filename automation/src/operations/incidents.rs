@@ -1,0 +1,208 @@
+//! An incident's status and streams.
+
+use super::NoInput;
+use crate::context::{Context, Receipt};
+use crate::operation::{Access, Operation, Route};
+use crate::problem::{Problem, ProblemCode};
+use api::error::ApiError;
+use engine::Engine;
+use evidence::time::Micros;
+use ledger::command::{Command, NewStream};
+use ledger::event::IncidentState;
+use ledger::id::Slug;
+use ledger::state::State;
+use ledger::view::row::{IncidentRow, incident_row};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+pub(super) fn operations() -> Vec<Operation> {
+    let operations = [
+        Operation::new("get_incident", Route::Get(""), Access::Read, get_incident)
+            .describe("Read an incident's status."),
+        Operation::new("set_status", Route::Post("/status"), Access::PeopleOnly, set_status)
+            .describe(
+                "Change the status or close the incident. Any other status reopens a closed one.",
+            ),
+        Operation::new("set_severity", Route::Post("/severity"), Access::PeopleOnly, set_severity)
+            .describe("Change the severity."),
+        Operation::new("list_streams", Route::Get("/streams"), Access::Read, list_streams)
+            .describe("List the streams with their sources and owners."),
+        Operation::new("open_stream", Route::Post("/streams"), Access::PeopleOnly, open_stream)
+            .describe("Add a stream, and return all streams."),
+        Operation::new(
+            "claim_stream",
+            Route::Post("/streams/{id}/claim"),
+            Access::PeopleOnly,
+            claim_stream,
+        )
+        .describe("Become a stream's owner, who alone may query its source."),
+    ];
+    operations.map(Operation::rest_only).into()
+}
+
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Incident {
+    /// Identifies the incident in URLs.
+    slug: String,
+    title: String,
+    /// From 1 (most severe) to 5.
+    severity: u8,
+    status: IncidentStatus,
+    /// When the problem began.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    onset: Option<String>,
+    opened_at: String,
+    /// The latest status summary.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    summary: Option<String>,
+    url: String,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum IncidentStatus {
+    Investigating,
+    Mitigated,
+    Resolved,
+    Closed,
+}
+
+impl IncidentStatus {
+    pub fn new(state: IncidentState, is_closed: bool) -> Self {
+        match state {
+            _ if is_closed => Self::Closed,
+            IncidentState::Investigating => Self::Investigating,
+            IncidentState::Mitigated => Self::Mitigated,
+            IncidentState::Resolved => Self::Resolved,
+        }
+    }
+}
+
+impl Incident {
+    pub fn new(engine: &Engine, row: IncidentRow) -> Self {
+        Self {
+            url: format!("{}/i/{}", engine.public_url, row.slug),
+            slug: row.slug.0,
+            title: row.title,
+            severity: row.severity,
+            status: IncidentStatus::new(row.state, row.closed.is_some()),
+            onset: row.onset.map(Micros::rfc3339),
+            opened_at: row.opened.rfc3339(),
+            summary: row.stand.map(|summary| summary.0),
+        }
+    }
+
+    pub fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
+        Ok(Self::new(engine, incident_row(slug, state).ok_or(ApiError::Missing)?))
+    }
+}
+
+async fn get_incident(context: Context, _: NoInput) -> Result<Incident, Problem> {
+    Incident::from_state(context.engine(), &context.slug, &context.state)
+}
+
+#[derive(Deserialize, ToSchema)]
+struct SetStatus {
+    status: IncidentStatus,
+    #[serde(default)]
+    reason: String,
+}
+
+async fn set_status(context: Context, input: SetStatus) -> Result<Receipt, Problem> {
+    let why = input.reason;
+    let state = match input.status {
+        IncidentStatus::Investigating => IncidentState::Investigating,
+        IncidentStatus::Mitigated => IncidentState::Mitigated,
+        IncidentStatus::Resolved => IncidentState::Resolved,
+        IncidentStatus::Closed => {
+            return Ok(context.execute(Command::CloseIncident { why }).await?.into());
+        }
+    };
+    if context.state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
+        context.execute_step("reopen", Command::ReopenIncident { why: why.clone() }).await?;
+    }
+    Ok(context.execute(Command::ChangeState { state, why }).await?.into())
+}
+
+#[derive(Deserialize, ToSchema)]
+struct SetSeverity {
+    #[schema(minimum = 1, maximum = 5)]
+    severity: u8,
+    #[serde(default)]
+    reason: String,
+}
+
+async fn set_severity(context: Context, input: SetSeverity) -> Result<Receipt, Problem> {
+    Ok(context
+        .execute(Command::ChangeSeverity { severity: input.severity, why: input.reason })
+        .await?
+        .into())
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Stream {
+    key: String,
+    name: String,
+    source: Option<String>,
+    owner: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct StreamList {
+    items: Vec<Stream>,
+}
+
+pub(super) fn describe_streams(context: &Context) -> Vec<Stream> {
+    let streams = context.state.streams.iter().map(|stream| Stream {
+        key: stream.key.to_string(),
+        name: stream.name.clone(),
+        source: stream.source.clone(),
+        owner: stream.owner.as_ref().map(|owner| context.display_name(owner)),
+    });
+    streams.collect()
+}
+
+async fn list_streams(context: Context, _: NoInput) -> Result<StreamList, Problem> {
+    Ok(StreamList { items: describe_streams(&context) })
+}
+
+#[derive(Deserialize, ToSchema)]
+struct OpenStream {
+    name: String,
+    /// The name of a configured source.
+    source: Option<String>,
+}
+
+async fn open_stream(
+    mut context: Context,
+    OpenStream { name, source }: OpenStream,
+) -> Result<StreamList, Problem> {
+    if let Some(source) = &source {
+        check_source(context.engine(), source)?;
+    }
+    context.execute(Command::OpenStream(NewStream { name, source, owner: None })).await?;
+    context.refresh().await?;
+    Ok(StreamList { items: describe_streams(&context) })
+}
+
+pub(crate) fn check_source(engine: &Engine, name: &str) -> Result<(), Problem> {
+    let known: Vec<String> =
+        engine.list_sources(None).into_iter().map(|source| source.name).collect();
+    if known.iter().any(|source| source == name) {
+        return Ok(());
+    }
+    let hint = format!("Use one of: {}.", known.join(", "));
+    Err(Problem::new(ProblemCode::NotFound, format!("there is no source \"{name}\""), hint))
+}
+
+#[derive(Deserialize, ToSchema)]
+struct ClaimStream {
+    /// The stream's key.
+    id: String,
+}
+
+async fn claim_stream(context: Context, input: ClaimStream) -> Result<Receipt, Problem> {
+    let stream = context.find_stream_key(Some(input.id))?;
+    let owner = Some(context.client.caller.token.actor.clone());
+    Ok(context.execute(Command::OwnStream { stream, owner }).await?.into())
+}

@@ -1,0 +1,206 @@
+//! Runs queries and controls through the same queue and policy as the browser.
+
+use super::results::{Evidence, QuerySpec, describe_run};
+use super::source::find_source;
+use crate::context::{Context, MAX_WAIT_SECS};
+use crate::operation::{Access, Operation, Route};
+use crate::problem::{Problem, ProblemCode};
+use crate::shorten::remove_nulls;
+use api::backend::Backend;
+use api::plan::INSTANT;
+use api::records::{RunForm, RunStarted};
+use evidence::query::SourceKind;
+use ledger::command::Expectation;
+use ledger::id::{EvidenceId, QuestionId};
+use ledger::state::{EvidenceKind, Progress, Run, State};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use utoipa::ToSchema;
+
+pub(super) fn operations() -> Vec<Operation> {
+    vec![
+        Operation::new("run_query", Route::Post("/queries"), Access::Query, run_query)
+            .describe("Query your stream's source and keep the complete response as evidence. Returns the evidence ID, the outcome, coverage, warnings, and the top ten series (as statistics) or rows. Read more with get_evidence instead of running it again.")
+            .with_page_fields(&["limit", "max_bytes"]),
+        Operation::new("run_control", Route::Post("/evidence/{id}/control"), Access::Query, run_control)
+            .describe("Verify a zero or no-data result: repeat its query over a window in which such an event is known to have happened. If that finds nothing either, the query is at fault.")
+            .sized(),
+    ]
+}
+
+#[derive(Deserialize, ToSchema)]
+struct RunQuery {
+    /// PromQL, a Lucene query string, a Query DSL body as JSON text, or ES|QL.
+    query: String,
+    /// Default: `promql` for Prometheus; otherwise `dsl` for JSON, else `lucene`.
+    language: Option<Language>,
+    /// The window's start: RFC 3339, or relative such as `now-3h`. Without it, PromQL runs as an instant query at `to`, and a search starts an hour ago.
+    from: Option<String>,
+    /// Default: now.
+    #[serde(default)]
+    to: String,
+    /// The PromQL resolution, such as `30s`. Default: about 250 points.
+    step: Option<String>,
+    /// Searches only. Default: the source's index.
+    #[serde(default)]
+    index: String,
+    /// Searches only: the field that the window filters on.
+    #[serde(default)]
+    time_field: String,
+    /// Lucene only: how many documents to fetch, oldest first. 0 only counts. Default: 20.
+    size: Option<u32>,
+    /// The question that this is for, such as Q-1.
+    #[schema(value_type = Option<String>)]
+    question: Option<QuestionId>,
+    /// The result you expect. It is recorded before the query runs.
+    prediction: Option<String>,
+    /// How long to wait before returning the outcome `pending`. Default: 50.
+    #[schema(minimum = 0, maximum = 50)]
+    wait_secs: Option<u64>,
+    /// Default: your own stream.
+    stream: Option<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Language {
+    Promql,
+    Lucene,
+    Dsl,
+    Esql,
+}
+
+impl Language {
+    fn detect(source: SourceKind, query: &str) -> Self {
+        match source {
+            SourceKind::Prometheus => Self::Promql,
+            SourceKind::Search if query.trim_start().starts_with('{') => Self::Dsl,
+            SourceKind::Search => Self::Lucene,
+        }
+    }
+
+    fn as_str(self) -> &'static str {
+        match self {
+            Self::Promql => "promql",
+            Self::Lucene => "lucene",
+            Self::Dsl => "dsl",
+            Self::Esql => "esql",
+        }
+    }
+}
+
+impl RunQuery {
+    fn check_options(&self, language: Language) -> Result<(), Problem> {
+        let unused = [
+            ("step", self.step.is_some() && language != Language::Promql),
+            ("size", self.size.is_some() && language != Language::Lucene),
+            (
+                "index",
+                !self.index.is_empty() && matches!(language, Language::Promql | Language::Esql),
+            ),
+            ("time_field", !self.time_field.is_empty() && language == Language::Promql),
+        ];
+        match unused.into_iter().find(|(_, is_unused)| *is_unused) {
+            Some((name, _)) => {
+                Err(Problem::invalid(format!("`{name}` does not apply to {}", language.as_str())))
+            }
+            None => Ok(()),
+        }
+    }
+}
+
+async fn run_query(context: Context, input: RunQuery) -> Result<Evidence, Problem> {
+    let (stream, source) = find_source(&context, input.stream.clone())?;
+    let language = input.language.unwrap_or_else(|| Language::detect(source.kind, &input.query));
+    input.check_options(language)?;
+    let default_step = if input.from.is_none() { INSTANT } else { "" };
+    let form = RunForm {
+        stream,
+        language: language.as_str().to_owned(),
+        text: input.query,
+        from: input.from.unwrap_or_default(),
+        to: input.to,
+        step: input.step.unwrap_or_else(|| default_step.to_owned()),
+        time_field: input.time_field,
+        index: input.index,
+        size: input.size.map(|size| size.to_string()).unwrap_or_default(),
+        question: input.question,
+        rerun_of: None,
+        control_of: None,
+        expects: input.prediction.map(|text| Expectation { text, hypothesis: None }),
+    };
+    submit(context, form, input.wait_secs.unwrap_or(MAX_WAIT_SECS)).await
+}
+
+#[derive(Deserialize, ToSchema)]
+struct RunControl {
+    /// The empty result, such as E-3.
+    #[schema(value_type = String)]
+    id: EvidenceId,
+    /// The start of a window with a known event.
+    from: String,
+    /// Its end. An instant query runs at this time.
+    to: String,
+}
+
+async fn run_control(
+    context: Context,
+    RunControl { id, from, to }: RunControl,
+) -> Result<Evidence, Problem> {
+    let original = context.state.evidence.get(&id).ok_or_else(|| Problem::missing_item(id))?;
+    let run = find_run(&context.state, id)
+        .ok_or_else(|| Problem::invalid(format!("{id} is not a query")))?;
+    let spec = QuerySpec::from(&run.query);
+    let form = RunForm {
+        stream: original.stream.clone(),
+        language: spec.language.as_str().to_owned(),
+        text: spec.query,
+        from,
+        to,
+        step: spec.step.unwrap_or_else(|| INSTANT.to_owned()),
+        time_field: spec.time_field.unwrap_or_default(),
+        index: spec.index.unwrap_or_default(),
+        size: spec.size.map(|size| size.to_string()).unwrap_or_default(),
+        question: None,
+        rerun_of: None,
+        control_of: Some(id),
+        expects: None,
+    };
+    submit(context, form, MAX_WAIT_SECS).await
+}
+
+async fn submit(mut context: Context, form: RunForm, wait_secs: u64) -> Result<Evidence, Problem> {
+    let command_id = context.command_id.clone();
+    let started =
+        Backend::run(context.engine(), context.session(), &context.slug, command_id, form).await?;
+    let id = require_queued(started)?;
+    context.wait_until(wait_secs, &|state| !is_pending(state, id)).await?;
+    describe_run(&context, id, None).await
+}
+
+/// Turns a policy rejection into an error that offers the closest permitted query.
+pub(super) fn require_queued(started: RunStarted) -> Result<EvidenceId, Problem> {
+    let (reason, offers) = match started {
+        RunStarted::InLine { evidence, .. } => return Ok(evidence),
+        RunStarted::NotSent { reason, offers } => (reason, offers),
+    };
+    let mut hint = reason.todo;
+    if let Some(offer) = offers.first() {
+        let mut arguments = json!(QuerySpec::from(&offer.query));
+        remove_nulls(&mut arguments);
+        hint = format!("{hint} This would be accepted: {arguments}");
+    }
+    let detail = format!("{}: {}", reason.what, reason.detail);
+    Err(Problem::new(ProblemCode::QueryRejected, detail.trim_end_matches(": "), hint))
+}
+
+pub(super) fn find_run(state: &State, id: EvidenceId) -> Option<&Run> {
+    match &state.evidence.get(&id)?.what {
+        EvidenceKind::Run(run) => Some(run),
+        EvidenceKind::Material { .. } => None,
+    }
+}
+
+pub(super) fn is_pending(state: &State, id: EvidenceId) -> bool {
+    find_run(state, id).is_some_and(|run| run.progress == Progress::Pending)
+}

@@ -1,0 +1,197 @@
+//! Evidence as a compact result: its outcome, its warnings and one page of its data.
+
+mod attachment;
+mod data;
+mod query;
+mod series;
+
+pub(super) use data::{Table, format_table};
+pub(super) use query::{Outcome, QuerySpec, TimeRange};
+
+use super::queries::{find_run, is_pending};
+use crate::context::{Context, MAX_WAIT_SECS, non_empty};
+use crate::operation::{Access, Operation, Route};
+use crate::paging::Pager;
+use crate::problem::Problem;
+use attachment::{Attachment, describe_attachment};
+use data::{DataPage, page_data};
+use engine::{is_redacted, raw_of};
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
+use ledger::rules::{Absence, absence_of};
+use ledger::state::{Progress, Run, State};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The first result shows the top of the data. Later pages are as large as the size limit allows.
+const TOP_ROWS: usize = 10;
+
+pub(super) fn operations() -> Vec<Operation> {
+    vec![
+        Operation::new("get_evidence", Route::Get("/evidence/{id}"), Access::Read, get_evidence)
+            .describe("Read stored evidence without querying the source: further series, rows or log lines, one series over time, or a file's analysis and text. Waits for a pending query.")
+            .paged(),
+    ]
+}
+
+#[derive(Deserialize, ToSchema)]
+struct GetEvidence {
+    /// Such as E-3.
+    #[schema(value_type = String)]
+    id: EvidenceId,
+    /// The `index` of a series, to see its values over time and when they changed.
+    series: Option<usize>,
+    /// For a file: return its lines instead of its analysis.
+    #[serde(default)]
+    lines: bool,
+    /// For a file: return the lines that contain this text.
+    contains: Option<String>,
+}
+
+#[derive(Default, Serialize, ToSchema)]
+pub(super) struct Evidence {
+    /// Cite this in findings.
+    id: String,
+    stream: String,
+    outcome: Option<Outcome>,
+    /// The query as it was sent, with absolute times.
+    request: Option<QuerySpec>,
+    executed_at: Option<String>,
+    duration_ms: Option<i64>,
+    /// False if the response is partial or truncated.
+    complete: Option<bool>,
+    error: Option<QueryError>,
+    /// Caveats from the source and the parser.
+    warnings: Vec<String>,
+    attachment: Option<Attachment>,
+    /// Content from the source or file.
+    data: Option<DataPage>,
+    next_cursor: Option<String>,
+    /// What to do next. Never contains source content.
+    hints: Vec<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct QueryError {
+    cause: String,
+    source_message: Option<String>,
+    hint: Option<String>,
+}
+
+async fn get_evidence(mut context: Context, input: GetEvidence) -> Result<Evidence, Problem> {
+    let id = input.id;
+    let filter = input.contains.or(input.lines.then(String::new));
+    match (find_run(&context.state, id).is_some(), input.series, filter) {
+        (true, series, None) => {
+            context.wait_until(MAX_WAIT_SECS, &|state| !is_pending(state, id)).await?;
+            describe_run(&context, id, series).await
+        }
+        (false, None, filter) => describe_attachment(&context, id, filter).await,
+        _ => Err(Problem::invalid(
+            "`series` applies only to queries, `lines` and `contains` only to files",
+        )),
+    }
+}
+
+pub(super) async fn describe_run(
+    context: &Context,
+    id: EvidenceId,
+    series: Option<usize>,
+) -> Result<Evidence, Problem> {
+    let state = &context.state;
+    let run = find_run(state, id).ok_or_else(|| Problem::missing_item(id))?;
+    let mut result = Evidence::new(state, id)?;
+    result.add_run(run);
+    result.hints.extend(explain_absence(state, run.control_of.unwrap_or(id)));
+    if result.error.is_some() {
+        return Ok(result);
+    }
+    let is_first_page = series.is_none() && context.pager.cursor.is_none();
+    let limit = context.pager.limit.or(is_first_page.then_some(TOP_ROWS));
+    let (pager, query) = (Pager { limit, ..context.pager }.reserve(&result), run.query.clone());
+    let reduce = move |data| page_data(data, &query, series, pager);
+    if let Some(page) = context.engine().reduce_response(&context.ledger, state, id, reduce).await?
+    {
+        result.add_page(page?);
+    }
+    Ok(result)
+}
+
+impl Evidence {
+    fn new(state: &State, id: EvidenceId) -> Result<Self, Problem> {
+        let record = state.evidence.get(&id).ok_or_else(|| Problem::missing_item(id))?;
+        let retracted =
+            state.retraction_of(id).map(|retraction| format!("Retracted by {}.", retraction.id));
+        let redacted = raw_of(record).filter(|raw| is_redacted(state, &raw.body));
+        Ok(Self {
+            id: id.into(),
+            stream: record.stream.to_string(),
+            executed_at: record.executed_at().map(Micros::rfc3339),
+            warnings: retracted
+                .into_iter()
+                .chain(redacted.map(|_| "The content was redacted.".to_owned()))
+                .collect(),
+            ..Self::default()
+        })
+    }
+
+    fn add_run(&mut self, run: &Run) {
+        self.outcome = Some(Outcome::of(run));
+        self.request = Some(QuerySpec::from(&run.query));
+        match &run.progress {
+            Progress::Pending => {
+                self.hints.push("Call get_evidence to wait for the result.".to_owned())
+            }
+            Progress::Ended { why, .. } => {
+                self.error =
+                    Some(QueryError { cause: why.clone(), source_message: None, hint: None })
+            }
+            Progress::Answered(answered) => {
+                let summary = &answered.summary;
+                let gaps: Vec<String> =
+                    summary.missing.iter().chain(&summary.truncated).cloned().collect();
+                self.duration_ms = Some(answered.took_us / 1_000);
+                self.complete = Some(gaps.is_empty() && summary.reason.is_none());
+                self.warnings.extend(gaps);
+                self.warnings.extend(summary.remarks.iter().map(|remark| remark.text.clone()));
+                self.error = summary.reason.as_ref().map(|reason| QueryError {
+                    cause: reason.what.clone(),
+                    source_message: non_empty(&reason.detail),
+                    hint: non_empty(&reason.todo),
+                });
+            }
+        }
+    }
+
+    fn add_page(&mut self, (page, next_cursor): (DataPage, Option<String>)) {
+        if next_cursor.is_some() {
+            self.hints
+                .push("For more, call get_evidence with `cursor` set to `next_cursor`.".to_owned());
+        }
+        if page.series.iter().flatten().any(|series| series.points.is_some())
+            && page.intervals.is_none()
+        {
+            self.hints.push(
+                "For values over time, call get_evidence with `series` set to an `index`."
+                    .to_owned(),
+            );
+        }
+        (self.data, self.next_cursor) = (Some(page), next_cursor);
+    }
+}
+
+fn explain_absence(state: &State, id: EvidenceId) -> Option<String> {
+    Some(match absence_of(state, id)? {
+        Absence::Proven { control } => {
+            format!("{id} is verified: the same query found data in {control}.")
+        }
+        Absence::NoKnownEvent => format!("A person waived the control for {id}."),
+        Absence::Unproven => {
+            format!("{id} is unverified. Check the window and names, or call run_control.")
+        }
+        Absence::Partial => format!("{id} is incomplete, so it cannot show absence."),
+        Absence::ControlFailed { control } => {
+            format!("{id} shows nothing: its control {control} is empty too. Fix the query.")
+        }
+    })
+}

@@ -1,0 +1,135 @@
+//! One page of a response's series, rows or log lines.
+
+use super::series::{Coverage, Interval, SeriesSummary, page_intervals, page_series};
+use crate::paging::Pager;
+use crate::problem::Problem;
+use evidence::number::Number;
+use evidence::query::Query;
+use evidence::reading::{self, Cell, Data, Total};
+use evidence::time::Micros;
+use serde::Serialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+
+#[derive(Default, Serialize, ToSchema)]
+pub(super) struct DataPage {
+    /// The number of series, intervals, rows or lines on all pages.
+    pub total: usize,
+    /// The number of documents that match at the source.
+    pub hits: Option<u64>,
+    /// The source stopped counting, so there are at least `hits` documents.
+    pub hits_is_lower_bound: Option<bool>,
+    pub coverage: Option<Coverage>,
+    /// Labels that all series share.
+    pub common_labels: Option<BTreeMap<String, String>>,
+    /// Highest maximum first.
+    pub series: Option<Vec<SeriesSummary>>,
+    pub intervals: Option<Vec<Interval>>,
+    pub table: Option<Table>,
+    pub lines: Option<Vec<Line>>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Table {
+    columns: Vec<String>,
+    /// A missing value is null, never zero.
+    rows: Vec<Vec<Value>>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Line {
+    /// Cite line 4 of E-3 as `E-3:4`.
+    pub number: u32,
+    pub time: Option<String>,
+    pub text: String,
+    pub fields: Option<BTreeMap<String, String>>,
+}
+
+/// A page and the cursor of the next one.
+pub(super) type Paged = (DataPage, Option<String>);
+
+pub(super) fn page_data(
+    data: Data,
+    query: &Query,
+    selected: Option<usize>,
+    pager: Pager,
+) -> Result<Paged, Problem> {
+    Ok(match (data, selected) {
+        (Data::Series { series }, None) => page_series(&series, query, pager),
+        (Data::Series { series }, Some(index)) => page_intervals(&series, index, query, pager)?,
+        (_, Some(_)) => return Err(Problem::invalid("this evidence has no series")),
+        (Data::Nothing, _) => Paged::default(),
+        (Data::Total(hits), _) => (DataPage::new(0, Some(hits)), None),
+        (Data::Table(table), _) => page_table(&table, pager),
+        (Data::Lines { total, lines }, _) => {
+            page_lines(lines.into_iter().map(Line::from).collect(), Some(total), pager)
+        }
+        (Data::Names { names }, _) => {
+            page_lines((1..).zip(names).map(Line::from).collect(), None, pager)
+        }
+        (Data::Text { text }, _) => page_lines(vec![Line::from((1, text))], None, pager),
+    })
+}
+
+impl DataPage {
+    pub fn new(total: usize, hits: Option<Total>) -> Self {
+        let (hits, hits_is_lower_bound) = match hits {
+            Some(Total::Exact(count)) => (Some(count), None),
+            Some(Total::AtLeast(count)) => (Some(count), Some(true)),
+            Some(Total::Unknown) | None => (None, None),
+        };
+        Self { total, hits, hits_is_lower_bound, ..Self::default() }
+    }
+}
+
+fn page_table(table: &reading::Table, pager: Pager) -> Paged {
+    let Table { columns, rows } = format_table(table);
+    let (rows, cursor) = pager.reserve(&columns).page(rows);
+    (
+        DataPage {
+            table: Some(Table { columns, rows }),
+            ..DataPage::new(table.rows.len(), table.total)
+        },
+        cursor,
+    )
+}
+
+fn page_lines(lines: Vec<Line>, hits: Option<Total>, pager: Pager) -> Paged {
+    let page = DataPage::new(lines.len(), hits);
+    let (lines, cursor) = pager.page(lines);
+    (DataPage { lines: Some(lines), ..page }, cursor)
+}
+
+pub(crate) fn format_table(table: &reading::Table) -> Table {
+    let format_cell = |cell: &Cell| match cell {
+        Cell::Number(number) => format_number(number),
+        Cell::Text(text) => text.as_str().into(),
+        Cell::Time(time) => time.rfc3339().into(),
+        Cell::None => Value::Null,
+    };
+    Table {
+        columns: table.columns.iter().map(|column| column.name.clone()).collect(),
+        rows: table.rows.iter().map(|row| row.iter().map(format_cell).collect()).collect(),
+    }
+}
+
+/// JSON has no NaN or infinity, so those stay text.
+pub(super) fn format_number(number: &Number) -> Value {
+    let integer = number.text().parse::<i64>().ok().map(serde_json::Number::from);
+    let finite = integer.or_else(|| serde_json::Number::from_f64(number.value()));
+    finite.map_or_else(|| number.text().into(), Value::Number)
+}
+
+impl From<reading::Line> for Line {
+    fn from(line: reading::Line) -> Self {
+        let fields = Some(line.fields.into_iter().collect());
+        Self { number: line.index, time: line.at.map(Micros::rfc3339), text: line.message, fields }
+    }
+}
+
+impl From<(u32, String)> for Line {
+    fn from((number, text): (u32, String)) -> Self {
+        Self { number, time: None, text, fields: None }
+    }
+}

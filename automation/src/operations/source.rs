@@ -1,0 +1,138 @@
+//! Describes a stream's source, so that a client need not guess names or limits.
+
+use crate::context::{Context, non_empty};
+use crate::operation::{Access, Operation, Route};
+use crate::problem::{Problem, ProblemCode};
+use api::records::{Health, SourceCard};
+use evidence::query::SourceKind;
+use ledger::id::StreamKey;
+use serde::{Deserialize, Serialize};
+use sources::CompletionRequest;
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+
+pub(super) fn operations() -> Vec<Operation> {
+    vec![
+        Operation::new("describe_source", Route::Get("/source"), Access::Query, describe_source)
+            .describe("Show the source's query languages, limits and health, and list its metrics or fields. With `metric`, lists that metric's labels; with `label`, that label's values. Uses no query budget.")
+            .paged(),
+    ]
+}
+
+#[derive(Deserialize, ToSchema)]
+struct DescribeSource {
+    /// List only the names that contain this text, ignoring case.
+    #[serde(default)]
+    filter: String,
+    /// Prometheus only.
+    metric: Option<String>,
+    /// Prometheus only.
+    label: Option<String>,
+    /// Default: your own stream.
+    stream: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct Source {
+    name: String,
+    product: Option<String>,
+    /// The first is the default.
+    languages: Vec<&'static str>,
+    default_index: Option<String>,
+    time_field: Option<String>,
+    policy: BTreeMap<String, String>,
+    warnings: Vec<String>,
+    /// What `names` holds: `metrics`, `labels`, `label_values` or `fields`.
+    listing: &'static str,
+    total: Option<usize>,
+    /// A field's name is followed by its type in parentheses.
+    names: Vec<String>,
+    next_cursor: Option<String>,
+}
+
+/// Finds a stream, by default the token's own, and its source.
+pub(super) fn find_source(
+    context: &Context,
+    key: Option<String>,
+) -> Result<(StreamKey, SourceCard), Problem> {
+    let stream = context.find_stream(key)?;
+    let mut sources = context.engine().list_sources(None).into_iter();
+    let source =
+        sources.find(|source| stream.source.as_ref() == Some(&source.name)).ok_or_else(|| {
+            let detail = format!("the stream {} has no configured source", stream.key);
+            Problem::new(ProblemCode::Conflict, detail, "Add evidence with attach_evidence.")
+        })?;
+    Ok((stream.key.clone(), source))
+}
+
+async fn describe_source(context: Context, input: DescribeSource) -> Result<Source, Problem> {
+    let (stream, card) = find_source(&context, input.stream)?;
+    let (listing, request) = choose_listing(card.kind, input.metric, input.label)?;
+    let found =
+        context.engine().look_up_names(context.session(), &context.slug, &stream, request).await?;
+    let mut source = Source::new(card, listing);
+    match found {
+        Ok(mut items) => {
+            let filter = input.filter.to_lowercase();
+            items.retain(|item| item.name.to_lowercase().contains(&filter));
+            source.total = Some(items.len());
+            let names = items.into_iter().map(|item| match item.detail.as_str() {
+                "" => item.name,
+                detail => format!("{} ({detail})", item.name),
+            });
+            (source.names, source.next_cursor) = context.pager.reserve(&source).page(names);
+        }
+        Err(reason) => source.warnings.push(format!("No names are listed: {}.", reason.what)),
+    }
+    Ok(source)
+}
+
+fn choose_listing(
+    kind: SourceKind,
+    metric: Option<String>,
+    label: Option<String>,
+) -> Result<(&'static str, CompletionRequest), Problem> {
+    Ok(match (kind, metric, label) {
+        (SourceKind::Search, None, None) => ("fields", CompletionRequest::Fields),
+        (SourceKind::Search, ..) => {
+            return Err(Problem::invalid("`metric` and `label` apply only to Prometheus"));
+        }
+        (_, None, None) => ("metrics", CompletionRequest::MetricNames),
+        (_, Some(metric), None) => ("labels", CompletionRequest::LabelNames { metric }),
+        (_, metric, Some(label)) => {
+            let metric = metric.unwrap_or_default();
+            (
+                "label_values",
+                CompletionRequest::LabelValues { label, metric, series: String::new() },
+            )
+        }
+    })
+}
+
+impl Source {
+    fn new(card: SourceCard, listing: &'static str) -> Self {
+        let mut warnings = Vec::new();
+        if let Health::Fails { reason, .. } = card.health {
+            warnings.push(format!("The latest health check failed: {}.", reason.what));
+        }
+        if card.recording {
+            warnings.push("This is a recording: it answers only the recorded queries.".to_owned());
+        }
+        Self {
+            name: card.name,
+            product: card.build,
+            languages: match card.kind {
+                SourceKind::Prometheus => vec!["promql"],
+                SourceKind::Search => vec!["lucene", "dsl", "esql"],
+            },
+            default_index: non_empty(&card.index),
+            time_field: non_empty(&card.time_field),
+            policy: card.policy.into_iter().collect(),
+            warnings,
+            listing,
+            total: None,
+            names: Vec::new(),
+            next_cursor: None,
+        }
+    }
+}

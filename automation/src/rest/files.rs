@@ -1,0 +1,209 @@
+//! Uploads, downloads and exports: the routes whose bodies are not JSON objects.
+
+use super::extract::{Path, Query};
+use crate::auth::Client;
+use crate::context::Receipt;
+use crate::problem::Problem;
+use axum::body::Body;
+use axum::http::{Uri, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use axum::{Extension, Json, Router};
+use engine::NewUpload;
+use engine::exports::{ExportFormat, ExportRequest};
+use futures::{StreamExt, TryStreamExt};
+use ledger::event::Profile;
+use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+use serde::Deserialize;
+use utoipa::{IntoParams, ToSchema};
+
+const MARKDOWN: &str = "text/markdown; charset=utf-8";
+const BINARY: &str = "application/octet-stream";
+
+pub(super) fn routes() -> Router {
+    Router::new()
+        .route("/streams/{stream}/files", post(upload_file))
+        .route("/evidence/{id}/raw", get(download_evidence))
+        .route("/exports/post-mortem", get(export_post_mortem))
+        .route("/exports/note", get(export_note))
+        .route("/exports/findings/{stream}", get(export_findings))
+        .route("/exports/bundle", get(export_bundle))
+}
+
+pub(super) fn is_upload(uri: &Uri) -> bool {
+    uri.path().ends_with("/files")
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(super) struct UploadParams {
+    /// The file name.
+    name: String,
+    title: Option<String>,
+    /// When the content was captured, if earlier than now.
+    captured_at: Option<String>,
+}
+
+/// Upload a file as evidence
+#[utoipa::path(
+    post,
+    path = "/api/v1/incidents/{incident}/streams/{stream}/files",
+    tag = "Evidence",
+    params(("incident" = String, Path), ("stream" = String, Path), UploadParams),
+    request_body(content = String, content_type = "application/octet-stream"),
+    responses((status = 200, description = "Stored", body = Receipt))
+)]
+pub(super) async fn upload_file(
+    Extension(Client { caller, .. }): Extension<Client>,
+    Extension(command_id): Extension<CommandId>,
+    Path((slug, stream)): Path<(Slug, StreamKey)>,
+    Query(params): Query<UploadParams>,
+    body: Body,
+) -> Result<Json<Receipt>, Problem> {
+    let upload = NewUpload {
+        command_id,
+        stream,
+        name: params.name,
+        title: params.title.unwrap_or_default(),
+        media_type: BINARY.to_owned(),
+        is_image: false,
+        taken_at: params.captured_at.unwrap_or_default(),
+        import_as: None,
+        zone: String::new(),
+    };
+    let chunks =
+        body.into_data_stream().map_ok(Vec::<u8>::from).map_err(std::io::Error::other).boxed();
+    let receipt = caller.engine.upload(&caller.session, None, &slug, upload, chunks).await?;
+    Ok(Json(Receipt { id: Some(receipt.evidence.to_string()), warnings: Vec::new() }))
+}
+
+/// Download a raw response or file
+#[utoipa::path(
+    get,
+    path = "/api/v1/incidents/{incident}/evidence/{id}/raw",
+    tag = "Evidence",
+    params(("incident" = String, Path), ("id" = String, Path, example = "E-1")),
+    responses((status = 200, description = "The stored bytes", content_type = "application/octet-stream"))
+)]
+pub(super) async fn download_evidence(
+    Extension(Client { caller, .. }): Extension<Client>,
+    Path((slug, id)): Path<(Slug, EvidenceId)>,
+) -> Result<Response, Problem> {
+    let (_, chunks) = caller.engine.download_raw(&caller.session, &slug, id).await?;
+    Ok(respond(BINARY, Body::from_stream(chunks)))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(super) struct ExportParams {
+    #[serde(default)]
+    #[param(inline)]
+    audience: Audience,
+    #[serde(default)]
+    #[param(inline)]
+    format: Format,
+}
+
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum Audience {
+    #[default]
+    Internal,
+    Management,
+    Customer,
+}
+
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum Format {
+    #[default]
+    Markdown,
+    Html,
+    Tar,
+}
+
+/// Export the post-mortem
+#[utoipa::path(
+    get,
+    path = "/api/v1/incidents/{incident}/exports/post-mortem",
+    tag = "Exports",
+    params(("incident" = String, Path), ExportParams),
+    responses((
+        status = 200,
+        description = "The document; `tar` holds the Markdown and its charts",
+        content(("text/markdown"), ("text/html"), ("application/x-tar"))
+    ))
+)]
+pub(super) async fn export_post_mortem(
+    Extension(Client { caller, .. }): Extension<Client>,
+    Path(slug): Path<Slug>,
+    Query(params): Query<ExportParams>,
+) -> Result<Response, Problem> {
+    let profile = match params.audience {
+        Audience::Internal => Profile::Internal,
+        Audience::Management => Profile::Management,
+        Audience::Customer => Profile::Customer,
+    };
+    let (format, media_type) = match params.format {
+        Format::Markdown => (ExportFormat::Markdown, MARKDOWN),
+        Format::Html => (ExportFormat::Html, "text/html; charset=utf-8"),
+        Format::Tar => (ExportFormat::Archive, "application/x-tar"),
+    };
+    let request = ExportRequest::new(profile, format);
+    Ok(respond(
+        media_type,
+        caller.engine.export_post_mortem(&caller.session, &slug, &request).await?,
+    ))
+}
+
+/// Export the running note
+#[utoipa::path(
+    get,
+    path = "/api/v1/incidents/{incident}/exports/note",
+    tag = "Exports",
+    params(("incident" = String, Path)),
+    responses((status = 200, description = "The note", content_type = "text/markdown"))
+)]
+pub(super) async fn export_note(
+    Extension(Client { caller, .. }): Extension<Client>,
+    Path(slug): Path<Slug>,
+) -> Result<Response, Problem> {
+    Ok(respond(MARKDOWN, caller.engine.export_note(&caller.session, &slug).await?))
+}
+
+/// Export a stream's findings file
+#[utoipa::path(
+    get,
+    path = "/api/v1/incidents/{incident}/exports/findings/{stream}",
+    tag = "Exports",
+    params(("incident" = String, Path), ("stream" = String, Path)),
+    responses((status = 200, description = "The findings", content_type = "text/markdown"))
+)]
+pub(super) async fn export_findings(
+    Extension(Client { caller, .. }): Extension<Client>,
+    Path((slug, stream)): Path<(Slug, StreamKey)>,
+) -> Result<Response, Problem> {
+    Ok(respond(MARKDOWN, caller.engine.export_findings(&caller.session, &slug, &stream).await?))
+}
+
+/// Export all events and evidence
+#[utoipa::path(
+    get,
+    path = "/api/v1/incidents/{incident}/exports/bundle",
+    tag = "Exports",
+    params(("incident" = String, Path)),
+    responses((status = 200, description = "A bundle for `inquest import`", content_type = "application/json"))
+)]
+pub(super) async fn export_bundle(
+    Extension(Client { caller, .. }): Extension<Client>,
+    Path(slug): Path<Slug>,
+) -> Result<Response, Problem> {
+    let chunks = caller.engine.download_bundle(&caller.session, &slug).await?;
+    Ok(respond("application/json", Body::from_stream(chunks)))
+}
+
+fn respond(media_type: &'static str, body: impl Into<Body>) -> Response {
+    ([(header::CONTENT_TYPE, media_type)], body.into()).into_response()
+}

@@ -1,0 +1,75 @@
+//! Maps the `Idempotency-Key` header to a command ID. The ledger stores that ID with the write, so
+//! a retry is safe even after a restart.
+
+use super::files::is_upload;
+use crate::auth::Client;
+use crate::problem::{Problem, ProblemCode};
+use axum::Extension;
+use axum::body::{Body, Bytes};
+use axum::extract::{FromRequest, Request, State};
+use axum::http::Method;
+use axum::middleware::Next;
+use axum::response::Response;
+use ledger::id::CommandId;
+use moka::future::Cache;
+use sha2::{Digest, Sha256};
+
+pub(super) const HEADER: &str = "Idempotency-Key";
+const MAX_RECENT_KEYS: u64 = 10_000;
+
+/// The command that each recent key stands for, to detect a key reused for a different request.
+#[derive(Clone)]
+pub(super) struct RecentKeys(Cache<String, CommandId>);
+
+impl RecentKeys {
+    pub fn new() -> Self {
+        Self(Cache::new(MAX_RECENT_KEYS))
+    }
+}
+
+pub(super) async fn assign_command_id(
+    State(recent): State<RecentKeys>,
+    Extension(client): Extension<Client>,
+    mut request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    let key = request
+        .headers()
+        .get(HEADER)
+        .filter(|key| !key.is_empty() && request.method() == Method::POST);
+    let Some(key) = key.map(|key| digest(&[client.caller.token.id.as_bytes(), key.as_bytes()]))
+    else {
+        request.extensions_mut().insert(engine::ids::command());
+        return Ok(next.run(request).await);
+    };
+    let (mut request, body) = copy_body(request).await?;
+    let command_id =
+        CommandId(digest(&[key.as_bytes(), request.uri().to_string().as_bytes(), &body]));
+    if recent.0.get(&key).await.is_some_and(|first| first != command_id) {
+        let detail = "this idempotency key was used for a different request";
+        return Err(Problem::new(ProblemCode::InvalidInput, detail, "Use a new key."));
+    }
+    request.extensions_mut().insert(command_id.clone());
+    let response = next.run(request).await;
+    if response.status().is_success() {
+        recent.0.insert(key, command_id).await;
+    }
+    Ok(response)
+}
+
+/// An upload streams to disk, so only its key and URL identify it.
+async fn copy_body(request: Request) -> Result<(Request, Bytes), Problem> {
+    if is_upload(request.uri()) {
+        return Ok((request, Bytes::new()));
+    }
+    let (parts, body) = request.into_parts();
+    let bytes = Bytes::from_request(Request::from_parts(parts.clone(), body), &()).await?;
+    Ok((Request::from_parts(parts, Body::from(bytes.clone())), bytes))
+}
+
+/// Returns 32 hex digits.
+pub(super) fn digest(parts: &[&[u8]]) -> String {
+    let hasher =
+        parts.iter().fold(Sha256::new(), |hasher, part| hasher.chain_update(Sha256::digest(part)));
+    format!("{:.32}", hex::encode(hasher.finalize()))
+}
