@@ -13,6 +13,7 @@ import { fileURLToPath } from "node:url";
 import { signIn } from "../tests/browser/desk.mjs";
 import { hydrated } from "../tests/browser/demo.mjs";
 import { launchBrowser, openPage } from "../tests/browser/support.mjs";
+import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
 import { measureScale } from "./scale.mjs";
 
@@ -353,6 +354,7 @@ note(`a query through Inquest adds, p50 (direct ${quantile(direct, 0.5).toFixed(
 await server.stop();
 await prometheus.stop();
 
+await measureMcp(note);
 await measureScale(note);
 
 // The fold.

@@ -34,14 +34,36 @@ const VICTORIA: Program = Program {
     package: "victoria-metrics",
     purpose: "a second source of metrics",
 };
+const ALERTMANAGER: Program = Program {
+    name: "prometheus-alertmanager",
+    package: "prometheus-alertmanager",
+    purpose: "webhook tests",
+};
+const VIRTUALENV: Program = Program {
+    name: "virtualenv",
+    package: "virtualenv",
+    purpose: "the API fuzzer and the benchmark's rival",
+};
 
 /// Required by the tests.
-pub const ALL: [Program; 11] = [
-    CHROMIUM, PROMETHEUS, PROMTOOL, VICTORIA, INITDB, PG_CTL, JAVAC, MAVEN, NGINX, OPENSSL, PYTHON,
+pub const ALL: [Program; 13] = [
+    CHROMIUM,
+    PROMETHEUS,
+    PROMTOOL,
+    VICTORIA,
+    INITDB,
+    PG_CTL,
+    JAVAC,
+    MAVEN,
+    NGINX,
+    OPENSSL,
+    PYTHON,
+    ALERTMANAGER,
+    VIRTUALENV,
 ];
 
 /// Required by the benchmark.
-pub const BENCH: [Program; 2] = [PROMETHEUS, CHROMIUM];
+pub const BENCH: [Program; 3] = [PROMETHEUS, CHROMIUM, VIRTUALENV];
 
 /// Required by the lab.
 pub const SOURCES: [Program; 4] = [PROMETHEUS, PROMTOOL, JAVAC, MAVEN];

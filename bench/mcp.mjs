@@ -1,0 +1,109 @@
+// Queries through MCP, compared with prometheus-mcp-server and with direct requests.
+//
+// Part of `cargo xtask bench`. Alone: INQUEST_BIN=$PWD/target/release/inquest node bench/mcp.mjs [ROUNDS]
+
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { connectBridge, connectHttp, connectStdio, createToken } from "../tests/browser/agents.mjs";
+import { serveSamples } from "../tests/browser/prometheus.mjs";
+import { installPythonProgram } from "../tests/browser/python.mjs";
+import { startRoom } from "../tests/browser/stub.mjs";
+
+/** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Reporter */
+/** @typedef {() => Promise<unknown>} Call */
+
+const METRIC = "kafka_topic_partition_leader";
+const START = 1_700_000_000;
+const [start, end] = [String(START), String(START + 3600)];
+const WARM_UP_ROUNDS = 5;
+const QUERIES = [
+  {
+    name: "instant query",
+    inquest: { query: `count(${METRIC})`, to: end },
+    tool: "execute_query",
+    endpoint: "query",
+    parameters: new URLSearchParams({ query: `count(${METRIC})`, time: end }),
+  },
+  {
+    name: "300-series range query",
+    inquest: { query: METRIC, from: start, to: end, step: "60s" },
+    tool: "execute_range_query",
+    endpoint: "query_range",
+    parameters: new URLSearchParams({ query: METRIC, start, end, step: "60s" }),
+  },
+];
+
+/** @returns {string} the leaders of 300 partitions over an hour, as OpenMetrics */
+function generateSamples() {
+  let text = "";
+  for (let index = 0; index < 300; index += 1) {
+    const series = `${METRIC}{topic="orders-${index % 10}",partition="${Math.floor(index / 10)}"}`;
+    for (let minute = 0; minute <= 60; minute += 1) text += `${series} ${index % (minute < 30 ? 8 : 7)} ${START + 60 * minute}\n`;
+  }
+  return `${text}# EOF\n`;
+}
+
+/**
+ * Interleaves the calls, so that noise affects all alike.
+ * @param {Call[]} calls
+ * @param {number} rounds
+ * @returns {Promise<{ millis: number, bytes: number }[]>} the median duration and the response size of each call
+ */
+async function measure(calls, rounds) {
+  const results = calls.map((call) => ({ call, durations: new Float64Array(rounds), bytes: 0 }));
+  for (let round = -WARM_UP_ROUNDS; round < rounds; round += 1) {
+    for (const result of results) {
+      const begun = performance.now();
+      const response = await result.call();
+      if (round >= 0) result.durations[round] = performance.now() - begun;
+      const text = JSON.stringify(response);
+      assert.match(text, /resultType\\?":\s?\\?"(vector|matrix)|"outcome":"value"/);
+      result.bytes = Buffer.byteLength(text);
+    }
+  }
+  return results.map(({ durations, bytes }) => ({ millis: durations.sort()[rounds >> 1], bytes }));
+}
+
+/**
+ * @param {Reporter} note
+ * @param {number} rounds
+ */
+export async function measureMcp(note, rounds = 100) {
+  const program = await installPythonProgram("prometheus-mcp-server", "1.6.2");
+  /** @type {Call[]} */
+  const cleanups = [];
+  try {
+    const prometheus = await serveSamples(generateSamples());
+    cleanups.unshift(prometheus.stop);
+    const room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+    cleanups.unshift(room.stop);
+    const token = createToken(room.data, "Bench", { incident: room.slug, stream: "prometheus", budget: 100_000 });
+    const own = [await connectHttp(room.address, token), await connectBridge(room.address, token)];
+    cleanups.unshift(...own.map(({ client }) => () => client.close()));
+    const other = await connectStdio(program, [], { PROMETHEUS_URL: prometheus.url, FASTMCP_CHECK_FOR_UPDATES: "off" });
+    cleanups.unshift(() => other.client.close());
+
+    for (const { name, inquest, tool, endpoint, parameters } of QUERIES) {
+      const calls = [
+        async () => (await fetch(`${prometheus.url}/api/v1/${endpoint}?${parameters}`)).text(),
+        () => other.client.callTool({ name: tool, arguments: Object.fromEntries(parameters) }),
+        ...own.map(({ client }) => () => client.callTool({ name: "run_query", arguments: inquest })),
+      ];
+      const [direct, rival, http, stdio] = await measure(calls, rounds);
+      const goal = `< ${(rival.millis - direct.millis).toFixed(2)} (prometheus-mcp-server over stdio)`;
+      for (const [transport, { millis }] of Object.entries({ HTTP: http, stdio })) {
+        note(`MCP over ${transport} adds, ${name}, p50 (direct ${direct.millis.toFixed(2)} ms)`, millis - direct.millis, "ms", goal, millis < rival.millis);
+      }
+      const ratio = rival.bytes / http.bytes;
+      if (endpoint === "query_range") note(`MCP response, ${name} (${http.bytes} bytes against ${rival.bytes})`, ratio, "times smaller", ">= 20", ratio >= 20);
+    }
+  } finally {
+    for (const cleanup of cleanups) await cleanup();
+  }
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  /** @type {Reporter} */
+  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`);
+  await measureMcp(print, Number(process.argv[2] ?? 100));
+}
