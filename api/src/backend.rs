@@ -149,6 +149,16 @@ pub trait Backend: Send + Sync + 'static {
         action: ActionId,
         windows: (EvidenceId, EvidenceId),
     ) -> Result<CommandResult, ApiError>;
+    /// Queries an action's metric before and after it, and records the comparison.
+    async fn measure_action(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: CommandId,
+        _action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Summarizes the change in a result between two windows.
     async fn moved(
         &self,

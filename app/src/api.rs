@@ -6,6 +6,8 @@
 pub mod account;
 pub mod actions;
 pub mod admin;
+#[cfg(feature = "ssr")]
+mod attributes;
 pub mod charts;
 pub mod codec;
 pub mod document;

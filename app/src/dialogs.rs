@@ -20,6 +20,9 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         // One per feature.
         crate::features::charts::dialogs::build,
         crate::layout::dialogs::build,
+        crate::features::actions::dialogs::build,
+        crate::features::hypotheses::dialogs::build,
+        crate::features::timeline::dialogs::build,
         crate::features::people::dialogs::build,
         crate::features::note::dialogs::build,
         crate::features::questions::dialogs::build,

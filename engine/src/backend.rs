@@ -218,6 +218,18 @@ impl Backend for Engine {
             .made)
     }
 
+    async fn measure_action(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.query_and_measure(&signed_in(session)?.actor, (&ledger, &state), &command_id, action)
+            .await
+    }
+
     async fn moved(
         &self,
         session: &Session,

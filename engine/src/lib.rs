@@ -30,6 +30,7 @@ mod incident_cache;
 mod leadership;
 mod links;
 mod listing;
+mod measure_action;
 mod metric_lookup;
 mod parsing;
 mod paste;

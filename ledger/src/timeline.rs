@@ -70,6 +70,16 @@ impl Kind {
     }
 }
 
+impl From<MomentKind> for Kind {
+    fn from(kind: MomentKind) -> Self {
+        match kind {
+            MomentKind::Moment => Self::Moment,
+            MomentKind::Change => Self::Change,
+            MomentKind::Alert => Self::Alert,
+        }
+    }
+}
+
 /// Selects the timestamp that positions an item.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -148,11 +158,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
     let mut items =
         Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.moments.values() {
-        let kind = match moment.kind {
-            MomentKind::Moment => Kind::Moment,
-            MomentKind::Change => Kind::Change,
-            MomentKind::Alert => Kind::Alert,
-        };
+        let kind = Kind::from(moment.kind);
         let item = |stamp: &Stamp, occurred: Occurred, text: &str, said: Revision| Item {
             id: moment.id.into(),
             at: occurred.at,

@@ -437,9 +437,9 @@ test("a script that deploys puts the change on the timeline with one POST", asyn
   const post = (query, body) => fetch(`${room.address}/i/${room.slug}/s/people/upload?${query}`, { method: "POST", headers: { authorization }, body });
   const said = await (await post("name=change&timeline=changes", "Deployed broker image 3.9.1")).text();
   const [id] = said.split("\n");
-  assert.match(said, /^E-\d+\n.*\nAdded 1 moment, .* UTC\.\n$/);
+  assert.match(said, /^E-\d+\n.*\nAdded 1 entry, .* UTC\.\n$/);
   const table = "time (UTC),what\n2026-09-10 13:18,Broker A blocks\n2026-09-10 15:49,Broker A is back\n";
-  assert.match(await (await post("name=list.csv&timeline=moments", table)).text(), /Added 2 moments, 10 Sep 13:18 to 15:49 UTC\./);
+  assert.match(await (await post("name=list.csv&timeline=moments", table)).text(), /Added 2 entries, 10 Sep 13:18 to 15:49 UTC\./);
   assert.match(await (await post("name=list.csv&timeline=moments", table)).text(), /Nothing new\. Already there: 2\./);
   assert.match(await (await post("name=dump&timeline=moments", "two\nlines")).text(), /Nothing went on the timeline/);
   const { moments } = (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
@@ -450,7 +450,7 @@ test("a script that deploys puts the change on the timeline with one POST", asyn
   const alert = { startsAt: "2026-09-10T13:20:00Z", endsAt: "2026-09-10T15:50:00Z", annotations: { summary: "Batches fail" }, labels: { alertname: "A" } };
   const webhook = JSON.stringify({ version: "4", status: "resolved", alerts: [alert] });
   const posted = await (await post("name=alerts.json&timeline=alerts", webhook)).text();
-  assert.match(posted, /Added 1 moment, 10 Sep 13:20 UTC\./);
+  assert.match(posted, /Added 1 entry, 10 Sep 13:20 UTC\./);
   // It posts again until it hears a yes: that is no other evidence.
   const again = await (await post("name=alerts.json&timeline=alerts", webhook)).text();
   assert.deepEqual([again.split("\n")[0], /Nothing new/.test(again)], [posted.split("\n")[0], true]);

@@ -49,7 +49,7 @@ test("a query whose alerts stand on the timeline is asked again by one key: new 
   await page.getByRole("button", { name: `Ask again, up to now: ${id}` }).click();
   await rows.filter({ hasText: "Alert DiskSlow" }).waitFor();
   await rows.filter({ hasText: /\d to .*Alert KafkaHandlersBusy/s }).waitFor();
-  await page.getByText(/^Added 1 moment, .* UTC\. Already there: 1\. Updated: 1\.$/).waitFor();
+  await page.getByText(/^Added 1 entry, .* UTC\. Already there: 1\. Updated: 1\.$/).waitFor();
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   const told = Object.values(state.moments).map(({ kind, occurred }) => [kind, occurred.at / 1e6 - minute, occurred.until / 1e6 - minute]);
   // The answer is asked from a whole minute on, so that its points are those of the source.
@@ -69,7 +69,7 @@ test("pasted lines are read by the reader's own clock if that is chosen, and a w
   await page.getByLabel("Times are in").selectOption("Europe/Berlin");
   await page.getByLabel("Day of the first line").fill("2026-09-10");
   await page.getByRole("button", { name: "Add the lines" }).click();
-  await page.getByText("Added 2 moments, 10 Sep 13:16 to 13:18 UTC; their times were read as Europe/Berlin.").waitFor();
+  await page.getByText("Added 2 entries, 10 Sep 13:16 to 13:18 UTC; their times were read as Europe/Berlin.").waitFor();
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   const pasted = Object.values(state.moments).filter(({ told }) => told?.zone === "Europe/Berlin");
   assert.deepEqual(pasted.map(({ text, cites }) => [text, cites]), [["`M-99` replaced", []], ["Broker A blocks", []]]);

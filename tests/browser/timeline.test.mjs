@@ -121,7 +121,7 @@ test("forty lines over midnight are added in one go, or none if one can't be rea
   await page.getByText(/line 41: "no time here" does not begin with a time/).waitFor();
   await page.getByLabel("Lines of HH:MM text, oldest first").fill(lines.join("\n"));
   await page.getByRole("button", { name: "Add the lines" }).click();
-  await page.getByText("Added 40 moments, 8 Sep 22:00 to 9 Sep 01:54 UTC.").waitFor();
+  await page.getByText("Added 40 entries, 8 Sep 22:00 to 9 Sep 01:54 UTC.").waitFor();
   const { moments } = await page.evaluate(async () => (await (await fetch("/i/lock-convoy/state")).json()).state);
   await context.close();
   const added = Object.values(moments).filter(({ text }) => /^line \d+$/.test(text));
@@ -217,7 +217,7 @@ test("a chat export becomes evidence, and what is chosen of it moments that cite
   // An export of Slack holds no links.
   await page.getByLabel(/^Link of the Slack channel/).fill("https://example.slack.com/archives/C012AB3CD");
   await page.getByRole("button", { name: "Put 2 on the timeline" }).click();
-  await page.getByText("Added 2 moments, 10 Sep 13:18 to 13:20 UTC.").waitFor();
+  await page.getByText("Added 2 entries, 10 Sep 13:18 to 13:20 UTC.").waitFor();
   const { moments } = await page.evaluate(async () => (await (await fetch("/i/lock-convoy/state")).json()).state);
   const added = Object.values(moments).filter(({ cites }) => cites.some((cite) => cite.id === id));
   assert.deepEqual(added.map(({ text, told, cites }) => [text, told.who, told.edited, told.link, cites[0].line]), [
@@ -415,7 +415,7 @@ test("pasted lines show when they were by UTC before they are sent, and whoever 
   await zone.selectOption("Europe/Berlin");
   await page.getByText("Reads as 7 Sep 2026 13:18:00 to 13:20:00 UTC.").waitFor();
   await add.click();
-  await page.getByText("Added 2 moments, 7 Sep 13:18 to 13:20 UTC; their times were read as Europe/Berlin.").waitFor();
+  await page.getByText("Added 2 entries, 7 Sep 13:18 to 13:20 UTC; their times were read as Europe/Berlin.").waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
 });

@@ -11,6 +11,8 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
+use super::attributes::{execute_with_attributes, next_command_id};
+#[cfg(feature = "ssr")]
 use super::request::{
     execute, invalid, non_blank, now, parse_direction, parse_event_time, parse_id, request_context,
 };
@@ -18,6 +20,8 @@ use super::request::{
 use api::records::EffectForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{ActionCommand, Command};
+#[cfg(feature = "ssr")]
+use ledger::event::Attribute;
 
 /// Proposes an action, with an expected effect if `metric` is given.
 #[server(prefix = "/rpc", endpoint = "propose-action")]
@@ -172,4 +176,80 @@ pub async fn moved(
 ) -> Result<String, ApiError> {
     let (backend, session) = request_context().await?;
     backend.moved(&session, &slug, evidence, (before, after)).await
+}
+
+/// Like [`action_done`], with an optional reported outcome.
+#[server(prefix = "/rpc", endpoint = "log-action")]
+pub async fn log_action(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] action: String,
+    #[server(default)] text: String,
+    #[server(default)] by: String,
+    #[server(default)] at: String,
+    #[server(default)] how: String,
+    #[server(default)] outcome: String,
+) -> Result<CommandResult, ApiError> {
+    let (now, action) = (now()?, parse_id::<ActionId>(&action)?);
+    let at = parse_event_time(&at, now)?.unwrap_or(now);
+    let command = Command::Action(ActionCommand::Done { action, text, by, at, how });
+    let values = vec![(Attribute::Outcome, outcome)];
+    execute_with_attributes(slug, command_id, command, action.map(Into::into), values).await
+}
+
+/// Records an outcome that was not measured. An empty `outcome` removes it.
+#[server(prefix = "/rpc", endpoint = "report-outcome")]
+pub async fn report_outcome(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+    #[server(default)] outcome: String,
+    #[server(default)] note: String,
+) -> Result<CommandResult, ApiError> {
+    let values = vec![(Attribute::Outcome, outcome), (Attribute::OutcomeNote, note)];
+    execute(slug, command_id, Command::SetAttributes { item: Some(action.into()), values }).await
+}
+
+/// Sets an action's metric. If the action is done, also tries to measure it.
+#[server(prefix = "/rpc", endpoint = "choose-metric")]
+pub async fn choose_metric(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+    metric: String,
+    stream: String,
+    #[server(default)] direction: String,
+    #[server(default)] before_mins: String,
+    #[server(default)] settle_mins: String,
+    #[server(default)] after_mins: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let (stream, direction) = (stream.as_str().into(), parse_direction(&direction)?);
+    let form = EffectForm { stream, metric, direction, before_mins, settle_mins, after_mins };
+    let effect = backend.effect(&session, &slug, form).await?;
+    let measure_id = next_command_id(&command_id);
+    let command = Command::Action(ActionCommand::ChooseMetric { action, effect });
+    let saved = backend.execute(&session, &slug, command_id, command).await?;
+    let state = backend.enter(&session, &slug, None).await?.state;
+    if state.actions.get(&action).is_none_or(|action| action.done.is_none()) {
+        return Ok(saved);
+    }
+    match backend.measure_action(&session, &slug, measure_id, action).await {
+        Err(ApiError::Refused { refusal }) => {
+            let hint = format!("Metric saved, but not measured: {}. {}", refusal.why, refusal.todo);
+            Ok(CommandResult { hint: Some(hint), ..saved })
+        }
+        measured => measured,
+    }
+}
+
+/// Queries an action's metric before and after it, and records the comparison.
+#[server(prefix = "/rpc", endpoint = "measure-action")]
+pub async fn measure_action(
+    slug: Slug,
+    command_id: CommandId,
+    action: ActionId,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.measure_action(&session, &slug, command_id, action).await
 }

@@ -2,16 +2,28 @@
 
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
+use super::codec::Text;
 use api::error::ApiError;
+use api::records::Page;
+use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::event::{Observed, Rating, Relation};
-use ledger::id::{CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
+use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
+use ledger::view::hypothesis_board::HypothesisBoard;
+use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
+use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use super::request::{execute, parse_evidence_ids, parse_id, parse_refuters};
+use super::attributes::{execute_with_attributes, next_command_id};
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use super::request::{
+    execute, invalid, parse_evidence_ids, parse_id, parse_refuters, request_context,
+};
+#[cfg(feature = "ssr")]
+use ledger::command::{Command, NewRefuter};
+#[cfg(feature = "ssr")]
+use ledger::event::Attribute;
 
 /// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]
@@ -139,4 +151,83 @@ pub async fn expect_answer(
     #[server(default)] answer: String,
 ) -> Result<CommandResult, ApiError> {
     execute(slug, command_id, Command::ExpectAnswer { question, hypothesis, answer }).await
+}
+
+/// The hypotheses page as of `at`, or the current one.
+#[server(prefix = "/rpc", endpoint = "hypothesis-board", input = GetUrl, output = Text)]
+pub async fn read_board(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<(HypothesisBoard, Matrix)>, ApiError> {
+    use ledger::view::{hypothesis_board::hypothesis_board, matrix::matrix};
+
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let ratings = backend.ratings(&session, &slug).await?.given_by(&snapshot.state);
+    let (state, me) = (&snapshot.state, &snapshot.frame.me.actor.id);
+    let view = (hypothesis_board(state, &snapshot.names, me), matrix(state, &ratings, me));
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// Changes the text and short title of a hypothesis or an action.
+#[server(prefix = "/rpc", endpoint = "edit-item")]
+pub async fn edit_item(
+    slug: Slug,
+    command_id: CommandId,
+    item: AnyId,
+    text: String,
+    #[server(default)] title: String,
+) -> Result<CommandResult, ApiError> {
+    let (command, values) = (Command::EditText { item, text }, vec![(Attribute::Title, title)]);
+    execute_with_attributes(slug, command_id, command, Some(item), values).await
+}
+
+/// Records that a hypothesis failed the test `question`. Without one, `text` becomes a new test for
+/// the stream that collected the evidence.
+#[server(prefix = "/rpc", endpoint = "rule-out")]
+pub async fn rule_out(
+    slug: Slug,
+    command_id: CommandId,
+    hypothesis: HypothesisId,
+    #[server(default)] question: String,
+    #[server(default)] evidence: String,
+    text: String,
+) -> Result<CommandResult, ApiError> {
+    let refuse = |why: &str| invalid(&format!("rule out {hypothesis}"), why);
+    let (backend, session) = request_context().await?;
+    let state = backend.enter(&session, &slug, None).await?.state;
+    let evidence = parse_evidence_ids(&evidence)?;
+    let first = evidence.first().and_then(|id| state.evidence.get(id));
+    let stream = first.ok_or_else(|| refuse("no existing evidence was chosen"))?.stream.clone();
+    let result_id = next_command_id(&command_id);
+    let tests: Vec<_> =
+        state.questions.values().filter(|test| test.refutes == Some(hypothesis)).collect();
+    // An attempt whose evidence was refused has already added the test.
+    let added = tests.iter().find(|test| test.text == text.trim() && test.closed.is_none());
+    let question = match (parse_id::<QuestionId>(&question)?, added) {
+        (Some(id), _) if tests.iter().any(|test| test.id == id) => id,
+        (Some(id), _) => return Err(refuse(&format!("{id} is not one of its tests"))),
+        (None, Some(test)) => test.id,
+        (None, None) => {
+            add_test(slug.clone(), command_id, hypothesis, text.clone(), stream).await?
+        }
+    };
+    execute(slug, result_id, Command::LookFor { question, observed: Observed::Yes, evidence, text })
+        .await
+}
+
+#[cfg(feature = "ssr")]
+async fn add_test(
+    slug: Slug,
+    command_id: CommandId,
+    hypothesis: HypothesisId,
+    observation: String,
+    stream: StreamKey,
+) -> Result<QuestionId, ApiError> {
+    let refuters = vec![NewRefuter::Ask { observation, stream, component: None, window: None }];
+    let added = execute(slug, command_id, Command::AddRefuters { hypothesis, refuters }).await?;
+    match added.ids.first() {
+        Some(AnyId::QuestionId(id)) => Ok(*id),
+        _ => Err(ApiError::Missing),
+    }
 }

@@ -7,12 +7,15 @@ use api::error::ApiError;
 use api::records::{Page, TimestampedEntries};
 use evidence::time::Micros;
 use ledger::command::CommandResult;
-use ledger::event::{Milestone, MomentKind, Precision};
+use ledger::event::{EntryType, Milestone, MomentKind, Precision};
 use ledger::id::{CommandId, EvidenceId, MomentId, Slug, StreamKey};
 use ledger::view::timeline::{TimelinePage, TimelineParams};
+use ledger::view::timeline_list::TimelineView;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
+#[cfg(feature = "ssr")]
+use super::attributes::execute_with_attributes;
 #[cfg(feature = "ssr")]
 use super::request::{
     add_recorded_dates, execute, non_blank, parse_evidence_lines, parse_pasted_entries,
@@ -22,6 +25,8 @@ use super::request::{
 use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, MomentCommand, NewMoment};
+#[cfg(feature = "ssr")]
+use ledger::event::{Attribute, Occurred};
 
 /// The timeline as of `at`, or the current one.
 #[server(name = ReadTimeline, prefix = "/rpc", endpoint = "timeline", input = GetUrl, output = Text)]
@@ -166,4 +171,86 @@ pub async fn feed_timeline(
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend.feed_timeline(&session, &slug, command_id, evidence).await
+}
+
+/// Like [`timeline`], with entry types and automatic entries.
+#[server(prefix = "/rpc", endpoint = "timeline-view", input = GetUrl, output = Text)]
+pub async fn read_timeline_view(
+    slug: Slug,
+    #[server(default)] params: TimelineParams,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<TimelineView>, ApiError> {
+    use ledger::view::timeline::{WIDTH, draw_incident};
+    use ledger::view::timeline_list::{PAGE_SIZE, timeline_view};
+
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let (state, names, zone) = (&snapshot.state, &snapshot.names, snapshot.frame.zone.as_ref());
+    let items = ledger::timeline::items(state, names, params.lanes, params.axis);
+    let mut view = timeline_view(state, names, &items, params, PAGE_SIZE);
+    if let Some((_, drawing)) = draw_incident(state, &items, (&slug, zone), params, WIDTH) {
+        view.page.drawing = drawing;
+    }
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// Adds an entry, or corrects `entry`, together with its type and short title.
+#[server(prefix = "/rpc", endpoint = "save-entry")]
+pub async fn save_entry(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] entry: Option<MomentId>,
+    text: String,
+    #[server(default)] title: String,
+    #[server(default)] at: String,
+    #[server(default)] until: String,
+    #[server(default)] precision: Option<Precision>,
+    #[server(default)] entry_type: Option<EntryType>,
+    #[server(default)] milestone: Option<Milestone>,
+    #[server(default)] stream: String,
+    #[server(default)] evidence: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let state = backend.enter(&session, &slug, None).await?.state;
+    let existing = entry.and_then(|id| state.moments.get(&id));
+    let (at, until) = match existing {
+        Some(existing) => add_recorded_dates(existing.occurred, &at, &until),
+        None => (at, until),
+    };
+    let parsed =
+        parse_timeline_entry(&at, &until, precision.unwrap_or(Precision::Minute), text, &evidence)?;
+    let moment = NewMoment {
+        occurred: existing.map_or(parsed.occurred, |existing| {
+            keep_exact_times(parsed.occurred, existing.occurred)
+        }),
+        kind: match (entry_type, existing) {
+            (Some(EntryType::Change), _) => MomentKind::Change,
+            (Some(EntryType::Alert), _) => MomentKind::Alert,
+            (Some(_), Some(existing)) => existing.kind,
+            _ => MomentKind::Moment,
+        },
+        stream: non_blank(stream).map(StreamKey),
+        milestone,
+        ..parsed
+    };
+    let command = match entry {
+        Some(id) => Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(moment) }),
+        None => Command::AddMoments { moments: vec![moment] },
+    };
+    let entry_type = entry_type.map_or("", EntryType::as_str).to_owned();
+    let values = vec![(Attribute::EntryType, entry_type), (Attribute::Title, title)];
+    execute_with_attributes(slug, command_id, command, entry.map(Into::into), values).await
+}
+
+/// The form shows whole seconds, so an untouched field must not count as a correction.
+#[cfg(feature = "ssr")]
+fn keep_exact_times(edited: Occurred, recorded: Occurred) -> Occurred {
+    let keep = |new: Micros, old: Option<Micros>| {
+        old.filter(|old| Micros::from_secs(old.secs()) == new).unwrap_or(new)
+    };
+    Occurred {
+        at: keep(edited.at, Some(recorded.at)),
+        until: edited.until.map(|until| keep(until, recorded.until)),
+        ..edited
+    }
 }

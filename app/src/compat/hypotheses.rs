@@ -1,4 +1,16 @@
-//! Released paths of the `hypotheses` module.
+//! Released paths of the `hypotheses` module. Forms are now buttons that open a dialog.
+
+use crate::features::hypotheses::list::{HypothesisList, next_view, render_row};
+use crate::features::hypotheses::matrix::EvidenceMatrix;
+use crate::features::hypotheses::predictions::{Predictions, score_button};
+use crate::ui::dialog::dialog_button;
+use crate::ui::page::PageContext;
+use ledger::id::{HypothesisId, PredictionId, QuestionId, StreamKey};
+use ledger::view::chip::Chips;
+use ledger::view::hypothesis::{HypothesesPage, HypothesisRow};
+use ledger::view::hypothesis_board::HypothesisCard;
+use ledger::view::matrix::Matrix;
+use leptos::prelude::*;
 
 pub mod pages {
     pub mod hypotheses {
@@ -8,25 +20,140 @@ pub mod pages {
 
 pub mod panels {
     pub mod hypotheses {
-        pub use crate::features::hypotheses::list::{
-            Hunches, HunchesProps, Next, NextProps, Rows, RowsProps, hypothesis_page,
-            hypothesis_view, next_view, state_view,
+        pub use crate::compat::hypotheses::{
+            Hunches, HunchesProps, Next, NextProps, Rows, RowsProps, hypothesis_view,
         };
+        pub use crate::features::hypotheses::list::{hypothesis_page, next_view, state_view};
     }
     pub mod hypothesis_forms {
-        pub use crate::features::hypotheses::forms::{
+        pub use crate::compat::hypotheses::{
             CauseForm, CauseFormProps, DemoteForm, DemoteFormProps, ExpectForm, ExpectFormProps,
             LookForm, LookFormProps, NewHypothesis, NewHypothesisProps, ProposeForm,
             ProposeFormProps, RefuterForm, RefuterFormProps, RelateForm, RelateFormProps,
         };
     }
     pub mod matrix {
-        pub use crate::features::hypotheses::matrix::{MatrixTable, MatrixTableProps};
+        pub use crate::compat::hypotheses::{MatrixTable, MatrixTableProps};
     }
     pub mod predictions {
+        pub use crate::compat::hypotheses::{
+            PredictionList, PredictionListProps, ScoreForm, ScoreFormProps,
+        };
         pub use crate::features::hypotheses::predictions::{
-            Expected, ExpectedProps, PredictionList, PredictionListProps, ScoreForm,
-            ScoreFormProps, prediction_page, prediction_view, score_words,
+            Expected, ExpectedProps, prediction_page, prediction_view, score_badge as score_words,
         };
     }
+}
+
+fn to_cards(rows: &[HypothesisRow]) -> Vec<HypothesisCard> {
+    let mut cards: Vec<_> = rows.iter().cloned().map(HypothesisCard::from).collect();
+    cards.sort_by_key(|card| card.status);
+    cards
+}
+
+pub fn hypothesis_view(row: HypothesisRow, chips: Signal<Chips>) -> AnyView {
+    render_row(&row.into(), chips, false)
+}
+
+#[component]
+pub fn Next(page: Memo<HypothesesPage>) -> impl IntoView {
+    let chips = Signal::derive(move || page.get().chips);
+    move || page.get().next.map(|next| next_view(next, chips))
+}
+
+#[component]
+pub fn Rows(page: Memo<HypothesesPage>, streams: Memo<Vec<(StreamKey, String)>>) -> impl IntoView {
+    let _ = streams;
+    view! { <HypothesisList cards=Memo::new(move |_| to_cards(&page.read().rows))/> }
+}
+
+#[component]
+pub fn Hunches(
+    page: Memo<HypothesesPage>,
+    streams: Memo<Vec<(StreamKey, String)>>,
+) -> impl IntoView {
+    let _ = streams;
+    view! { <HypothesisList cards=Memo::new(move |_| to_cards(&page.read().hunches))/> }
+}
+
+#[component]
+pub fn MatrixTable(
+    context: PageContext,
+    page: Memo<HypothesesPage>,
+    first: Matrix,
+) -> impl IntoView {
+    let cards = Memo::new(move |_| to_cards(&page.read().rows));
+    view! { <EvidenceMatrix context cards initial=first/> }
+}
+
+#[component]
+pub fn PredictionList(
+    page: Memo<HypothesesPage>,
+    streams: Memo<Vec<(StreamKey, String)>>,
+) -> impl IntoView {
+    let _ = streams;
+    view! { <Predictions page/> }
+}
+
+#[component]
+pub fn ScoreForm(id: PredictionId, evidence: String) -> impl IntoView {
+    score_button(id, &evidence)
+}
+
+#[component]
+pub fn NewHypothesis(streams: Memo<Vec<(StreamKey, String)>>) -> impl IntoView {
+    let _ = streams;
+    [
+        dialog_button("New hypothesis", "button", "new-hypothesis", &[]),
+        dialog_button("Add hunch", "button", "new-hunch", &[]),
+    ]
+}
+
+#[component]
+pub fn ProposeForm(
+    hunch: Option<HypothesisId>,
+    text: String,
+    streams: Memo<Vec<(StreamKey, String)>>,
+) -> impl IntoView {
+    let _ = streams;
+    let item = hunch.map(|id| id.to_string()).unwrap_or_default();
+    dialog_button("New hypothesis", "button", "new-hypothesis", &[("item", &item), ("text", &text)])
+}
+
+#[component]
+pub fn RefuterForm(id: HypothesisId, streams: Memo<Vec<(StreamKey, String)>>) -> impl IntoView {
+    let _ = streams;
+    dialog_button("Add a test", "button", "add-test", &[("item", &id.to_string())])
+}
+
+#[component]
+pub fn LookForm(question: QuestionId) -> impl IntoView {
+    dialog_button("Record result", "button", "answer", &[("item", &question.to_string())])
+}
+
+#[component]
+pub fn ExpectForm(question: QuestionId) -> impl IntoView {
+    dialog_button(
+        "Add expected answer",
+        "button",
+        "expect-answer",
+        &[("item", &question.to_string())],
+    )
+}
+
+#[component]
+pub fn RelateForm(id: HypothesisId, others: Vec<HypothesisId>) -> impl IntoView {
+    let _ = others;
+    dialog_button("Link to another hypothesis", "button", "relate", &[("item", &id.to_string())])
+}
+
+#[component]
+pub fn CauseForm(id: HypothesisId, others: Vec<HypothesisId>) -> impl IntoView {
+    let _ = others;
+    dialog_button("Mark as root cause", "button", "root-cause", &[("item", &id.to_string())])
+}
+
+#[component]
+pub fn DemoteForm(id: HypothesisId) -> impl IntoView {
+    dialog_button("Mark as trigger only", "button", "demote", &[("item", &id.to_string())])
 }

@@ -1,8 +1,11 @@
 //! Hypotheses, their tests and predictions.
 
-pub(crate) mod forms;
+pub(crate) mod dialogs;
 pub(crate) mod list;
 pub(crate) mod matrix;
-pub(crate) mod matrix_scores;
+mod matrix_scores;
 pub(crate) mod page;
 pub(crate) mod predictions;
+mod rating;
+pub(crate) mod summary;
+mod test_results;

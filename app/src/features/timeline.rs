@@ -1,10 +1,15 @@
 //! The incident timeline.
 
-pub(crate) mod bulk_entry;
-pub(crate) mod entries;
-pub(crate) mod feeds;
-pub(crate) mod forms;
+mod bulk_entry;
+mod category;
+mod chart;
+pub(crate) mod dialogs;
 pub(crate) mod import;
+pub(crate) mod item;
 pub(crate) mod page;
+pub(crate) mod rail;
 pub(crate) mod rows;
+pub(crate) mod strip;
+mod toolbar;
 pub(crate) mod under_chart;
+pub(crate) mod zoom;

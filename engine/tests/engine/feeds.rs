@@ -230,12 +230,12 @@ async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
     incident.execute(retract).await;
     assert_eq!(
         incident.refresh_feed(first).await.unwrap(),
-        "Added 1 moment, 10 Sep 12:30 UTC. Already there: 1."
+        "Added 1 entry, 10 Sep 12:30 UTC. Already there: 1."
     );
     lines.lock().unwrap().push((40, "deployed D"));
     assert_eq!(
         incident.refresh_feed(first).await.unwrap(),
-        "Added 1 moment, 10 Sep 12:40 UTC. Already there: 1."
+        "Added 1 entry, 10 Sep 12:40 UTC. Already there: 1."
     );
     let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["deployed A", "deployed B", "deployed C", "deployed D"]);
@@ -261,7 +261,7 @@ async fn a_result_filled_by_one_timestamp_warns_and_the_feed_advances() {
         "{output}"
     );
     lines.lock().unwrap().push((40, "deployed E"));
-    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:40 UTC.");
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 entry, 10 Sep 12:40 UTC.");
 }
 
 /// Prometheus with one alert that fires over these minutes after 12:00.
@@ -346,7 +346,7 @@ async fn a_manual_rerun_of_a_later_window_leaves_no_gap() {
     incident
         .run_query("promql", "ALERTS", ["2026-09-10 12:30", "2026-09-10 12:40", "60"], Some(first))
         .await;
-    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 moment, 10 Sep 12:20 UTC.");
+    assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 entry, 10 Sep 12:20 UTC.");
     let times: Vec<_> =
         incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
     assert_eq!(times, [(5, Some(6)), (20, Some(22))]);
@@ -417,7 +417,7 @@ async fn the_given_zone_applies_only_to_times_without_one() {
     let output = incident.import_all(&incident.ada, evidence, "+02:00").await;
     assert_eq!(
         output,
-        "Added 2 moments, 10 Sep 12:10 to 12:20 UTC; times without a zone were read as +02:00."
+        "Added 2 entries, 10 Sep 12:10 to 12:20 UTC; times without a zone were read as +02:00."
     );
 }
 
@@ -440,7 +440,7 @@ async fn an_edited_message_updates_its_entry() {
         output.push(incident.import_all(&incident.ada, evidence, "").await);
     }
     let expected = [
-        "Added 2 moments, 10 Sep 12:10 UTC.",
+        "Added 2 entries, 10 Sep 12:10 UTC.",
         "Nothing new. Already there: 2. Edited since: 1.",
         "Nothing new. Already there: 2.",
     ];

@@ -177,7 +177,7 @@ impl NewMoment {
         }
     }
 
-    /// Formats a confirmation such as `Added 40 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC`. The
+    /// Formats a confirmation such as `Added 40 entries, 9 Sep 22:10 to 10 Sep 03:05 UTC`. The
     /// dates help the user notice a wrong day.
     pub fn format_confirmation(moments: &[Self]) -> String {
         let times = || moments.iter().map(|moment| moment.occurred.at);
@@ -187,8 +187,8 @@ impl NewMoment {
                 if year(first) == year(last) { Micros::short } else { Micros::day_time };
             format!(", {} UTC", format_time_range(&format_time(first), &format_time(last)))
         });
-        let plural = if moments.len() == 1 { "" } else { "s" };
-        format!("Added {} moment{plural}{}", moments.len(), span.unwrap_or_default())
+        let noun = if moments.len() == 1 { "entry" } else { "entries" };
+        format!("Added {} {noun}{}", moments.len(), span.unwrap_or_default())
     }
 }
 
@@ -209,10 +209,10 @@ mod tests {
         };
         assert_eq!(
             NewMoment::format_confirmation(&[moment(295), moment(0)]),
-            "Added 2 moments, 9 Sep 22:10 to 10 Sep 03:05 UTC"
+            "Added 2 entries, 9 Sep 22:10 to 10 Sep 03:05 UTC"
         );
-        assert_eq!(NewMoment::format_confirmation(&[moment(0)]), "Added 1 moment, 9 Sep 22:10 UTC");
+        assert_eq!(NewMoment::format_confirmation(&[moment(0)]), "Added 1 entry, 9 Sep 22:10 UTC");
         let years = NewMoment::format_confirmation(&[moment(0), moment(-365 * 24 * 60)]);
-        assert_eq!(years, "Added 2 moments, 9 Sep 2025 22:10:00 to 9 Sep 2026 22:10:00 UTC");
+        assert_eq!(years, "Added 2 entries, 9 Sep 2025 22:10:00 to 9 Sep 2026 22:10:00 UTC");
     }
 }

@@ -23,14 +23,14 @@ const MAX_TITLE_CHARS: usize = 90;
 pub struct Matrix {
     /// Most diagnostic first. Retracted evidence comes last and is excluded from scores.
     pub columns: Vec<Column>,
-    /// Least contradicted first. In a tie, rated hypotheses come first.
+    /// Least contradicted first. Unrated hypotheses come last.
     pub rows: Vec<Row>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Column {
     pub evidence: EvidenceId,
-    /// The text of a finding that the evidence supports, or else its query or title.
+    /// The short title, or else the text of a finding it supports, or else its query.
     pub title: String,
     /// Population standard deviation of the mean ratings; `None` for fewer than two.
     pub splits: Option<f64>,
@@ -110,9 +110,9 @@ pub fn matrix(state: &State, ratings: &Ratings, viewer: &ActorId) -> Matrix {
         .collect();
     rows.sort_by(|a, b| {
         let unrated = |row: &Row| row.cells.iter().all(|cell| cell.mean.is_none());
-        a.against
-            .total_cmp(&b.against)
-            .then(unrated(a).cmp(&unrated(b)))
+        unrated(a)
+            .cmp(&unrated(b))
+            .then(a.against.total_cmp(&b.against))
             .then(a.hypothesis.cmp(&b.hypothesis))
     });
     Matrix { columns, rows }
@@ -155,7 +155,10 @@ fn build_column(
     let means: Vec<f64> =
         hypotheses.iter().filter_map(|hypothesis| mean(ratings, hypothesis.id, id)).collect();
     let fallen = state.fallen.contains_key(&AnyId::from(id));
-    let title = supported_finding_text(state, id).unwrap_or_else(|| evidence_title(found));
+    let title = state
+        .title(id)
+        .or_else(|| supported_finding_text(state, id))
+        .unwrap_or_else(|| evidence_title(found));
     Some(Column {
         evidence: id,
         title: one_line(title, MAX_TITLE_CHARS),

@@ -22,7 +22,7 @@ const MAX_ROWS: usize = 60;
 const LEAD_IN_SECS: i64 = 3_600;
 const MAX_GAPS: usize = 6;
 /// Default lane width in pixels, used when the viewport has not been measured.
-pub const WIDTH: f64 = 1_240.0;
+pub const WIDTH: f64 = 1_013.0;
 
 /// The URL parameters of the timeline page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

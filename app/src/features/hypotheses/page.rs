@@ -1,60 +1,119 @@
-//! All hypotheses: what would refute each, the matrix, the retractions.
+//! The hypotheses page and its tabs.
 
-use crate::api::read;
+use super::list::{HypothesisList, next_view};
+use super::matrix::EvidenceMatrix;
+use super::predictions::Predictions;
+use super::summary::no_hypotheses;
+use crate::api::hypotheses::read_board;
 use crate::features::findings::contradictions::ContradictionList;
 use crate::features::findings::retractions::RetractionTable;
-use crate::features::hypotheses::forms::NewHypothesis;
-use crate::features::hypotheses::list::{Hunches, Next, Rows};
-use crate::features::hypotheses::matrix::MatrixTable;
-use crate::features::hypotheses::predictions::PredictionList;
-use crate::layout::frame::{PageContext, Tab, in_frame, use_slug};
+use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::asof::fetched_time;
-use crate::ui::stream_context::Desk;
-use api::records::Hypotheses;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::page::{PageContext, use_slug};
+use crate::ui::status::empty_state;
+use crate::ui::stream_context::StreamContext;
+use crate::ui::tabs::{TabPanel, Tabs};
 use ledger::id::StreamKey;
+use ledger::view::hypothesis::HypothesesPage as PageData;
+use ledger::view::hypothesis_board::{
+    HypothesisBoard, HypothesisCard, HypothesisStatus, hypothesis_board,
+};
+use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
-/// The page.
 #[component]
 pub fn HypothesesPage() -> impl IntoView {
-    let slug = use_slug();
-    let query = use_query_map();
+    let (slug, query) = (use_slug(), use_query_map());
     let page = Resource::new_serde_wb(
         move || slug.get(),
-        move |slug| read::hypotheses(slug, fetched_time(query)),
+        move |slug| read_board(slug, fetched_time(query)),
     );
-    in_frame(page, || Tab::Hypotheses, hypotheses)
+    in_frame(page, || Tab::Hypotheses, render)
 }
 
-fn hypotheses(context: PageContext, first: Hypotheses) -> AnyView {
+fn render(context: PageContext, (board, matrix): (HypothesisBoard, Matrix)) -> AnyView {
     let me = context.me();
-    let page = live_view(first.page, move |room| {
-        Some(ledger::view::hypothesis::hypotheses_page(&room.state, &room.names, &me))
-    });
-    let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
-    let desk = Desk::new(context, StreamKey(String::new()), chips);
-    provide_context(desk);
+    let board = live_view(board, move |live| Some(hypothesis_board(&live.state, &live.names, &me)));
+    let chips = Signal::from(Memo::new(move |_| board.read().page.chips.clone()));
+    provide_context(StreamContext::new(context, StreamKey(String::new()), chips));
+    let next = Memo::new(move |_| board.read().page.next.clone());
+    let panels = build_panels(context, board, matrix);
     view! {
-        <main id="main" class="page" tabindex="-1">
-            <div class="pagehead">
-                <h2>"Hypotheses"</h2>
-                <p class="lede">
-                    "Nothing here is confirmed. A row survives as long as nobody finds what would refute it; the order is by least that speaks against, and there is no winner."
-                </p>
-            </div>
-            <Next page/>
-            <Show when=move || !desk.reads_only.get()>
-                <NewHypothesis streams=context.streams/>
-            </Show>
-            <MatrixTable context page first=first.matrix/>
-            <Rows page streams=context.streams/>
-            <PredictionList page streams=context.streams/>
-            <ContradictionList page/>
-            <Hunches page streams=context.streams/>
-            <RetractionTable page/>
+        <main id="main" class="page stack" tabindex="-1">
+            <header class="page-header">
+                <h1>"Hypotheses"</h1>
+                {move || next.get().map(|next| next_view(next, chips))}
+                <Show when=move || context.can_write()>
+                    <div class="cluster push">
+                        {dialog_button("Ask a question", "button", "ask", &[])}
+                        {dialog_button("New hypothesis", "button primary", "new-hypothesis", &[])}
+                    </div>
+                </Show>
+            </header>
+            <section class="card"><Tabs label="Views" param="view" panels/></section>
         </main>
+    }
+    .into_any()
+}
+
+fn build_panels(
+    context: PageContext,
+    board: Memo<HypothesisBoard>,
+    matrix: Matrix,
+) -> Vec<TabPanel> {
+    let page = Memo::new(move |_| board.read().page.clone());
+    let count = |of: fn(&PageData) -> usize| Signal::derive(move || page.with(of));
+    let [cards, hunches] = [false, true].map(|is_hunch| {
+        Memo::new(move |_| {
+            let mut cards = board.read().cards.clone();
+            cards.retain(|card| (card.status == HypothesisStatus::Hunch) == is_hunch);
+            cards
+        })
+    });
+    let matrix =
+        move || view! { <EvidenceMatrix context cards initial=matrix.clone()/> }.into_any();
+    let predictions = move || view! { <Predictions page/> }.into_any();
+    let contradictions = move || view! { <ContradictionList page/> }.into_any();
+    let retractions = move || view! { <RetractionTable page/> }.into_any();
+    vec![
+        TabPanel::new("state", "By state", move || render_by_state(cards))
+            .count(count(|page| page.rows.len())),
+        TabPanel::new("matrix", "Evidence matrix", matrix),
+        TabPanel::new("retractions", "Retractions", retractions)
+            .count(count(|page| page.retractions.len())),
+        TabPanel::new("predictions", "Predictions", predictions)
+            .count(count(|page| page.predictions.rows.len())),
+        TabPanel::new("contradictions", "Contradictions", contradictions)
+            .count(count(|page| page.contradictions.len())),
+        TabPanel::new("hunches", "Hunches", move || render_hunches(context, hunches))
+            .count(count(|page| page.hunches.len())),
+    ]
+}
+
+fn render_by_state(cards: Memo<Vec<HypothesisCard>>) -> AnyView {
+    view! {
+        <Show when=move || !cards.read().is_empty() fallback=|| no_hypotheses(false)>
+            <div class="row hypothesis heading meta wide-only">
+                <span>"Hypothesis"</span>
+                <span class="cluster">"Tests so far" <span class="push">"Evidence"</span></span>
+            </div>
+            <HypothesisList cards/>
+        </Show>
+    }
+    .into_any()
+}
+
+fn render_hunches(context: PageContext, cards: Memo<Vec<HypothesisCard>>) -> AnyView {
+    let empty = || empty_state(Icon::Ring, "No hunches", "Save ideas that have no test yet.", None);
+    view! {
+        <Show when=move || !cards.read().is_empty() fallback=empty><HypothesisList cards/></Show>
+        <Show when=move || context.can_write()>
+            <div class="card-footer">{dialog_button("Add hunch", "button", "new-hunch", &[])}</div>
+        </Show>
     }
     .into_any()
 }

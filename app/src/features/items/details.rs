@@ -2,11 +2,11 @@
 
 use crate::features::findings::list::{evidence_table, finding_view};
 use crate::features::findings::retract::{AffirmForm, RetractForm, beside_view, marked_view};
-use crate::features::hypotheses::forms::{ExpectForm, LookForm};
 use crate::features::items::annotations::{Comments, PinForm};
 use crate::features::questions::list::end_words;
-use crate::features::timeline::forms::{Correct, NameIt, earlier_view};
 use crate::format::span;
+use crate::panels::hypothesis_forms::{ExpectForm, LookForm};
+use crate::panels::moment_forms::{Correct, NameIt, earlier_view};
 use crate::ui::chip::Chip;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::prose::Prose;

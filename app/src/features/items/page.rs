@@ -1,8 +1,7 @@
 //! The permanent page of any id: `/i/<slug>/E-17`.
 
 use crate::api::read;
-use crate::features::actions::effect::{MoveMap, Moves, read_moves};
-use crate::features::actions::list::action_page;
+use crate::features::actions::item::action_page;
 use crate::features::evidence::page::EvidenceRecord;
 use crate::features::evidence::result::{AnswerMap, Answers, read_answers};
 use crate::features::findings::contradictions::contradiction_page;
@@ -15,6 +14,7 @@ use crate::features::post_mortem::editor::follow_up_page;
 use crate::features::questions::forms::QuestionForms;
 use crate::layout::frame::{PageContext, Tab, in_frame, use_slug};
 use crate::live::{Live, live_view};
+use crate::panels::effect::{MoveMap, Moves, read_moves};
 use crate::ui::asof::{NotYet, fetched_time};
 use crate::ui::stream_context::Desk;
 use api::error::ApiError;

@@ -1,13 +1,13 @@
 //! The board: latest findings, last retractions, moments, and what takes the incident elsewhere.
 
-use crate::features::actions::list::Actions;
 use crate::features::evidence::absence::absence_mark;
 use crate::features::hypotheses::list::{next_view, state_view};
 use crate::features::overview::share::{ChatCopy, InviteLink};
-use crate::features::timeline::entries::Moments;
 use crate::format::span;
 use crate::layout::frame::PageContext;
 use crate::live::Live;
+use crate::panels::actions::Actions;
+use crate::panels::moments::Moments;
 use crate::panels::note::may_write;
 use crate::ui::chip::{Chip, chip_list, id_class};
 use crate::ui::prose::InlineProse;

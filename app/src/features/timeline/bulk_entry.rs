@@ -1,99 +1,74 @@
-//! Many moments at once, as lines.
+//! Adds entries from pasted lines.
 
+use super::dialogs::{kind_choice, or_none};
 use crate::api::timeline::AddMoments;
-use crate::features::timeline::entries::kind_field;
-use crate::layout::frame::PageContext;
-use crate::ui::field::stream_options;
-use crate::ui::form::CommandForm;
-use crate::ui::submission::Sending;
-use crate::ui::time::{BesideUtc, own_zone, use_wall_clock};
+use crate::format::count;
+use crate::ui::dialog::DialogForm;
+use crate::ui::field::{
+    RadioGroup, SelectField, TextAreaField, TextField, options, stream_choices,
+};
+use crate::ui::page::PageContext;
+use crate::ui::picker::ItemPicker;
+use crate::ui::submission::Submission;
+use crate::ui::time::{local_zone_name, use_wall_clock};
 use evidence::time::{Micros, Window, Zone, read_zone};
 use evidence::timeline::parse_entries;
-use leptos::ev::Event;
+use ledger::event::MomentKind;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::{Element, FormData, HtmlFormElement};
+use leptos::web_sys::{Element, Event, FormData};
 
-/// Adds many moments at once: lines as people have them in a chat or a notebook.
 #[component]
-pub fn Lines(
-    /// The page.
-    page: PageContext,
-) -> impl IntoView {
-    let add = Sending::to::<AddMoments>();
-    let options = stream_options(page.streams);
-    let (clock, own) = (use_wall_clock(), use_context::<BesideUtc>());
-    let read = RwSignal::new(String::new());
-    let typed = move |event: Event| {
-        let zone = own.and_then(|BesideUtc(zone)| zone.get_value());
-        let span = event
-            .target()
-            .and_then(|field| span_of(field.dyn_ref()?, zone.as_ref(), clock.get_untracked()));
-        read.set(span.map_or_else(String::new, |span| format!("Reads as {}.", span.text())));
+pub(super) fn PasteForm(page: PageContext) -> impl IntoView {
+    let (clock, zone) = (use_wall_clock(), page.frame.with_value(|frame| frame.zone.clone()));
+    let preview = RwSignal::new(None);
+    let update_preview = move |event: Event| {
+        preview.set(describe_lines(&event, zone.as_ref(), clock.get_untracked()))
     };
+    // A user with a local zone has to choose, because either guess could be hours off.
+    let zone_choice = local_zone_name().map(|zone| {
+        let options = options(&[("UTC", "UTC"), (&zone, &zone), ("another", "Another zone")]);
+        view! { <RadioGroup name="zone" label="Times are in" options/> }
+    });
     view! {
-        <details class="edit" on:input=typed on:reset=move |_| read.set(String::new())>
-            <summary>"Paste lines"</summary>
-            <CommandForm action=add name="moments" answers_here=true>
-                <label>
-                    "Lines of HH:MM text, oldest first"
-                    <textarea name="text" rows="8" required aria-describedby="lines-days" placeholder="23:50 Broker A blocks\n00:10-00:40 restart"></textarea>
-                </label>
-                <p class="meta" id="lines-days">"A line may begin with its day: 10 Sep 13:18. A day alone is that of the lines below it."</p>
-                {clock_fields()}
-                <label>"Day of the first line, if it names none" <input type="date" name="day"/></label>
-                <p class="meta" role="status">{read}</p>
-                <label>
-                    "Stream" <select name="stream">
-                        <option value="">"none"</option>
-                        {options}
-                    </select>
-                </label>
-                <label>"Evidence for all lines" <input type="text" name="evidence" placeholder="E-17, E-28:4"/></label>
-                {kind_field()}
-                <p class="meta">
-                    "A line more than 3 hours earlier than the one above it counts as the next day. Either all lines are added or none."
-                </p>
-                <div class="tools">
-                    <button type="submit" class="primary">"Add the lines"</button>
+        <DialogForm action={Submission::to::<AddMoments>()} name="paste" submit="Add entries">
+            <div class="stack" on:input=update_preview>
+                <TextAreaField
+                    name="text"
+                    label="One entry per line, oldest first"
+                    placeholder="10 Sep 23:50 Error rate rose\n00:10-00:40 Rolling restart"
+                    rows=7
+                    required=true
+                />
+                {zone_choice}
+                <div class="columns">
+                    <TextField name="day" label="Date of the first line" kind="date"/>
+                    <TextField name="clock" label="Time zone, if not UTC" placeholder="Europe/Berlin"/>
                 </div>
-            </CommandForm>
-        </details>
+                <p class="meta" role="status">{move || preview.get()}</p>
+            </div>
+            <details>
+                <summary>"More options"</summary>
+                <div class="stack">
+                    {kind_choice(MomentKind::default())}
+                    <SelectField name="stream" label="Stream" options=or_none(stream_choices(page))/>
+                    <ItemPicker name="evidence" label="Evidence for all entries" kinds="E"/>
+                </div>
+            </details>
+        </DialogForm>
     }
 }
 
-/// From the first to the last time of the lines in the form around a field; none while they can't be read, or by a zone that only the
-/// server knows.
-fn span_of(field: &Element, own: Option<&Zone>, now: Micros) -> Option<Window> {
-    let fields =
-        FormData::new_with_form(field.closest("form").ok()??.dyn_ref::<HtmlFormElement>()?).ok()?;
+/// `None` while the lines are invalid, or use a zone that only the server knows.
+fn describe_lines(event: &Event, local: Option<&Zone>, now: Micros) -> Option<String> {
+    let form = event.target()?.dyn_ref::<Element>()?.closest("form").ok()??;
+    let fields = FormData::new_with_form(form.dyn_ref()?).ok()?;
     let value = |name: &str| fields.get(name).as_string().unwrap_or_default();
     let zone = [value("clock"), value("zone")].into_iter().find(|zone| !zone.trim().is_empty());
-    // Whoever has a zone of their own says first whether it is that.
-    let zone = if own.is_some() { zone? } else { zone.unwrap_or_default() };
-    let clock = read_zone(&zone, |name| own.filter(|own| own.name == name).cloned())?;
-    let moments = parse_entries(&value("text"), value("day").parse().ok(), &clock, now).ok()?;
-    let times = || moments.iter().map(|moment| moment.at);
-    Window::new(times().min()?, times().max()?)
-}
-
-/// By which clock the lines go: UTC, the reader's own zone if one is chosen, which is never guessed then, or any other.
-fn clock_fields() -> impl IntoView {
-    let own = own_zone().map(|zone| {
-        view! {
-            <label>
-                "Times are in" <select name="zone" required>
-                    <option value="">"choose"</option>
-                    <option value="UTC">"UTC"</option>
-                    <option value=zone.clone()>{zone.clone()}</option>
-                    <option value="another">"another zone"</option>
-                </select>
-            </label>
-        }
-    });
-    let other = if own.is_some() { "Another time zone" } else { "Time zone, if not UTC" };
-    view! {
-        {own}
-        <label>{other} <input type="text" name="clock" placeholder="+02:00, Europe/Berlin" autocomplete="off"/></label>
-    }
+    let zone = if local.is_some() { zone? } else { zone.unwrap_or_default() };
+    let zone = read_zone(&zone, |name| local.filter(|local| local.name == name).cloned())?;
+    let entries = parse_entries(&value("text"), value("day").parse().ok(), &zone, now).ok()?;
+    let times = || entries.iter().map(|entry| entry.at);
+    let window = Window::new(times().min()?, times().max()?)?;
+    Some(format!("{}, {}", count(entries.len(), "entry", "entries"), window.text()))
 }

@@ -1,131 +1,173 @@
-//! The entries below the drawing of the timeline.
+//! The list of entries, grouped by day.
 
+use super::category::{milestone_label, render_category, render_milestones, type_choices};
+use super::strip::format_time;
 use crate::api::document::Pin;
-use crate::format::count;
-use crate::ui::chip::{Chip, chip_list};
+use crate::api::timeline::{NameMilestone, SaveEntry};
+use crate::ui::chip::{chip_list, id_chip};
+use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::InlineProse;
-use crate::ui::submission::Sending;
-use crate::ui::time::by_own_clock;
+use crate::ui::status::empty_state;
+use crate::ui::submission::Submission;
+use crate::ui::time::format_local;
 use evidence::time::Zone;
-use ledger::event::Precision;
-use ledger::id::{AnyId, Slug};
-use ledger::timeline::Revision;
+use ledger::event::{Milestone, Precision};
+use ledger::id::{AnyId, MomentId, Slug};
+use ledger::timeline::{Axis, Revision};
 use ledger::view::chip::Chips;
-use ledger::view::timeline::{TimelinePage, TimelineParams, TimelineRow};
+use ledger::view::timeline_list::EntryRow;
 use leptos::prelude::*;
+use server_fn::ServerFn;
 
-/// The shortest window that is zoomed to, in seconds.
-pub const CLOSEST_SECS: u32 = 60;
+const PIN_FORM: &str = "pin";
+const UNPIN_FORM: &str = "unpin";
 
-/// The entries of the window as a table, and where to get all of them.
-pub fn rows(
-    page: &TimelinePage,
-    (slug, ask): (&Slug, TimelineParams),
-    chips: Signal<Chips>,
-    writes: bool,
-) -> AnyView {
-    if page.rows.is_empty() {
-        return page
-            .window
-            .map(|_| view! { <p class="meta">"No entries in this window."</p> })
-            .into_any();
-    }
-    let rows =
-        page.rows.iter().cloned().map(|row| view! { <Row row chips writes/> }).collect_view();
-    let is_closest = page.window.is_some_and(|window| window.secs() <= i64::from(CLOSEST_SECS));
-    let more = (page.more > 0).then(|| {
-        match (is_closest, count(page.more, "earlier entry", "earlier entries")) {
-            (true, more) => format!("{more} of this minute: see the CSV. "),
-            (false, more) => format!("Zoom in to see {more}. "),
-        }
-    });
-    let files = [("CSV", "timeline.csv"), ("SVG", "timeline.svg")]
-        .map(|(words, file)| view! { <a href=ask.address_of(slug, file) download="" rel="external">{words}</a> " " });
+#[component]
+pub(super) fn QuickEntry() -> impl IntoView {
+    let types = type_choices()
+        .into_iter()
+        .map(|(value, text)| view! { <option value=value>{text}</option> });
     view! {
-        <div class="scroll" tabindex="0" role="group" aria-label="Entries, scroll sideways on a small screen">
-            <table class="moments">
-                <caption class="vh">"Entries of the window, newest first"</caption>
-                <thead>
-                    <tr>
-                        <th scope="col">"Occurred, UTC"</th>
-                        <th scope="col">"What"</th>
-                        <th scope="col">"Evidence"</th>
-                        <th scope="col">"Recorded"</th>
-                        <th scope="col">"Post-mortem"</th>
-                    </tr>
-                </thead>
-                <tbody>{rows}</tbody>
-            </table>
-        </div>
-        <p class="meta">{more} "Download the whole window: " {files}</p>
+        <CommandForm action={Submission::to::<SaveEntry>()} name="quick-entry" class="card-body">
+            <div class="cluster">
+                <input class="input" name="at" aria-label="Time (UTC)" placeholder="Now" size="10"/>
+                <input
+                    class="input grow"
+                    name="text"
+                    aria-label="Timeline entry"
+                    placeholder="What happened?"
+                    autocomplete="off"
+                    required
+                />
+                <select class="input" name="entry_type" aria-label="Type">
+                    {types.collect_view()}
+                </select>
+                <button type="submit" class="button primary">"Add entry"</button>
+            </div>
+        </CommandForm>
+    }
+}
+
+pub(crate) fn render_entries(
+    entries: &[EntryRow],
+    axis: Axis,
+    chips: Signal<Chips>,
+    can_write: bool,
+) -> AnyView {
+    if entries.is_empty() {
+        return empty_state(Icon::Clock, "No entries in this range", "Zoom out to see more.", None);
+    }
+    let day_of = |entry: &EntryRow| entry.time(axis).at.day();
+    let days = entries.chunk_by(|a, b| day_of(a) == day_of(b)).map(|day| {
+        let rows = day.iter().map(|entry| render_entry(entry, axis, chips, can_write));
+        view! { <h2 class="group-header">{day.first().map(day_of)}</h2> <ul>{rows.collect_view()}</ul> }
+    });
+    days.collect_view().into_any()
+}
+
+fn render_entry(entry: &EntryRow, axis: Axis, chips: Signal<Chips>, can_write: bool) -> AnyView {
+    let time = entry.time(axis);
+    let is_exact = matches!(time.precision, Precision::Second | Precision::Minute);
+    let local = format_local(time.at, Zone::short).filter(|_| is_exact);
+    let is_current = !entry.retracted && entry.revision != Revision::Before;
+    let editable = match entry.id {
+        Some(AnyId::MomentId(id)) if can_write && is_current => Some(id),
+        _ => None,
+    };
+    let text = entry.text.clone();
+    let text = view! { <InlineProse text chips/> }.into_any();
+    view! {
+        <li class="row entry">
+            <time datetime=time.at.rfc3339() title=time.full()>
+                {format_time(time)} {local.map(|local| view! { <small>{local}</small> })}
+            </time>
+            {render_category(entry.category)}
+            <p class="grow">
+                {(!entry.author.is_empty()).then(|| format!("{}: ", entry.author))}
+                {if is_current { text } else { view! { <s>{text}</s> }.into_any() }} " "
+                {chip_list(entry.evidence.iter().copied(), chips)}
+                {render_milestones(&entry.milestones)}
+                {describe_origin(entry, axis).map(|text| view! { <span class="meta">{text}</span> })}
+            </p>
+            <div class="entry-controls">
+                {entry.id.map(id_chip)}
+                {editable.map(|id| render_pin(id, entry.pinned))}
+                {render_menu(entry, editable)}
+            </div>
+        </li>
     }
     .into_any()
 }
 
-#[component]
-fn Row(row: TimelineRow, chips: Signal<Chips>, writes: bool) -> impl IntoView {
-    let evidence = chip_list(row.evidence.iter().copied(), chips);
-    let uncited = row.evidence.is_empty().then(|| view! { <span class="quiet">"uncited"</span> });
-    let text = if row.fallen {
-        view! { <s><InlineProse text=row.text chips/></s> <span class="vh">" retracted"</span> }
-            .into_any()
-    } else {
-        view! { <InlineProse text=row.text chips/> }.into_any()
+fn describe_origin(entry: &EntryRow, axis: Axis) -> Option<String> {
+    let occurred = (axis == Axis::Recorded && entry.occurred.at != entry.recorded)
+        .then(|| format!("occurred {}", entry.occurred.short()));
+    let note = match entry.revision {
+        _ if entry.id.is_none() => Some("added automatically"),
+        _ if entry.retracted => Some("retracted"),
+        Revision::Before => Some("edited later"),
+        Revision::Anew => Some("edited"),
+        Revision::Once => None,
     };
-    let since = (row.said == Revision::Before)
-        .then(|| view! { <span class="quiet">" corrected since"</span> });
-    let recorded = format!(
-        "{}{}",
-        row.recorded.short(),
-        if row.said == Revision::Anew { ", corrected" } else { "" }
-    );
-    let who = (!row.told.who.is_empty()).then(|| format!(", {}:", row.told.who));
-    let is_moment = matches!(row.id, AnyId::MomentId(_));
-    // No sharper than it is known.
-    let is_sharp = matches!(row.occurred.precision, Precision::Second | Precision::Minute);
-    let own = is_sharp.then(|| by_own_clock(row.occurred.at, Zone::short)).flatten();
-    let pin = (writes && is_moment).then(|| pin_button(row.id.to_string(), row.pinned));
-    let pinned = (!writes && row.pinned).then_some("pinned");
-    view! {
-        <tr>
-            <th scope="row">
-                <time datetime=row.occurred.at.rfc3339()>{row.occurred.short()}</time>
-                {own.map(|own| view! { " " <span class="own quiet">{own}</span> })}
-            </th>
-            <td><Chip id=row.id chips/> " " <span class="quiet">{row.kind.label()} {who}</span> " " {text} {since}</td>
-            <td>{evidence} {uncited}</td>
-            <td class="quiet">{recorded}</td>
-            <td>{pin} {pinned}</td>
-        </tr>
-    }
+    let parts: Vec<_> = occurred.as_deref().into_iter().chain(note).collect();
+    (!parts.is_empty()).then(|| format!(" · {}", parts.join(" · ")))
 }
 
-/// What the buttons of all rows send. Not a form for each of them: a browser looks through every form before it shows the page.
+fn render_menu(entry: &EntryRow, editable: Option<MomentId>) -> AnyView {
+    let url =
+        format!("/i/{}?at={}", expect_context::<Slug>(), entry.recorded.plus_secs(1).rfc3339());
+    let mut items = vec![MenuItem::link("View incident when recorded", url)];
+    items.extend(editable.into_iter().flat_map(|id| edit_items(id, &entry.milestones)));
+    let name = entry.id.map_or_else(|| entry.occurred.short(), |id| id.to_string());
+    menu(&format!("Actions for {name}"), items)
+}
+
+pub(super) fn edit_items(id: MomentId, milestones: &[Milestone]) -> Vec<MenuItem> {
+    let mut items = vec![
+        MenuItem::item_dialog("Edit", "edit-entry", id),
+        MenuItem::item_dialog("Set as milestone", "milestone", id),
+    ];
+    for milestone in milestones {
+        let text = format!("Clear “{}”", milestone_label(*milestone));
+        items.push(MenuItem::command(
+            &text,
+            NameMilestone::url(),
+            &[("milestone", milestone.as_str())],
+        ));
+    }
+    items.push(MenuItem::item_dialog("Retract…", "retract", id).danger());
+    items
+}
+
+/// All pin buttons share two forms, because a form per row delays the first paint.
 #[component]
 pub fn PinForms() -> impl IntoView {
-    [(PIN, true), (UNPIN, false)].map(|(id, pinned)| {
-        let pin = Sending::to::<Pin>();
+    [(PIN_FORM, true), (UNPIN_FORM, false)].map(|(id, pinned)| {
         view! {
-            <CommandForm action=pin name=id id=id answers_here=true>
-                <input type="hidden" name="pinned" value=pinned.to_string()/>
+            <CommandForm action={Submission::to::<Pin>()} name=id id answers_here=true>
+                {hidden("pinned", pinned)}
             </CommandForm>
         }
     })
 }
 
-const PIN: &str = "pin";
-const UNPIN: &str = "unpin";
-
-/// Pins an entry to the post-mortem, or unpins it.
-fn pin_button(id: String, pinned: bool) -> impl IntoView {
-    let (form, words) = if pinned { (UNPIN, "pinned") } else { (PIN, "pin") };
-    let label = if pinned {
-        format!("{id} is pinned to the post-mortem: unpin it")
-    } else {
-        format!("Pin {id} to the post-mortem")
-    };
+fn render_pin(id: MomentId, pinned: bool) -> AnyView {
     view! {
-        <button type="submit" class="bare" form=form name="id" value=id aria-pressed=pinned.to_string() aria-label=label>{words}</button>
+        <button
+            type="submit"
+            class="icon-button"
+            form=if pinned { UNPIN_FORM } else { PIN_FORM }
+            name="id"
+            value=id.to_string()
+            title="Include in post-mortem"
+            aria-label=format!("Include {id} in post-mortem")
+            aria-pressed=pinned.to_string()
+        >
+            {icon(Icon::Pin)}
+        </button>
     }
+    .into_any()
 }

@@ -1,0 +1,248 @@
+//! Dialogs that propose, log and measure actions.
+
+use crate::api::actions::{
+    ChooseMetric, CorrectAction, DecideAction, LogAction, MeasureAction, ProposeAction,
+    ReportOutcome,
+};
+use crate::api::write::RunQuery;
+use crate::features::hypotheses::dialogs::edit_text;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
+use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::status::{Tone, notice};
+use crate::ui::submission::Submission;
+use evidence::query::{Ask, SourceKind};
+use evidence::time::Micros;
+use ledger::event::{Attribute, Direction, Effect, StatedOutcome};
+use ledger::id::ActionId;
+use ledger::state::{Action, EvidenceKind, State};
+use ledger::text::one_line;
+use ledger::view::action::action_page;
+use leptos::prelude::*;
+
+const MAX_SUGGESTED_METRICS: usize = 20;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let state = request.state;
+    let item = request.parse::<ActionId>("item").and_then(|id| state.actions.get(&id));
+    let item: Option<&Action> = item.map(AsRef::as_ref);
+    Some(match request.name {
+        "new-action" => propose(request),
+        "log-action" => log(item),
+        "edit-action" => edit_text(state, item?.id.into(), "Action", item?.text.clone()),
+        "decide-action" => decide(item?),
+        "action-time" => correct_time(item?.id, item?.done.as_ref()?.at),
+        "action-outcome" => report_outcome(state, item?.id),
+
+        "choose-metric" => choose_metric(request, item?),
+        "measure-action" => match (&item?.done, &item?.expects) {
+            (Some(_), Some((_, effect))) => measure(item?.id, effect),
+            _ => choose_metric(request, item?),
+        },
+        "compare-metric" => compare_metric(request, item?.id)?,
+        _ => return None,
+    })
+}
+
+fn propose(request: &DialogRequest<'_>) -> Dialog {
+    let (action, metric) = (Submission::to::<ProposeAction>(), metric_fields(request, None, false));
+    let form = view! {
+        <DialogForm action name="propose-action" submit="Propose">
+            <TextAreaField name="text" label="What should be done?" rows=2 required=true/>
+            <TextField name="how" label="Command or change (optional)"/>
+            {metric}
+        </DialogForm>
+    };
+    Dialog::new("Propose action", form)
+}
+
+fn log(proposal: Option<&Action>) -> Dialog {
+    let id = proposal.map(|proposal| proposal.id.to_string()).unwrap_or_default();
+    let command = proposal.map(|proposal| proposal.command.clone()).unwrap_or_default();
+    let description = match proposal {
+        Some(proposal) => view! { <p class="prose">{one_line(&proposal.text, 400)}</p> }.into_any(),
+        None => view! { <TextField name="text" label="What was done?" required=true/> }.into_any(),
+    };
+    let (action, name) = (Submission::to::<LogAction>(), format!("log{id}"));
+    let form = view! {
+        <DialogForm action name submit="Log action">
+            {hidden("action", id)} {description}
+            <div class="columns">
+                <TextField name="at" label="Time (UTC)" placeholder="Now"/>
+                <TextField name="by" label="Done by" placeholder="You"/>
+            </div>
+            <TextAreaField name="how" label="Command or change (optional)" value=command rows=1/>
+            <SelectField name="outcome" label="Outcome" options=outcome_choices()/>
+        </DialogForm>
+    };
+    Dialog::new("Log completed action", form)
+}
+
+fn decide(proposal: &Action) -> Dialog {
+    let (id, text, command) = (proposal.id, proposal.text.clone(), proposal.command.clone());
+    let decisions = options(&[("true", "Approve"), ("false", "Decline")]);
+    let action = Submission::to::<DecideAction>();
+    let form = view! {
+        <DialogForm action name=format!("decide-{id}") submit="Save decision">
+            {hidden("action", id)} <p class="prose">{text}</p>
+            {(!command.is_empty()).then(|| view! { <pre class="code">{command}</pre> })}
+            <RadioGroup name="approve" label="Decision" options=decisions/>
+            <TextField name="why" label="Reason" hint="Required when declining."/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Review {id}"), form)
+}
+
+fn correct_time(id: ActionId, at: Micros) -> Dialog {
+    let (action, hint) =
+        (Submission::to::<CorrectAction>(), "The effect must be measured again afterwards.");
+    let form = view! {
+        <DialogForm action name=format!("correct-{id}") submit="Save">
+            {hidden("action", id)}
+            <TextField name="at" label="Time (UTC)" value=at.day_time() hint required=true/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Correct the time of {id}"), form)
+}
+
+fn report_outcome(state: &State, id: ActionId) -> Dialog {
+    let [outcome, note] = [Attribute::Outcome, Attribute::OutcomeNote]
+        .map(|name| state.attribute(Some(id.into()), name).unwrap_or_default().to_owned());
+    let action = Submission::to::<ReportOutcome>();
+    let form = view! {
+        <DialogForm action name=format!("outcome-{id}") submit="Save">
+            {hidden("action", id)}
+            <RadioGroup name="outcome" label="Outcome" options=outcome_choices() value=outcome/>
+            <TextField name="note" label="How do you know? (optional)" value=note/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Report the outcome of {id}"), form)
+}
+
+fn outcome_choices() -> Vec<(String, String)> {
+    let known = StatedOutcome::ALL.map(|outcome| (outcome.as_str(), outcome.label()));
+    [options(&[("", "Not known yet")]), options(&known)].concat()
+}
+
+fn choose_metric(request: &DialogRequest<'_>, item: &Action) -> Dialog {
+    let (id, title) = (item.id, format!("Measure the effect of {}", item.id));
+    let Some(fields) =
+        metric_fields(request, item.expects.as_ref().map(|(_, effect)| effect), true)
+    else {
+        let message = notice(Tone::Info, "Measuring needs a stream with a Prometheus source.");
+        return Dialog::new(title, view! { <div class="card-body">{message}</div> });
+    };
+    let submit = if item.done.is_some() { "Measure" } else { "Save" };
+    let form = view! {
+        <DialogForm action={Submission::to::<ChooseMetric>()} name=format!("metric-{id}") submit>
+            {hidden("action", id)} {fields}
+        </DialogForm>
+    };
+    Dialog::new(title, form)
+}
+
+fn measure(id: ActionId, effect: &Effect) -> Dialog {
+    let (action, metric) = (Submission::to::<MeasureAction>(), effect.ask.text().to_owned());
+    let (before, after) = (effect.before_secs / 60, effect.after_secs / 60);
+    let form = view! {
+        <DialogForm action name=format!("measure-{id}") submit="Measure">
+            {hidden("action", id)} <pre class="code">{metric}</pre>
+            <p>{format!("Compares {before} minutes before the action with {after} after it.")}</p>
+            {dialog_button("Change metric", "link", "choose-metric", &[("item", &id.to_string())])}
+        </DialogForm>
+    };
+    Dialog::new(format!("Measure the effect of {id}"), form)
+}
+
+/// `None` if no stream can run PromQL.
+fn metric_fields(
+    request: &DialogRequest<'_>,
+    current: Option<&Effect>,
+    required: bool,
+) -> Option<AnyView> {
+    let streams = Some(prometheus_streams(request)).filter(|streams| !streams.is_empty())?;
+    let stream = current.map(|effect| effect.stream.0.clone()).unwrap_or_default();
+    let goals = options(&[("", "Choose…"), ("up", "Increase"), ("down", "Decrease")]);
+    let goal =
+        current.map_or("", |effect| if effect.direction == Direction::Up { "up" } else { "down" });
+    let [before, wait, after] = current
+        .map_or([600, 0, 600], |effect| [effect.before_secs, effect.settle_secs, effect.after_secs])
+        .map(|secs| (secs / 60).to_string());
+    let suggestions = recent_metrics(request.state)
+        .into_iter()
+        .map(|text| view! { <option value=text></option> });
+    let fields = view! {
+        <label class="field">
+            <b>"Metric to watch" {(!required).then_some(" (optional)")}</b>
+            <input
+                class="input"
+                name="metric"
+                value=current.map(|effect| effect.ask.text().replace('\n', " "))
+                list="recent-metrics"
+                placeholder="PromQL"
+                autocomplete="off"
+                required=required
+            />
+        </label>
+        <datalist id="recent-metrics">{suggestions.collect_view()}</datalist>
+        <div class="columns">
+            <SelectField name="direction" label="It should" options=goals value=goal/>
+            <SelectField name="stream" label="Stream" options=streams value=stream/>
+        </div>
+        <details>
+            <summary>"Comparison windows"</summary>
+            <div class="columns">
+                <TextField name="before_mins" label="Minutes before" kind="number" value=before/>
+                <TextField name="settle_mins" label="Minutes to wait" kind="number" value=wait/>
+                <TextField name="after_mins" label="Minutes after" kind="number" value=after/>
+            </div>
+        </details>
+    };
+    Some(fields.into_any())
+}
+
+fn prometheus_streams(request: &DialogRequest<'_>) -> Vec<(String, String)> {
+    let sources = request.page.sources.get_untracked();
+    let is_prometheus = |name: &String| {
+        sources.iter().any(|source| source.name == *name && source.kind == SourceKind::Prometheus)
+    };
+    let streams = request
+        .state
+        .streams
+        .iter()
+        .filter(|stream| stream.source.as_ref().is_some_and(is_prometheus));
+    streams.map(|stream| (stream.key.0.clone(), stream.name.clone())).collect()
+}
+
+/// The watched query, then the most recent PromQL queries.
+fn recent_metrics(state: &State) -> Vec<String> {
+    let watched = state.watch.as_ref().and_then(|watch| state.evidence.get(&watch.evidence));
+    let mut metrics = Vec::new();
+    for evidence in watched.into_iter().chain(state.evidence.values().rev()) {
+        if let EvidenceKind::Run(run) = &evidence.what
+            && let Ask::PromqlRange { text, .. } | Ask::PromqlInstant { text } = &run.query.ask
+            && metrics.len() < MAX_SUGGESTED_METRICS
+            && !metrics.contains(text)
+        {
+            metrics.push(text.clone());
+        }
+    }
+    metrics
+}
+
+/// Runs one query across both windows, which makes it appear among the action's other metrics.
+fn compare_metric(request: &DialogRequest<'_>, id: ActionId) -> Option<Dialog> {
+    let row = action_page(request.state, request.names, &request.page.me(), id)?.row.effect?;
+    let ((before, after), stream) = (row.windows?, row.effect.stream.0);
+    let Ask::PromqlRange { step_secs, .. } = row.effect.ask else { return None };
+    let action = Submission::to::<RunQuery>();
+    let response = move || Some(action.value.get()?.ok()?.message());
+    let form = view! {
+        <DialogForm action name=format!("compare-{id}") submit="Run">
+            {hidden("stream", stream)} {hidden("language", "promql")} {hidden("step", step_secs)}
+            {hidden("from", before.start.rfc3339())} {hidden("to", after.end.rfc3339())}
+            <TextField name="text" label="Metric" placeholder="PromQL" required=true/>
+            <p class="meta" role="status">{response}</p>
+        </DialogForm>
+    };
+    Some(Dialog::new("Compare another metric", form))
+}

@@ -1,0 +1,126 @@
+//! The page and drawer of an action.
+
+use super::effect::render_effect;
+use super::related::{
+    add_metric_button, render_contradictions, render_predictions, render_related,
+};
+use super::summary::{next_steps, render_menu, render_outcome};
+use crate::api::actions::ConfirmAction;
+use crate::features::findings::retract::marked_view;
+use crate::features::hypotheses::list::render_earlier_texts;
+use crate::features::items::details::cited_by_view;
+use crate::live::live_view;
+use crate::ui::dialog::dialog_button;
+use crate::ui::field::hidden;
+use crate::ui::form::CommandForm;
+use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::submission::Submission;
+use crate::ui::time::short_time;
+use ledger::id::ActionId;
+use ledger::rules::effect_title;
+use ledger::text::one_line;
+use ledger::view::action::{ActionPage, ActionRow, DoneRow};
+use ledger::view::action_list::{ActionSummary, action_summaries};
+use ledger::view::chip::Chips;
+use ledger::view::parts::Attribution;
+use leptos::prelude::*;
+
+pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
+    let (row, chips, can_write) = (page.row, context.chips, !context.reads_only.get());
+    let id = row.id;
+    let summary = live_view(None, move |live| {
+        Some(action_summaries(&live.state, &live.names).into_iter().find(|action| action.id == id))
+    });
+    let outcome = one_line(&row.did, 200);
+    let title = one_line(&effect_title(&row.text.0, &outcome), 200);
+    let toolbar = move || match summary.get() {
+        Some(summary) => render_toolbar(&summary, context),
+        None => view! { <span class="meta">{outcome.clone()}</span> }.into_any(),
+    };
+    let history = render_history(&row, chips, can_write);
+    let add_metric = row.effect.as_ref().and_then(|effect| add_metric_button(effect, id, context));
+    view! {
+        <div class="cluster action-toolbar">{toolbar}</div>
+        <Prose text=row.text chips/>
+        {(!row.command.is_empty()).then(|| view! { <pre class="code">{row.command}</pre> })}
+        {row.marked.map(|warning| marked_view(id, warning, chips))}
+        {row.effect.map(|effect| render_effect(&effect, id, title, chips))}
+        <dl class="properties">
+            {history} {move || summary.get().map(|summary| render_notes(summary, chips))}
+        </dl>
+        {render_predictions(page.predictions, chips)}
+        {page.windows.map(|windows| render_related(page.beside, page.further, windows, chips))}
+        {add_metric}
+        {render_contradictions(page.contradictions, chips)}
+        {cited_by_view(page.cited_by, chips)}
+    }
+    .into_any()
+}
+
+fn render_toolbar(action: &ActionSummary, context: StreamContext) -> AnyView {
+    let (id, can_decide) = (action.id.to_string(), context.me.read().coordinates);
+    let controls = (!context.reads_only.get()).then(|| {
+        let buttons = next_steps(action, can_decide)
+            .into_iter()
+            .take(2)
+            .map(|(text, dialog)| dialog_button(text, "button", dialog, &[("item", &id)]));
+        buttons.chain([render_menu(action, can_decide)]).collect_view()
+    });
+    view! { <span class="grow">{render_outcome(action)}</span> {controls} }.into_any()
+}
+
+fn render_notes(action: ActionSummary, chips: Signal<Chips>) -> AnyView {
+    let note = action
+        .outcome_note
+        .map(|text| view! { <dt>"Reported"</dt> <dd><InlineProse text chips/></dd> });
+    view! { {note} {render_earlier_texts(&action.earlier, chips)} }.into_any()
+}
+
+fn render_history(row: &ActionRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
+    let was_proposed = row.done.as_ref().is_none_or(|done| done.recorded.at != row.proposed.at);
+    let decision = row.decided.clone().map(|(by, approved, text)| {
+        view! {
+            <dt>{if approved { "Approved" } else { "Declined" }}</dt>
+            <dd>{render_author(&by)} <p class="meta"><InlineProse text chips/></p></dd>
+        }
+    });
+    view! {
+        {was_proposed.then(|| render_step("Proposed", &row.proposed))}
+        {decision}
+        {row.done.as_ref().map(|done| render_completion(done, row.id, can_write))}
+    }
+    .into_any()
+}
+
+fn render_completion(done: &DoneRow, id: ActionId, can_write: bool) -> AnyView {
+    let is_mine = done.corrected.as_ref().unwrap_or(&done.recorded).by.is_me;
+    let confirmation = match &done.confirmed {
+        Some(by) => render_author(by),
+        None if can_write && !is_mine => view! {
+            <CommandForm action={Submission::to::<ConfirmAction>()} name=format!("confirm-{id}")>
+                {hidden("action", id)}
+                <button type="submit" class="link">"Confirm it was done"</button>
+            </CommandForm>
+        }
+        .into_any(),
+        None => "Not yet".into_any(),
+    };
+    let earlier = done.earlier.iter().map(|(_, at)| view! { " " <s>{short_time(*at)}</s> });
+    view! {
+        <dt>"Done"</dt>
+        <dd>{done.by.clone()} " · " {short_time(done.at)} {earlier.collect_view()}</dd>
+        {render_step("Logged", &done.recorded)}
+        {done.corrected.as_ref().map(|by| render_step("Time corrected", by))}
+        <dt>"Confirmed"</dt> <dd>{confirmation}</dd>
+    }
+    .into_any()
+}
+
+fn render_step(label: &'static str, by: &Attribution) -> AnyView {
+    view! { <dt>{label}</dt> <dd>{render_author(by)}</dd> }.into_any()
+}
+
+fn render_author(step: &Attribution) -> AnyView {
+    view! { {step.by.name.clone()} " · " {short_time(step.at)} }.into_any()
+}

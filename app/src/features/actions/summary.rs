@@ -1,0 +1,103 @@
+//! Action rows and their menus.
+
+use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
+use crate::ui::status::{self, Tone, empty_state};
+use crate::ui::time::short_time;
+use ledger::text::one_line;
+use ledger::view::action_list::{ActionStatus, ActionSummary, OutcomeCaveat};
+use leptos::prelude::*;
+
+#[component]
+pub(crate) fn ActionSummaries(rows: Vec<ActionSummary>) -> impl IntoView {
+    if rows.is_empty() {
+        return empty_state(
+            Icon::Shield,
+            "No actions yet",
+            "Log rollbacks, restarts and other changes.",
+            None,
+        );
+    }
+    let page = use_context::<PageContext>();
+    let render_row = move |row: ActionSummary| {
+        let text = one_line(&row.text.0, 200);
+        let (id, outcome, by, at) = (row.id, render_outcome(&row), row.by.clone(), row.at);
+        let menu = move || {
+            page.filter(|page| page.can_write()).map(|page| render_menu(&row, page.coordinates()))
+        };
+        view! {
+            <li class="row multiline">
+                {id_chip(id)}
+                <div class="grow">
+                    <p>{text}</p>
+                    <p class="cluster meta">{outcome} <span>{by} " · " {short_time(at)}</span></p>
+                </div>
+                {menu}
+            </li>
+        }
+    };
+    view! { <ul>{rows.into_iter().map(render_row).collect_view()}</ul> }.into_any()
+}
+
+#[component]
+pub(crate) fn ActionButtons() -> impl IntoView {
+    [
+        dialog_button("Propose action", "button", "new-action", &[]),
+        dialog_button("Log completed action", "button", "log-action", &[]),
+    ]
+}
+
+#[component]
+pub(crate) fn ActionBadge(status: ActionStatus) -> impl IntoView {
+    let (tone, symbol) = match status {
+        ActionStatus::Proposed => (Tone::Warning, Icon::Clock),
+        ActionStatus::Approved => (Tone::Info, Icon::Check),
+        ActionStatus::Declined => (Tone::Neutral, Icon::No),
+        ActionStatus::NotMeasured | ActionStatus::Inconclusive => (Tone::Unknown, Icon::Ask),
+        ActionStatus::Improved => (Tone::Success, Icon::Ok),
+        ActionStatus::NoEffect => (Tone::Neutral, Icon::Equal),
+        ActionStatus::Worse => (Tone::Danger, Icon::Stop),
+        ActionStatus::Mixed => (Tone::Warning, Icon::Warn),
+    };
+    status::status(tone, symbol, status.label())
+}
+
+pub(super) fn render_outcome(action: &ActionSummary) -> AnyView {
+    let (status, caveat) =
+        (action.status, action.caveat.map(|caveat| format!(" ({})", caveat.label())));
+    view! { <span class="meta"><ActionBadge status/> {caveat}</span> }.into_any()
+}
+
+/// The label and dialog of each step that moves the action forward.
+pub(super) fn next_steps(
+    action: &ActionSummary,
+    can_decide: bool,
+) -> Vec<(&'static str, &'static str)> {
+    let is_done = action.status.is_done();
+    let is_unmeasured =
+        matches!(action.status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
+            || action.caveat == Some(OutcomeCaveat::Reported);
+    let steps = [
+        (can_decide && !is_done, ("Approve or decline", "decide-action")),
+        (!is_done, ("Mark as done", "log-action")),
+        (
+            !is_done,
+            (if action.has_metric { "Change metric" } else { "Choose metric" }, "measure-action"),
+        ),
+        (is_unmeasured, ("Measure effect", "measure-action")),
+        (is_unmeasured, ("Report outcome", "action-outcome")),
+    ];
+    steps.into_iter().filter_map(|(applies, step)| applies.then_some(step)).collect()
+}
+
+pub(super) fn render_menu(action: &ActionSummary, can_decide: bool) -> AnyView {
+    let mut steps = next_steps(action, can_decide);
+    steps.push(("Edit", "edit-action"));
+    steps.extend(action.status.is_done().then_some(("Correct the time", "action-time")));
+    let items =
+        steps.into_iter().map(|(text, dialog)| MenuItem::item_dialog(text, dialog, action.id));
+    menu(&format!("Actions for {}", action.id), items.collect())
+}

@@ -1,0 +1,328 @@
+//! Dialogs for hypotheses, ratings and predictions.
+
+use super::rating;
+use crate::api::hypotheses::{
+    AddRefuter, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch, ProposeCause,
+    ProposeHypothesis, RateEvidence, RelateHypothesis, RuleOut,
+};
+use crate::api::proofs::{ScorePrediction, SealPrediction};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
+use crate::ui::field::{
+    RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
+};
+use crate::ui::page::PageContext;
+use crate::ui::picker::ItemPicker;
+use crate::ui::status::{Tone, notice};
+use crate::ui::submission::Submission;
+use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
+use ledger::rules::{HypothesisState, state_of, was_tested};
+use ledger::state::{Hypothesis, State};
+use ledger::text::one_line;
+use ledger::view::hypothesis_board::hypothesis_summaries;
+use leptos::prelude::*;
+
+const TEST_SUGGESTIONS: [&str; 4] = [
+    "It was already present before the impact began",
+    "An instance without it is also affected",
+    "Removing it changes nothing",
+    "More of it does not make the problem worse",
+];
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let (state, page) = (request.state, request.page);
+    let item = request.parse::<HypothesisId>("item").and_then(|id| state.hypotheses.get(&id));
+    let item: Option<&Hypothesis> = item.map(AsRef::as_ref);
+    Some(match request.name {
+        "new-hypothesis" => propose(request, item),
+        "new-hunch" => add_hunch(),
+        "edit-hypothesis" => {
+            edit_text(state, item?.id.into(), "Possible cause", item?.text.clone())
+        }
+        "add-test" => add_test(page, item?.id),
+        "rule-out" => rule_out(state, item?),
+        "root-cause" => mark_root_cause(state, item?),
+        "demote" => demote(item?.id),
+        "relate" => relate(state, item?.id),
+        "rate" => rate(request),
+        "expect-answer" => expect_answer(state, request.parse("item")?),
+        "new-prediction" => predict(request),
+        "score" => score(request, request.parse("item")?)?,
+        _ => return None,
+    })
+}
+
+fn propose(request: &DialogRequest<'_>, hunch: Option<&Hypothesis>) -> Dialog {
+    let (title, page) = ("New hypothesis", request.page);
+    if request.state.streams.is_empty() {
+        let next = dialog_button("Add a stream", "button", "add-stream", &[]);
+        return prerequisite(title, "A hypothesis needs a stream to test it.", next);
+    }
+    let id = hunch.map(|hunch| hunch.id.to_string()).unwrap_or_default();
+    let text = hunch
+        .map(|hunch| hunch.text.as_str())
+        .or(request.param("text"))
+        .unwrap_or_default()
+        .to_owned();
+    let (action, name) = (Submission::to::<ProposeHypothesis>(), format!("propose{id}"));
+    let form = view! {
+        <DialogForm action name submit="Add hypothesis">
+            {hidden("hunch", id)}
+            <TextAreaField name="text" label="Possible cause" value=text rows=2 required=true/>
+            <TestFields page/>
+        </DialogForm>
+    };
+    Dialog::new(title, form)
+}
+
+#[component]
+fn TestFields(page: PageContext) -> impl IntoView {
+    view! {
+        <label class="field">
+            <b>"Refuted if"</b>
+            <input
+                class="input"
+                name="observation"
+                list="test-suggestions"
+                placeholder="Errors continue after the rollback"
+                autocomplete="off"
+            />
+        </label>
+        <datalist id="test-suggestions">
+            {TEST_SUGGESTIONS.map(|text| view! { <option value=text></option> })}
+        </datalist>
+        <SelectField name="stream" label="Tested by" options=stream_choices(page)/>
+        <details>
+            <summary>"More options"</summary>
+            <div class="stack">
+                <ItemPicker name="asked" label="Use an existing question" kinds="Q" single=true/>
+                <TextField name="component" label="Component"/>
+                <div class="columns">
+                    <TextField name="from" label="From (UTC)" placeholder="Incident start"/>
+                    <TextField name="to" label="To (UTC)" placeholder="Now"/>
+                </div>
+            </div>
+        </details>
+    }
+}
+
+fn add_hunch() -> Dialog {
+    let form = view! {
+        <DialogForm action={Submission::to::<NoteHunch>()} name="hunch" submit="Add hunch">
+            <TextField name="text" label="Idea" required=true/>
+        </DialogForm>
+    };
+    Dialog::new("New hunch", form)
+}
+
+/// Edits the text and short title of a hypothesis or an action.
+pub(crate) fn edit_text(state: &State, id: AnyId, label: &'static str, text: String) -> Dialog {
+    let title = state.title(id).unwrap_or_default().to_owned();
+    let form = view! {
+        <DialogForm action={Submission::to::<EditItem>()} name=format!("edit-{id}") submit="Save">
+            {hidden("item", id)}
+            <TextAreaField name="text" label value=text required=true/>
+            <TextField name="title" label="Short title (optional)" value=title/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Edit {id}"), form)
+}
+
+fn add_test(page: PageContext, id: HypothesisId) -> Dialog {
+    let action = Submission::to::<AddRefuter>();
+    let form = view! {
+        <DialogForm action name=format!("test-{id}") submit="Add test">
+            {hidden("hypothesis", id)} <TestFields page/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Add a test for {id}"), form)
+}
+
+fn rule_out(state: &State, hypothesis: &Hypothesis) -> Dialog {
+    let (id, text) = (hypothesis.id, one_line(&hypothesis.text, 200));
+    let questions =
+        hypothesis.refuters.iter().filter_map(|test| state.questions.get(&test.question));
+    let open = questions.filter(|question| question.closed.is_none());
+    let mut tests: Vec<_> = open
+        .clone()
+        .map(|question| (question.id.to_string(), one_line(&question.text, 120)))
+        .collect();
+    tests.push((String::new(), "Another observation".to_owned()));
+    let pending = open.into_iter().find(|question| question.answers.is_empty());
+    let selected = pending.map(|question| question.id.to_string()).unwrap_or_default();
+    let action = Submission::to::<RuleOut>();
+    let form = view! {
+        <DialogForm action name=format!("rule-out-{id}") submit="Rule out">
+            {hidden("hypothesis", id)} <p class="prose">{text}</p>
+            <TextField name="text" label="What did you observe?" required=true/>
+            <RadioGroup name="question" label="Test it failed" options=tests value=selected/>
+            <ItemPicker name="evidence" label="Evidence" kinds="E" required=true/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Rule out {id}"), form)
+}
+
+fn mark_root_cause(state: &State, hypothesis: &Hypothesis) -> Dialog {
+    let id = hypothesis.id;
+    let title = format!("Mark {id} as root cause");
+    let rivals = list_choices(state, |other| other.id != id && was_tested(state, other));
+    match state_of(state, hypothesis) {
+        HypothesisState::Surviving(_) if !rivals.is_empty() => {}
+        HypothesisState::Surviving(_) => {
+            return prerequisite(
+                &title,
+                "Test at least one other hypothesis first.",
+                new_hypothesis_button(),
+            );
+        }
+        HypothesisState::Contradicted => {
+            return prerequisite(
+                &title,
+                "Resolve its contradiction or missed prediction first.",
+                ().into_any(),
+            );
+        }
+        _ => return prerequisite(&title, "It has to pass a test first.", test_button(hypothesis)),
+    }
+    let text = format!("Root cause ({id}): {}", hypothesis.text);
+    let action = Submission::to::<ProposeCause>();
+    let form = view! {
+        <DialogForm action name=format!("cause-{id}") submit="Mark as root cause">
+            {hidden("hypothesis", id)}
+            <SelectField name="rival" label="Strongest alternative tested" options=rivals/>
+            <TextAreaField name="text" label="Update for the note" value=text required=true/>
+        </DialogForm>
+    };
+    Dialog::new(title, form)
+}
+
+fn test_button(hypothesis: &Hypothesis) -> AnyView {
+    let (text, dialog, item) = match hypothesis.refuters.iter().find(|test| test.looks.is_empty()) {
+        Some(test) => ("Record result", "answer", test.question.to_string()),
+        None => ("Add a test", "add-test", hypothesis.id.to_string()),
+    };
+    dialog_button(text, "button", dialog, &[("item", &item)])
+}
+
+fn demote(id: HypothesisId) -> Dialog {
+    let action = Submission::to::<DemoteHypothesis>();
+    let form = view! {
+        <DialogForm action name=format!("demote-{id}") submit="Mark as trigger">
+            {hidden("hypothesis", id)}
+            <TextField name="why" label="Why is it a trigger and not the cause?" required=true/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Mark {id} as trigger only"), form)
+}
+
+fn relate(state: &State, id: HypothesisId) -> Dialog {
+    let (title, others) = (format!("Link {id}"), list_choices(state, |other| other.id != id));
+    if others.is_empty() {
+        return prerequisite(&title, "There is no other hypothesis yet.", new_hypothesis_button());
+    }
+    let relations = options(&[
+        ("rival_of", "Rival of"),
+        ("subsumes", "Includes"),
+        ("duplicates", "Duplicate of"),
+    ]);
+    let action = Submission::to::<RelateHypothesis>();
+    let form = view! {
+        <DialogForm action name=format!("relate-{id}") submit="Link">
+            {hidden("hypothesis", id)}
+            <SelectField name="relation" label="Relation" options=relations/>
+            <SelectField name="other" label="Other hypothesis" options=others/>
+        </DialogForm>
+    };
+    Dialog::new(title, form)
+}
+
+fn rate(request: &DialogRequest<'_>) -> Dialog {
+    let [item, value] =
+        ["item", "evidence"].map(|name| request.param(name).unwrap_or_default().to_owned());
+    let hypotheses = list_choices(request.state, |_| true);
+    let mut scale = options(&rating::SCALE.map(|(rating, value)| (value, rating::label(rating))));
+    scale.reverse();
+    let (action, name) = (Submission::to::<RateEvidence>(), format!("rate{item}{value}"));
+    let form = view! {
+        <DialogForm action name submit="Rate">
+            <SelectField name="hypothesis" label="Hypothesis" options=hypotheses value=item/>
+            <ItemPicker name="evidence" label="Evidence" kinds="E" value single=true required=true/>
+            <RadioGroup name="rating" label="Rating" options=scale/>
+        </DialogForm>
+    };
+    Dialog::new("Rate evidence", form)
+}
+
+fn expect_answer(state: &State, question: QuestionId) -> Dialog {
+    let (title, hypotheses) =
+        (format!("Expected answer to {question}"), list_choices(state, |_| true));
+    if hypotheses.is_empty() {
+        return prerequisite(&title, "There is no hypothesis yet.", new_hypothesis_button());
+    }
+    let action = Submission::to::<ExpectAnswer>();
+    let form = view! {
+        <DialogForm action name=format!("expect-{question}") submit="Save">
+            {hidden("question", question)}
+            <SelectField name="hypothesis" label="If this hypothesis is true" options=hypotheses/>
+            <TextField name="answer" label="Expected answer" hint="Leave empty to remove it."/>
+        </DialogForm>
+    };
+    Dialog::new(title, form)
+}
+
+fn predict(request: &DialogRequest<'_>) -> Dialog {
+    let item = request.param("item").unwrap_or_default().to_owned();
+    let hypotheses = [options(&[("", "None")]), list_choices(request.state, |_| true)].concat();
+    let (action, streams) = (Submission::to::<SealPrediction>(), stream_choices(request.page));
+    let form = view! {
+        <DialogForm action name="predict" submit="Add prediction">
+            <TextAreaField name="text" label="What do you expect?" rows=2 required=true/>
+            <TextField name="about" label="How will it be checked?" required=true/>
+            <SelectField name="hypothesis" label="Hypothesis" options=hypotheses value=item/>
+            <SelectField name="stream" label="Stream" options=streams/>
+        </DialogForm>
+    };
+    Dialog::new("New prediction", form)
+}
+
+fn score(request: &DialogRequest<'_>, id: PredictionId) -> Option<Dialog> {
+    let prediction = request.state.predictions.get(&id)?;
+    let text = one_line(&prediction.text, 400);
+    let requested = request.param("evidence").filter(|ids| !ids.is_empty()).map(str::to_owned);
+    let value = requested.or(prediction.run.map(|run| run.to_string())).unwrap_or_default();
+    let scores =
+        options(&[("hit", "Matched"), ("miss", "Missed"), ("not_decidable", "Inconclusive")]);
+    let action = Submission::to::<ScorePrediction>();
+    let form = view! {
+        <DialogForm action name=format!("score-{id}") submit="Record outcome">
+            {hidden("prediction", id)} <p class="prose">{text}</p>
+            <RadioGroup name="score" label="Outcome" options=scores/>
+            <ItemPicker name="evidence" label="Evidence collected since" kinds="E" value/>
+            <TextField name="why" label="Details" hint="Required if inconclusive."/>
+        </DialogForm>
+    };
+    Some(Dialog::new(format!("Outcome of {id}"), form))
+}
+
+/// Select options for hypotheses, excluding hunches and retracted ones.
+fn list_choices(state: &State, include: impl Fn(&Hypothesis) -> bool) -> Vec<(String, String)> {
+    let is_offered = |id: HypothesisId| {
+        state.retraction_of(id).is_none()
+            && state
+                .hypotheses
+                .get(&id)
+                .is_some_and(|found| found.proposed.is_some() && include(found))
+    };
+    let offered = hypothesis_summaries(state).into_iter().filter(|row| is_offered(row.id));
+    offered.map(|row| (row.id.to_string(), format!("{} {}", row.id, row.title))).collect()
+}
+
+fn new_hypothesis_button() -> AnyView {
+    dialog_button("New hypothesis", "button", "new-hypothesis", &[])
+}
+
+/// Replaces a form that the ledger would refuse.
+fn prerequisite(title: &str, text: &'static str, next: AnyView) -> Dialog {
+    let content =
+        view! { <div class="card-body stack">{notice(Tone::Info, text)} <div>{next}</div></div> };
+    Dialog::new(title, content)
+}

@@ -1,0 +1,107 @@
+//! Status labels, and the compact list on the overview.
+
+use crate::ui::chip::id_chip;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, badge, empty_state, status};
+use ledger::view::hypothesis_board::{HypothesisStatus, HypothesisSummary};
+use leptos::prelude::*;
+
+const MAX_ROWS: usize = 5;
+/// Newcomers need to see what is ruled out, however many candidates remain.
+const RESERVED_FOR_ELIMINATED: usize = 2;
+
+#[component]
+pub(crate) fn HypothesisSummaries(rows: Vec<HypothesisSummary>) -> impl IntoView {
+    if rows.is_empty() {
+        return no_hypotheses(use_context::<PageContext>().is_some_and(PageContext::can_write));
+    }
+    view! { <ul>{select_rows(rows).iter().map(render_row).collect_view()}</ul> }.into_any()
+}
+
+pub(super) fn no_hypotheses(can_write: bool) -> AnyView {
+    let add = can_write.then(|| dialog_button("Add hypothesis", "button", "new-hypothesis", &[]));
+    empty_state(Icon::Flask, "No hypotheses yet", "Name a possible cause and how to test it.", add)
+}
+
+fn select_rows(rows: Vec<HypothesisSummary>) -> Vec<HypothesisSummary> {
+    let (eliminated, mut selected): (Vec<_>, Vec<_>) =
+        rows.into_iter().partition(|row| row.status >= HypothesisStatus::TriggerOnly);
+    let reserved = eliminated.iter().filter(|row| row.status.is_eliminated()).count();
+    selected.truncate(MAX_ROWS - reserved.min(RESERVED_FOR_ELIMINATED));
+    selected.into_iter().chain(eliminated).take(MAX_ROWS).collect()
+}
+
+fn render_row(row: &HypothesisSummary) -> AnyView {
+    let title = row.title.clone();
+    if !row.status.is_best() {
+        return view! {
+            <li class="row compact">
+                {id_chip(row.id)} <div class="grow truncate">{title}</div>
+                {status_label(row.status)}
+            </li>
+        }
+        .into_any();
+    }
+    let noun = if row.tests == 1 { "test" } else { "tests" };
+    let passed = format!("Passed {} of {} {noun}", row.passed, row.tests);
+    view! {
+        <li class="row multiline">
+            {id_chip(row.id)}
+            <div class="grow stack tight">
+                <b class="prose">{title}</b>
+                <div class="cluster">
+                    {status_badge(row.status)} <span class="meta">{passed}</span>
+                </div>
+            </div>
+        </li>
+    }
+    .into_any()
+}
+
+pub(crate) fn status_label(value: HypothesisStatus) -> AnyView {
+    let (tone, symbol) = appearance(value);
+    status(tone, symbol, value.label())
+}
+
+pub(super) fn status_badge(value: HypothesisStatus) -> AnyView {
+    let (tone, symbol) = appearance(value);
+    badge(tone, symbol, value.label())
+}
+
+fn appearance(value: HypothesisStatus) -> (Tone, Icon) {
+    match value {
+        HypothesisStatus::RootCause | HypothesisStatus::Leading => (Tone::Info, Icon::Target),
+        HypothesisStatus::Active => (Tone::Success, Icon::Dot),
+        HypothesisStatus::Contradicted => (Tone::Danger, Icon::Warn),
+        HypothesisStatus::Inconclusive => (Tone::Warning, Icon::Ask),
+        HypothesisStatus::Untested => (Tone::Unknown, Icon::Ask),
+        HypothesisStatus::TriggerOnly => (Tone::Warning, Icon::Bolt),
+        HypothesisStatus::RuledOut => (Tone::Neutral, Icon::No),
+        HypothesisStatus::Retracted => (Tone::Danger, Icon::Undo),
+        HypothesisStatus::Hunch => (Tone::Neutral, Icon::Ring),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use HypothesisStatus::{Active, Hunch, RuledOut};
+    use ledger::id::HypothesisId;
+
+    #[test]
+    fn many_candidates_do_not_hide_a_ruled_out_hypothesis() {
+        let rows = [Active, Active, Active, Active, Active, RuledOut, Hunch].map(|status| {
+            HypothesisSummary {
+                id: HypothesisId(1),
+                title: String::new(),
+                status,
+                passed: 0,
+                tests: 1,
+            }
+        });
+        let shown: Vec<_> = select_rows(rows.to_vec()).iter().map(|row| row.status).collect();
+        assert_eq!(shown, [Active, Active, Active, Active, RuledOut]);
+    }
+}

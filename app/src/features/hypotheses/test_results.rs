@@ -1,0 +1,91 @@
+//! The tests of a hypothesis and their results.
+
+use crate::ui::chip::{chip_list, id_chip};
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::prose::InlineProse;
+use crate::ui::status::{Tone, status};
+use ledger::rules::TestOutcome;
+use ledger::view::chip::Chips;
+use ledger::view::hypothesis::{RefuterCheckRow, RefuterRow};
+use ledger::view::hypothesis_board::HypothesisCard;
+use leptos::prelude::*;
+
+/// The test's own page lists all of its evidence.
+const MAX_EVIDENCE: usize = 3;
+
+pub(super) fn render_tests(
+    card: &HypothesisCard,
+    chips: Signal<Chips>,
+    can_write: bool,
+) -> AnyView {
+    let mut rows = Vec::new();
+    for test in &card.row.refuters {
+        if test.looks.is_empty() {
+            rows.push(render_pending(test, chips, can_write && card.row.fallen.is_none()));
+        }
+        rows.extend(test.looks.iter().map(|result| render_result(card, test, result, chips)));
+    }
+    view! { <ul class="tests">{rows}</ul> }.into_any()
+}
+
+/// A statement gets a prefix, so that it cannot be mistaken for something that was observed.
+fn render_condition(test: &RefuterRow, chips: Signal<Chips>) -> AnyView {
+    let text = test.observation.clone();
+    let prefix = if text.0.ends_with('?') { "Test: " } else { "Refuted if: " };
+    view! {
+        <div class="meta">{prefix} <InlineProse text chips/> " " {id_chip(test.question)}</div>
+    }
+    .into_any()
+}
+
+fn render_pending(test: &RefuterRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
+    let (label, text) = if test.open {
+        (
+            status(Tone::Unknown, Icon::Clock, "Pending"),
+            format!("Not answered yet. Sent to {}.", test.stream.name),
+        )
+    } else {
+        (status(Tone::Neutral, Icon::None, "Closed"), "Closed without a result.".to_owned())
+    };
+    let answer = (can_write && test.open).then(|| {
+        dialog_button("Record result", "link", "answer", &[("item", &test.question.to_string())])
+    });
+    view! { <li>{label} <div>{text} {render_condition(test, chips)}</div> {answer}</li> }.into_any()
+}
+
+fn render_result(
+    card: &HypothesisCard,
+    test: &RefuterRow,
+    result: &RefuterCheckRow,
+    chips: Signal<Chips>,
+) -> AnyView {
+    let (tone, symbol, label, caveat) = match result.look {
+        TestOutcome::Seen => (Tone::Danger, Icon::No, "Refuted", None),
+        TestOutcome::NotSeen => (Tone::Success, Icon::Ok, "Passed", None),
+        TestOutcome::Unproven => {
+            (Tone::Warning, Icon::Warn, "Unverified", Some("Needs a control query. "))
+        }
+        TestOutcome::Undecided => (Tone::Unknown, Icon::Ask, "Unclear", None),
+        TestOutcome::Fallen => {
+            (Tone::Neutral, Icon::Undo, "Void", Some("Its evidence was retracted. "))
+        }
+    };
+    let answer = card.answers.iter().find(|(id, at, _)| (*id, *at) == (test.question, result.at));
+    let answer = answer.filter(|_| result.look != TestOutcome::Fallen).cloned();
+    let omitted = result.evidence.len().saturating_sub(MAX_EVIDENCE);
+    view! {
+        <li>
+            {status(tone, symbol, label)}
+            <div>
+                {caveat} {answer.map(|(_, _, text)| view! { <InlineProse text chips/> })}
+                {render_condition(test, chips)}
+            </div>
+            <span class="meta">
+                {chip_list(result.evidence.iter().copied().take(MAX_EVIDENCE), chips)}
+                {(omitted > 0).then(|| format!("+{omitted}"))}
+            </span>
+        </li>
+    }
+    .into_any()
+}

@@ -1,0 +1,195 @@
+//! Dialogs that add, edit and import timeline entries.
+
+use super::bulk_entry::PasteForm;
+use super::category::{milestone_label, type_choices};
+use super::import::ImportForm;
+use crate::api::timeline::{NameMilestone, SaveEntry};
+use crate::features::files::upload::FileField;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{
+    RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
+};
+use crate::ui::page::PageContext;
+use crate::ui::picker::ItemPicker;
+use crate::ui::stream_context::StreamContext;
+use crate::ui::submission::Submission;
+use crate::ui::time::{local_zone_name, use_wall_clock};
+use evidence::time::Micros;
+use ledger::event::{Milestone, MomentKind, Precision};
+use ledger::id::{AnyId, EvidenceId, MomentId, StreamKey};
+use ledger::state::{Moment, State};
+use ledger::timeline::Category;
+use ledger::view::chip::Chips;
+use leptos::context::Provider;
+use leptos::prelude::*;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let (state, page) = (request.state, request.page);
+    Some(match request.name {
+        "new-entry" => Dialog::new("Add timeline entry", render_form(page, Draft::new(request))),
+        "edit-entry" => {
+            let entry = state.moments.get(&request.parse::<MomentId>("item")?)?;
+            Dialog::new(format!("Edit {}", entry.id), render_form(page, Draft::of(state, entry)))
+        }
+        "milestone" => set_milestone(request.parse("item")?),
+        "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }),
+        "import-file" => import_file(page),
+        "import-entries" => {
+            let evidence: EvidenceId = request.parse("item")?;
+            let stream = state.evidence.get(&evidence)?.stream.clone();
+            Dialog::new("Add entries to the timeline", view! { <ImportForm evidence stream/> })
+                .wide()
+        }
+        _ => return None,
+    })
+}
+
+/// The initial values of the entry form.
+#[derive(Default)]
+struct Draft {
+    id: Option<MomentId>,
+    text: String,
+    title: String,
+    at: String,
+    until: String,
+    precision: Option<Precision>,
+    entry_type: &'static str,
+    milestone: &'static str,
+    stream: String,
+    evidence: String,
+}
+
+impl Draft {
+    /// The time is when the dialog opened, because typing the text takes a while.
+    fn new(request: &DialogRequest<'_>) -> Self {
+        let milestone = Milestone::ALL
+            .into_iter()
+            .find(|milestone| request.param("milestone") == Some(milestone.as_str()));
+        Self {
+            text: milestone.map_or("", milestone_label).to_owned(),
+            at: use_wall_clock().get_untracked().day_time(),
+            milestone: milestone.map_or("", Milestone::as_str),
+            evidence: request.param("evidence").unwrap_or_default().to_owned(),
+            ..Self::default()
+        }
+    }
+
+    fn of(state: &State, entry: &Moment) -> Self {
+        let time = entry.occurred;
+        let cited = entry
+            .cites
+            .iter()
+            .filter(|cite| matches!(cite.id, AnyId::EvidenceId(_)) && cite.is_evidential());
+        let cited = cited.map(|cite| {
+            cite.line.map_or_else(|| cite.id.to_string(), |line| format!("{}:{line}", cite.id))
+        });
+        Self {
+            id: Some(entry.id),
+            text: entry.text.clone(),
+            title: state.title(entry.id).unwrap_or_default().to_owned(),
+            at: time.at.day_time(),
+            until: if time.open {
+                "open".to_owned()
+            } else {
+                time.until.map(Micros::day_time).unwrap_or_default()
+            },
+            precision: Some(time.precision),
+            entry_type: match Category::of(state, entry.id.into(), entry.kind.into()) {
+                Category::Typed(entry_type) => entry_type.as_str(),
+                Category::Event | Category::Retraction => "",
+            },
+            milestone: "",
+            stream: entry.stream.as_ref().map(|stream| stream.0.clone()).unwrap_or_default(),
+            evidence: cited.collect::<Vec<_>>().join(", "),
+        }
+    }
+}
+
+fn render_form(page: PageContext, draft: Draft) -> AnyView {
+    let Draft { id, text, title, at, until, precision, entry_type, milestone, stream, evidence } =
+        draft;
+    let (name, submit) = match id {
+        Some(id) => (format!("edit-{id}"), "Save"),
+        None => (format!("entry{milestone}"), "Add entry"),
+    };
+    let hint = local_zone_name().map(|zone| format!("Add “local” for {zone}.")).unwrap_or_default();
+    let milestone = id.is_none().then(|| {
+        let options = or_none(milestone_choices());
+        view! { <SelectField name="milestone" label="Milestone" options value=milestone/> }
+    });
+    // A correction can change the stream but not remove it.
+    let streams =
+        if stream.is_empty() { or_none(stream_choices(page)) } else { stream_choices(page) };
+    view! {
+        <DialogForm action={Submission::to::<SaveEntry>()} name submit>
+            {id.map(|id| hidden("entry", id))}
+            <TextAreaField name="text" label="What happened?" value=text rows=2 required=true/>
+            <div class="columns">
+                <TextField name="at" label="Time (UTC)" value=at hint required=true/>
+                <TextField name="until" label="End (optional)" value=until placeholder="Time, or “open”"/>
+            </div>
+            <div class="columns">
+                <SelectField name="entry_type" label="Type" options=type_choices() value=entry_type/>
+                {milestone}
+            </div>
+            <ItemPicker name="evidence" label="Evidence (optional)" kinds="E" value=evidence/>
+            <details>
+                <summary>"More options"</summary>
+                <div class="stack">
+                    <TextField name="title" label="Short title" value=title/>
+                    {precision_field(precision.unwrap_or(Precision::Minute))}
+                    <SelectField name="stream" label="Stream" options=streams value=stream/>
+                </div>
+            </details>
+        </DialogForm>
+    }
+    .into_any()
+}
+
+pub fn precision_field(selected: Precision) -> impl IntoView {
+    let label = |precision| match precision {
+        Precision::Second => "To the second",
+        Precision::Minute => "To the minute",
+        Precision::Day => "To the day",
+        Precision::About => "Approximate",
+        Precision::Between => "Sometime between start and end",
+    };
+    let options = options(&Precision::ALL.map(|precision| (precision.as_str(), label(precision))));
+    view! { <SelectField name="precision" label="Precision" options value=selected.as_str()/> }
+}
+
+/// The type of pasted or imported entries.
+pub fn kind_choice(selected: MomentKind) -> impl IntoView {
+    let options = options(&[("moment", "Event"), ("change", "Change"), ("alert", "Alert")]);
+    view! { <SelectField name="kind" label="Type" options value=selected.as_str()/> }
+}
+
+pub(super) fn or_none(choices: Vec<(String, String)>) -> Vec<(String, String)> {
+    [options(&[("", "None")]), choices].concat()
+}
+
+fn milestone_choices() -> Vec<(String, String)> {
+    options(&Milestone::ALL.map(|milestone| (milestone.as_str(), milestone_label(milestone))))
+}
+
+fn set_milestone(id: MomentId) -> Dialog {
+    let action = Submission::to::<NameMilestone>();
+    let form = view! {
+        <DialogForm action name=format!("milestone-{id}") submit="Set milestone">
+            {hidden("moment", id)}
+            <RadioGroup name="milestone" label="Milestone" options=milestone_choices()/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Set {id} as a milestone"), form)
+}
+
+fn import_file(page: PageContext) -> Dialog {
+    let context = StreamContext::new(page, StreamKey(String::new()), Signal::stored(Chips::new()));
+    let content = view! {
+        <div class="card-body stack">
+            <p>"The file is saved as evidence. You choose its entries in the next step."</p>
+            <Provider value=context><FileField choose=page/></Provider>
+        </div>
+    };
+    Dialog::new("Import a chat, CSV or log", content)
+}

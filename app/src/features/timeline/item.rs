@@ -1,0 +1,100 @@
+//! The page and drawer of a timeline entry.
+
+use super::category::{render_category, render_milestones};
+use super::rows::edit_items;
+use crate::api::document::Pin;
+use crate::features::findings::list::evidence_table;
+use crate::features::findings::retract::{beside_view, marked_view};
+use crate::features::items::details::{cited_by_view, stream_link};
+use crate::live::live_view;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::time::short_time;
+use ledger::timeline::{Category, Kind};
+use ledger::view::chip::Chips;
+use ledger::view::moment::{MomentPage, MomentView};
+use ledger::view::parts::Attribution;
+use leptos::prelude::*;
+use server_fn::ServerFn;
+
+pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
+    let chips = context.chips;
+    let versions = render_versions(&page, chips);
+    let entry = page.moment;
+    let (id, kind) = (entry.id, Kind::from(entry.kind));
+    let category =
+        live_view(kind.into(), move |live| Some(Category::of(&live.state, id.into(), kind)));
+    let menu = (!context.reads_only.get() && entry.fallen.is_none()).then(|| render_menu(&entry));
+    let properties = render_properties(&entry);
+    view! {
+        <div class="cluster">
+            {move || render_category(category.get())} {render_milestones(&entry.milestones)}
+            <span class="grow"></span> {menu}
+        </div>
+        <Prose text=entry.text chips/>
+        {entry.fallen.map(|retraction| beside_view(retraction, chips))}
+        {entry.marked.map(|warning| marked_view(id, warning, chips))}
+        {properties}
+        {(!entry.evidence.is_empty()).then(|| evidence_table(id, entry.evidence, chips))}
+        {versions}
+        {cited_by_view(page.cited_by, chips)}
+    }
+    .into_any()
+}
+
+pub(crate) fn render_menu(entry: &MomentView) -> AnyView {
+    let (text, pinned) = if entry.pinned {
+        ("Remove from post-mortem", "false")
+    } else {
+        ("Include in post-mortem", "true")
+    };
+    let mut items = vec![MenuItem::command(
+        text,
+        Pin::url(),
+        &[("id", &entry.id.to_string()), ("pinned", pinned)],
+    )];
+    items.extend(edit_items(entry.id, &entry.milestones));
+    menu(&format!("Actions for {}", entry.id), items)
+}
+
+fn render_properties(entry: &MomentView) -> AnyView {
+    let origin = &entry.told;
+    let text = |value: &str| (!value.is_empty()).then(|| value.to_owned().into_any());
+    let author = |step: &Attribution| {
+        view! { {step.by.name.clone()} " · " {short_time(step.at)} }.into_any()
+    };
+    let link = (!origin.link.is_empty()).then(|| {
+        view! { <a href=origin.link.clone() rel="external noopener noreferrer">"Open original"</a> }.into_any()
+    });
+    let rows = [
+        ("Time (UTC)", text(&entry.occurred.full())),
+        ("Stream", entry.stream.as_ref().map(|stream| stream_link(stream).into_any())),
+        ("Recorded", Some(author(&entry.recorded))),
+        ("Edited", entry.corrected.as_ref().map(author)),
+        ("Author", text(&origin.who)),
+        ("Source", link),
+        ("Source edited", origin.edited.map(short_time)),
+        ("Source zone", text(&origin.zone)),
+        ("Series", text(&origin.series)),
+        ("Evidence", entry.uncited.then(|| "None".into_any())),
+    ];
+    let rows =
+        rows.map(|(name, value)| value.map(|value| view! { <dt>{name}</dt> <dd>{value}</dd> }));
+    view! { <dl class="properties">{rows}</dl> }.into_any()
+}
+
+/// The versions that edits replaced.
+pub fn render_versions(page: &MomentPage, chips: Signal<Chips>) -> Option<AnyView> {
+    let rows = page.earlier.iter().cloned().map(|(version, occurred, text)| {
+        view! {
+            <p>
+                <s>{occurred.short()} ": " <InlineProse text chips/></s>
+                <span class="meta">" " {version.by.name} " · " {short_time(version.at)}</span>
+            </p>
+        }
+    });
+    (!page.earlier.is_empty()).then(|| {
+        view! { <section class="stack tight"><h3>"Earlier versions"</h3> {rows.collect_view()}</section> }.into_any()
+    })
+}
