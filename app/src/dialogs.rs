@@ -19,6 +19,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let builders: &[Builder] = &[
         // One per feature.
         crate::features::charts::dialogs::build,
+        crate::features::kafka::dialogs::build,
         crate::layout::dialogs::build,
         crate::features::actions::dialogs::build,
         crate::features::hypotheses::dialogs::build,

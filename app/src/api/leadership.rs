@@ -3,6 +3,7 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
+use api::charts::LeadershipDashboard;
 use api::error::ApiError;
 use api::records::{LeadershipPage, LeadershipParams, Page, RunStarted};
 use evidence::time::Micros;
@@ -20,6 +21,19 @@ pub async fn leadership(
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.enter(&session, &slug, at).await?;
     let view = backend.leadership(&session, &slug, &snapshot.state, ask).await?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// Like [`leadership`], with the page's charts.
+#[server(name = ReadLeadershipDashboard, prefix = "/rpc", endpoint = "leadership-dashboard", input = GetUrl, output = Text)]
+pub async fn leadership_dashboard(
+    slug: Slug,
+    #[server(default)] params: LeadershipParams,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<LeadershipDashboard>, ApiError> {
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = backend.leadership_dashboard(&session, &slug, &snapshot.state, params).await?;
     Ok(Page { frame: snapshot.frame, view })
 }
 

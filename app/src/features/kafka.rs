@@ -1,6 +1,7 @@
-//! Kafka analyses.
+//! The Kafka pages. They analyse stored evidence, so viewing them runs no query.
 
-pub(crate) mod leadership;
-pub(crate) mod request_path;
-pub(crate) mod snapshots;
-pub(crate) mod stages;
+pub mod controls;
+pub mod dialogs;
+pub mod leadership;
+mod panels;
+pub mod request_path;

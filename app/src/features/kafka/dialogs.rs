@@ -1,0 +1,227 @@
+//! Dialogs that collect data for the Kafka pages and record their results.
+
+use crate::api::leadership::TakeLeadership;
+use crate::api::proofs::NoteContradiction;
+use crate::api::queue_map::TakeQueueMap;
+use crate::api::write::{AddPasteDated, RecordFinding};
+use crate::features::charts::cards::run_status;
+use crate::features::charts::time_range::TimeRangePicker;
+use crate::live::Live;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
+use crate::ui::field::{
+    Checkbox, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
+};
+use crate::ui::page::PageContext;
+use crate::ui::submission::Submission;
+use crate::ui::toast::Toasts;
+use api::records::{QueueMapSubmission, RunStarted};
+use evidence::kafka::{MORE_REQUESTS, REQUESTS};
+use evidence::query::SourceKind;
+use ledger::id::EvidenceId;
+use ledger::state::{EvidenceKind, Progress};
+use leptos::prelude::*;
+
+const LEADER_METRICS: [(&str, &str); 4] = [
+    ("overview", "Partitions led and stall signals"),
+    ("leaders", "Partitions led"),
+    ("counts", "Partitions led, by the brokers' own count"),
+    ("partitions", "Leader of each partition"),
+];
+const OTHER_METRICS: [(&str, &str); 8] = [
+    ("follower", "FetchFollower local time"),
+    ("idle", "Network thread idle ratio"),
+    ("queue", "Request queue size"),
+    ("noleader", "Partitions without a leader"),
+    ("followers", "Under-replicated partitions"),
+    ("moves", "Leader changes and elections"),
+    ("scrapes", "Scrape health"),
+    ("names", "Broker addresses"),
+];
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    match request.name {
+        "query-leadership" => Some(query_leadership(request)),
+        "query-request-path" => Some(query_request_path(request)),
+        "kafka-import" => import_output(request),
+        "kafka-finding" => record_finding(request),
+        "kafka-contradiction" => record_contradiction(request),
+        _ => None,
+    }
+}
+
+fn query_leadership(request: &DialogRequest<'_>) -> Dialog {
+    let (page, action) = (request.page, Submission::to::<TakeLeadership>());
+    let (overlays, toasts) = (Overlays::current(), Toasts::current());
+    let counts_leaders = StoredValue::new(true);
+    let choose = move |event| {
+        let metric = event_target_value(&event);
+        counts_leaders.set_value(LEADER_METRICS.iter().any(|(value, _)| *value == metric));
+    };
+    on_answer(action, move |id, headline| {
+        if counts_leaders.get_value() {
+            open_page(page, &format!("leadership?of={id}"));
+        } else {
+            toasts.show(format!("Recorded {id}: {headline}"));
+            overlays.close();
+        }
+    });
+    let metrics = [options(&LEADER_METRICS), options(&OTHER_METRICS)].concat();
+    let stream = stream_field(request);
+    let form = view! {
+        <DialogForm action name="query-leadership" submit="Run query">
+            <div on:change=choose><SelectField name="what" label="Metric" options=metrics/></div>
+            {stream} {range_field("Time range")}
+            <TextField name="topics" label="Topics (regex)" placeholder="All"/>
+            <TextField name="group" label="Topics of consumer group" placeholder="Any"/>
+            {label_filter()} {run_status(action)}
+        </DialogForm>
+    };
+    Dialog::new("Query leadership", form)
+}
+
+fn query_request_path(request: &DialogRequest<'_>) -> Dialog {
+    let (page, action) = (request.page, Submission::to::<TakeQueueMap>());
+    Effect::new(move |_| {
+        if let Some(path) = action.value.get().and_then(|queued| request_path_url(&queued.ok()?)) {
+            open_page(page, &path);
+        }
+    });
+    let messages = move || Some(action.value.get()?.ok()?.said.join(" "));
+    let checkbox = |name: &'static str| {
+        view! { <Checkbox name="requests[]" label=name value=name checked=REQUESTS.contains(&name)/> }
+    };
+    let stream = stream_field(request);
+    let form = view! {
+        <DialogForm action name="query-request-path" submit="Run query">
+            {stream} {range_field("Incident window")}
+            <div class="columns">
+                <TextField name="healthy_from" label="Baseline start" placeholder="now-25h"/>
+                <TextField name="healthy_to" label="Baseline end" placeholder="now-24h"/>
+            </div>
+            <p class="meta">"Choose a healthy baseline with the same workload."</p>
+            {label_filter()}
+            <fieldset class="field">
+                <legend><b>"Request types"</b></legend>
+                <div class="tiles">
+                    {REQUESTS.into_iter().chain(MORE_REQUESTS).map(checkbox).collect_view()}
+                </div>
+            </fieldset>
+            <p class="meta" role="status">{messages}</p>
+        </DialogForm>
+    };
+    Dialog::new("Query request path", form)
+}
+
+/// `None` if a window was refused, so that the reason stays on screen.
+fn request_path_url(queued: &QueueMapSubmission) -> Option<String> {
+    match (queued.of?, queued.healthy) {
+        (incident, Some(baseline)) => Some(format!("queue-map?of={incident}&healthy={baseline}")),
+        (incident, None) => (queued.said.len() == 1).then(|| format!("queue-map?of={incident}")),
+    }
+}
+
+fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let (page, action) = (request.page, Submission::to::<AddPasteDated>());
+    let (path, command) = match request.param("page")? {
+        "leadership" => ("leadership", "kafka-topics --describe"),
+        _ => ("consumer-groups", "kafka-consumer-groups --describe"),
+    };
+    Effect::new(move |_| {
+        if let Some(id) = action.made() {
+            open_page(page, &format!("{path}?of={id}"));
+        }
+    });
+    let own = page.header.read_untracked().me.owns.first().map(|key| key.0.clone());
+    let own = own.unwrap_or_default();
+    let form = view! {
+        <DialogForm action name="kafka-import" submit="Import">
+            {hidden("title", command)}
+            <TextAreaField name="text" label=format!("Output of {command}") rows=10 required=true/>
+            <TextField name="taken_at" label="Captured at (UTC)" placeholder="Now"/>
+            <SelectField name="stream" label="Stream" options=stream_choices(page) value=own/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Import CLI output", form).wide())
+}
+
+fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let action = Submission::to::<RecordFinding>();
+    let (text, cites) = (request.param("text")?.to_owned(), request.param("evidence")?.to_owned());
+    let stream = hidden("stream", request.param("stream")?);
+    let form = view! {
+        <DialogForm action name="kafka-finding" submit="Record finding">
+            {stream} {hidden("evidence", &cites)}
+            <TextAreaField name="text" label="Finding" value=text rows=6 required=true/>
+            <p class="meta">{format!("Cites {cites}")}</p>
+        </DialogForm>
+    };
+    Some(Dialog::new("Record finding", form))
+}
+
+fn record_contradiction(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let action = Submission::to::<NoteContradiction>();
+    let text = request.param("text")?.to_owned();
+    let sides = hidden("sides", request.param("sides")?);
+    let form = view! {
+        <DialogForm action name="kafka-contradiction" submit="Record contradiction">
+            {sides}
+            <TextAreaField name="text" label="What disagrees" value=text rows=5 required=true/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Record contradiction", form))
+}
+
+/// Selects one of the user's streams, those with metrics first. Hidden if there is only one.
+fn stream_field(request: &DialogRequest<'_>) -> AnyView {
+    let sources = request.page.sources.get_untracked();
+    let own = request.page.header.read_untracked().me.asks.clone();
+    let mut streams: Vec<_> =
+        request.state.streams.iter().filter(|stream| own.contains(&stream.key)).collect();
+    streams.sort_by_key(|stream| {
+        let source = sources.iter().find(|source| stream.source.as_ref() == Some(&source.name));
+        source.is_none_or(|source| source.kind != SourceKind::Prometheus)
+    });
+    if let [only] = streams.as_slice() {
+        return hidden("stream", &only.key.0);
+    }
+    let choices =
+        streams.iter().map(|stream| (stream.key.0.clone(), stream.name.clone())).collect();
+    view! { <SelectField name="stream" label="Stream" options=choices/> }.into_any()
+}
+
+fn range_field(label: &'static str) -> AnyView {
+    let (from, to) = (RwSignal::default(), RwSignal::default());
+    view! { <div class="field"><b>{label}</b> <TimeRangePicker from to/></div> }.into_any()
+}
+
+fn label_filter() -> AnyView {
+    view! { <TextField name="only" label="Label filter" placeholder="cluster=\"prod\""/> }
+        .into_any()
+}
+
+/// Calls `then` with the evidence and its headline once a submitted query has ended.
+fn on_answer(action: Submission<RunStarted>, then: impl Fn(EvidenceId, String) + 'static) {
+    let live = use_context::<Live>().unwrap_or_default();
+    let answer = Memo::new(move |_| {
+        let RunStarted::InLine { evidence, .. } = action.value.get()?.ok()? else { return None };
+        let record = live.shown(|room| room?.state.evidence.get(&evidence).cloned())?;
+        let EvidenceKind::Run(run) = &record.what else { return None };
+        match &run.progress {
+            Progress::Pending => None,
+            Progress::Answered(answer) => {
+                Some((evidence, answer.summary.headline.rounded().phrase()))
+            }
+            Progress::Ended { .. } => Some((evidence, "stopped without a result".to_owned())),
+        }
+    });
+    Effect::new(move |_| {
+        if let Some((id, headline)) = answer.get() {
+            then(id, headline);
+        }
+    });
+}
+
+fn open_page(page: PageContext, path: &str) {
+    // If the browser refuses, the evidence is still recorded and can be selected on the page.
+    let _ = location().set_href(&page.path(path));
+}

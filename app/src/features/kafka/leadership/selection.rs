@@ -1,0 +1,87 @@
+//! The page's URL parameters, and the form that sets them.
+
+use super::Data;
+use crate::features::kafka::controls::{
+    choice_field, select_field, select_part, selection_form, text_field, to_options,
+};
+use crate::ui::field::options;
+use api::records::{Choice, LeadershipParams, NOTHING};
+use leptos::prelude::*;
+use leptos::web_sys::UrlSearchParams;
+use leptos_router::params::ParamsMap;
+use wasm_bindgen::JsValue;
+
+pub(super) fn read_params(query: &ParamsMap) -> LeadershipParams {
+    let field = |name: &str| query.get(name).unwrap_or_default();
+    LeadershipParams {
+        of: field("of"),
+        // In a URL, `at` selects an earlier state of the whole incident.
+        at: field("minute"),
+        topics: field("topics"),
+        signal: field("signal"),
+        beside: field("beside"),
+        names: field("names"),
+        over: field("over"),
+        with: field("with"),
+        then: field("then"),
+        groups: field("groups"),
+    }
+}
+
+/// Puts the selected time in the address bar without navigating, which would move the focus.
+pub(super) fn write_url(params: &LeadershipParams) {
+    let replace = || -> Result<(), JsValue> {
+        let query = UrlSearchParams::new_with_str(&location().search()?)?;
+        query.set("of", &params.of);
+        query.set("minute", &params.at);
+        let (history, url) = (window().history()?, format!("?{}", query.to_string()));
+        history.replace_state_with_url(&history.state()?, "", Some(&url))
+    };
+    // Browsers limit the rate of these calls, and the page works without them.
+    let _ = replace();
+}
+
+pub(super) fn form(data: Data) -> AnyView {
+    let value = |field: fn(&LeadershipParams) -> &String| {
+        select_part(data, move |data| field(&data.page.ask).clone())
+    };
+    let readings = select_part(data, |data| data.page.readings.clone());
+    let signals = select_part(data, |data| data.page.signals.clone());
+    let names = select_part(data, |data| data.page.names.clone());
+    let fields = vec![
+        choice_field("of", "Leader counts", readings, value(|params| &params.of), None),
+        text_field("minute", "Time (UTC)", value(|params| &params.at), "Latest"),
+        text_field(
+            "topics",
+            "Topics",
+            value(|params| &params.topics),
+            "a, b, /regex/ or group:name",
+        ),
+        text_field("groups", "Racks or nodes", value(|params| &params.groups), "r1: a, b; r2: c"),
+        optional_choice("signal", "Stall signal", signals, value(|params| &params.signal)),
+        optional_choice("beside", "Second signal", signals, value(|params| &params.beside)),
+        optional_choice("names", "Broker names", names, value(|params| &params.names)),
+        optional_choice("over", "History", readings, value(|params| &params.over)),
+        choice_field("with", "Compare with", readings, value(|params| &params.with), Some("None")),
+        text_field("then", "Compare at (UTC)", value(|params| &params.then), ""),
+    ];
+    let summary = select_part(data, |data| match &data.page.ask {
+        params if params.of.is_empty() => "Choose evidence".to_owned(),
+        params if params.topics.is_empty() => format!("{}: filter or compare", params.of),
+        params => format!("{}: {}", params.of, params.topics),
+    });
+    let has_error = data.read_untracked().page.unread.is_some();
+    selection_form(summary, has_error, fields.into_any())
+}
+
+fn optional_choice(
+    name: &'static str,
+    label: &'static str,
+    choices: Signal<Vec<Choice>>,
+    selected: Signal<String>,
+) -> AnyView {
+    let all = move || {
+        [options(&[("", "Automatic"), (NOTHING, "None")]), to_options(&choices.read())].concat()
+    };
+    select_field(name, label, all, selected)
+}

@@ -1,0 +1,81 @@
+//! The building blocks of the Kafka pages.
+
+use super::controls::write_button;
+use crate::features::charts::menu::chart_menu;
+use crate::ui::chip::chip_list;
+use crate::ui::icon::Icon;
+use crate::ui::status::{Tone, badge};
+use api::charts::{ChartCard, ChartLinks};
+use ledger::id::{EvidenceId, StreamKey};
+use ledger::view::chip::Chips;
+use leptos::prelude::*;
+
+/// `tools` go at the end of the header.
+pub(super) fn card(title: &str, subtitle: &str, tools: AnyView, body: AnyView) -> AnyView {
+    view! {
+        <section class="card" aria-label=title.to_owned()>
+            {header(title, subtitle, tools)} {body}
+        </section>
+    }
+    .into_any()
+}
+
+fn header(title: &str, subtitle: &str, tools: AnyView) -> AnyView {
+    view! {
+        <header class="card-header">
+            <h2>{title.to_owned()}</h2>
+            <span class="meta">{subtitle.to_owned()}</span>
+            <div class="cluster push">{tools}</div>
+        </header>
+    }
+    .into_any()
+}
+
+/// Charts side by side.
+pub(super) fn chart_columns(charts: Vec<ChartCard>, chips: Signal<Chips>) -> AnyView {
+    let column = |ChartCard { title, figure, detail, warning, html, links, .. }| {
+        let warning = warning.map(|text| badge(Tone::Warning, Icon::Warn, &text));
+        let cited = chip_list([links.pin.evidence], chips);
+        let menu = chart_menu(&title, ChartLinks { page: String::new(), ..links });
+        let header =
+            header(&title, &format!("{figure} {detail}"), (warning, cited, menu).into_any());
+        view! { <div>{header} <div class="card-body" inner_html=html></div></div> }
+    };
+    view! { <div class="columns">{charts.into_iter().map(column).collect_view()}</div> }.into_any()
+}
+
+/// A collapsed row at the bottom of a card.
+pub(super) fn disclosure(summary: &str, content: AnyView) -> AnyView {
+    view! { <details class="card-details"><summary>{summary.to_owned()}</summary>{content}</details> }
+        .into_any()
+}
+
+pub(super) fn note_list(notes: Vec<String>) -> Option<AnyView> {
+    let items = notes.into_iter().map(|note| view! { <li>{note}</li> }).collect_view();
+    (!items.is_empty()).then(|| view! { <ul class="meta stack tight">{items}</ul> }.into_any())
+}
+
+pub(super) fn table(label: &str, headings: &[&str], rows: Vec<Vec<AnyView>>) -> AnyView {
+    let heading = |text: &&str| view! { <th scope="col">{(*text).to_owned()}</th> };
+    let row = |cells: Vec<AnyView>| {
+        view! { <tr>{cells.into_iter().map(|cell| view! { <td>{cell}</td> }).collect_view()}</tr> }
+    };
+    view! {
+        <div class="scroll-x" tabindex="0" role="group" aria-label=label.to_owned()>
+            <table class="table">
+                <thead><tr>{headings.iter().map(heading).collect_view()}</tr></thead>
+                <tbody>{rows.into_iter().map(row).collect_view()}</tbody>
+            </table>
+        </div>
+    }
+    .into_any()
+}
+
+pub(super) fn finding_button(stream: &StreamKey, text: &str, cites: &[EvidenceId]) -> AnyView {
+    let params = [("stream", stream.0.as_str()), ("text", text), ("evidence", &join_ids(cites))];
+    write_button("Record finding", "kafka-finding", &params)
+}
+
+pub(super) fn join_ids(ids: &[EvidenceId]) -> String {
+    ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
+}

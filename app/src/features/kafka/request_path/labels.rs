@@ -1,0 +1,60 @@
+//! The names of the stages and of their states.
+
+use crate::ui::icon::Icon;
+use crate::ui::status::{Tone, status};
+use evidence::kafka::{Qualifier, RequestRow, Stage, StageCell, State, Tag, Verdict};
+use leptos::prelude::*;
+
+pub(super) fn stage_name(stage: Stage) -> &'static str {
+    match stage {
+        Stage::RequestQueue => "Request queue",
+        Stage::Local => "Request handlers",
+        Stage::Remote => "Purgatory",
+        Stage::ResponseQueue => "Response queue",
+        Stage::Send => "Response send",
+    }
+}
+
+/// The stages in path order, then the total and the quota delay, each with its name.
+pub(super) fn list_timers(row: &RequestRow) -> impl Iterator<Item = (&'static str, &StageCell)> {
+    let stages = row.cells.iter().filter_map(|cell| Some((stage_name(cell.stage?), cell)));
+    stages.chain([("Total", &row.total), ("Quota delay", &row.throttle)])
+}
+
+pub(super) fn timer_status(cell: &StageCell) -> AnyView {
+    let (tone, symbol, text) = match cell.verdict {
+        Verdict::First if cell.stage.is_some() => (Tone::Danger, Icon::Up, "First slow stage"),
+        Verdict::First | Verdict::Agrees | Verdict::Further => (Tone::Warning, Icon::Up, "Slower"),
+        Verdict::Small => (Tone::Warning, Icon::Up, "Slightly slower"),
+        Verdict::Still => (Tone::Neutral, Icon::Equal, "No change"),
+        Verdict::ByDesign => (Tone::Neutral, Icon::Clock, "Waits by design"),
+        Verdict::NotExported => (Tone::Neutral, Icon::None, "Not exported"),
+        Verdict::NoReport => (Tone::Danger, Icon::None, "Not reporting"),
+        Verdict::OneWindow => (Tone::Unknown, Icon::Ask, "One window only"),
+        Verdict::Stale => (Tone::Unknown, Icon::Clock, "No new requests"),
+    };
+    cell.qualifier.map_or_else(|| status(tone, symbol, text), qualifier_status)
+}
+
+pub(super) fn gauge_status(state: &State) -> AnyView {
+    let (tone, symbol, text) = match state.tag {
+        Some(Tag::Moved) => (Tone::Danger, Icon::Stop, "Worse"),
+        Some(Tag::Still) => (Tone::Neutral, Icon::Equal, "No change"),
+        Some(Tag::Unproven) => (Tone::Unknown, Icon::Ask, "Unverified"),
+        Some(Tag::OneWindow) => (Tone::Unknown, Icon::Ask, "One window only"),
+        None => (Tone::Neutral, Icon::None, "No data"),
+    };
+    state.qualifier.map_or_else(|| status(tone, symbol, text), qualifier_status)
+}
+
+fn qualifier_status(qualifier: Qualifier) -> AnyView {
+    let (tone, symbol, text) = match qualifier {
+        Qualifier::Fell => (Tone::Neutral, Icon::Down, "Lower"),
+        Qualifier::MoreIdle => (Tone::Neutral, Icon::Down, "More idle"),
+        Qualifier::NotRead => (Tone::Neutral, Icon::None, "Not queried"),
+        Qualifier::NotEnoughData => (Tone::Unknown, Icon::Ask, "Not enough data"),
+        Qualifier::Restarted => (Tone::Unknown, Icon::Undo, "Restarted"),
+        Qualifier::LeftOver => (Tone::Unknown, Icon::Clock, "From earlier load"),
+    };
+    status(tone, symbol, text)
+}

@@ -1,0 +1,185 @@
+//! The stage tiles and the chart of time per stage, for one request type and percentile.
+
+use super::labels::{gauge_status, list_timers, stage_name, timer_status};
+use super::{exporter_rules, tables};
+use crate::features::kafka::panels::{card, disclosure, note_list};
+use crate::ui::chip::chip_list;
+use crate::ui::icon::Icon;
+use crate::ui::status::{Tone, badge, status};
+use api::records::QueueMapPage;
+use evidence::display::{format_tick, format_value};
+use evidence::kafka::{Agreement, QueueMap, RequestRow, Spread, Stage, StageCell, Verdict};
+use ledger::view::chip::Chips;
+use leptos::prelude::*;
+use std::collections::BTreeSet;
+
+const P99: u16 = 990;
+/// The start of the logarithmic scale.
+const MIN_MS: f64 = 0.1;
+const METHOD: &str = "Each value is the median of a percentile over its window. A stage is slower \
+    if its p75 exceeds the same broker's baseline range by a factor of 1.5 and by 1 ms, or if its \
+    p99 has doubled. The quota delay is not part of the total.";
+
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Selection {
+    row: usize,
+    /// The percentile in thousandths.
+    permille: u16,
+}
+
+impl Selection {
+    /// The baseline and the incident value in milliseconds.
+    fn values(self, cell: &StageCell) -> [Option<f64>; 2] {
+        let find = |all: &[(u16, Spread)]| {
+            all.iter().find(|(permille, _)| *permille == self.permille).map(|(_, at)| at.middle)
+        };
+        [find(&cell.healthy), find(&cell.incident)]
+    }
+}
+
+pub(super) fn stages(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> AnyView {
+    let choices = list_choices(map);
+    let selection = RwSignal::new(choose_default(map, &choices));
+    let stored = StoredValue::new(map.clone());
+    let plot =
+        move || Some(plot(stored.read_value().rows.get(selection.get().row)?, selection.get()));
+    let method = view! { <p class="card-body meta">{METHOD}</p> };
+    let body = view! {
+        <div class="card-body stack">
+            {plot} {note_list([vec![data.about.clone()], map.remarks.clone()].concat())}
+        </div>
+        {disclosure("All request types", (tables::timers(map), method).into_any())}
+        {disclosure("Threads and queues", tables::gauges(map))}
+        {exporter_rules(map.export.join("\n"))}
+    };
+    let tools = (selector(choices, selection), chip_list(data.cites.clone(), chips)).into_any();
+    let subtitle = "Log scale. Percentiles do not add up to the total.";
+    view! {
+        <div class="tiles">{move || tiles(&stored.read_value(), selection.get())}</div>
+        {card("Time per stage", subtitle, tools, body.into_any())}
+    }
+    .into_any()
+}
+
+fn list_choices(map: &QueueMap) -> Vec<(Selection, String)> {
+    let mut choices = Vec::new();
+    for (index, row) in map.rows.iter().enumerate() {
+        let values =
+            list_timers(row).flat_map(|(_, cell)| cell.incident.iter().chain(&cell.healthy));
+        let percentiles: BTreeSet<u16> = values.map(|(permille, _)| *permille).collect();
+        choices.extend(percentiles.into_iter().map(|permille| {
+            let text = format!("{}, p{}", row.request, f64::from(permille) / 10.0);
+            (Selection { row: index, permille }, text)
+        }));
+    }
+    choices
+}
+
+/// The request type behind the conclusion, at the percentile closest to p99.
+fn choose_default(map: &QueueMap, choices: &[(Selection, String)]) -> Selection {
+    let is_first = |cell: &StageCell| cell.verdict == Verdict::First && cell.stage == map.first;
+    let slow = map.rows.iter().position(|row| row.cells.iter().any(is_first));
+    let rank = |one: &Selection| (Some(one.row) != slow, one.row, one.permille.abs_diff(P99));
+    choices.iter().map(|(choice, _)| *choice).min_by_key(rank).unwrap_or_default()
+}
+
+fn selector(choices: Vec<(Selection, String)>, selection: RwSignal<Selection>) -> AnyView {
+    let option = |(choice, text): &(Selection, String)| {
+        view! { <option selected=*choice == selection.get_untracked()>{text.clone()}</option> }
+    };
+    let (options, is_empty) = (choices.iter().map(option).collect_view(), choices.is_empty());
+    let choose = move |event| {
+        let value = event_target_value(&event);
+        if let Some((choice, _)) = choices.iter().find(|(_, text)| *text == value) {
+            selection.set(*choice);
+        }
+    };
+    view! {
+        <select class="input" aria-label="Request and percentile" hidden=is_empty on:change=choose>
+            {options}
+        </select>
+    }
+    .into_any()
+}
+
+fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
+    let unmeasured = status(Tone::Neutral, Icon::None, "Not measured");
+    let mut tiles = vec![tile("1. Client socket", "–", "Not timed by Kafka", unmeasured, false)];
+    tiles.extend(map.states.first().map(|state| {
+        let (figure, label) = state.figures.first().cloned().unwrap_or(("–".into(), String::new()));
+        tile("2. Network threads", &figure, &label, gauge_status(state), false)
+    }));
+    let cells = map.rows.get(selection.row).into_iter().flat_map(|row| &row.cells);
+    for (cell, number) in cells.zip(3..) {
+        let Some(stage) = cell.stage else { continue };
+        let [baseline, incident] = selection.values(cell).map(format_time);
+        let title = format!("{number}. {}", stage_name(stage));
+        let state = (timer_status(cell), mark_bottleneck(map, stage)).into_any();
+        let is_first = cell.verdict == Verdict::First && cell.qualifier.is_none();
+        tiles.push(tile(&title, &incident, &format!("Baseline {baseline}"), state, is_first));
+    }
+    tiles
+}
+
+fn tile(title: &str, figure: &str, detail: &str, state: AnyView, is_first: bool) -> AnyView {
+    view! {
+        <section class="card" class:danger=is_first>
+            <header class="card-header"><h2>{title.to_owned()}</h2></header>
+            <div class="card-body stack tight">
+                <p class="figure">{figure.to_owned()}</p>
+                <span class="meta">{detail.to_owned()}</span>
+                {state}
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+fn mark_bottleneck(map: &QueueMap, stage: Stage) -> Option<AnyView> {
+    let is_disputed = map.neighbours.iter().any(|one| one.verdict == Agreement::DoesNotAgree);
+    (map.first?.mark() == stage).then(|| match (map.named, is_disputed) {
+        (true, _) => badge(Tone::Danger, Icon::Target, "Bottleneck"),
+        (false, true) => badge(Tone::Unknown, Icon::Ask, "Signals disagree"),
+        (false, false) => badge(Tone::Unknown, Icon::Ask, "Unconfirmed"),
+    })
+}
+
+fn plot(row: &RequestRow, selection: Selection) -> AnyView {
+    let values = list_timers(row).flat_map(|(_, cell)| selection.values(cell)).flatten();
+    let decades = (values.fold(10.0, f64::max) / MIN_MS).log10().ceil();
+    let percent = |ms: f64| (ms / MIN_MS).max(1.0).log10() / decades * 100.0;
+    let line = |(name, cell): (&'static str, &StageCell)| {
+        let values = selection.values(cell);
+        let [baseline, incident] = values.map(|ms| ms.map(percent));
+        let [from, to] = [baseline.or(incident), incident.or(baseline)].map(|at| at.unwrap_or(0.0));
+        let [before, during] = values.map(format_time);
+        view! {
+            <li>
+                <span>{name}</span>
+                <span class="log-track" style=format!("--from:{from:.1}%;--to:{to:.1}%")>
+                    {baseline.map(|_| view! { <i class="baseline"></i> })}
+                    {incident.map(|_| view! { <i class="incident"></i> })}
+                </span>
+                <span><span class="meta">{before} " → "</span> {during}</span>
+            </li>
+        }
+    };
+    let powers = (0..20).take_while(|power| f64::from(*power) <= decades);
+    let tick = |power| view! { <span>{format_tick(MIN_MS * 10_f64.powi(power), "ms")}</span> };
+    view! {
+        <ul class="log-plot" style=format!("--decades:{decades}")>
+            {list_timers(row).map(line).collect_view()}
+            <li aria-hidden="true"><span class="log-axis">{powers.map(tick).collect_view()}</span></li>
+        </ul>
+        <ul class="legend">
+            <li>{status(Tone::Neutral, Icon::Ring, "Baseline")}</li>
+            <li>{status(Tone::Info, Icon::Dot, "Incident")}</li>
+            <li>{row.work.clone()}</li>
+        </ul>
+    }
+    .into_any()
+}
+
+fn format_time(ms: Option<f64>) -> String {
+    ms.map_or_else(|| "n/a".to_owned(), |ms| format_value(ms, "ms"))
+}
