@@ -12,6 +12,7 @@ import {
 } from "echarts/components";
 import { use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
+import { formatTick, formatValue, isScaled } from "./units.js";
 
 use([
   AriaComponent,
@@ -36,13 +37,16 @@ export function withDefaults(option, fontFamily) {
   return {
     animation: false,
     ...option,
+    xAxis: styleAxes(option.xAxis, option.unit),
+    yAxis: styleAxes(option.yAxis, option.unit),
     useUTC: true, // Every time on a page is UTC, whatever the reader's clock says.
     textStyle: { fontSize: 12, color: "var(--text-secondary)", ...option.textStyle, fontFamily },
     tooltip: {
       confine: true,
       backgroundColor: "var(--surface)",
-      borderColor: "var(--border-input)",
-      borderRadius: 2,
+      borderColor: "var(--border-strong)",
+      borderRadius: 6,
+      valueFormatter: (value) => formatValue(value, option.unit),
       // Of many lines those that find no room are the lowest.
       order: series.length > 12 ? "valueDesc" : "seriesAsc",
       extraCssText: "box-shadow: none; max-height: 20rem; overflow: hidden",
@@ -50,13 +54,40 @@ export function withDefaults(option, fontFamily) {
       axisPointer: { lineStyle: { color: "var(--text-secondary)", type: "solid" } },
       ...option.tooltip,
     },
-    series: series.map(withHatches).map(withPlainEmphasis),
+    series: withArea(series).map(withHatches).map(withPlainEmphasis),
   };
 }
 
+/**
+ * Gives value axes grid lines and compact labels, and other axes neither.
+ * @param {object | object[] | undefined} axes
+ * @param {string} [unit]
+ */
+function styleAxes(axes, unit = "") {
+  return [axes ?? []].flat().map((axis) => {
+    const isValue = axis.type === "value";
+    const formatter = { value: (value) => formatTick(value, unit), time: { month: "{d} {MMM}", day: "{d} {MMM}" } }[axis.type];
+    return {
+      ...(isValue && { splitNumber: 4 }),
+      ...axis,
+      name: axis.name === unit && isScaled(unit) ? "" : axis.name?.replace(/^\/s$/, "per second"),
+      axisLine: { show: !isValue, lineStyle: { color: "var(--border-strong)" } },
+      axisTick: { show: false },
+      axisLabel: { ...axis.axisLabel, color: "var(--text-muted)", fontSize: 11, formatter },
+      splitLine: { ...axis.splitLine, show: isValue },
+    };
+  });
+}
+
+/**
+ * Shades the area below a single line.
+ * @param {object[]} series
+ */
+const withArea = (series) => (series.length === 1 ? [{ areaStyle: { opacity: 0.09 }, ...series[0] }] : series);
+
 /** The texture of "nothing was there to read", by the name `hatch`. */
 const hatch = {
-  svgElement: { tag: "path", key: "hatch", attrs: { d: "M0 6L6 0", stroke: "var(--neutral-fill)", "stroke-width": 1 } },
+  svgElement: { tag: "path", key: "hatch", attrs: { d: "M0 6L6 0", stroke: "var(--neutral-fill)", "stroke-width": 0.5 } },
   svgWidth: 6,
   svgHeight: 6,
 };
@@ -69,4 +100,4 @@ function withHatches(series) {
 }
 
 /** Under the pointer a mark stays as it is: ECharts would lighten its colour, which it can't do to the name of one. */
-const withPlainEmphasis = (series) => ({ emphasis: { disabled: true }, ...series });
+const withPlainEmphasis = (series) => ({ emphasis: { disabled: true }, barMaxWidth: 28, ...series });

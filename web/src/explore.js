@@ -6,12 +6,15 @@ import { DataZoomInsideComponent } from "echarts/components";
 import { use } from "echarts/core";
 import * as cursor from "./cursor.js";
 import { withDefaults } from "./echarts.js";
+import { createLegend, readCaption } from "./legend.js";
+import { onDrag, rememberRange } from "./range.js";
+import { formatValue } from "./units.js";
 
 use([DataZoomInsideComponent]);
 
 const isOverTime = (option) => [option.xAxis].flat().length === 1 && [option.xAxis].flat()[0]?.type === "time";
 
-const zoom = { type: "inside", filterMode: "none", zoomOnMouseWheel: "shift", preventDefaultMouseMove: false, minValueSpan: 60_000 };
+const zoom = { type: "inside", filterMode: "none", zoomOnMouseWheel: "shift", moveOnMouseMove: "shift", preventDefaultMouseMove: false, minValueSpan: 10_000 };
 
 /** How long a zoom stays until the chart is drawn anew for it, in milliseconds: a step of zooming waits for nobody. */
 const stays = 300;
@@ -56,14 +59,16 @@ export function explore(element, host, chart, option) {
   below.className = "chart-below";
   const said = document.createElement("p");
   said.setAttribute("role", "status");
-  said.className = small ? "meta vh" : "meta";
+  said.className = small ? "sr-only" : "meta";
   const tools = document.createElement("p");
-  tools.className = "tools";
-  below.append(tools, said);
+  tools.className = "chart-zoom";
+  const caption = Object.assign(document.createElement("p"), { className: "meta grow", textContent: readCaption(option) });
+  if (!small) below.append(createLegend(chart, host, option), caption, tools);
+  below.append(said);
   element.after(below);
 
   const button = (words, label, act) => {
-    const made = Object.assign(document.createElement("button"), { type: "button", textContent: words, className: small ? "bare" : "" });
+    const made = Object.assign(document.createElement("button"), { type: "button", textContent: words, className: "button quiet" });
     if (label) made.setAttribute("aria-label", label);
     made.addEventListener("click", act, { signal });
     tools.append(made);
@@ -71,19 +76,7 @@ export function explore(element, host, chart, option) {
   if (overTime && !small) {
     button("+", "Zoom in", () => turn(0.5));
     button("\u2212", "Zoom out", () => turn(2));
-    button("Whole window", "", () => show(whole));
-  }
-  button(small ? "PNG" : "Copy as PNG", small ? `PNG to copy: ${name}` : "", async () => {
-    said.textContent = await copyPicture(file());
-    said.classList.remove("vh");
-  });
-  // The large ones have it in their caption.
-  if (small) {
-    const link = Object.assign(document.createElement("a"), { href: file(), download: "", rel: "external", textContent: "SVG" });
-    link.setAttribute("aria-label", `SVG to save: ${name}`);
-    // The chart may have been zoomed since.
-    link.addEventListener("click", () => link.setAttribute("href", file()), { signal });
-    tools.append(link);
+    button("Reset zoom", "", () => select(whole));
   }
 
   function isZoomed() {
@@ -99,12 +92,20 @@ export function explore(element, host, chart, option) {
     }
     return address;
   }
-  /** The address of the drawing as a file, which names what it shows and its source. */
-  function file() {
-    const address = zoomed();
-    address.pathname = address.pathname.replace(/json$/, "svg");
-    address.searchParams.set("file", "true");
-    return address.href;
+
+  /** @param {URL} url a download, which is limited to the zoomed range if it is this chart's */
+  function applyZoom(url) {
+    const own = zoomed();
+    const isSame = ["part", "series"].every((key) => own.searchParams.get(key) === url.searchParams.get(key));
+    if (!isZoomed() || !isSame || url.pathname !== own.pathname.replace(/json$/, "svg")) return;
+    for (const key of ["from", "to"]) url.searchParams.set(key, own.searchParams.get(key));
+  }
+  document.addEventListener("inquest:export", ({ detail }) => applyZoom(detail), { signal });
+
+  /** @param {{ start: number, end: number }} part percentages of the window, to show and to use for the next query */
+  function select(part) {
+    show(part);
+    rememberRange(...[shown.start, shown.end].map((percent) => min + ((max - min) * percent) / 100));
   }
 
   let staying;
@@ -119,7 +120,8 @@ export function explore(element, host, chart, option) {
       drawn = near;
       lines = readLines(near);
       if (place >= 0) place = nearest(line, at);
-      chart.setOption({ xAxis: { name: near.xAxis.name }, series: withDefaults(near).series });
+      caption.textContent = readCaption(near);
+      chart.setOption({ series: withDefaults(near).series });
     } catch {
       // Nothing was promised.
     }
@@ -154,7 +156,7 @@ export function explore(element, host, chart, option) {
     const { at, value } = points[place];
     const about = overTime ? middle() : 50;
     if (about < shown.start || about > shown.end) pan((about - (shown.start + shown.end) / 2) / (shown.end - shown.start));
-    said.textContent = `${[overTime ? clock(at) : at, lines[line].name].filter(Boolean).join(", ")}: ${value ?? "no value"}`;
+    said.textContent = `${[overTime ? clock(at) : at, lines[line].name].filter(Boolean).join(", ")}: ${formatValue(value, option.unit)}`;
     chart.dispatchAction({ type: "showTip", seriesIndex: line, dataIndex: place });
     if (overTime) tell(at);
   }
@@ -182,13 +184,13 @@ export function explore(element, host, chart, option) {
     "-": () => overTime && turn(2),
     0: () => overTime && show(whole),
     Escape: hide,
-    Enter: () => place >= 0 && note("at"),
+    Enter: () => place >= 0 && mark(),
   };
   host.addEventListener(
     "keydown",
     (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
-      const shifted = { ArrowRight: () => pan(0.25), ArrowLeft: () => pan(-0.25), Enter: () => place >= 0 && note("until") };
+      const shifted = { ArrowRight: () => pan(0.25), ArrowLeft: () => pan(-0.25), Enter: () => place >= 0 && startSpan() };
       const act = event.shiftKey && overTime ? shifted[event.key] : undefined;
       const key = act ?? keys[event.key];
       if (!key) return;
@@ -210,31 +212,31 @@ export function explore(element, host, chart, option) {
       const off = ([onLine, onPlace]) => Math.abs((lines[onLine].points[onPlace]?.value ?? Number.POSITIVE_INFINITY) - value);
       const points = lines.map((_, onLine) => [onLine, nearest(onLine, at)]);
       stand(...points.reduce((best, point) => (off(point) < off(best) ? point : best)));
-      note("at");
+      mark();
     },
     { signal },
   );
 
-  let filled = "";
-  /** Takes the point into the form that notes it, where the page has one: as the time, or as the end of a span. A text that was edited stays. */
-  function note(field) {
-    const fold = element.closest("figure")?.querySelector("details[data-note]");
-    const { at, value } = lines[line].points[place];
-    if (!fold || !overTime) return;
-    fold.open = true;
-    const text = fold.querySelector("[name=text]");
-    fold.querySelector(`[name=${field}]`).value = new Date(at).toISOString().replace(".000Z", "Z");
-    if (field === "at") {
-      // Of several small charts beside each other the heading says whose this is.
-      const whose = small ? element.parentElement.querySelector("h4")?.textContent : undefined;
-      fold.querySelector("[name=series]").value = whose ?? lines[line].name;
-      if (["", filled].includes(text.value)) {
-        filled = `${[whose, lines[line].name].filter(Boolean).join(", ")}: ${value ?? "no value"}`;
-        text.value = filled;
-      }
-    }
-    text.focus();
-    text.select();
+  let spanStart;
+  function startSpan() {
+    spanStart = lines[line].points[place].at;
+    said.textContent = `Span starts at ${clock(spanStart)}. Press Enter at its end.`;
+  }
+
+  /** Opens the dialog that adds the current point, or the span up to it, to the timeline. */
+  function mark() {
+    const { pathname, searchParams } = zoomed();
+    const item = searchParams.get("over") ?? pathname.split("/").at(-2);
+    if (!overTime || !("markable" in element.dataset) || !item.startsWith("E-")) return;
+    const { name: series, points } = lines[line];
+    const times = [...new Set([spanStart ?? points[place].at, points[place].at])];
+    const [time, until = ""] = times.map((at) => new Date(at).toISOString().replace(".000Z", "Z")).sort();
+    const fields = { item, time, until, series, text: `${series}: ${formatValue(points[place].value, option.unit)}` };
+    const link = below.appendChild(document.createElement("a"));
+    link.href = Object.entries(fields).reduce((url, [key, value]) => `${url}&${key}=${encodeURIComponent(value)}`, "?dialog=mark-time");
+    link.click();
+    link.remove();
+    spanStart = undefined;
   }
 
   // One time on all charts.
@@ -245,6 +247,8 @@ export function explore(element, host, chart, option) {
     cursor.tell(chart, at);
   }
   if (overTime) {
+    const toPercent = (x) => Math.max(0, Math.min(100, ((chart.convertFromPixel({ xAxisIndex: 0 }, x) - min) / (max - min)) * 100));
+    if (!small) onDrag(host, (left, right) => select({ start: toPercent(left), end: toPercent(right) }), signal);
     // ECharts takes the wheel before it asks for the shift key: without it the page scrolls.
     host.addEventListener("wheel", (event) => event.shiftKey || event.stopPropagation(), { capture: true, signal });
     // Told by the event: asking the chart for its option would copy every point of it.
@@ -297,30 +301,3 @@ function readLines(option) {
 }
 
 const clock = (at) => `${new Date(at).toISOString().slice(0, 19).replace("T", " ")} UTC`;
-
-/** Puts a drawing on the clipboard as a picture; where that is not allowed, saves it as a file. Answers what became of it. */
-async function copyPicture(address) {
-  const scale = 2; // Readable where it is pasted.
-  try {
-    const answer = await fetch(address);
-    if (!answer.ok) throw new Error(`the server answered ${answer.status}`);
-    const image = new Image();
-    image.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(await answer.text())}`;
-    await image.decode();
-    const canvas = Object.assign(document.createElement("canvas"), { width: image.width * scale, height: image.height * scale });
-    canvas.getContext("2d").drawImage(image, 0, 0, canvas.width, canvas.height);
-    const picture = await new Promise((resolve) => canvas.toBlob(resolve, "image/png"));
-    try {
-      await navigator.clipboard.write([new ClipboardItem({ "image/png": picture })]);
-      return "Copied as a picture.";
-    } catch {
-      const name = new URL(address).pathname.split("/").slice(2, 4).join("-");
-      const link = Object.assign(document.createElement("a"), { href: URL.createObjectURL(picture), download: `${name}.png` });
-      link.click();
-      URL.revokeObjectURL(link.href);
-      return "The clipboard took no picture, so it was saved as a file.";
-    }
-  } catch (error) {
-    return `No picture was made: ${error.message}. Try again, or take the SVG.`;
-  }
-}

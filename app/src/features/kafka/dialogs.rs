@@ -3,7 +3,7 @@
 use crate::api::leadership::TakeLeadership;
 use crate::api::proofs::NoteContradiction;
 use crate::api::queue_map::TakeQueueMap;
-use crate::api::write::{AddPasteDated, RecordFinding};
+use crate::api::write::{AddDatedPaste, RecordFinding};
 use crate::features::charts::cards::run_status;
 use crate::features::charts::time_range::TimeRangePicker;
 use crate::live::Live;
@@ -121,7 +121,7 @@ fn request_path_url(queued: &QueueMapSubmission) -> Option<String> {
 }
 
 fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let (page, action) = (request.page, Submission::to::<AddPasteDated>());
+    let (page, action) = (request.page, Submission::to::<AddDatedPaste>());
     let (path, command) = match request.param("page")? {
         "leadership" => ("leadership", "kafka-topics --describe"),
         _ => ("consumer-groups", "kafka-consumer-groups --describe"),
