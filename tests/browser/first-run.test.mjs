@@ -7,12 +7,22 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { hydrated } from "./demo.mjs";
-import { post, signIn } from "./desk.mjs";
-import { inquest, openIncident, scratchFolder } from "./operator.mjs";
-import { serveRecording } from "./prometheus.mjs";
+import { post, signIn, until } from "./desk.mjs";
+import { inquest, scratchFolder } from "./operator.mjs";
+import { serveSamples } from "./prometheus.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 
 const password = "a long password";
+
+/** Two hours of samples up to now, in which broker 1 leads three partitions and broker 2 leads one. */
+function recentLeaders() {
+  const now = Math.floor(Date.now() / 1000);
+  const times = Array.from({ length: 241 }, (_, index) => now - 7200 + index * 30);
+  const lines = [1, 1, 1, 2].flatMap((broker, partition) =>
+    times.map((time) => `kafka_topic_partition_leader{topic="orders",partition="${partition}"} ${broker} ${time}\n`),
+  );
+  return `${lines.join("")}# EOF\n`;
+}
 
 async function readSetupLink(server) {
   for await (const line of createInterface({ input: server.stdout })) {
@@ -22,8 +32,8 @@ async function readSetupLink(server) {
   throw new Error("the server printed no setup link");
 }
 
-test("the printed link creates one administrator, who can query the Prometheus given as a flag", async (t) => {
-  const [prometheus, browser, cwd] = await Promise.all([serveRecording(), launchBrowser(), scratchFolder(t)]);
+test("the printed link creates one administrator, who gets a first chart in a few actions", async (t) => {
+  const [prometheus, browser, cwd] = await Promise.all([serveSamples(recentLeaders()), launchBrowser(), scratchFolder(t)]);
   const server = spawn(process.env.INQUEST_BIN, ["serve", "--listen", "127.0.0.1:0", "--prometheus", prometheus.url], { cwd, stdio: ["ignore", "pipe", "ignore"] });
   const ended = once(server, "exit");
   try {
@@ -45,11 +55,28 @@ test("the printed link creates one administrator, who can query the Prometheus g
     assert.equal(await attempt({}), 422);
     assert.match(inquest(["user", "list", "--data", join(cwd, "inquest-data")]).stdout, /NAME\nactive +admin +Ada\n$/);
 
+    // Actions 1 and 2 of both paths.
+    await hydrated(page);
+    await page.getByLabel("Title").fill("First");
+    await page.getByRole("button", { name: "Create incident" }).click();
+
+    // A leadership chart is action 3.
+    await page.getByRole("button", { name: "Chart Kafka leadership" }).click();
+    await page.locator(".chart svg", { hasText: /broker 1/i }).first().waitFor();
+
+    // A PromQL chart is actions 3 to 5.
+    const query = "count(kafka_topic_partition_leader)";
+    await page.getByRole("navigation").getByRole("link", { name: "Prometheus" }).click();
+    await page.locator(".cm-content").fill(query);
+    await page.keyboard.press("Control+Enter");
     const ada = await signIn(link.origin, "Ada", password);
-    const slug = await openIncident(ada, "First", { "sources[0]": "prometheus", solo: "on" });
-    const text = "sum(kafka_server_replicamanager_leadercount)";
-    const result = await ada.run(slug, { stream: "prometheus", language: "promql", text, from: "2026-12-24 23:38", to: "2026-12-24 23:40", step: "60" });
-    assert.match(result.what.run.progress.answered.summary.headline.text, /^204\b/);
+    const result = await until("the query's result", async () => {
+      const { state } = await (await ada.get("/i/first/state")).json();
+      return Object.values(state.evidence).find(({ what: { run } }) => run.query.ask.text === query && run.progress.answered);
+    });
+    assert.match(result.what.run.progress.answered.summary.headline.text, /^4\b/);
+    await page.locator(`#${result.id} .chart :is(svg, canvas)`).first().waitFor();
+    assert.deepEqual(complaints, []);
   } finally {
     server.kill();
     await Promise.all([ended, browser.close(), prometheus.stop()]);
