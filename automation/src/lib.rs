@@ -4,8 +4,6 @@
 //! output, listed once in `operations`. REST routes, the OpenAPI document and MCP tools are all
 //! derived from that list. The engine authorizes every call.
 
-#![cfg(clippy)]
-
 mod auth;
 mod context;
 mod mcp;

@@ -11,6 +11,7 @@ mod error;
 mod export;
 mod import;
 mod logs;
+mod mcp;
 mod read;
 mod reindex;
 mod serve;
@@ -56,6 +57,7 @@ enum Command {
     Demo(demo::Arguments),
     Read(read::Arguments),
     Add(add::Arguments),
+    Mcp(mcp::Arguments),
     User(user::Arguments),
     Token(token::Arguments),
     Source(source::Arguments),
@@ -96,6 +98,7 @@ async fn dispatch(command: Command) -> Result<u8, CliError> {
         Command::Demo(arguments) => demo::run(arguments).await,
         Command::Read(arguments) => read::run(&arguments),
         Command::Add(arguments) => add::run(arguments).await,
+        Command::Mcp(arguments) => mcp::run(arguments).await,
         Command::User(arguments) => user::run(arguments).await,
         Command::Token(arguments) => token::run(arguments).await,
         Command::Source(arguments) => source::run(arguments).await,

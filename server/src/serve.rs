@@ -1,12 +1,13 @@
 //! Server startup, background tasks and graceful shutdown.
 
-use crate::http::{build_id, router};
+use crate::http::{build_id, build_router};
+use automation::Notifier;
 use axum::serve::ListenerExt;
 use engine::auth::Auth;
 use engine::{Engine, Parts};
 use sources::Sources;
 use sources::clock::Clock;
-use sources::config::{Config, ConfigError};
+use sources::config::{AutomationConfig, Config, ConfigError};
 use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -15,9 +16,12 @@ use std::time::Duration;
 use store::blobs::{BlobStore, FileBlobStore};
 use store::{DataFolder, Ledgers, SqliteStore, StoreError};
 use tokio::net::TcpListener;
+use tokio::task::JoinHandle;
 
 /// How long running queries may continue after SIGTERM.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long pending webhook notifications may delay shutdown.
+const NOTIFY_TIMEOUT: Duration = Duration::from_secs(3);
 /// How often to check the store for writes by other processes.
 const STORE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -78,6 +82,8 @@ pub(crate) async fn run_with_default_config(
         Some(file) => Config::load(file)?,
         None => Config::parse(default_config, "the command line".as_ref(), &|_| None)?,
     };
+    let automation =
+        options.config.as_deref().map(AutomationConfig::load).transpose()?.unwrap_or_default();
     let folder = DataFolder::create(&options.data)?;
     let store = Arc::new(SqliteStore::open(&folder).await?);
     // Held until shutdown: two servers on one folder would each trust their own cached state.
@@ -158,15 +164,21 @@ pub(crate) async fn run_with_default_config(
     // Live events are small writes, which Nagle's algorithm would hold back.
     let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
     let (stop, stopped) = tokio::sync::watch::channel(false);
-    let server =
-        axum::serve(listener, router(engine.clone(), stopped)).with_graceful_shutdown(async move {
-            wait_for_shutdown().await;
-            tracing::info!("stopping: no new requests are accepted");
-            stop.send_replace(true);
-        });
+    let notifier = start_notifier(&engine, &automation, stopped.clone()).await?;
+    let router = build_router(engine.clone(), &automation, stopped);
+    let server = axum::serve(listener, router).with_graceful_shutdown(async move {
+        wait_for_shutdown().await;
+        tracing::info!("stopping: no new requests are accepted");
+        stop.send_replace(true);
+    });
     let result = server.await;
     engine.sources.drain(DRAIN_TIMEOUT).await;
     engine.wait_for_runs(DRAIN_TIMEOUT).await;
+    if let Some(notifier) = notifier
+        && tokio::time::timeout(NOTIFY_TIMEOUT, notifier).await.is_err()
+    {
+        tracing::warn!("some webhook notifications were not delivered");
+    }
     watch_runner.abort();
     prober.abort();
     store_poller.abort();
@@ -175,6 +187,17 @@ pub(crate) async fn run_with_default_config(
     store.close().await;
     tracing::info!("stopped");
     result.map_err(ServeError::Ended)
+}
+
+async fn start_notifier(
+    engine: &Engine,
+    config: &AutomationConfig,
+    stopped: tokio::sync::watch::Receiver<bool>,
+) -> Result<Option<JoinHandle<()>>, ServeError> {
+    let Some(url) = config.webhook_url.clone() else { return Ok(None) };
+    let notifier = Notifier::new(engine.clone(), url).await;
+    let notifier = notifier.map_err(|error| ServeError::Ended(io::Error::other(error)))?;
+    Ok(Some(tokio::spawn(notifier.run(stopped))))
 }
 
 /// Resolves on Ctrl-C or SIGTERM.

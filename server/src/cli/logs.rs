@@ -53,7 +53,8 @@ const MOVED_TARGETS: [(&str, &str); 10] = [
 ];
 
 fn parse_filter(text: &str) -> Result<EnvFilter, tracing_subscriber::filter::ParseError> {
-    let mut directives = vec![text.to_owned()];
+    // The MCP library logs several lines per request, and whole messages at debug level.
+    let mut directives = vec!["rmcp=off".to_owned(), text.to_owned()];
     for (old, new) in MOVED_TARGETS {
         directives.extend(
             text.split(',')

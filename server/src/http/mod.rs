@@ -30,6 +30,7 @@ use engine::Engine;
 use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
 use leptos_axum::{LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context};
+use sources::config::AutomationConfig;
 use std::sync::Arc;
 use tokio::sync::watch;
 use tower_http::CompressionLevel;
@@ -66,6 +67,15 @@ impl FromRef<AppState> for Engine {
 
 /// Builds the router without binding a socket.
 pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
+    build_router(engine, &AutomationConfig::default(), stopped)
+}
+
+pub(crate) fn build_router(
+    engine: Engine,
+    config: &AutomationConfig,
+    stopped: watch::Receiver<bool>,
+) -> Router {
+    let automation = automation::router(&engine, config, stopped.clone());
     isolation::install_executor();
     let leptos = LeptosOptions::builder()
         .output_name("inquest")
@@ -121,6 +131,8 @@ pub fn router(engine: Engine, stopped: watch::Receiver<bool>) -> Router {
         .layer(middleware::from_fn(dialog::close_on_success))
         .layer(middleware::from_fn(status::set_error_status))
         .layer(middleware::from_fn_with_state(state.clone(), guard::guard))
+        // Agents and scripts with a token
+        .merge(automation.with_state(()))
         // Nobody in particular
         .route("/pkg/{build}/{*file}", get(assets::asset))
         .route("/healthz", get(metrics::healthy))
