@@ -140,7 +140,10 @@ fn resolving_dates_an_outdated_status_and_reaches_the_timeline() {
     let mut fixture = fixture();
     fixture.execute(&person("carla"), Command::WriteStand { text: "Rolling back.".into() });
     fixture.now = fixture.now.plus_secs(600);
-    fixture.execute(&person("carla"), Command::ChangeState { state: IncidentState::Resolved });
+    fixture.execute(
+        &person("carla"),
+        Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
+    );
     let text = export(&fixture, Profile::Customer);
     for expected in [
         "The incident was resolved on",
