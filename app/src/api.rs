@@ -21,6 +21,7 @@ pub mod read;
 pub mod redaction;
 #[cfg(feature = "ssr")]
 mod request;
+pub(crate) mod streams;
 pub mod timeline;
 pub mod upload;
 pub mod write;

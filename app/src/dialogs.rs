@@ -1,5 +1,7 @@
 //! Every dialog of an incident, and the item drawer. The browser loads their code on first use.
 
+use crate::features::items::body::name_item;
+use crate::features::items::drawer::ItemDetails;
 use crate::ui::dialog::{Dialog, DialogRequest};
 use crate::ui::icon::{Icon, icon};
 use ledger::id::AnyId;
@@ -18,6 +20,9 @@ pub(crate) enum Kind {
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let builders: &[Builder] = &[
         // One per feature.
+        crate::features::evidence::dialogs::build,
+        crate::features::findings::dialogs::build,
+        crate::features::streams::dialogs::build,
         crate::features::charts::dialogs::build,
         crate::features::kafka::dialogs::build,
         crate::layout::dialogs::build,
@@ -33,17 +38,16 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 fn build_drawer(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: AnyId = request.parse("item")?;
-    let (page, item) = (request.page, ledger::view::chip::chip(request.state, id)?);
+    let page = request.page;
     let content = view! {
-        <div class="card-body stack">{item.text.clone()}</div>
+        <div class="card-body stack"><ItemDetails page id/></div>
         <div class="card-footer">
             <a class="button" href=page.path(&id.to_string())>
                 {icon(Icon::Expand)} "Open full page"
             </a>
         </div>
     };
-    let title = format!("{id} · {}", crate::format::capitalize(&item.kind));
-    Some(Dialog { class: "drawer", ..Dialog::new(title, content) })
+    Some(Dialog { class: "drawer", ..Dialog::new(name_item(id), content) })
 }
 
 pub(crate) async fn load(kind: Kind) -> Option<Builder> {

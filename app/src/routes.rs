@@ -12,7 +12,7 @@ use crate::features::hypotheses::page::HypothesesPage;
 use crate::features::incidents::create::NewIncidentPage;
 use crate::features::incidents::list::IncidentsPage;
 use crate::features::incidents::search::SearchPage;
-use crate::features::items::page::ThingPageView;
+use crate::features::items::page::ItemPageView;
 use crate::features::kafka::leadership::LeadershipPageView;
 use crate::features::kafka::request_path::QueueMapPageView;
 use crate::features::people::page::PeoplePage;
@@ -62,7 +62,7 @@ macro_rules! late {
 // Few parts: whatever two of them share and the war room lacks is a file of its own.
 late! {
     Stream: StreamPageView in desk, stream_page, fetch_stream;
-    Thing: ThingPageView in desk, thing_page, fetch_thing;
+    Thing: ItemPageView in desk, thing_page, fetch_thing;
     Hypotheses: HypothesesPage in desk, hypotheses_page, fetch_hypotheses;
     Timeline: TimelinePageView in pictures, timeline_page, fetch_timeline;
     Leadership: LeadershipPageView in pictures, leadership_page, fetch_leadership;

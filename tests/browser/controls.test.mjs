@@ -1,61 +1,88 @@
-// Nothing that looks as if it could be pressed is dead.
+// The controls of stream pages and item pages work.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { hydrated } from "./demo.mjs";
+import { desk } from "./desk.mjs";
 import { browser, demo } from "./on-demo.mjs";
+import { findBarriers } from "./support.mjs";
+import { chooseFromMenu, dialog, openDialog } from "./ui.mjs";
 
-const pages = [
-  ["demo-coordinator", "/"],
-  ["demo-coordinator", "/new"],
-  ["demo-coordinator", "/i/lock-convoy"],
-  ["demo-coordinator", "/i/lock-convoy/Q-4"],
-  ["demo-metrics", "/i/lock-convoy/s/metrics"],
-  ["demo-metrics", "/i/lock-convoy/E-1"],
-  ["demo-metrics", "/i/lock-convoy/F-1"],
-];
+const incident = "/i/lock-convoy";
 
-const permissions = ["clipboard-read", "clipboard-write", "notifications"];
-const open = (person, path) => demo.open(browser, person, path, { permissions });
-
-for (const [person, path] of pages) {
-  test(`every sending button of ${path} belongs to a form that leads somewhere, as ${person}`, async () => {
-    const { context, page, complaints } = await open(person, path);
-    const dead = await page.evaluate(() => {
-      const leads = (form) => form !== null && (form.method === "get" || form.hasAttribute("action"));
-      const buttons = [...document.querySelectorAll("button")].filter((button) => button.type !== "button");
-      return buttons.filter((button) => !leads(button.form)).map((button) => button.outerHTML);
-    });
-    await context.close();
-    assert.deepEqual({ dead, complaints }, { dead: [], complaints: [] });
-  });
-
-  test(`every other button of ${path} does something, as ${person}`, async () => {
-    const { context, page, complaints } = await open(person, path);
-    // The list of keys has buttons of its own; the folds hide others.
-    await page.keyboard.press("?");
-    await page.evaluate(() => document.querySelectorAll("details").forEach((fold) => fold.setAttribute("open", "")));
-    const dead = [];
-    for (const button of await page.locator("button[type=button]:visible").elementHandles()) {
-      // One press may have taken another button away.
-      if (!(await button.isVisible())) continue;
-      const words = await button.innerText();
-      const changed = await button.evaluateHandle((element) => ({
-        happened: new Promise((resolve) => {
-          const isTime = (node) => (node.nodeType === 1 ? node : node.parentElement)?.closest("time, .clock");
-          const observer = new MutationObserver((changes) => {
-            if (changes.every(({ target }) => isTime(target))) return;
-            observer.disconnect();
-            clearTimeout(timer);
-            resolve(true);
-          });
-          const timer = setTimeout(() => resolve(false), 5000);
-          observer.observe(document.documentElement, { subtree: true, childList: true, attributes: true, characterData: true });
-          element.click();
-        }),
-      }));
-      if (!(await changed.evaluate(({ happened }) => happened))) dead.push(words);
+test("every submit button has a target, every dialog link opens a dialog, and every other button changes the page", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-metrics", "/", { permissions: ["clipboard-write"] });
+  const opened = new Set();
+  for (const path of ["/", "/new", ...["", "/s/metrics", "/Q-24", "/E-1", "/F-29"].map((page) => incident + page)]) {
+    await page.goto(demo.address + path);
+    await hydrated(page);
+    const main = page.getByRole("main");
+    assert.deepEqual(await page.locator("button:not([type=button], [popovertarget])").evaluateAll(listWithoutTarget), [], path);
+    for (const href of await main.locator('a[href^="?dialog="]').evaluateAll((links) => links.map((link) => link.search))) {
+      const { dialog: name, ...params } = Object.fromEntries(new URLSearchParams(href));
+      if (opened.has(name)) continue;
+      opened.add(name);
+      await (await openDialog(page, name, params)).getByRole("button", { name: "Close", exact: true }).click();
+      await dialog(page).waitFor({ state: "detached" });
     }
-    await context.close();
-    assert.deepEqual({ dead, complaints }, { dead: [], complaints: [] });
+    for (const button of await main.locator("button[type=button]:visible").elementHandles()) {
+      if (await button.isVisible()) assert.ok(await button.evaluate(clickAndObserve), await button.innerText());
+    }
+  }
+  await context.close();
+  assert.ok(opened.has("retract") && opened.has("upload-token"));
+  assert.deepEqual(complaints, []);
+});
+
+function listWithoutTarget(buttons) {
+  return buttons.filter(({ form }) => !form || (form.method === "post" && !form.hasAttribute("action"))).map((button) => button.outerHTML);
+}
+
+function clickAndObserve(button) {
+  return new Promise((resolve) => {
+    const isClock = ({ target }) => (target.closest ? target : target.parentElement)?.closest("time, #plan, .topbar");
+    const observer = new MutationObserver((changes) => changes.every(isClock) || resolve(true));
+    observer.observe(document.body, { subtree: true, childList: true, attributes: true, characterData: true });
+    setTimeout(() => resolve(false), 10_000);
+    button.click();
   });
 }
+
+test("the demo's coordinator gets from a stream to a new chart in two clicks", async () => {
+  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", `${incident}/s/metrics`);
+  await page.getByRole("button", { name: "Query as" }).click();
+  await page.locator(".cm-content").waitFor();
+  const example = page.getByRole("group", { name: "Example queries" }).getByRole("link").first();
+  const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), example.click()]);
+  const { evidence } = await response.json();
+  const result = page.getByRole("article", { name: evidence });
+  await result.getByRole("tab", { name: "Chart" }).waitFor();
+  await result.getByRole("button", { name: "Pin to overview" }).click();
+  await result.getByRole("button", { name: "Pin to overview", pressed: true }).waitFor();
+  await chooseFromMenu(result, `Actions for ${evidence}`, "Run again");
+  await result.waitFor({ state: "detached" });
+
+  await page.getByRole("region", { name: "History" }).getByRole("link", { name: evidence }).click();
+  const drawer = dialog(page, `Evidence ${evidence}`);
+  await drawer.getByText("Same headline").waitFor();
+  await drawer.getByLabel("Add a comment").fill("Matches the dashboard.");
+  await drawer.getByRole("button", { name: "Comment" }).click();
+  await drawer.getByRole("paragraph").getByText("Matches the dashboard.").waitFor();
+  assert.deepEqual([...complaints, ...(await findBarriers(page))], []);
+  await context.close();
+});
+
+test("every example query is answered by the recording", async () => {
+  const languages = { promql_range: "promql", promql_instant: "promql", query_dsl: "dsl", query_string: "lucene", esql: "esql" };
+  for (const stream of ["metrics", "broker-logs", "application-logs"]) {
+    const owner = desk(demo.address, await demo.be(`demo-${stream}`));
+    const [, examples] = (await (await owner.get(`/rpc/workspace?slug=lock-convoy&stream=${stream}`)).json()).view;
+    assert.ok(examples.length >= 3, stream);
+    for (const { ask, window } of examples) {
+      const [from, to] = [window.start, window.end].map((micros) => new Date(micros / 1000).toISOString());
+      const fields = { ...ask, stream, from, to, language: languages[ask.language], step: ask.step_secs ?? "instant", time_field: ask.time_field || "-" };
+      const { what } = await owner.run("lock-convoy", fields);
+      assert.equal(what.run.progress.answered.summary.reason, undefined, ask.text);
+    }
+  }
+});

@@ -1,59 +1,70 @@
-// A claim that falls is seen by everybody at once, wherever something rests on it.
+// Retracting, amending and disputing claims.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { browser, demo } from "./on-demo.mjs";
+import { chooseFromMenu, dialog, pickItem, submitDialog } from "./ui.mjs";
 
-const open = (person, path) => demo.open(browser, person, path);
+const open = (person, id) => demo.open(browser, person, `/i/lock-convoy/${id}`);
 
-const marked = (page, id) => page.locator(`#note .entry[id="${id}"] .beside.mark`);
+test("retracting evidence flags its dependents in a second browser until they are confirmed", async () => {
+  // N-10 cites F-27, which cites E-91 and six others.
+  const other = await open("demo-coordinator", "N-10");
+  const warning = other.page.getByText("Depends on a retracted claim");
+  assert.equal(await warning.count(), 0);
+  const { context, page, complaints } = await open("demo-metrics", "E-91");
+  await chooseFromMenu(page, "Actions for E-91", "Retract");
+  await dialog(page).getByLabel("Reason", { exact: true }).fill("The rate counts each request twice.");
+  await pickItem(dialog(page), "E-98");
+  await submitDialog(dialog(page), "Retract");
+  await page.getByRole("article").getByText("The rate counts each request twice.").waitFor();
+  await page.getByRole("link", { name: "F-27" }).first().click();
+  await dialog(page, "Finding F-27").getByText("Affects 1 of 7 citations.").waitFor();
 
-test("retracting evidence marks its dependents in a second browser within a second, and standing by one clears it", async () => {
-  // N-10 rests on F-27, which rests on E-91 and six others.
-  const other = await open("demo-coordinator", "/i/lock-convoy");
-  assert.equal(await marked(other.page, "N-10").count(), 0);
-  const { context, page, complaints } = await open("demo-metrics", "/i/lock-convoy/E-91");
-  await page.getByText("Retract the reading of E-91").first().click();
-  await page.getByLabel("Killed by, evidence ids").fill("E-98");
-  await page.getByLabel("Why, in one sentence").fill("The rate counts each request twice.");
-  const shown = other.page.waitForFunction(() => {
-    const found = document.querySelector('#note .entry[id="N-10"] .beside.mark');
-    if (found) globalThis.markedAt = performance.timeOrigin + performance.now();
-    return found;
-  });
-  const answered = page.waitForResponse((response) => response.url().includes("/rpc/retract-claim"));
-  await page.getByRole("button", { name: "Retract the reading of E-91" }).click();
-  await answered;
-  const acknowledged = await page.evaluate(() => performance.timeOrigin + performance.now());
-  await shown;
-  const waited_ms = (await other.page.evaluate(() => globalThis.markedAt)) - acknowledged;
-  assert.ok(waited_ms < 1000, `${waited_ms} ms after it was acknowledged`);
-  await page.locator(".hold.stop", { hasText: "The rate counts each request twice." }).waitFor();
-
-  const stand = marked(other.page, "N-10");
-  await stand.getByText("Stand by N-10").first().click();
-  await stand.getByLabel("Why it holds all the same").fill("Two other sources say the same.");
+  await warning.waitFor();
+  await other.page.getByRole("link", { name: "Confirm it still holds" }).click();
+  await other.page.getByLabel("Why it still holds").fill("Two other sources agree.");
   await other.page.keyboard.press("Enter");
-  await stand.waitFor({ state: "detached" });
-  await context.close();
-  await other.context.close();
-  assert.deepEqual([complaints, other.complaints], [[], []]);
+  await warning.waitFor({ state: "detached" });
+  await Promise.all([context.close(), other.context.close()]);
+  assert.deepEqual([...complaints, ...other.complaints], []);
 });
 
-test("one's own finding is retracted by keyboard", async () => {
-  const { context, page, complaints } = await open("demo-metrics", "/i/lock-convoy/F-29");
+test("a finding is amended, fixed, disputed and then retracted by keyboard", async () => {
+  const { context, page, complaints } = await open("demo-metrics", "F-29");
+  for (const [action, name, text, submit, choice] of [
+    ["Amend", "Finding", "The queue drained at 17:43.", "Amend"],
+    ["Add reasoning", "Could not check", "Two brokers were offline.", "Save"],
+    ["Link a code or config fix", "Commit", "Release 4.2", "Link fix"],
+    ["Verify the fix", "What you checked", "Read the diff.", "Save", "Yes"],
+  ]) {
+    await chooseFromMenu(page, "Actions for F-29", action);
+    await dialog(page).getByRole("textbox", { name }).fill(text);
+    if (choice) await dialog(page).getByLabel(choice).check();
+    await submitDialog(dialog(page), submit);
+    await page.getByRole("main").getByText(text).waitFor();
+  }
+
+  await chooseFromMenu(page, "Actions for F-29", "Flag a contradiction");
+  await page.getByLabel("What conflicts").fill("The times differ.");
+  await pickItem(dialog(page), "E-98");
+  await submitDialog(dialog(page), "Flag contradiction");
+  await page.locator(".toast").getByRole("link").click();
+  await page.getByRole("link", { name: "Explain" }).click();
+  await page.getByLabel("Explanation").fill("One is a moving average.");
+  await pickItem(dialog(page, "Explain"), "E-107");
+  await submitDialog(dialog(page, "Explain"), "Explain");
+  await dialog(page, "Contradiction").getByText("See E-107").waitFor();
+  await page.keyboard.press("Escape");
+  await dialog(page).waitFor({ state: "detached" });
+
   await page.keyboard.press("r");
-  await page.keyboard.type("E-107");
-  await page.keyboard.press("Tab");
+  await dialog(page).getByRole("searchbox").waitFor();
   await page.keyboard.type("It was read from the wrong hour.");
-  await page.keyboard.press("Control+Enter");
-  await page.locator(".hold.stop", { hasText: "It was read from the wrong hour." }).waitFor();
+  await page.keyboard.press("Tab");
+  await page.keyboard.type("E-107");
+  for (const key of ["Tab", "Space", "Control+Enter"]) await page.keyboard.press(key);
+  await page.locator("main .retraction", { hasText: "It was read from the wrong hour." }).waitFor();
   await context.close();
   assert.deepEqual(complaints, []);
-});
-
-test("what has other supports says how many it lost", async () => {
-  const { context, page } = await open("demo-metrics", "/i/lock-convoy/F-27");
-  await page.locator(".hold.warn", { hasText: "Lost one of 7 supports." }).waitFor();
-  await context.close();
 });

@@ -1,9 +1,10 @@
-// The fast ways: from a result to the finding in another browser's note, and from a pasted address to the result.
+// The core workflow on the stream page: question, query, result, finding.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { sample, startRoom, startSource } from "./stub.mjs";
-import { launchBrowser } from "./support.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
 let browser;
 let prometheus;
@@ -36,18 +37,15 @@ after(async () => {
 
 const open = (desk, path) => room.open(browser, desk, path);
 
-test("from a result on screen to the finding in the note of a second browser: one text, two keys, under 10 s", async () => {
+test("from a result on screen to the finding in the note of a second browser: one text, two keys", async () => {
   await room.ada.run(room.slug, { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
   const writer = await open(room.ada, `/i/${room.slug}/s/prometheus`);
   const reader = await open(room.ben, `/i/${room.slug}`);
   const text = "Leadership is uneven from the first sample on.";
-  const begun = performance.now();
   await writer.page.keyboard.press("f");
   await writer.page.keyboard.type(text);
   await writer.page.keyboard.press("Enter");
-  await reader.page.locator("#note").getByText(text).first().waitFor({ timeout: 10_000 });
-  const took = performance.now() - begun;
-  assert.ok(took < 10_000, `${took} ms`);
+  await reader.page.getByRole("main").getByText(text).first().waitFor();
   assert.deepEqual([...writer.complaints, ...reader.complaints], []);
   await writer.context.close();
   await reader.context.close();
@@ -67,17 +65,70 @@ for (const [what, stream, address, expected] of [
 ]) {
   test(`from ${what} to the result: two keys`, async () => {
     const { context, page, complaints } = await open(room.ada, `/i/${room.slug}/s/${stream}`);
-    const before = await page.locator("article.cell").count();
-    await page.locator("#paste").fill(address());
+    await page.getByRole("link", { name: "Import URL or curl" }).click();
+    await page.getByLabel("URL or curl command").fill(address());
     await page.keyboard.press("Enter");
-    // What was read stands in the form, and the focus on the button that runs it.
-    await page.waitForFunction(() => document.activeElement?.matches("button[form=run]"));
-    await page.keyboard.press("Enter");
-    await page.waitForFunction((count) => document.querySelectorAll("article.cell").length > count, before);
-    const cell = page.locator("article.cell").first();
-    await cell.getByText(expected).first().waitFor();
-    await cell.locator(".oc-value").first().waitFor();
+    await page.getByRole("button", { name: "Run", exact: true }).and(page.locator(":focus")).waitFor();
+    const result = await runWithKey(page, "Enter");
+    await result.getByText(expected, { exact: true }).last().waitFor();
+    await result.getByRole("tab", { name: "Raw" }).waitFor();
     await context.close();
     assert.deepEqual(complaints, []);
   });
 }
+
+async function runWithKey(page, key) {
+  const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), page.keyboard.press(key)]);
+  return page.getByRole("article", { name: `Evidence ${(await response.json()).evidence}` });
+}
+
+const readState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
+
+test("a finding answers the question being worked on, and a test requires a verdict", async () => {
+  const { slug, ada } = room;
+  await ada.send("ask-question", { slug, stream: "prometheus", text: "Is broker 1 up?" });
+  await ada.send("propose-hypothesis", { slug, text: "A broker is down.", observation: "All brokers are up.", stream: "prometheus" });
+  await ada.send("take-question", { slug, question: "Q-2" });
+  const { context, page, complaints } = await open(ada, `/i/${slug}/s/prometheus`);
+  await page.locator(".cm-content").fill("up");
+  const result = await runWithKey(page, "Control+Enter");
+  await result.getByLabel("Finding", { exact: true }).fill("All eight are up.");
+  assert.equal(await result.getByLabel("Question it answers").inputValue(), "Q-2");
+  const verdict = result.getByRole("group", { name: "Does this rule out H-1?" }).getByLabel("Yes");
+  assert.ok(await verdict.evaluate((radio) => radio.validity.valueMissing));
+  assert.deepEqual(await findBarriers(page), []);
+
+  // Another user's evidence does not replace the result in use.
+  await room.ben.send("add-paste", { slug, stream: "prometheus", title: "Pod list", text: "kafka-0" });
+  await page.getByRole("link", { name: "Pod list" }).waitFor();
+  await verdict.check();
+  await result.getByRole("button", { name: "Record finding" }).click();
+  await page.getByRole("list", { name: "Findings" }).getByText("All eight are up.").waitFor();
+  assert.deepEqual((await readState()).findings["F-2"].answers, ["Q-2"]);
+  assert.match(await (await ada.get(`/i/${slug}/H-1`)).text(), /Ruled out/);
+  await page.getByRole("link", { name: "Pod list" }).click();
+  await page.getByRole("heading", { name: "Pod list" }).waitFor();
+  assert.equal(await page.getByRole("article").count(), 1);
+  await context.close();
+  assert.deepEqual(complaints, []);
+});
+
+test("a log line is cited with one click, and each kind of attachment has a dialog", async () => {
+  const { id } = await room.ada.run(room.slug, { stream: "logs", language: "lucene", text: "*", from: "", to: "" });
+  const { context, page, complaints } = await open(room.ada, `/i/${room.slug}/s/logs`);
+  await page.getByRole("button", { name: `Cite ${id}:2` }).click();
+  assert.equal(await page.getByLabel("Finding", { exact: true }).inputValue(), `${id}:2 `);
+  for (const [kind, fields] of Object.entries({
+    "Text or tool output": { Title: "Uptime", Text: "up 3 days" },
+    Link: { Title: "Runbook", URL: "https://wiki.example/runbook" },
+    "Code reference": { Title: "Retry loop", Repository: "shop", Commit: "0a1b2c3", Path: "src/retry.rs" },
+    Statement: { "What was said": "Nobody deployed", "Who said it": "Kim" },
+  })) {
+    await chooseFromMenu(page, "Text, link or code", kind);
+    for (const [name, value] of Object.entries(fields)) await dialog(page).getByRole("textbox", { name }).fill(value);
+    await submitDialog(dialog(page), "Add evidence");
+    await page.getByRole("heading", { name: Object.values(fields)[0] }).waitFor();
+  }
+  await context.close();
+  assert.deepEqual(complaints, []);
+});

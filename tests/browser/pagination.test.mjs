@@ -23,20 +23,23 @@ async function turnPage(page, items, link, position) {
   await pager.getByText(position).waitFor();
 }
 
-test("findings and runs are paginated, and a new finding pushes none off the screen", async () => {
+test("findings and history are paginated without losing an unsent query", async () => {
   const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/s/prometheus`);
-  const findings = () => page.locator(".file article").evaluateAll((articles) => articles.map((article) => article.id));
-  assert.deepEqual(await findings(), countDown("F-", 30, 6));
+  const findings = () => page.getByRole("list", { name: "Findings" }).getByRole("listitem").evaluateAll((rows) => rows.map((row) => row.id));
+  assert.deepEqual(await findings(), countDown("F-", 30, 25));
+  await page.locator(".cm-content").fill("up == 0");
   await recordFindings(room, 31, 31);
-  await page.locator("#h-file").getByText("31 findings").waitFor();
-  assert.deepEqual(await findings(), countDown("F-", 31, 6));
+  await page.getByRole("link", { name: "View all 31" }).click();
   await turnPage(page, "findings", "Next", "26–31 of 31");
+  await page.getByRole("link", { name: "View all 52" }).click();
+  await turnPage(page, "runs", "Next", "26–50 of 52");
   await turnPage(page, "runs", "Next", "51–52 of 52");
   assert.deepEqual(await findings(), countDown("F-", 6, 1));
-  assert.deepEqual(await page.locator("[aria-labelledby=h-tries] td.mono-s").allTextContents(), ["file 2", "file 1"]);
+  assert.deepEqual(await page.getByRole("region", { name: "History" }).getByRole("link", { name: "file" }).allTextContents(), ["file 2", "file 1"]);
   assert.deepEqual(await findBarriers(page), []);
   await turnPage(page, "findings", "Previous", "1–25 of 31");
   assert.deepEqual(await findings(), countDown("F-", 31, 7));
+  assert.equal(await page.getByRole("textbox", { name: "Query text" }).innerText(), "up == 0");
   assert.deepEqual(complaints, []);
   const { view } = await (await room.ada.get(`/rpc/stream?slug=${room.slug}&stream=prometheus`)).json();
   assert.equal(view.findings.length, 31);
@@ -44,12 +47,12 @@ test("findings and runs are paginated, and a new finding pushes none off the scr
 
 test("incidents are paginated with the open ones first", async () => {
   const { page, complaints } = await room.open(browser, room.ada, "/");
-  const titles = () => page.locator("a.title", { hasText: "Outage" }).allTextContents();
+  const titles = () => page.getByRole("link", { name: "Outage" }).allTextContents();
   assert.deepEqual(await titles(), countDown("Outage ", 23, 4));
   await turnPage(page, "incidents", "Next", "21–");
   assert.deepEqual(await titles(), [...countDown("Outage ", 3, 1), "Outage 24"]);
   assert.deepEqual(await findBarriers(page), []);
-  await page.getByRole("link", { name: /^open \d+/ }).click();
+  await page.getByRole("link", { name: /^open \d+/i }).click();
   await turnPage(page, "incidents", "Next", "21–");
   assert.deepEqual(await titles(), countDown("Outage ", 3, 1));
   assert.deepEqual(complaints, []);

@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { launchBrowser } from "./support.mjs";
+import { chooseFromMenu, dialog } from "./ui.mjs";
 
 const secret = "hunter2-hunter2";
 let browser;
@@ -48,14 +49,13 @@ test("a secret is looked for, taken out with a reason, and gone from files, page
   const other = await room.open(browser, room.ben, `/i/${room.slug}`);
   await other.page.getByText(`The password is ${secret}`).first().waitFor();
   const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}`);
-  await page.getByText("State and severity").click();
-  const form = page.getByRole("group", { name: "Take something out of the record" });
-  await form.getByLabel("The exact text").fill(secret);
-  await form.getByRole("button", { name: "Find where it appears" }).click();
-  // The query and the paragraph; the answer names the host.
-  await page.getByText(/^Would change \d events; the whole answer or file of E-1 is removed\.$/).waitFor();
-  await form.getByLabel("Reason (stays on record)").fill("A password stood in it.");
-  await form.getByRole("button", { name: "Take it out" }).click();
+  await chooseFromMenu(page, "Incident actions", "Redact");
+  const form = dialog(page, "Redact");
+  await form.getByLabel("Exact text").fill(secret);
+  await form.getByRole("button", { name: "Preview" }).click();
+  await form.getByText(/^Changes \d events and removes the stored data of E-1\.$/).waitFor();
+  await form.getByLabel("Reason").fill("It contained a password.");
+  await form.getByRole("button", { name: "Redact" }).click();
   await other.page.getByText("The password is [redacted]").first().waitFor();
   await hydrated(other.page);
   assert.ok(!(await other.page.content()).includes(secret), "another browser shows it no more");
@@ -75,7 +75,7 @@ test("a secret is looked for, taken out with a reason, and gone from files, page
 test("evidence whose answer was taken out says so, and keeps its query, window and number", async () => {
   const { context, page } = await room.open(browser, room.ada, `/i/${room.slug}/E-1`);
   await page.getByText('up{host="[redacted]"}').first().waitFor();
-  await page.getByText("taken out of the record").first().waitFor();
+  await page.getByText("The stored data was redacted.").first().waitFor();
   const raw = await page.request.get(`${room.address}/i/${room.slug}/E-1/raw`);
   assert.equal(raw.status(), 404);
   await context.close();

@@ -6,6 +6,7 @@ import { until } from "./desk.mjs";
 import { hydrated } from "./demo.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { launchBrowser, openPage } from "./support.mjs";
+import { chooseFromMenu } from "./ui.mjs";
 
 let browser;
 let room;
@@ -40,9 +41,9 @@ after(async () => {
 const query = { language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" };
 
 for (const [name, words, todo] of [
-  ["page", /could not ask: .*exporter/i, /Prometheus/],
-  ["hanging", /could not ask: .*(2 s|time)/i, /narrow|shorter|again/i],
-  ["dead", /could not ask: /i, /again|check|running/i],
+  ["page", /Query failed: .*exporter/i, /Prometheus/],
+  ["hanging", /Query failed: .*(2 s|time)/i, /narrow|shorter|again/i],
+  ["dead", /Query failed: /i, /again|check|running/i],
 ]) {
   test(`a source that is ${name} ends in words that say what to do`, async () => {
     await room.ada.run(room.slug, { stream: name, ...query });
@@ -50,12 +51,12 @@ for (const [name, words, todo] of [
     await room.enter(context, room.ada);
     await page.goto(`${room.address}/i/${room.slug}/s/${name}`);
     await hydrated(page);
-    const cell = page.locator("article.cell").first();
-    await cell.locator(".oc-cant").waitFor();
+    const cell = page.getByRole("article");
+    await cell.getByText("Query failed").waitFor();
     const text = await cell.innerText();
     assert.match(text, words);
     assert.match(text, todo);
-    assert.equal(await cell.locator(".oc-zero, .oc-unproven").count(), 0);
+    assert.equal(await cell.locator(".headline").count(), 0);
     await context.close();
     assert.deepEqual(complaints, []);
   });
@@ -65,11 +66,12 @@ test("a run is seen by everybody while it runs, and ends when it is stopped", as
   const started = await room.ada.send("run-query", { slug: room.slug, stream: "slow", ...query });
   const { context, page, complaints } = await openPage(browser);
   await room.enter(context, room.ben);
-  await page.goto(`${room.address}/i/${room.slug}`);
+  await page.goto(`${room.address}/i/${room.slug}/s/slow`);
   await hydrated(page);
-  await page.locator(".runs").getByText(started.evidence).first().waitFor();
+  const result = page.getByRole("article", { name: started.evidence });
+  await result.getByText("Running").waitFor();
   await room.ada.send("cancel-query", { slug: room.slug, evidence: started.evidence });
-  await page.locator(".runs").getByText(started.evidence).first().waitFor({ state: "detached" });
+  await result.getByText("No result: cancelled").waitFor();
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   assert.equal(state.evidence[started.evidence].what.run.progress.ended.how, "cancelled");
   await context.close();
@@ -79,13 +81,15 @@ test("a run is seen by everybody while it runs, and ends when it is stopped", as
 test("what is typed on a stream's page stays while the state of its source changes", async () => {
   const { context, page } = await room.open(browser, room.ada, `/i/${room.slug}/s/slow`);
   const running = (count) => page.getByText(`${count} running, 0 waiting`).waitFor();
+  await page.getByRole("link", { name: "Import URL or curl" }).click();
+  await page.getByLabel("URL or curl command").fill("half an address");
+  await chooseFromMenu(page, "Stream actions", "View source limits");
   await running(0);
-  await page.locator("#paste").fill("half an address");
   const { evidence } = await room.ada.send("run-query", { slug: room.slug, stream: "slow", ...query });
   await running(1);
   await room.ada.send("cancel-query", { slug: room.slug, evidence });
   await running(0);
-  const typed = await page.locator("#paste").inputValue();
+  const typed = await page.getByLabel("URL or curl command").inputValue();
   await context.close();
   assert.equal(typed, "half an address");
 });

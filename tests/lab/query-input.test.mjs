@@ -17,8 +17,8 @@ after(async () => {
 });
 
 async function paste(text) {
-  const opened = await room.open(browser, room.ada, `/i/${room.slug}/s/metrics`);
-  await opened.page.locator("#paste").focus();
+  const opened = await room.open(browser, room.ada, `/i/${room.slug}/s/metrics?paste=`);
+  await opened.page.getByLabel("URL or curl command").focus();
   await opened.page.keyboard.insertText(text);
   await opened.page.keyboard.press("Enter");
   return opened;
@@ -28,7 +28,7 @@ const getHeadline = (evidence) => evidence.what.run.progress.answered.summary.he
 
 test("a pasted curl command keeps its line breaks", async () => {
   const { page, complaints } = await paste(`curl ${process.env.LAB_PROMETHEUS}/api/v1/query \\\n--data-urlencode 'query=vector(40) # base\n+ 2'`);
-  await page.locator("button[form=run]:focus").waitFor();
+  await page.getByRole("button", { name: "Run", exact: true }).and(page.locator(":focus")).waitFor();
   const [response] = await Promise.all([page.waitForResponse("**/rpc/run-query"), page.keyboard.press("Enter")]);
   assert.equal(getHeadline(await room.ada.answered(room.slug, (await response.json()).evidence)), "42");
   assert.deepEqual(complaints, []);
@@ -38,7 +38,7 @@ test("a long URL that cannot be translated is kept as a link with the reason", a
   const url = `http://kibana.test/app/discover#/?_g=(time:(from:now-1h,to:now))&_a=(columns:!(${"message,".repeat(600)}`;
   const { page, complaints } = await paste(url);
   await page.getByRole("button", { name: "Keep as a link" }).click();
-  await page.getByText("kept", { exact: true }).waitFor();
+  await page.getByRole("heading", { name: "Not run" }).waitFor();
   const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
   const link = Object.values(state.evidence).map((evidence) => JSON.stringify(evidence)).find((json) => json.includes(url));
   assert.match(link, /the _a parameter of the URL is cut off/);

@@ -16,7 +16,7 @@ import { json } from "@codemirror/lang-json";
 import { bracketMatching, syntaxHighlighting, syntaxTree } from "@codemirror/language";
 import { linter, lintKeymap } from "@codemirror/lint";
 import { EditorState } from "@codemirror/state";
-import { drawSelection, EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from "@codemirror/view";
+import { drawSelection, EditorView, highlightSpecialChars, keymap, placeholder } from "@codemirror/view";
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 
 import { completionClient } from "./completion.js";
@@ -99,7 +99,6 @@ function common(textarea) {
     EditorView.contentAttributes.of(attributesOf(textarea)),
     EditorState.readOnly.of(textarea.readOnly || textarea.disabled),
     EditorView.lineWrapping,
-    lineNumbers(),
     history(),
     drawSelection(),
     highlightSpecialChars(),

@@ -2,32 +2,60 @@
 
 pub mod panels {
     pub mod findings {
-        pub use crate::features::findings::list::{
-            Findings, FindingsProps, evidence_table, finding_view,
-        };
+        pub use crate::features::findings::details::render_finding as finding_view;
+        pub use crate::features::findings::list::{Findings, FindingsProps};
+        pub use crate::features::items::details::render_evidence_list as evidence_table;
     }
     pub mod finding_forms {
-        pub use crate::features::findings::forms::{
-            AmendForm, AmendFormProps, CompleteForm, CompleteFormProps,
-        };
+        use crate::ui::menu::MenuItem;
+        use ledger::id::FindingId;
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn CompleteForm(id: FindingId) -> impl IntoView {
+            MenuItem::item_dialog("Add reasoning", "add-reasoning", id).render()
+        }
+
+        #[component]
+        pub fn AmendForm(id: FindingId, text: String) -> impl IntoView {
+            view! { <div title=text>{MenuItem::item_dialog("Amend", "amend", id).render()}</div> }
+        }
     }
     pub mod finding_line {
         pub use crate::features::findings::quick_form::{
-            AnswerLine, AnswerLineProps, FindingLine, FindingLineProps,
+            FindingForm as FindingLine, FindingFormProps as FindingLineProps,
         };
+        use ledger::id::{EvidenceId, QuestionId};
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn AnswerLine(evidence: EvidenceId, question: QuestionId) -> impl IntoView {
+            crate::features::evidence::menu::build_answer(evidence, question).render()
+        }
     }
     pub mod falls {
-        pub use crate::features::findings::retract::{
-            AffirmForm, AffirmFormProps, RetractForm, RetractFormProps, beside_view, lost_words,
-            marked_view,
-        };
+        pub use crate::features::findings::retract::{beside_view, lost_words, marked_view};
+        use ledger::id::AnyId;
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn RetractForm(#[prop(into)] claim: AnyId, is_mine: bool) -> impl IntoView {
+            let url = crate::ui::dialog::dialog_url("retract", &[("item", &claim.to_string())]);
+            view! { <a class="button" href=url data-key=is_mine.then_some("r")>"Retract"</a> }
+        }
+
+        #[component]
+        pub fn AffirmForm(claims: Vec<AnyId>) -> impl IntoView {
+            crate::features::findings::retract::render_reaffirm_link(&claims, "button")
+        }
     }
     pub mod retractions {
         pub use crate::features::findings::retractions::{RetractionTable, RetractionTableProps};
     }
     pub mod contradictions {
         pub use crate::features::findings::contradictions::{
-            ContradictionList, ContradictionListProps, contradiction_page, contradiction_view,
+            ContradictionList, ContradictionListProps, contradiction_view,
+            render_contradiction_page as contradiction_page,
         };
     }
 }

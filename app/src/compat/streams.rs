@@ -8,12 +8,28 @@ pub mod pages {
 
 pub mod panels {
     pub mod owner {
-        pub use crate::features::streams::owner::{Owner, OwnerProps};
+        pub use crate::features::streams::header::{
+            StreamOwner as Owner, StreamOwnerProps as OwnerProps,
+        };
     }
     pub mod source {
-        pub use crate::features::streams::source::{Source, SourceProps};
+        pub use crate::features::streams::source::{
+            SourceDetails as Source, SourceDetailsProps as SourceProps,
+        };
     }
     pub mod upload {
-        pub use crate::features::streams::upload_token::{UploadToken, UploadTokenProps};
+        use crate::ui::{dialog::dialog_button, stream_context::StreamContext};
+        use leptos::prelude::*;
+
+        #[component]
+        pub fn UploadToken() -> impl IntoView {
+            let stream = expect_context::<StreamContext>().stream.get_value();
+            dialog_button(
+                "Create an upload token",
+                "button",
+                "upload-token",
+                &[("stream", &stream.0)],
+            )
+        }
     }
 }

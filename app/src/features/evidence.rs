@@ -1,10 +1,15 @@
 //! Stored query results and attachments.
 
 pub(crate) mod absence;
+pub(crate) mod attachments;
 pub(crate) mod card;
 pub(crate) mod details;
+pub(crate) mod dialogs;
 pub(crate) mod lines;
-pub(crate) mod material;
+pub(crate) mod menu;
+pub(crate) mod notices;
 pub(crate) mod page;
 pub(crate) mod redaction;
+pub(crate) mod reruns;
 pub(crate) mod result;
+pub(crate) mod tables;

@@ -1,7 +1,8 @@
 //! Findings, retractions and contradictions.
 
 pub(crate) mod contradictions;
-pub(crate) mod forms;
+pub(crate) mod details;
+pub(crate) mod dialogs;
 pub(crate) mod list;
 pub(crate) mod quick_form;
 pub(crate) mod retract;

@@ -1,5 +1,11 @@
-//! The permanent page of each ID.
+//! The page and the drawer of each ID.
 
 pub(crate) mod annotations;
+pub(crate) mod body;
+pub(crate) mod comments;
+pub(crate) mod context;
 pub(crate) mod details;
+pub(crate) mod drawer;
+pub(crate) mod note;
 pub(crate) mod page;
+pub(crate) mod question;

@@ -1,8 +1,10 @@
 //! Writing and running queries.
 
 pub(crate) mod editor;
+pub(crate) mod examples;
 pub(crate) mod fields;
 pub(crate) mod history;
+pub(crate) mod options;
 pub(crate) mod paste;
 pub(crate) mod pending;
 pub(crate) mod prepared;

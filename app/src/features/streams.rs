@@ -1,6 +1,9 @@
 //! The page of one evidence source.
 
-pub(crate) mod owner;
+pub(crate) mod access;
+pub(crate) mod dialogs;
+pub(crate) mod header;
 pub(crate) mod page;
+pub(crate) mod rail;
 pub(crate) mod source;
 pub(crate) mod upload_token;

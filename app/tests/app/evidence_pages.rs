@@ -14,29 +14,25 @@ fn extract<'a>(html: &'a str, from: &str, to: &str) -> &'a str {
 
 /// Returns the HTML of one evidence card.
 fn card(id: &str) -> String {
-    extract(&page("ana", STREAM), &format!("<article id=\"{id}\""), "</article>").to_owned()
+    extract(&page("ana", &format!("{STREAM}?e={id}")), "<article", "</article>").to_owned()
 }
 
 #[test]
 fn the_owner_sees_the_query_form() {
-    assert!(
-        page("ana", STREAM).contains("<form method=\"post\" action=\"/rpc/run-query\" id=\"run\"")
-    );
+    assert!(extract(&page("ana", STREAM), "id=\"run\"", ">").contains("/rpc/run-query"));
 }
 
 #[test]
 fn the_coordinator_sees_an_explanation_instead_of_the_query_form() {
     let html = page("cora", STREAM);
-    assert!(
-        html.contains("You coordinate, so no query can be run from this screen: whoever weighs the answers does not pick the readings.")
-    );
+    assert!(html.contains("owner can run queries."));
     assert!(!html.contains("/rpc/run-query"));
 }
 
 #[test]
 fn others_see_who_owns_the_stream() {
     let html = page("ben", STREAM);
-    assert!(html.contains("ana owns this stream and runs its queries."));
+    assert!(html.contains("ana runs this stream"));
     assert!(!html.contains("/rpc/run-query"));
 }
 
@@ -55,7 +51,7 @@ fn url_parameters_fill_the_form() {
         ),
     );
     assert!(extract(&html, "<textarea name=\"text\"", "</textarea>").ends_with(">up == 0"));
-    assert!(html.contains("will run 10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s, 181 points"));
+    assert!(html.contains("10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s, 181 points"));
 }
 
 #[test]
@@ -72,35 +68,24 @@ fn the_question_in_the_url_is_preselected() {
 }
 
 #[test]
-fn a_value_is_a_bare_numeral() {
-    assert!(card("E-1").contains("<span class=\"oc oc-value\">0.68 to 0.75"));
+fn each_outcome_has_its_own_label() {
+    for (id, label) in [("E-1", "0.68 to 0.75"), ("E-2", "0?"), ("E-3", "No data")] {
+        assert!(extract(&card(id), "class=\"headline\"", "</p>").contains(label), "{id}");
+    }
 }
 
 #[test]
-fn zeros_are_unproven() {
-    assert!(extract(&card("E-2"), "oc-unproven", "</div>").contains("0?"));
-}
-
-#[test]
-fn no_data_is_labelled() {
-    assert!(extract(&card("E-3"), "oc-none", "</span>").contains("no data"));
-}
-
-#[test]
-fn a_failed_query_shows_its_reason_and_hint() {
-    let card = card("E-4");
-    assert!(extract(&card, "oc-cant", "</span>").contains("could not ask: nobody answers"));
-    assert!(card.contains("Check the source."));
-}
-
-#[test]
-fn a_partial_result_names_the_missing_data() {
-    assert!(extract(&card("E-5"), "oc-part", "</div>").contains("2 of 5 shards did not answer"));
-}
-
-#[test]
-fn a_cancelled_run_has_no_answer() {
-    assert!(extract(&card("E-6"), "oc-cant", "</span>").contains("no answer: cancelled"));
+fn problems_are_explained_above_the_result() {
+    for (id, text) in [
+        ("E-1", "metric might not be a counter"),
+        ("E-2", "Run a control query"),
+        ("E-4", "Query failed: nobody answers"),
+        ("E-4", "Check the source."),
+        ("E-5", "2 of 5 shards did not answer"),
+        ("E-6", "cancelled"),
+    ] {
+        assert!(extract(&card(id), "class=\"notice", "class=\"result\"").contains(text), "{id}");
+    }
 }
 
 #[test]
@@ -111,15 +96,7 @@ fn a_pending_query_can_be_cancelled() {
 #[test]
 fn a_rejected_query_shows_its_reason() {
     let html = page("ana", STREAM);
-    assert!(
-        extract(&html, "aria-label=\"A query that was not sent\"", "</article>")
-            .contains("the query does not end")
-    );
-}
-
-#[test]
-fn warnings_of_the_source_are_counted_beside_the_outcome() {
-    assert!(card("E-1").contains("1 warning from the source"));
+    assert!(extract(&html, "the query does not end", "</li>").contains("Not sent"));
 }
 
 #[test]
@@ -140,12 +117,11 @@ fn a_rerun_uses_the_same_window() {
 }
 
 #[test]
-fn a_chart_has_a_url_a_caption_and_a_table() {
-    let card = card("E-1");
-    let figure = extract(&card, "<figure", "</figure>");
-    assert!(figure.contains("data-spec=\"/i/lock-convoy/E-1/chart.json\""));
-    assert!(figure.contains("<figcaption>1 series, 2 points each"));
-    assert!(figure.contains("<td class=\"n\">0.68</td>"));
+fn a_chart_has_a_text_alternative_and_a_table() {
+    let chart = card("E-1");
+    assert!(chart.contains("data-spec=\"/i/lock-convoy/E-1/chart.json\""));
+    assert!(chart.contains("aria-label=\"1 series, 2 points each"));
+    assert!(card("E-1&view=table").contains("<td class=\"number\">0.68</td>"));
 }
 
 #[test]
@@ -157,42 +133,39 @@ fn log_lines_show_the_total_and_can_be_cited() {
 
 #[test]
 fn an_unreadable_result_does_not_break_the_page() {
-    let html = page("ana", STREAM);
-    assert!(extract(&html, "<article id=\"E-4\"", "</article>").contains("reference 4711"));
-    assert!(html.contains("<article id=\"E-5\""));
+    assert!(card("E-4").contains("reference 4711"));
 }
 
 #[test]
-fn empty_finding_fields_are_shown_as_missing() {
-    let html = page("ana", STREAM);
-    let finding = extract(&html, "aria-label=\"Finding F-1\"", "</article>");
-    assert!(extract(finding, "not written yet", "</p>").to_lowercase().contains("reasoning"));
+fn missing_reasoning_is_shown() {
+    let html = page("ana", "/i/lock-convoy/F-1");
+    assert!(extract(&html, "<dt>Reasoning", "</dd>").contains("Not recorded"));
 }
 
 #[test]
 fn a_retracted_finding_is_struck_through_with_its_reason() {
     let html = page("ana", STREAM);
-    let finding = extract(&html, "aria-label=\"Finding F-2\"", "</article>");
-    assert!(extract(finding, "hold stop", "<s>").contains("The metric always reads zero here."));
+    let finding = extract(&html, "id=\"F-2\"", "</li>");
+    assert!(extract(finding, "Retracted", "</p>").contains("The metric always reads zero here."));
     assert!(extract(finding, "<s>", "</s>").contains("The request queue is fine."));
 }
 
 #[test]
 fn a_stream_without_a_source_takes_other_evidence() {
     let html = page("ben", "/i/lock-convoy/s/room");
-    assert!(html.contains("/rpc/add-paste") && html.contains("Three thread dumps"));
+    assert!(html.contains("?dialog=attach") && html.contains("Three thread dumps"));
 }
 
 #[test]
 fn every_kind_of_id_has_a_page() {
     let pages = [
         ("E-1", "Evidence E-1"),
-        ("E-8", "a pasted text, permanent"),
+        ("E-8", "Pasted text"),
         ("Q-1", "Question Q-1"),
         ("F-1", "Finding F-1"),
         ("R-1", "Retraction R-1"),
-        ("N-1", "Paragraph N-1"),
-        ("M-1", "Moment M-1"),
+        ("N-1", "Note N-1"),
+        ("M-1", "Timeline entry M-1"),
     ];
     for (id, heading) in pages {
         assert!(page("ben", &format!("/i/lock-convoy/{id}")).contains(heading), "{id}");
@@ -216,7 +189,7 @@ fn the_page_of_a_run_has_its_remarks_its_source_and_its_request() {
 
 #[test]
 fn an_item_that_depends_on_a_retracted_claim_is_flagged() {
-    assert!(page("ben", "/i/lock-convoy/N-1").contains("rests on "));
+    assert!(page("ben", "/i/lock-convoy/N-1").contains("Depends on a retracted claim"));
 }
 
 #[test]

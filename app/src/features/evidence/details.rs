@@ -1,156 +1,147 @@
-//! The left column of an evidence page: who, when, where, under which limits.
+//! The provenance of a piece of evidence.
 
+use crate::features::items::details::{Properties, stream_link};
+use crate::features::query::refusal::describe_range;
 use crate::format::millis;
-use crate::ui::count::grouped;
-use crate::ui::time::{Form, TimeOf};
+use crate::ui::chip::id_chip;
+use crate::ui::count::{grouped, grouped_len};
 use evidence::query::{Ask, Query};
-use evidence::time::duration_text;
 use ledger::event::Material;
-use ledger::view::evidence::{AnswerRecord, EvidenceBody, EvidencePage, RunView};
+use ledger::text::one_line;
+use ledger::view::evidence::{EvidenceBody, EvidencePage, RunView};
 use leptos::prelude::*;
 
-/// Everything on record that is not the answer itself.
-pub fn record_view(record: &EvidencePage) -> AnyView {
-    let kind = match &record.body {
-        EvidenceBody::Run(_) => "one query run, permanent",
-        EvidenceBody::Material { material, .. } => match material {
-            Material::File { .. } => "a file, permanent",
-            Material::Paste => "a pasted text, permanent",
-            Material::Link { .. } => "a link, permanent",
-            Material::Code { .. } => "a place in code, permanent",
-            Material::Statement { .. } => "what somebody said, permanent",
-            Material::Picture { .. } => "a picture, permanent",
-        },
-    };
-    let rest = match &record.body {
-        EvidenceBody::Run(run) => run_view(run),
-        EvidenceBody::Material { material, .. } => material_view(material),
-    };
-    let body = record.raw.as_ref().map(|raw| {
-        view! {
-            <h2>"Body"</h2>
-            <dl>
-                {row("Size", format!("{} bytes", grouped(raw.size_bytes)))}
-                {(!raw.media_type.is_empty()).then(|| row("Type", raw.media_type.clone()))}
-                {raw.cut.then(|| row("Kept", "only the first part".to_owned()))}
-            </dl>
-        }
-    });
+const MAX_UNFOLDED_CHARS: usize = 300;
+const MAX_UNFOLDED_LINES: usize = 5;
+const MAX_QUESTION_CHARS: usize = 160;
+
+pub(super) fn find_run(record: &EvidencePage) -> Option<&RunView> {
+    match &record.body {
+        EvidenceBody::Run(run) => Some(run),
+        EvidenceBody::Material { .. } => None,
+    }
+}
+
+/// The query text, folded if it is long.
+pub(super) fn render_query(query: &Query) -> AnyView {
+    let text = query.ask.text().to_owned();
+    let length = text.chars().count();
+    if length <= MAX_UNFOLDED_CHARS && text.lines().count() <= MAX_UNFOLDED_LINES {
+        return view! { <pre class="code">{text}</pre> }.into_any();
+    }
+    let summary = format!("Show query ({} characters)", grouped_len(length));
     view! {
-        <div class="label">
-            <span class="n">{record.id.to_string()}</span>
-            <span class="k">{kind}</span>
-        </div>
-        <h2>"Recorded"</h2>
-        <dl>
-            {row("By", record.recorded.by.name.clone())}
-            <div>
-                <dt>"At"</dt>
-                <dd><TimeOf at=record.recorded.at form=Form::Full/></dd>
-            </div>
-        </dl>
-        {rest}
-        {body}
+        <details><summary class="link">{summary}</summary> <pre class="code">{text}</pre></details>
     }
     .into_any()
 }
 
-fn row(name: &'static str, value: String) -> impl IntoView {
-    view! { <div><dt>{name}</dt> <dd>{value}</dd></div> }
-}
-
-fn run_view(run: &RunView) -> AnyView {
-    let answer = run.answer.as_ref().map(answer_view);
+pub fn render_provenance(record: &EvidencePage) -> AnyView {
+    let (mut list, mut more) = (Properties::default(), Properties::default());
+    list.add_view("Stream", stream_link(&record.stream));
+    if let Some((id, text)) = &record.question {
+        list.add_view("Question", (id_chip(*id), " ", one_line(&text.0, MAX_QUESTION_CHARS)));
+    }
+    match &record.body {
+        EvidenceBody::Run(run) => {
+            list_run(&mut list, run);
+            list_request(&mut more, run);
+        }
+        EvidenceBody::Material { material, .. } => list_material(&mut list, material),
+    }
+    list.add("Added by", record.recorded.by.name.as_str());
+    more.add_time("Added", record.recorded.at);
+    if record.place.of > 1 {
+        list.add("Attempt", format!("{} of {}", record.place.number, record.place.of));
+    }
+    if let Some(reason) = &record.no_known_event {
+        list.add("No control", reason.0.as_str());
+    }
+    if let Some(raw) = &record.raw {
+        let state = if raw.cut { "truncated" } else { "stored unchanged" };
+        list.add("Raw data", format!("{} bytes, {state}", grouped(raw.size_bytes)));
+        more.add("Media type", raw.media_type.as_str());
+        more.add("Salted digest", raw.digest.as_str());
+    }
     view! {
-        <h2>"Window"</h2>
-        <dl>
-            <div><dt>"From"</dt> <dd><TimeOf at=run.query.window.start form=Form::Full/></dd></div>
-            <div><dt>"To"</dt> <dd><TimeOf at=run.query.window.end form=Form::Full/></dd></div>
-            {query_rows(&run.query)}
-        </dl>
-        <h2>"Source"</h2>
-        <dl>
-            {row("Name", run.source.clone())}
-            {row("Limits then", run.policy.clone())}
-        </dl>
-        {answer}
+        {list.render()}
+        <details><summary class="link">"More details"</summary> {more.render()}</details>
     }
     .into_any()
 }
 
-fn query_rows(query: &Query) -> AnyView {
-    let language = row("Language", query.ask.language().to_owned());
-    match &query.ask {
-        Ask::PromqlRange { step_secs, piece_secs, .. } => {
-            let pieces = piece_secs.map(|secs| row("In pieces of", duration_text(secs)));
-            view! { {row("Step", format!("{step_secs} s"))} {pieces} {language} }.into_any()
-        }
-        Ask::PromqlInstant { .. } => view! { {row("Step", "none: one point at the end".to_owned())} {language} }.into_any(),
-        Ask::QueryDsl { index, time_field, .. } => {
-            view! { {row("Index", index.clone())} {row("Time field", time_field_words(time_field))} {language} }.into_any()
-        }
-        Ask::QueryString { index, time_field, size, .. } => view! {
-            {row("Index", index.clone())}
-            {row("Time field", time_field_words(time_field))}
-            {row("Lines", grouped(u64::from(*size)))}
-            {language}
-        }
-        .into_any(),
-        Ask::Esql { time_field, .. } => view! { {row("Time field", time_field_words(time_field))} {language} }.into_any(),
+fn list_run(list: &mut Properties, run: &RunView) {
+    let is_replayed = run.answer.as_ref().is_some_and(|answer| answer.replayed.is_some());
+    list.add(
+        "Source",
+        format!("{}{}", run.source, if is_replayed { " (recorded data)" } else { "" }),
+    );
+    list.add("Time range", describe_range(&run.query));
+    if let Ask::QueryDsl { time_field, .. }
+    | Ask::QueryString { time_field, .. }
+    | Ask::Esql { time_field, .. } = &run.query.ask
+    {
+        let unfiltered = "None, so the time range was not applied";
+        list.add(
+            "Time field",
+            if time_field.is_empty() { unfiltered } else { time_field.as_str() },
+        );
+    }
+    if let Some(answer) = &run.answer {
+        let took = millis(u32::try_from(answer.took_us.max(0) / 1_000).unwrap_or(u32::MAX));
+        list.add("Ran", format!("{} UTC ({took})", answer.executed_at.day_time()));
+    }
+    if let Some((at, ..)) = run.ended {
+        list.add_time("Ended", at);
+    }
+    if let Some(id) = run.rerun_of {
+        list.add_view("Rerun of", id_chip(id));
     }
 }
 
-fn time_field_words(time_field: &str) -> String {
-    if time_field.is_empty() {
-        "none: the window was not applied, the query speaks for itself".to_owned()
-    } else {
-        time_field.to_owned()
+fn list_request(list: &mut Properties, run: &RunView) {
+    list.add("Language", run.query.ask.language());
+    if let Ask::QueryString { size, .. } = run.query.ask {
+        list.add("Line limit", size.to_string());
+    }
+    list.add("Limits", run.policy.as_str());
+    let Some(answer) = &run.answer else { return };
+    list.add("Result", answer.summary.sentence.as_str());
+    list.add("HTTP status", answer.status.map(|status| status.to_string()).unwrap_or_default());
+    list.add("Version", answer.source_build.clone().unwrap_or_default());
+    list.add("Parser version", answer.summary.reader.to_string());
+    if let Some(replayed) = &answer.replayed {
+        list.add(
+            "Recording",
+            format!("{}, {} UTC", replayed.source_build, replayed.recorded_at.day_time()),
+        );
     }
 }
 
-fn answer_view(answer: &AnswerRecord) -> AnyView {
-    let took = u32::try_from(answer.took_us.max(0) / 1_000).unwrap_or(u32::MAX);
-    view! {
-        <h2>"Answer"</h2>
-        <dl>
-            <div><dt>"Asked"</dt> <dd><TimeOf at=answer.executed_at form=Form::Full/></dd></div>
-            {row("Duration", millis(took))}
-            {answer.status.map(|status| row("HTTP status", status.to_string()))}
-            {answer.source_build.clone().map(|build| row("Version", build))}
-            {(answer.summary.series > 0).then(|| row("Series", grouped(answer.summary.series)))}
-            {(answer.summary.items > 0).then(|| row("Points, rows or lines", grouped(answer.summary.items)))}
-            {row("Read by version", answer.summary.reader.to_string())}
-        </dl>
+pub(super) fn list_material(list: &mut Properties, material: &Material) {
+    match material {
+        Material::File { name } => list.add("File", name),
+        Material::Paste => list.add("Type", "Pasted text"),
+        Material::Picture { shows } => list.add("Image", shows),
+        Material::Link { url, .. } => {
+            let link =
+                view! { <a href=url.clone() rel="external noopener noreferrer">{url.clone()}</a> };
+            list.add_view("URL", link);
+        }
+        Material::Code { repository, commit, path, lines } => {
+            list.add("Repository", repository);
+            list.add("Commit", commit);
+            let lines = lines.map(|(first, last)| {
+                if first == last { format!(":{first}") } else { format!(":{first}-{last}") }
+            });
+            list.add("Path", format!("{path}{}", lines.unwrap_or_default()));
+        }
+        Material::Statement { who, said_at, first_hand } => {
+            list.add(
+                "Said by",
+                format!("{who} ({}-hand)", if *first_hand { "first" } else { "second" }),
+            );
+            list.add_time("Said at", *said_at);
+        }
     }
-    .into_any()
-}
-
-fn material_view(material: &Material) -> AnyView {
-    let rows = match material {
-        Material::File { name } => view! { {row("File", name.clone())} }.into_any(),
-        Material::Paste => return ().into_any(),
-        Material::Link { url, why } => view! {
-            <div>
-                <dt>"Address"</dt>
-                <dd><a href=url.clone() rel="external noopener noreferrer">{url.clone()}</a></dd>
-            </div>
-            {row("Asked", why.clone())}
-        }
-        .into_any(),
-        Material::Code { repository, commit, path, lines } => view! {
-            {row("Repository", repository.clone())}
-            {row("Commit", commit.clone())}
-            {row("Path", path.clone())}
-            {lines.map(|(first, last)| row("Lines", if first == last { first.to_string() } else { format!("{first} to {last}") }))}
-        }
-        .into_any(),
-        Material::Statement { who, said_at, first_hand } => view! {
-            {row("Said by", who.clone())}
-            <div><dt>"Said at"</dt> <dd><TimeOf at=*said_at form=Form::Full/></dd></div>
-            {row("First hand", if *first_hand { "yes".to_owned() } else { "no, told to them".to_owned() })}
-        }
-        .into_any(),
-        Material::Picture { shows } => view! { {row("Picture", shows.clone())} }.into_any(),
-    };
-    view! { <h2>"What it is"</h2> <dl>{rows}</dl> }.into_any()
 }

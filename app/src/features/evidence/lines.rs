@@ -1,88 +1,57 @@
-//! Documents read as lines. Each line can be cited: `E-28:4`.
+//! Search hits as log lines. Each can be cited, as in `E-28:4`.
 
-use crate::format::NBSP;
+use crate::features::items::details::Properties;
 use crate::ui::count::shown_of;
-use crate::ui::time::{Form, TimeOf};
 use evidence::reading::{Line, Total};
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
 
-/// The lines of an answer, as many as it carries, and of how many.
 #[component]
 pub fn LinesView(
-    /// Which evidence.
     evidence: EvidenceId,
-    /// The lines.
     lines: Vec<Line>,
-    /// How many match at the source.
+    /// The number of matches at the source.
     total: Total,
-    /// Their times name their zone.
+    /// Whether the timestamps had a time zone.
     zoned: bool,
-    /// Takes the citation of a line, such as `E-28:4`; none: lines can't be cited from here.
+    /// Receives a line's citation. Without it there are no Cite buttons.
     #[prop(optional_no_strip)]
     cite: Option<Callback<String>>,
 ) -> impl IntoView {
-    let caption = format!("{} lines", shown_of(lines.len(), total));
-    let rows = lines.into_iter().map(|line| line_row(evidence, line, zoned, cite)).collect_view();
+    let zone = if zoned { "times in UTC" } else { "time zone unknown" };
+    let caption = format!("{} lines, {zone}", shown_of(lines.len(), total));
+    let rows = lines.into_iter().map(|line| render_line(evidence, line, cite)).collect_view();
     view! {
-        <div class="scroll" tabindex="0" role="group" aria-label="Lines, scroll sideways on a small screen">
-            <table class="lines">
-                <caption><span class="cap">{caption}</span></caption>
-                <thead>
-                    <tr>
-                        <th scope="col" class="n">"Line"</th>
-                        <th scope="col">{if zoned { "Time, UTC" } else { "Time, by its own clock" }}</th>
-                        <th scope="col">"Message and fields"</th>
-                        <th scope="col">"Index"</th>
-                    </tr>
-                </thead>
-                <tbody>{rows}</tbody>
-            </table>
-        </div>
+        <ol class="scroll-box" aria-label="Lines">{rows}</ol>
+        <p class="meta">{caption}</p>
     }
 }
 
-fn line_row(
-    evidence: EvidenceId,
-    line: Line,
-    zoned: bool,
-    cite: Option<Callback<String>>,
-) -> impl IntoView {
-    let citation = format!("{evidence}:{}", line.index);
-    let (index, document) = line.origin;
-    let fields = (!line.fields.is_empty()).then(|| {
-        let fields = line
-            .fields
-            .into_iter()
-            .map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> })
-            .collect_view();
-        view! {
-            <details>
-                <summary>"fields"</summary>
-                <dl class="kv">{fields}</dl>
-            </details>
-        }
-    });
-    let button = cite.map(|cite| {
-        let citation = citation.clone();
-        let label = format!("Cite {citation}");
-        view! {
-            <button type="button" class="bare" aria-label=label on:click=move |_| cite.run(citation.clone())>
-                "cite"
-            </button>
-        }
-    });
-    let time = match line.at {
-        None => "no time".into_any(),
-        Some(at) if zoned => view! { <TimeOf at form=Form::Full/> }.into_any(),
-        Some(at) => at.day_time().into_any(),
-    };
-    view! {
-        <tr id=format!("line-{}", line.index)>
-            <td class="n">{citation} {button}</td>
-            <td>{time}</td>
-            <td>{line.message} {fields}</td>
-            <td title=document>{if index.is_empty() { NBSP.to_string() } else { index }}</td>
-        </tr>
+fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>) -> AnyView {
+    let mut fields = Properties::default();
+    for (name, value) in line.fields {
+        fields.add_view(&name, value);
     }
+    fields.add("_index", line.origin.0);
+    fields.add("_id", line.origin.1);
+    let button = cite.map(|cite| {
+        let citation = format!("{evidence}:{}", line.index);
+        let label = format!("Cite {citation}");
+        let on_click = move |_| cite.run(citation.clone());
+        view! { <button type="button" class="link" aria-label=label on:click=on_click>"Cite"</button> }
+    });
+    view! {
+        <li class="row multiline search-hit" id=format!("line-{}", line.index)>
+            <span class="meta">{line.index}</span>
+            <details class="grow">
+                <summary>
+                    <span class="meta">{line.at.map(|at| at.day_time())}</span>
+                    " " <code>{line.message}</code>
+                </summary>
+                {fields.render()}
+            </details>
+            {button}
+        </li>
+    }
+    .into_any()
 }

@@ -1,84 +1,92 @@
-//! Taking something out of the record: first find where it appears, then take it out with a reason.
+//! Permanently removes a secret or personal data from an incident.
 
 use crate::api::redaction::{LookForText, Redact};
-use crate::layout::frame::PageContext;
+use crate::features::items::details::render_section;
+use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::error::FormError;
-use crate::ui::form::{CommandForm, Telling};
-use crate::ui::submission::Sending;
+use crate::ui::field::{TextField, hidden};
+use crate::ui::form::{FormOutcome, FormResponse, form_error};
+use crate::ui::page::PageContext;
+use crate::ui::picker::ItemPicker;
+use crate::ui::status::{Tone, notice};
+use crate::ui::submission::Submission;
 use api::records::RedactionScope;
-use ledger::id::Slug;
+use ledger::id::EvidenceId;
 use leptos::html;
 use leptos::prelude::*;
+use leptos::web_sys::FormData;
 
-impl Telling for RedactionScope {}
+const WARNING: &str = "This cannot be undone, and existing backups keep the content. \
+    Redacting part of the title can change the incident's URL.";
 
-/// The form, and what was taken out before.
-#[component]
-pub fn RedactionForm(
-    /// The page.
-    page: PageContext,
-) -> impl IntoView {
-    let (redact, look) = (Sending::to::<Redact>(), Sending::to::<LookForText>());
-    let slug = use_context::<Slug>().map_or_else(String::new, |slug| slug.0);
-    let (text, evidence) = (NodeRef::<html::Input>::new(), NodeRef::<html::Input>::new());
-    let value = |input: NodeRef<html::Input>| {
-        input.get_untracked().map(|input| input.value()).unwrap_or_default()
-    };
-    let nothing_named = RwSignal::new(false);
-    let look_now = move |_| {
-        let (text, evidence) = (value(text), value(evidence));
-        nothing_named.set(text.is_empty() && evidence.is_empty());
-        if !nothing_named.get_untracked() {
-            look.send(&[("slug", &slug), ("text", &text), ("evidence", &evidence)]);
-        }
-    };
-    let before = move || {
-        page.header.with(|header| {
-            header
-                .redactions
-                .iter()
-                .map(|(by, why)| view! { <li class="meta">{by.at.short()} ": " {why.clone()}</li> })
-                .collect_view()
-        })
-    };
-    view! {
-        <CommandForm action=redact name="redact" label="Take something out of the record">
-            <p class="meta">
-                "For secrets and personal data. They are removed for good from this server and from later exports; digests, who did it and why stay on record. Existing backups still hold them. If the incident's URL contains the text from its title, the URL changes and old links stop working."
-            </p>
-            <label>"The exact text" <input type="text" name="text" node_ref=text autocomplete="off"/></label>
-            <label>
-                "Or the whole answer or file of" <input type="text" name="evidence" node_ref=evidence autocomplete="off" placeholder="E-17"/>
-            </label>
-            <label>"Reason (stays on record)" <input type="text" name="why" required autocomplete="off"/></label>
-            <button type="button" on:click=look_now>"Find where it appears"</button>
-            <button type="submit">"Take it out"</button>
-        </CommandForm>
-        <div role="status">
-            {move || nothing_named.get().then(|| view! { <p>"Enter the text first, or the id of an answer or file."</p> })}
-            {move || look.value.get().map(|found| found_view(found, "Would change "))}
-            {move || redact.value.get().and_then(Result::ok).map(|done| found_view(Ok(done), "Taken out of "))}
-        </div>
-        <ul>{before}</ul>
+impl FormResponse for RedactionScope {
+    fn told(&self) -> FormOutcome {
+        FormOutcome::Made(None)
     }
 }
 
-fn found_view(found: Result<RedactionScope, api::error::ApiError>, words: &'static str) -> AnyView {
-    match found {
-        Err(error) => view! { <FormError error/> }.into_any(),
-        Ok(found) => {
-            let evidence =
-                found.evidence.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-            let events = match found.events.len() {
-                1 => "1 event".to_owned(),
-                count => format!("{count} events"),
-            };
-            let whole = if evidence.is_empty() {
-                String::new()
-            } else {
-                format!("; the whole answer or file of {evidence} is removed")
-            };
-            view! { <p>{format!("{words}{events}{whole}.")}</p> }.into_any()
+pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> Dialog {
+    let target = match evidence {
+        Some(id) => view! {
+            {hidden("evidence", id)} <p>{format!("Removes the stored data of {id}.")}</p>
         }
+        .into_any(),
+        None => view! {
+            <TextField name="text" label="Exact text"/>
+            <details>
+                <summary class="link">"Or choose a whole result or file"</summary>
+                <ItemPicker name="evidence" label="Evidence" kinds="E" single=true/>
+            </details>
+            <Preview/>
+        }
+        .into_any(),
+    };
+    let earlier: Vec<_> = (page.header.get_untracked().redactions.into_iter())
+        .map(|(author, reason)| view! { <p class="meta">{format!("{}: {reason}", author.at.short())}</p> })
+        .collect();
+    let form = view! {
+        <DialogForm action={Submission::to::<Redact>()} name="redact" submit="Redact" danger=true>
+            {target}
+            <TextField name="why" label="Reason (stays on record)" required=true/>
+            {notice(Tone::Warning, WARNING)}
+            {(!earlier.is_empty()).then(|| render_section("Earlier redactions", earlier))}
+        </DialogForm>
+    };
+    Dialog::new("Redact", form)
+}
+
+/// Shows what the enclosing form would remove.
+#[component]
+fn Preview() -> impl IntoView {
+    let preview = Submission::to::<LookForText>();
+    let button = NodeRef::<html::Button>::new();
+    let send = move |_| {
+        let form = button.get_untracked().and_then(|button| button.form());
+        if let Some(data) = form.and_then(|form| FormData::new_with_form(&form).ok()) {
+            let value = |name| data.get(name).as_string().unwrap_or_default();
+            preview.send(&[
+                ("slug", &value("slug")),
+                ("text", &value("text")),
+                ("evidence", &value("evidence")),
+            ]);
+        }
+    };
+    view! {
+        <div class="cluster needs-script">
+            <button type="button" class="button" node_ref=button on:click=send>"Preview"</button>
+            <p class="grow" role="status">{move || preview.value.get()?.ok().map(describe_scope)}</p>
+        </div>
+        <FormError error=form_error(preview)/>
+    }
+}
+
+fn describe_scope(scope: RedactionScope) -> String {
+    let count = scope.events.len();
+    let events = format!("Changes {count} {}", if count == 1 { "event" } else { "events" });
+    let evidence: Vec<_> = scope.evidence.iter().map(ToString::to_string).collect();
+    if evidence.is_empty() {
+        format!("{events}.")
+    } else {
+        format!("{events} and removes the stored data of {}.", evidence.join(", "))
     }
 }

@@ -1,136 +1,126 @@
-//! Contradictions: readings that can't all hold, with all their sides, open until somebody explains them.
+//! Claims that cannot all be true. A contradiction stays open until it is explained.
 
-use crate::api::proofs::{ExplainContradiction, NoteContradiction};
-use crate::features::findings::retract::{beside_view, marked_view};
-use crate::features::items::details::{cited_by_view, stream_link};
-use crate::ui::chip::Chip;
-use crate::ui::form::CommandForm;
+use super::retract::{beside_view, marked_view};
+use crate::features::items::context::{can_write, item_url};
+use crate::features::items::details::{cited_by_view, render_section, stream_link};
+use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::Icon;
+use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
-use crate::ui::stream_context::Desk;
-use crate::ui::submission::Sending;
-use crate::ui::time::{Form, TimeOf};
-use ledger::id::ContradictionId;
+use crate::ui::status::{Tone, empty_state, status};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::time::short_time;
 use ledger::view::chip::Chips;
-use ledger::view::contradiction::{ContradictionPage, ContradictionRow};
+use ledger::view::contradiction::{ContradictionPage, ContradictionRow, Side};
 use ledger::view::hypothesis::HypothesesPage;
 use leptos::prelude::*;
 
-/// All contradictions of an incident, the open ones first.
 #[component]
-pub fn ContradictionList(
-    /// The page.
-    page: Memo<HypothesesPage>,
-) -> impl IntoView {
-    let desk = expect_context::<Desk>();
-    let ids = Memo::new(move |_| {
-        page.with(|page| page.contradictions.iter().map(|row| row.id).collect::<Vec<_>>())
-    });
-    let row =
-        move |id| page.with(|page| page.contradictions.iter().find(|row| row.id == id).cloned());
-    let open = move |id| {
-        page.with(|page| {
-            page.contradictions.iter().any(|row| row.id == id && row.explained.is_none())
-        })
-    };
+pub fn ContradictionList(page: Memo<HypothesesPage>) -> impl IntoView {
+    let rows = Memo::new(move |_| page.read().contradictions.clone());
+    let chips = Memo::new(move |_| page.read().chips.clone());
     view! {
-        <section class="sect" aria-labelledby="h-contradictions">
-            <h2 id="h-contradictions">"Contradictions"</h2>
-            <p class="meta">"Readings that can't all hold. Each stays open until somebody explains it with what shows it."</p>
-            <Show when=move || !desk.reads_only.get()>
-                <NoteForm/>
-            </Show>
-            <For each=move || ids.get() key=|id| *id let(id)>
-                <article class="hyp" id=id.to_string() aria-label=format!("Contradiction {id}")>
-                    {move || row(id).map(|row| contradiction_view(row, desk.chips))}
-                    <Show when=move || open(id) && !desk.reads_only.get()>
-                        <ExplainForm id/>
-                    </Show>
-                </article>
-            </For>
-        </section>
-    }
-}
-
-/// A contradiction with its sides.
-pub fn contradiction_view(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
-    let id = row.id;
-    let sides = row
-        .sides
-        .into_iter()
-        .map(|side| {
-            let stream = side.stream.map(|stream| view! { <span class="meta">{stream_link(&stream)}</span> });
-            let fell = side.fallen.map(|fallen| beside_view(fallen, chips));
-            view! { <li><Chip id=side.id chips/> " " <InlineProse text=side.says chips/> " " {stream} {fell}</li> }
-        })
-        .collect_view();
-    let state = if row.explained.is_some() {
-        view! { <span class="st st-good">"explained"</span> }
-    } else {
-        view! { <span class="st st-warn">"open"</span> }
-    };
-    let explained = row.explained.map(|(text, at)| {
-        view! {
-            <div class="hold flat">
-                <p class="meta">"Explained " <TimeOf at form=Form::Full/></p>
-                <Prose text chips/>
+        <ContradictionRows rows chips/>
+        <Show when=can_write>
+            <div class="card-footer">
+                {dialog_button("Flag a contradiction", "button", "new-contradiction", &[])}
             </div>
+        </Show>
+    }
+}
+
+#[component]
+pub(crate) fn ContradictionRows(
+    #[prop(into)] rows: Signal<Vec<ContradictionRow>>,
+    #[prop(into)] chips: Signal<Chips>,
+) -> impl IntoView {
+    move || {
+        if rows.read().is_empty() {
+            return empty_state(
+                Icon::Equal,
+                "No contradictions",
+                "Flag results that cannot all be true.",
+                None,
+            );
         }
-    });
+        let rows = rows.get().into_iter().map(|row| render_row(row, chips));
+        view! { <ul>{rows.collect_view()}</ul> }.into_any()
+    }
+}
+
+fn render_row(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
+    let id = row.id;
+    let state = render_status(&row);
+    let explain = (row.explained.is_none() && can_write())
+        .then(|| MenuItem::item_dialog("Explain…", "explain", id));
+    let actions = explain.into_iter().chain([MenuItem::copy_link(item_url(id))]).collect();
+    let sides = chip_list(row.sides.iter().map(|side| side.id), chips);
     view! {
-        <p><Chip id chips/> " " {state} " " <span class="meta"><TimeOf at=row.noted form=Form::Full/></span></p>
-        <Prose text=row.text chips/>
-        <ul class="refuters">{sides}</ul>
-        {explained}
-        {row.marked.map(|marked| marked_view(id, marked, chips))}
+        <li class="row multiline" id=id.to_string()>
+            {id_chip(id)}
+            <div class="grow">
+                <p class="excerpt"><InlineProse text=row.text chips/></p>
+                <p class="meta">{state} " " {sides}</p>
+            </div>
+            {menu(&format!("Actions for {id}"), actions)}
+        </li>
     }
     .into_any()
 }
 
-#[component]
-fn NoteForm() -> impl IntoView {
-    let note = Sending::to::<NoteContradiction>();
-    view! {
-        <details class="edit">
-            <summary>"Note a contradiction"</summary>
-            <CommandForm action=note name="contradiction">
-                <label>
-                    "What does not go together"
-                    <textarea name="text" rows="2" required></textarea>
-                </label>
-                <label>"The sides" <input type="text" name="sides" required autocomplete="off" placeholder="E-17 F-12"/></label>
-                <button type="submit">"Note it"</button>
-            </CommandForm>
-        </details>
+fn render_status(row: &ContradictionRow) -> AnyView {
+    match (&row.explained, &row.marked) {
+        (None, _) => status(Tone::Warning, Icon::Warn, "Open"),
+        (Some(_), None) => status(Tone::Success, Icon::Ok, "Explained"),
+        (Some(_), Some(_)) => {
+            status(Tone::Warning, Icon::Warn, "Explained, cites a retracted claim")
+        }
     }
 }
 
-#[component]
-fn ExplainForm(id: ContradictionId) -> impl IntoView {
-    let explain = Sending::to::<ExplainContradiction>();
+/// A contradiction with its sides and explanation.
+pub fn contradiction_view(row: ContradictionRow, chips: Signal<Chips>) -> AnyView {
+    let state = render_status(&row);
+    let sides = row.sides.into_iter().map(|side| render_side(side, chips));
+    let explanation = match row.explained {
+        Some((text, at)) => Some(render_section(
+            "Explanation",
+            view! { <Prose text chips/> <p class="meta">{short_time(at)}</p> },
+        )),
+        None => can_write().then(|| {
+            let button =
+                dialog_button("Explain", "button", "explain", &[("item", &row.id.to_string())]);
+            view! { <div>{button}</div> }.into_any()
+        }),
+    };
     view! {
-        <details class="edit">
-            <summary>{format!("Explain {id}")}</summary>
-            <CommandForm action=explain name=format!("explain-{id}")>
-                <input type="hidden" name="contradiction" value=id.to_string()/>
-                <label>
-                    "How all sides can be, or which of them fell"
-                    <textarea name="text" rows="2" required placeholder="name what shows it: E-17"></textarea>
-                </label>
-                <button type="submit">"Explain"</button>
-            </CommandForm>
-        </details>
-    }
-}
-
-/// The permanent page of a contradiction.
-pub fn contradiction_page(page: ContradictionPage, desk: Desk) -> AnyView {
-    let id = page.row.id;
-    let explain = (page.row.explained.is_none() && !desk.reads_only.get())
-        .then(|| view! { <ExplainForm id/> });
-    view! {
-        <h2 class="named">{format!("Contradiction {id}")}</h2>
-        <div class="file">{contradiction_view(page.row, desk.chips)} {explain}</div>
-        {cited_by_view(page.cited_by, desk.chips)}
+        <div class="stack">
+            <div class="claim"><Prose text=row.text chips/></div>
+            <p class="cluster meta">{state} {short_time(row.noted)}</p>
+            <ul class="item-list">{sides.collect_view()}</ul>
+            {explanation}
+            {row.marked.map(|warning| marked_view(row.id, warning, chips))}
+        </div>
     }
     .into_any()
+}
+
+fn render_side(side: Side, chips: Signal<Chips>) -> AnyView {
+    view! {
+        <li class="row multiline">
+            <Chip id=side.id chips/>
+            <div class="grow">
+                <p><InlineProse text=side.says chips/></p>
+                <p class="meta">{side.stream.as_ref().map(stream_link)}</p>
+                {side.fallen.map(|retraction| beside_view(retraction, chips))}
+            </div>
+        </li>
+    }
+    .into_any()
+}
+
+pub fn render_contradiction_page(page: ContradictionPage, context: StreamContext) -> AnyView {
+    (contradiction_view(page.row, context.chips), cited_by_view(page.cited_by, context.chips))
+        .into_any()
 }

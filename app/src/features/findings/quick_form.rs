@@ -1,151 +1,156 @@
-//! The one line under a result: Enter records the finding that cites it, answers the question it was run for, and stands in the note.
+//! Turns a result into a finding with one line of text.
 
-use crate::api::write::{AnswerQuestion, RecordFinding};
-use crate::ui::form::CommandForm;
-use crate::ui::stream_context::Desk;
-use crate::ui::submission::Sending;
-use ledger::id::{EvidenceId, QuestionId};
+use crate::api::write::RecordFinding;
+use crate::features::items::context::scope_form_name;
+use crate::ui::field::{RadioGroup, hidden, options};
+use crate::ui::form::{CommandForm, count_successes};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::submission::Submission;
+use ledger::id::{EvidenceId, HypothesisId, QuestionId};
+use ledger::text::one_line;
+use ledger::view::evidence::EvidencePage;
 use ledger::view::question::{QuestionRow, QuestionState};
-use leptos::either::Either;
 use leptos::html;
 use leptos::prelude::*;
 
-/// One text field, one key.
+const MAX_OPTION_CHARS: usize = 70;
+
+/// The question being worked on. Provided as context by the stream page.
+#[derive(Clone, Copy)]
+pub(crate) struct CurrentQuestion(pub(crate) Memo<Option<QuestionId>>);
+
+/// The unanswered question that the evidence was collected for or that is being worked on. Failing
+/// that, the only one that was waiting when the evidence was collected.
+pub(crate) fn suggest_question(
+    record: &EvidencePage,
+    current: Option<QuestionId>,
+) -> Option<QuestionId> {
+    let unanswered = || record.open.iter().filter(|row| is_unanswered(row));
+    let linked = [record.question.as_ref().map(|(id, _)| *id), current];
+    if linked.iter().any(Option::is_some) {
+        return linked.into_iter().flatten().find(|id| unanswered().any(|row| row.id == *id));
+    }
+    let mut waiting = unanswered().filter(|row| row.asked.at <= record.recorded.at);
+    waiting.next().filter(|_| waiting.next().is_none()).map(|row| row.id)
+}
+
+fn is_unanswered(row: &QuestionRow) -> bool {
+    !matches!(row.state, QuestionState::Answered { .. })
+}
+
 #[component]
-pub fn FindingLine(
-    /// What the finding cites.
+pub fn FindingForm(
     evidence: EvidenceId,
-    /// The question it was brought for.
+    /// Preselected while it is unanswered.
     #[prop(into)]
     question: Signal<Option<QuestionId>>,
-    /// The questions that may be answered with it.
+    /// The questions that the finding may answer.
     #[prop(into)]
     open: Signal<Vec<QuestionRow>>,
-    /// Citations that are put into the text, such as `E-28:4`.
+    /// Each new value, such as `E-28:4`, is appended to the text.
     #[prop(into)]
     cited: Signal<Option<String>>,
-    /// Findings of this kind are ranked, as in a code review.
+    /// Offers a severity, as for code review findings.
     #[prop(optional)]
     ranks: bool,
 ) -> impl IntoView {
-    let desk = expect_context::<Desk>();
-    let stream = desk.stream.with_value(|stream| stream.0.clone());
-    let record = Sending::to::<RecordFinding>();
-    let line = NodeRef::<html::Input>::new();
-    // Only this much: a choice that was made stays while the questions change otherwise.
-    let choices = Memo::new(move |_| {
-        open.with(|open| {
-            open.iter()
-                .map(|row| (row.id, matches!(row.state, QuestionState::Answered { .. })))
-                .collect::<Vec<_>>()
-        })
-    });
-    let refutes =
-        Memo::new(move |_| open.with(|open| open.iter().any(|row| row.refutes.is_some())));
-    let made = move || {
-        record
-            .made()
-            .map(|id| format!("Recorded as {id}; it stands in the findings file and in the note."))
-    };
+    let stream = expect_context::<StreamContext>().stream.get_value();
+    let record = Submission::to::<RecordFinding>();
+    let input = NodeRef::<html::Input>::new();
     Effect::new(move |_| {
-        if let (Some(citation), Some(line)) = (cited.get(), line.get_untracked()) {
-            let before = line.value();
-            let blank = if before.is_empty() || before.ends_with(' ') { "" } else { " " };
-            line.set_value(&format!("{before}{blank}{citation} "));
-            // Focus is a courtesy; without it the field is a few Tabs away.
-            let _ = line.focus();
+        if let (Some(citation), Some(input)) = (cited.get(), input.get_untracked()) {
+            input.set_value(format!("{} {citation} ", input.value().trim_end()).trim_start());
+            let _ = input.focus();
         }
     });
+    let successes = count_successes(record);
     view! {
-        <CommandForm action=record name=format!("finding-{evidence}") answers_here=true>
-            <input type="hidden" name="stream" value=stream/>
-            <input type="hidden" name="evidence" value=evidence.to_string()/>
-            <div class="fact">
+        <CommandForm action=record name=scope_form_name("finding", evidence.into())>
+            {hidden("stream", stream)}
+            {hidden("evidence", evidence)}
+            <div class="cluster finding-form">
                 <input
-                    type="text"
+                    class="input grow"
                     name="text"
                     required
                     autocomplete="off"
                     data-key="f"
-                    node_ref=line
-                    aria-label=format!("What {evidence} shows, in one sentence")
-                    placeholder=format!("What {evidence} shows, in one sentence")
+                    aria-label="Finding"
+                    placeholder="What does this result show?"
+                    node_ref=input
                 />
-                {move || question_field(&choices.get(), question.get())}
-                {move || refutes.get().then(observed_field)}
-                {ranks.then(rank_field)}
-                <button type="submit">"Record finding"</button>
+                {ranks.then(render_severity)}
+                // Keyed, so that each finding starts from the default question.
+                <For each=move || [successes.get()] key=|count| *count let(_)>
+                    <QuestionChoice question open/>
+                </For>
+                <button class="button">"Record finding"</button>
             </div>
-            <p class="meta saved" role="status">{made}</p>
         </CommandForm>
     }
 }
 
-/// The question a finding answers: that of the run while it has no answer, another one, or none. `open` says of each whether it has one.
-fn question_field(
-    open: &[(QuestionId, bool)],
-    question: Option<QuestionId>,
-) -> impl IntoView + use<> {
-    if open.is_empty() {
-        return Either::Left(());
-    }
-    let chosen = question.filter(|id| open.contains(&(*id, false)));
-    let option = |(id, answered): &(QuestionId, bool)| {
-        let words = if *answered { format!("answers {id} too") } else { format!("answers {id}") };
-        view! { <option value=id.to_string() selected=Some(*id) == chosen>{words}</option> }
+/// Requires a verdict if the chosen question tests a hypothesis.
+#[component]
+fn QuestionChoice(
+    question: Signal<Option<QuestionId>>,
+    open: Signal<Vec<QuestionRow>>,
+) -> impl IntoView {
+    let picked = RwSignal::new(None::<String>);
+    let chosen = Memo::new(move |_| {
+        let is_chosen = |row: &&QuestionRow| match picked.get() {
+            Some(id) => id == row.id.to_string(),
+            None => question.get() == Some(row.id) && is_unanswered(row),
+        };
+        open.read().iter().find(is_chosen).map(|row| (row.id, row.refutes))
+    });
+    let render_option = move |row: QuestionRow| {
+        let is_selected = move || chosen.get().is_some_and(|(id, _)| id == row.id);
+        let text = format!("Answers {}: {}", row.id, one_line(&row.text.0, MAX_OPTION_CHARS));
+        view! { <option value=row.id.to_string() selected=is_selected>{text}</option> }
     };
-    let options = open.iter().map(option).collect_view();
-    Either::Right(view! {
-        <select name="question" aria-label="Question it answers">
-            {options}
-            <option value="" selected=chosen.is_none()>
-                "answers no question"
-            </option>
+    let sorted = move || {
+        let mut rows = open.get();
+        rows.sort_by_key(|row| !is_unanswered(row));
+        rows
+    };
+    view! {
+        <select
+            class="input"
+            name="question"
+            aria-label="Question it answers"
+            hidden=move || open.read().is_empty()
+            on:change=move |event| picked.set(Some(event_target_value(&event)))
+        >
+            <option value="">"No question"</option>
+            <For each=sorted key=|row| row.id children=render_option/>
         </select>
-    })
+        <For each=move || chosen.get() key=|(id, _)| *id let((_, tested))>
+            {tested.map(render_verdict)}
+        </For>
+    }
 }
 
-/// How bad it is, where that is said.
-fn rank_field() -> impl IntoView {
+fn render_verdict(hypothesis: HypothesisId) -> AnyView {
+    let label = format!("Does this rule out {hypothesis}?");
+    let options = options(&[
+        ("yes", "Yes, rule it out"),
+        ("no", "No, it passed this test"),
+        ("cant_tell", "Inconclusive"),
+    ]);
+    view! { <RadioGroup name="observed" label options/> }.into_any()
+}
+
+fn render_severity() -> AnyView {
     view! {
-        <select name="severity" aria-label="Its rank">
-            <option value="">"no rank"</option>
-            <option value="1">"1, worst"</option>
+        <select class="input" name="severity" aria-label="Finding severity">
+            <option value="">"No severity"</option>
+            <option value="1">"1 (highest)"</option>
             <option value="2">"2"</option>
             <option value="3">"3"</option>
             <option value="4">"4"</option>
-            <option value="5">"5, least"</option>
+            <option value="5">"5 (lowest)"</option>
         </select>
     }
-}
-
-/// The one thing a refuter's answer is asked for.
-fn observed_field() -> impl IntoView {
-    view! {
-        <select name="observed" aria-label="If it answers a refuter: was that observed?">
-            <option value="">"refuter: observed?"</option>
-            <option value="yes">"observed"</option>
-            <option value="no">"not observed"</option>
-            <option value="cant_tell">"can't tell"</option>
-        </select>
-    }
-}
-
-/// Answers the question with the evidence alone, where there is nothing to claim.
-#[component]
-pub fn AnswerLine(
-    /// The evidence.
-    evidence: EvidenceId,
-    /// The question.
-    question: QuestionId,
-) -> impl IntoView {
-    let answer = Sending::to::<AnswerQuestion>();
-    view! {
-        <CommandForm action=answer name=format!("answer-{question}-{evidence}")>
-            <input type="hidden" name="question" value=question.to_string()/>
-            <input type="hidden" name="evidence" value=evidence.to_string()/>
-            <input type="hidden" name="text" value=""/>
-            <button type="submit" class="bare">{format!("Answer {question} with this, no finding")}</button>
-        </CommandForm>
-    }
+    .into_any()
 }

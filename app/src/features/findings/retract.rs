@@ -1,137 +1,68 @@
-//! Claims that fell: the retraction beside its claim, the mark on what rests on it, and the forms that retract and stand by.
+//! The notices on a retracted claim and on the items that depend on it.
 
-use crate::api::write::{AffirmClaims, RetractClaim};
+use crate::features::items::context::can_write;
 use crate::format::span;
 use crate::ui::chip::{Chip, chip_list};
-use crate::ui::form::CommandForm;
-use crate::ui::prose::Prose;
-use crate::ui::stream_context::Desk;
-use crate::ui::submission::Sending;
-use crate::ui::time::{Form, TimeOf};
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::prose::InlineProse;
+use crate::ui::status::{Tone, status};
+use crate::ui::time::short_time;
 use ledger::id::AnyId;
 use ledger::view::chip::Chips;
 use ledger::view::parts::{RetractionSummary, RetractionWarning};
 use leptos::prelude::*;
 
-/// Retracts a claim. It stays where it is, struck, with the retraction beside it.
-#[component]
-pub fn RetractForm(
-    /// What: a finding, a moment, or evidence, whose reading it is then.
-    #[prop(into)]
-    claim: AnyId,
-    /// The one who looks said it: a key leads here.
-    is_mine: bool,
-) -> impl IntoView {
-    let retract = Sending::to::<RetractClaim>();
-    let words = match claim {
-        AnyId::EvidenceId(_) => format!("Retract the reading of {claim}"),
-        _ => format!("Retract {claim}"),
-    };
-    let button = words.clone();
+/// The retraction, to be shown beside its claim.
+pub fn beside_view(retraction: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
+    let RetractionSummary { retraction: id, at, stood_us, why, believed, killed_by } = retraction;
+    let believed = (!believed.0.is_empty()).then(|| {
+        view! { <p class="meta">"Believed because: " <InlineProse text=believed chips/></p> }
+    });
     view! {
-        <details class="edit" data-key=is_mine.then_some("r")>
-            <summary>{words} {is_mine.then(|| view! { " " <kbd>"r"</kbd> })}</summary>
-            <CommandForm action=retract name=format!("retract-{claim}")>
-                <input type="hidden" name="claim" value=claim.to_string()/>
-                <label>
-                    "Killed by, evidence ids "
-                    <input type="text" name="killed_by" required autocomplete="off" placeholder="E-17 E-18"/>
-                </label>
-                <label>
-                    "Why, in one sentence"
-                    <textarea name="why" rows="2" required></textarea>
-                </label>
-                <label>
-                    "Why it was believed"
-                    <textarea name="believed" rows="2" placeholder="may stay empty"></textarea>
-                </label>
-                <p class="meta">"The claim stays in the record, struck, with this beside it. The evidence must have been asked before now."</p>
-                <button type="submit">{button}</button>
-            </CommandForm>
-        </details>
-    }
-}
-
-/// Stands by things that rest on what fell, all for one reason.
-#[component]
-pub fn AffirmForm(
-    /// Which.
-    claims: Vec<AnyId>,
-) -> impl IntoView {
-    let affirm = Sending::to::<AffirmClaims>();
-    let ids = claims.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-    let name = format!("affirm-{}", ids.replace(' ', "-"));
-    let words = format!("Stand by {ids}");
-    let button = words.clone();
-    view! {
-        <details class="edit">
-            <summary>{words}</summary>
-            <CommandForm action=affirm name>
-                <input type="hidden" name="claims" value=ids/>
-                <label>"Why it holds all the same" <input type="text" name="why" required autocomplete="off"/></label>
-                <button type="submit">{button}</button>
-            </CommandForm>
-        </details>
-    }
-}
-
-/// The retraction beside what it retracts.
-pub fn beside_view(fallen: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
-    let killed_by = chip_list(fallen.killed_by, chips);
-    let believed = (!fallen.believed.0.is_empty()).then(
-        || view! { <p class="meta">"Believed because:"</p> <Prose text=fallen.believed chips/> },
-    );
-    view! {
-        <div class="hold stop">
-            <p>
-                <Chip id=fallen.retraction chips/>
-                " "
-                <span class="st st-stop">"fell"</span>
-                " "
-                <TimeOf at=fallen.at form=Form::Full/>
-                {format!(", stood for {}. Killed by ", span(fallen.stood_us))}
-                {killed_by}
+        <div class="retraction">
+            <p class="cluster">
+                {status(Tone::Danger, Icon::Undo, "Retracted")}
+                <span class="meta">{short_time(at)} {format!(", after {}", span(stood_us))}</span>
+                <Chip id chips/>
             </p>
-            <Prose text=fallen.why chips/>
+            <p><InlineProse text=why chips/> " " {chip_list(killed_by, chips)}</p>
             {believed}
         </div>
     }
+    .into_any()
 }
 
-/// What a thing rests on that fell; with a form to stand by it for whoever may write.
+/// Warns that an item depends on retracted claims, and offers to reaffirm it.
 pub fn marked_view(
     id: impl Into<AnyId>,
-    marked: RetractionWarning,
+    warning: RetractionWarning,
     chips: Signal<Chips>,
 ) -> impl IntoView {
     let id = id.into();
-    let lost = lost_words(&marked);
-    let falls = marked
-        .falls
-        .into_iter()
-        .map(|fall| {
-            let through = fall.through.map(|id| view! { " through " <Chip id chips/> });
-            view! { <li>"rests on " <Chip id=fall.claim chips/> {through} ", which fell: " <Chip id=fall.retraction chips/></li> }
-        })
-        .collect_view();
-    let desk = use_context::<Desk>();
-    let may_write = move || desk.is_some_and(|desk| !desk.reads_only.get());
+    let loss = lost_words(&warning);
+    let claims = warning.falls.into_iter().map(|dependency| {
+        let through = dependency.through.map(|id| view! { " through " <Chip id chips/> });
+        view! { <Chip id=dependency.claim chips/> {through} " " }
+    });
     view! {
-        <div class="hold warn">
-            {lost.map(|lost| view! { <p><b>{lost}</b></p> })}
-            <ul>{falls}</ul>
-            <Show when=may_write>
-                <AffirmForm claims=vec![id]/>
-            </Show>
+        <div class="notice warning">
+            {icon(Icon::Warn)}
+            <p><b>"Depends on a retracted claim: "</b> {claims.collect_view()} {loss}</p>
+            {move || can_write().then(|| render_reaffirm_link(&[id], "link"))}
         </div>
     }
+    .into_any()
 }
 
-/// `Lost one of 3 supports.`, where something else still carries it.
-pub fn lost_words(marked: &RetractionWarning) -> Option<String> {
-    let lost = match marked.lost {
-        1 => "one".to_owned(),
-        lost => lost.to_string(),
-    };
-    (marked.lost < marked.supports).then(|| format!("Lost {lost} of {} supports.", marked.supports))
+pub(crate) fn render_reaffirm_link(ids: &[AnyId], class: &str) -> AnyView {
+    let text = if ids.len() == 1 { "Confirm it still holds" } else { "Confirm they still hold" };
+    let ids: Vec<_> = ids.iter().map(AnyId::to_string).collect();
+    dialog_button(text, class, "reaffirm", &[("item", &ids.join(" "))])
+}
+
+/// For example, `Affects 1 of 3 citations.` Returns `None` if no support remains.
+pub fn lost_words(warning: &RetractionWarning) -> Option<String> {
+    let RetractionWarning { lost, supports, .. } = warning;
+    (lost < supports).then(|| format!("Affects {lost} of {supports} citations."))
 }

@@ -1,76 +1,95 @@
-//! The retraction table: what was believed, which stream raised it, what killed it, how long that took.
+//! The table of retractions, and one retraction in full. Both name streams, never people.
 
-use crate::features::items::details::stream_link;
+use super::retract::render_reaffirm_link;
+use crate::features::items::context::can_write;
+use crate::features::items::details::{
+    Properties, render_evidence_list, render_item_list, render_section, stream_link,
+};
 use crate::format::span;
-use crate::ui::chip::{Chip, chip_list};
-use crate::ui::prose::InlineProse;
-use crate::ui::stream_context::Desk;
+use crate::ui::chip::{Chip, chip_list, id_chip};
+use crate::ui::icon::Icon;
+use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::status::empty_state;
+use crate::ui::stream_context::StreamContext;
+use ledger::view::chip::Chips;
+use ledger::view::finding::{Dependent, RetractionPage};
 use ledger::view::hypothesis::HypothesesPage;
 use ledger::view::parts::RetractionRow;
 use leptos::prelude::*;
 
-/// The table, shortest first; it names streams, never persons.
 #[component]
-pub fn RetractionTable(
-    /// The page.
-    page: Memo<HypothesesPage>,
-) -> impl IntoView {
-    let desk = expect_context::<Desk>();
-    let rows = Memo::new(move |_| page.with(|page| page.retractions.clone()));
-    let median = move || page.with(|page| page.median_stood_us.map_or_else(String::new, span));
+pub fn RetractionTable(page: Memo<HypothesesPage>) -> impl IntoView {
+    let chips = Signal::from(Memo::new(move |_| page.read().chips.clone()));
+    let rows = Memo::new(move |_| page.read().retractions.clone());
+    let body = move || rows.get().into_iter().map(|row| render_row(row, chips)).collect_view();
+    let median = move || {
+        let median = span(page.read().median_stood_us?);
+        Some(format!("Median time to retraction: {median} (n = {})", rows.read().len()))
+    };
+    let empty = || empty_state(Icon::Undo, "No retractions", "Retracted claims appear here.", None);
     view! {
-        <section class="sect" aria-labelledby="h-retr">
-            <h2 id="h-retr">"Retractions"</h2>
-            <Show
-                when=move || rows.with(|rows| !rows.is_empty())
-                fallback=|| view! { <p class="quiet">"No retractions yet. Claims that fall are listed here, with what killed them."</p> }
-            >
-                <div class="scroll" tabindex="0" role="group" aria-labelledby="h-retr">
-                    <table class="retrt">
-                        <caption>
-                            <span class="cap">"What was believed, who raised it, what killed it and how long that took. Shortest first."</span>
-                        </caption>
-                        <thead>
-                            <tr>
-                                <th scope="col">"Id"</th>
-                                <th scope="col">"Claim"</th>
-                                <th scope="col">"Raised by"</th>
-                                <th scope="col">"What killed it"</th>
-                                <th scope="col" class="n">
-                                    "Stood for"
-                                </th>
-                            </tr>
-                        </thead>
-                        <tbody>{move || rows.get().into_iter().map(|row| row_view(row, desk)).collect_view()}</tbody>
-                        <tfoot>
-                            <tr>
-                                <th scope="row" colspan="4">
-                                    {move || format!("Median time to retraction, n = {}", rows.with(Vec::len))}
-                                </th>
-                                <td class="n">{median}</td>
-                            </tr>
-                        </tfoot>
-                    </table>
-                </div>
-            </Show>
-        </section>
+        <Show when=move || !rows.read().is_empty() fallback=empty>
+            <div class="scroll-x" tabindex="0" role="group" aria-label="Retractions">
+                <table class="table wide">
+                    <thead>
+                        <tr>
+                            <th scope="col">"ID"</th>
+                            <th scope="col">"Claim"</th>
+                            <th scope="col">"Stream"</th>
+                            <th scope="col">"Reason"</th>
+                            <th scope="col" class="number">"Retracted after"</th>
+                        </tr>
+                    </thead>
+                    <tbody>{body}</tbody>
+                </table>
+            </div>
+            <p class="card-footer meta">{median}</p>
+        </Show>
     }
 }
 
-fn row_view(row: RetractionRow, desk: Desk) -> impl IntoView {
-    let chips = desk.chips;
-    let killed_by = chip_list(row.killed_by, chips);
+fn render_row(row: RetractionRow, chips: Signal<Chips>) -> AnyView {
     view! {
         <tr>
-            <th scope="row"><Chip id=row.id chips/></th>
-            <td class="prose">
-                <s><InlineProse text=row.claim chips/></s>
-                " "
-                <Chip id=row.fallen chips/>
-            </td>
-            <td>{row.stream.map(|stream| stream_link(&stream))}</td>
-            <td><InlineProse text=row.why chips/> " " {killed_by}</td>
-            <td class="n">{span(row.stood_us)}</td>
+            <td>{id_chip(row.id)}</td>
+            <td><s><InlineProse text=row.claim chips/></s> " " <Chip id=row.fallen chips/></td>
+            <td>{row.stream.as_ref().map(stream_link)}</td>
+            <td><InlineProse text=row.why chips/> " " {chip_list(row.killed_by, chips)}</td>
+            <td class="number">{span(row.stood_us)}</td>
         </tr>
     }
+    .into_any()
+}
+
+pub fn render_retraction_page(page: RetractionPage, context: StreamContext) -> AnyView {
+    let (row, chips) = (page.row, context.chips);
+    let mut list = Properties::default();
+    list.add_view(
+        "Claim",
+        view! { <Chip id=row.fallen chips/> " " <s><InlineProse text=row.claim chips/></s> },
+    );
+    if let Some(stream) = &row.stream {
+        list.add_view("Stream", stream_link(stream));
+    }
+    list.add("Retracted", format!("{} UTC, after {}", row.at.day_time(), span(row.stood_us)));
+    if !row.believed.0.is_empty() {
+        list.add_view("Why believed", view! { <InlineProse text=row.believed chips/> });
+    }
+    view! {
+        <div class="stack"><div class="claim"><Prose text=row.why chips/></div> {list.render()}</div>
+        {render_section("Refuted by", render_evidence_list(row.id, page.killed_by, chips))}
+        {render_dependents("Left without support", &page.rests, chips)}
+        {render_dependents("Still has other support", &page.leans, chips)}
+    }
+    .into_any()
+}
+
+fn render_dependents(
+    title: &str,
+    dependents: &[Dependent],
+    chips: Signal<Chips>,
+) -> Option<AnyView> {
+    let ids: Vec<_> = dependents.iter().map(|dependent| dependent.id).collect();
+    let confirm = can_write().then(|| view! { <div>{render_reaffirm_link(&ids, "button")}</div> });
+    (!ids.is_empty()).then(|| render_section(title, (render_item_list(&ids, chips), confirm)))
 }

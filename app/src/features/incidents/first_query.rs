@@ -44,7 +44,7 @@ pub(crate) fn AlertQuery(page: PageContext) -> impl IntoView {
         let incident = live.room.get()?;
         let mut streams = incident.state.streams.iter();
         let stream = streams.find(|stream| stream.source.as_ref() == Some(&source))?;
-        let href = page.path(&format!("s/{}{}", stream.key, Fields::of(&query).address(None)));
+        let href = page.path(&format!("s/{}{}", stream.key, Fields::of(&query).to_url(None)));
         let content = view! {
             "The alert's query is ready. "
             <a class="link" href=href on:click=dismiss>"Open it in " {stream.name.clone()}</a>

@@ -1,4 +1,4 @@
-//! The fields of the query form: what stands in the address of the page, in a form, and in a recorded query, is the same few texts.
+//! Converts between a query, its form fields and its URL parameters.
 
 use api::plan::{IN_PIECES, INSTANT};
 use evidence::query::{Ask, Query, SourceKind};
@@ -7,32 +7,32 @@ use ledger::id::QuestionId;
 use leptos::prelude::*;
 use leptos_router::params::ParamsMap;
 
-/// The fields as texts, as a form sends them.
+/// The unparsed fields of the query form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields {
     /// `promql`, `dsl`, `lucene` or `esql`.
     pub language: String,
-    /// The query.
     pub text: String,
-    /// From: absolute UTC or relative.
+    /// Absolute UTC or relative.
     pub from: String,
-    /// To: absolute UTC or relative.
+    /// Absolute UTC or relative.
     pub to: String,
-    /// Seconds between points; empty: chosen; `instant`: one point.
+    /// A duration, `instant`, or empty for automatic.
     pub step: String,
-    /// Index; empty: the source's.
+    /// Empty uses the source's default.
     pub index: String,
-    /// The date field the window is applied to; empty: the source's; `-`: none.
+    /// The date field to filter on. Empty uses the source's default and `-` disables the filter.
     pub time_field: String,
-    /// Lines to bring, for a query string.
+    /// The number of documents to fetch for a query string.
     pub size: String,
 }
 
 impl Fields {
-    /// The fields that ask a recorded query again, word for word.
+    /// The fields that repeat `query` exactly.
     pub fn of(query: &Query) -> Self {
         let fields = Self { text: query.ask.text().to_owned(), ..Self::of_window(query.window) };
-        let own = |field: &str| if field.is_empty() { "-".to_owned() } else { field.to_owned() };
+        let explicit =
+            |field: &str| if field.is_empty() { "-".to_owned() } else { field.to_owned() };
         match &query.ask {
             Ask::PromqlRange { step_secs, piece_secs, .. } => {
                 let pieces =
@@ -45,29 +45,28 @@ impl Fields {
             Ask::QueryDsl { index, time_field, .. } => Self {
                 language: "dsl".into(),
                 index: index.clone(),
-                time_field: own(time_field),
+                time_field: explicit(time_field),
                 ..fields
             },
             Ask::QueryString { index, size, time_field, .. } => Self {
                 language: "lucene".into(),
                 index: index.clone(),
                 size: size.to_string(),
-                time_field: own(time_field),
+                time_field: explicit(time_field),
                 ..fields
             },
             Ask::Esql { time_field, .. } => {
-                Self { language: "esql".into(), time_field: own(time_field), ..fields }
+                Self { language: "esql".into(), time_field: explicit(time_field), ..fields }
             }
         }
     }
 
-    /// Only the window, absolute.
+    /// Sets only `from` and `to`.
     pub fn of_window(window: Window) -> Self {
         Self { from: moment_text(window.start), to: moment_text(window.end), ..Self::default() }
     }
 
-    /// The fields that the page's address names; the others are empty.
-    pub fn of_address(query: &ParamsMap) -> Self {
+    pub(crate) fn from_params(query: &ParamsMap) -> Self {
         let field = |name: &str| query.get(name).unwrap_or_default();
         Self {
             language: field("language"),
@@ -81,29 +80,34 @@ impl Fields {
         }
     }
 
-    /// The same fields with a language that the kind of source takes: its first, if none fits.
+    /// Replaces a language that the source does not support with its default.
     #[must_use]
-    pub fn settled(mut self, kind: SourceKind) -> Self {
-        let fits = languages(kind).iter().any(|(word, _)| self.language == *word);
-        if let (false, Some((word, _))) = (fits, languages(kind).first()) {
-            self.language = (*word).to_owned();
+    pub(crate) fn for_source(mut self, kind: SourceKind) -> Self {
+        let fits = languages(kind).iter().any(|(key, _)| self.language == *key);
+        if let (false, Some((key, _))) = (fits, languages(kind).first()) {
+            self.language = (*key).to_owned();
         }
         self
     }
 
-    /// The query part of an address that opens the page with these fields, question included.
-    pub fn address(&self, question: Option<QuestionId>) -> String {
-        let mut query = ParamsMap::new();
-        if let Some(question) = question {
-            query.insert("q", question.to_string());
-        }
+    pub(crate) fn to_params(&self) -> ParamsMap {
+        let mut params = ParamsMap::new();
         for (name, value) in self.named().into_iter().filter(|(_, value)| !value.is_empty()) {
-            query.insert(name, value.to_owned());
+            params.insert(name, value.to_owned());
         }
-        query.to_query_string()
+        params
     }
 
-    /// Each field with the name it has in forms and addresses.
+    /// The query string that opens a stream page with these fields.
+    pub(crate) fn to_url(&self, question: Option<QuestionId>) -> String {
+        let mut params = self.to_params();
+        if let Some(question) = question {
+            params.insert("q", question.to_string());
+        }
+        params.to_query_string()
+    }
+
+    /// The name and value of each field.
     pub fn named(&self) -> [(&'static str, &str); 8] {
         [
             ("language", &self.language),
@@ -118,7 +122,7 @@ impl Fields {
     }
 }
 
-/// The languages of a kind of source: the word a form sends, and the name people say.
+/// The form value and label of each supported language, default first.
 pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
     match kind {
         SourceKind::Prometheus => &[("promql", "PromQL")],
@@ -128,34 +132,25 @@ pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
     }
 }
 
-/// A moment as a field holds it: `2026-09-10 13:00:00Z`.
+/// Formats a time for a form field: `2026-09-10 13:00:00Z`.
 pub fn moment_text(at: Micros) -> String {
     at.rfc3339().replacen('T', " ", 1)
 }
 
-/// The fields on their way from keys to the server: one signal each.
+/// [`Fields`] being edited.
 #[derive(Clone, Copy)]
 pub struct Draft {
-    /// As in [`Fields`].
     pub language: RwSignal<String>,
-    /// As in [`Fields`].
     pub text: RwSignal<String>,
-    /// As in [`Fields`].
     pub from: RwSignal<String>,
-    /// As in [`Fields`].
     pub to: RwSignal<String>,
-    /// As in [`Fields`].
     pub step: RwSignal<String>,
-    /// As in [`Fields`].
     pub index: RwSignal<String>,
-    /// As in [`Fields`].
     pub time_field: RwSignal<String>,
-    /// As in [`Fields`].
     pub size: RwSignal<String>,
 }
 
 impl Draft {
-    /// Begins with these fields.
     pub fn new(fields: Fields) -> Self {
         Self {
             language: RwSignal::new(fields.language),
@@ -169,7 +164,7 @@ impl Draft {
         }
     }
 
-    /// Puts other fields in place of what was typed.
+    /// Replaces all fields.
     pub fn put(&self, fields: Fields) {
         self.language.set(fields.language);
         self.text.set(fields.text);
@@ -180,13 +175,11 @@ impl Draft {
         self.put_window(fields.from, fields.to);
     }
 
-    /// Changes the window only.
     pub fn put_window(&self, from: String, to: String) {
         self.from.set(from);
         self.to.set(to);
     }
 
-    /// What the fields hold now.
     pub fn fields(&self) -> Fields {
         Fields {
             language: self.language.get(),
@@ -210,7 +203,7 @@ mod tests {
         Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_056_000_000_000) };
 
     #[test]
-    fn a_recorded_query_is_asked_again_word_for_word() {
+    fn fields_repeat_a_query_exactly() {
         let query = Query {
             ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
             window: WINDOW,
@@ -227,14 +220,14 @@ mod tests {
     }
 
     #[test]
-    fn a_body_that_speaks_for_itself_gets_no_window_of_the_source() {
+    fn a_query_without_a_time_filter_stays_unfiltered() {
         let ask =
             Ask::QueryDsl { index: "logs-*".into(), text: "{}".into(), time_field: String::new() };
         assert_eq!(Fields::of(&Query { ask, window: WINDOW }).time_field, "-");
     }
 
     #[test]
-    fn fields_survive_the_way_through_an_address() {
+    fn fields_round_trip_through_a_url() {
         let query = Query {
             ask: Ask::QueryString {
                 index: "logs-*".into(),
@@ -245,8 +238,8 @@ mod tests {
             window: WINDOW,
         };
         let fields = Fields::of(&query);
-        let address = fields.address(Some(QuestionId(9)));
-        let pairs: Vec<(String, String)> = address
+        let url = fields.to_url(Some(QuestionId(9)));
+        let pairs: Vec<(String, String)> = url
             .trim_start_matches('?')
             .split('&')
             .filter_map(|pair| pair.split_once('='))

@@ -1,84 +1,142 @@
-//! All tries of a stream in one table: four outcomes, of which the two that say nothing never look like a zero.
+//! A stream's queries and attachments, one row each.
 
-use crate::format::millis;
 use crate::ui::chip::Chip;
+use crate::ui::icon::Icon;
 use crate::ui::outcome::OutcomeBadge;
-use crate::ui::stream_context::Desk;
-use crate::ui::time::{Form, TimeOf};
-use ledger::view::stream::{Chain, TryRow};
-use leptos::either::Either;
+use crate::ui::pager::Pager;
+use crate::ui::status::{Tone, badge, empty_state};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::time::short_time;
+use evidence::display::query_title;
+use evidence::query::Ask;
+use ledger::id::EvidenceId;
+use ledger::view::chip::Chips;
+use ledger::view::paging::Paging;
+use ledger::view::parts::{ResultDisplay, ResultKind};
+use ledger::view::stream::TryRow;
+use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
+use leptos_router::hooks::use_query_map;
+use leptos_router::params::ParamsMap;
 
-/// Every run, try and other evidence of the stream, newest first.
+/// Longer queries are listed by title.
+const MAX_QUERY_BYTES: usize = 200;
+
 #[component]
-pub fn Tries(
-    /// The chains, newest first.
-    #[prop(into)]
-    chains: Signal<Vec<Chain>>,
+pub(crate) fn History(
+    workspace: Memo<Workspace>,
+    expanded: Memo<Option<EvidenceId>>,
+    selected: RwSignal<Option<EvidenceId>>,
 ) -> impl IntoView {
-    let desk = expect_context::<Desk>();
-    let rows = Memo::new(move |_| chains.with(|chains| in_order(chains)));
-    let body = move || rows.get().into_iter().map(|row| row_view(row, desk)).collect_view();
+    let (chips, query) = (expect_context::<StreamContext>().chips, use_query_map());
+    let rows = Memo::new(move |_| workspace.read().history.clone());
+    let paging = Memo::new(move |_| workspace.read().history_paging.clone());
+    let render = move |row: TryRow| {
+        let label = render_label(&row);
+        let Some(id) = row.id else { return render_row(row, label, false, chips) };
+        let url = with_param(query, "e", id.to_string());
+        let link = view! { <a href=url on:click=move |_| selected.set(Some(id))>{label}</a> };
+        render_row(row, link.into_any(), expanded.get() == Some(id), chips)
+    };
+    let list = move || {
+        if rows.read().is_empty() {
+            return empty_state(
+                Icon::Search,
+                "No evidence yet",
+                "Query results and files appear here.",
+                None,
+            );
+        }
+        view! { <ul>{rows.get().into_iter().map(render).collect_view()}</ul> }.into_any()
+    };
     view! {
-        <section aria-labelledby="h-tries" class="sect">
-            <h2 id="h-tries">"All tries of this stream"</h2>
-            <Show
-                when=move || rows.with(|rows| !rows.is_empty())
-                fallback=|| view! { <p class="meta">"Nothing was asked or added yet."</p> }
-            >
-                <div class="scroll" tabindex="0" role="group" aria-label="Tries, scroll sideways on a small screen">
-                    <table>
-                        <caption class="vh">"All tries of this stream"</caption>
-                        <thead>
-                            <tr>
-                                <th scope="col">"Evidence"</th>
-                                <th scope="col">"When, UTC"</th>
-                                <th scope="col">"Asked"</th>
-                                <th scope="col">"Window"</th>
-                                <th scope="col">"Outcome"</th>
-                                <th scope="col" class="n">"Took"</th>
-                            </tr>
-                        </thead>
-                        <tbody>{body}</tbody>
-                    </table>
-                </div>
-            </Show>
+        <section class="card" id="runs" aria-label="History">
+            <header class="card-header"><h2>"History"</h2></header>
+            {list}
+            <ListFooter paging items="runs"/>
         </section>
     }
 }
 
-/// The rows of all chains, newest first.
-fn in_order(chains: &[Chain]) -> Vec<TryRow> {
-    let mut rows: Vec<TryRow> = chains
-        .iter()
-        .flat_map(|chain| std::iter::once(&chain.latest).chain(&chain.earlier))
-        .cloned()
-        .collect();
-    rows.sort_by_key(|row| std::cmp::Reverse(row.by.at));
-    rows
+/// "View all" under a list's first rows, then a pager.
+#[component]
+pub(crate) fn ListFooter(
+    paging: Memo<Paging>,
+    /// The name of the page parameter, and the ID of the list's element.
+    items: &'static str,
+) -> impl IntoView {
+    let query = use_query_map();
+    let view_all = move || {
+        let url = format!("{}#{items}", with_param(query, items, "1".to_owned()));
+        view! { <a class="link" href=url>{format!("View all {}", paging.read().total)}</a> }
+    };
+    let has_more = move || paging.with(|paging| paging.range.len() < paging.total);
+    view! {
+        <Show when=has_more>
+            <div class="card-footer">
+                <Show when=move || query.read().get_str(items).is_some() fallback=view_all>
+                    <Pager paging items anchor=items/>
+                </Show>
+            </div>
+        </Show>
+    }
 }
 
-fn row_view(row: TryRow, desk: Desk) -> impl IntoView {
-    let id = match row.id {
-        Some(id) => Either::Left(view! { <Chip id chips=desk.chips/> }),
-        None => Either::Right(view! { <span class="quiet">"not sent"</span> }),
+fn with_param(query: Memo<ParamsMap>, name: &'static str, value: String) -> String {
+    let mut query = query.get();
+    query.replace(name, value);
+    query.to_query_string()
+}
+
+pub(crate) fn render_runs(rows: Vec<TryRow>, chips: Signal<Chips>) -> AnyView {
+    let rows = rows.into_iter().map(|row| {
+        let label = render_label(&row);
+        render_row(row, label, false, chips)
+    });
+    view! { <ul>{rows.collect_view()}</ul> }.into_any()
+}
+
+fn render_row(row: TryRow, label: AnyView, is_current: bool, chips: Signal<Chips>) -> AnyView {
+    let refusal = row.shown.reason.clone().filter(|_| row.id.is_none());
+    let outcome = match row.id {
+        Some(_) => render_short_outcome(row.shown),
+        None => badge(Tone::Warning, Icon::No, "Not sent"),
     };
-    let took = match row.took_us {
-        Some(took) => millis(u32::try_from(took.max(0) / 1_000).unwrap_or(u32::MAX)),
-        None if row.query.is_some() => "not run".to_owned(),
-        None => String::new(),
-    };
-    let window = row.query.as_ref().map(|query| query.window.text());
-    let at = row.by.at;
-    let shown = row.shown;
     view! {
-        <tr>
-            <th scope="row">{id}</th>
-            <td><TimeOf at form=Form::Short/></td>
-            <td class="mono-s">{row.title}</td>
-            <td>{window}</td>
-            <td><OutcomeBadge shown/></td>
-            <td class="n">{took}</td>
-        </tr>
+        <li class="row compact run-row" aria-current=is_current.then_some("true")>
+            {row.id.map(|id| view! { <Chip id chips/> })}
+            <div class="grow">
+                {label} {refusal.map(|reason| view! { <p class="meta">{reason.what}</p> })}
+            </div>
+            {outcome}
+            <span class="meta">{short_time(row.by.at)}</span>
+        </li>
     }
+    .into_any()
+}
+
+fn render_label(row: &TryRow) -> AnyView {
+    let title = match row.query.as_ref().map(|query| &query.ask) {
+        Some(ask) if matches!(ask, Ask::QueryDsl { .. }) || row.title.len() > MAX_QUERY_BYTES => {
+            query_title(ask)
+        }
+        Some(_) => return view! { <code class="truncate">{row.title.clone()}</code> }.into_any(),
+        None => row.title.clone(),
+    };
+    view! { <span class="truncate">{title}</span> }.into_any()
+}
+
+/// An outcome without its explanation, to fit a row.
+pub(crate) fn render_short_outcome(mut shown: ResultDisplay) -> AnyView {
+    let is_partial = !std::mem::take(&mut shown.missing).is_empty();
+    let partial = is_partial.then(|| badge(Tone::Warning, Icon::Warn, "Partial"));
+    let truncated =
+        shown.truncated.is_some().then(|| badge(Tone::Warning, Icon::Warn, "Truncated"));
+    let outcome = match shown.sign {
+        ResultKind::CouldNotAsk => badge(Tone::Danger, Icon::No, "Query failed"),
+        ResultKind::Ended { .. } => badge(Tone::Neutral, Icon::Stop, "No result"),
+        ResultKind::TrueZero => badge(Tone::Success, Icon::Ok, "Verified zero"),
+        _ => view! { <span class="meta"><OutcomeBadge shown/></span> }.into_any(),
+    };
+    (outcome, partial, truncated).into_any()
 }

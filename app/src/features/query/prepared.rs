@@ -1,45 +1,44 @@
-//! A query that is ready to run: a recorded one, or one that was offered.
+//! A form that runs a fixed query.
 
+use super::fields::Fields;
 use crate::api::write::RunQuery;
-use crate::features::query::fields::Fields;
+use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
-use crate::ui::submission::Sending;
-use api::records::RunStarted;
+use crate::ui::submission::Submission;
 use ledger::id::{QuestionId, StreamKey};
 use leptos::prelude::*;
 
-/// The form that runs it, and says what came of that.
 #[component]
 pub fn PreparedQuery(
-    /// Tells the form apart from the page's others.
+    /// Unique among the page's forms.
     #[prop(into)]
     name: String,
-    /// The stream whose source is asked.
     stream: StreamKey,
-    /// The query. What is empty here is left to the source, or to a field among the children.
+    /// Empty fields are not sent, so `children` can supply them.
     query: Fields,
-    /// The question it is run for.
     question: Option<QuestionId>,
-    /// The button, and whatever else is sent along.
+    /// The submit button and any further fields.
     children: Children,
 ) -> impl IntoView {
-    let run = Sending::to::<RunQuery>();
-    let filled = query.named().into_iter().filter(|(_, value)| !value.is_empty());
-    let hidden = filled
-        .map(|(name, value)| view! { <input type="hidden" name=name value=value.to_owned()/> })
-        .collect_view();
-    let said = move || {
-        run.value.with(|value| {
-            value.as_ref().and_then(|value| value.as_ref().ok()).map(RunStarted::message)
-        })
-    };
+    let run = Submission::to::<RunQuery>();
+    let message = move || Some(run.value.get()?.ok()?.message());
     view! {
         <CommandForm action=run name>
-            <input type="hidden" name="stream" value=stream.0/>
-            {question.map(|id| view! { <input type="hidden" name="question" value=id.to_string()/> })}
-            {hidden}
-            {children()}
-            <span class="meta" role="status">{said}</span>
+            {render_hidden_fields(&stream, &query, question)}
+            {children()} " " <span class="meta" role="status">{message}</span>
         </CommandForm>
     }
+}
+
+pub(crate) fn render_hidden_fields(
+    stream: &StreamKey,
+    query: &Fields,
+    question: Option<QuestionId>,
+) -> Vec<AnyView> {
+    (query.named().into_iter())
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(name, value)| hidden(name, value))
+        .chain([hidden("stream", stream)])
+        .chain(question.map(|id| hidden("question", id)))
+        .collect()
 }

@@ -1,8 +1,10 @@
-//! A query that was not sent: why, and what would pass. Offered, never run by itself.
+//! A query that was refused before sending, with alternatives within the source's limits.
 
-use crate::features::query::fields::{Draft, Fields};
-use crate::features::query::prepared::PreparedQuery;
-use crate::ui::stream_context::Desk;
+use super::fields::{Draft, Fields};
+use super::prepared::PreparedQuery;
+use crate::format::capitalize;
+use crate::ui::status::{Tone, notice};
+use crate::ui::stream_context::StreamContext;
 use api::records::Offer;
 use evidence::query::{Ask, Query};
 use evidence::reading::Reason;
@@ -10,73 +12,60 @@ use evidence::time::duration_text;
 use ledger::id::QuestionId;
 use leptos::prelude::*;
 
-/// Why nothing was sent, with the queries that would pass.
 #[component]
 pub fn NotSent(
-    /// Why, and what to do.
     reason: Reason,
-    /// What would pass, best first.
     offers: Vec<Offer>,
-    /// The fields that an offer is put into.
     draft: Draft,
-    /// The question the run was for.
     question: Option<QuestionId>,
 ) -> impl IntoView {
-    let offers = offers
-        .into_iter()
-        .enumerate()
-        .map(|(place, offer)| view! { <OfferView place offer draft question/> })
-        .collect_view();
+    let stream = expect_context::<StreamContext>().stream;
+    let offers = offers.into_iter().enumerate().map(|(index, offer)| {
+        let query = Fields::of(&offer.query);
+        let (fields, stream) = (query.clone(), stream.get_value());
+        view! {
+            <li class="row run-row">
+                <div class="grow">
+                    <p>{capitalize(&offer.words)}</p>
+                    <p class="meta">{describe_range(&offer.query)}</p>
+                </div>
+                <button type="button" class="button" on:click=move |_| draft.put(fields.clone())>
+                    "Copy to editor"
+                </button>
+                <PreparedQuery name=format!("offer-{index}") stream query question>
+                    <button class="button">"Run this"</button>
+                </PreparedQuery>
+            </li>
+        }
+    });
     view! {
-        <section class="hold" aria-label="Not sent">
-            <p>
-                <span class="oc oc-cant">"not asked"</span>
-                " "
-                <b>{reason.what}</b>
-            </p>
-            {(!reason.detail.is_empty()).then(|| view! { <p class="mono-s">{reason.detail}</p> })}
-            <p>{reason.todo} " Nothing was sent; the attempt is kept on record."</p>
-            {offers}
+        <section class="card" aria-label="Not sent">
+            <div class="card-body stack" role="alert">{render_reason("Not sent", reason)}</div>
+            <ul>{offers.collect_view()}</ul>
         </section>
     }
 }
 
-#[component]
-fn OfferView(
-    place: usize,
-    offer: Offer,
-    draft: Draft,
-    question: Option<QuestionId>,
-) -> impl IntoView {
-    let desk = expect_context::<Desk>();
-    let query = Fields::of(&offer.query);
-    let fields = query.clone();
-    view! {
-        <p class="meta">{offer.words}</p>
-        <pre class="evq">{offer.query.ask.text().to_owned()} "\n" <b>{asked_for(&offer.query)}</b></pre>
-        <div class="acts">
-            <button type="button" on:click=move |_| draft.put(fields.clone())>
-                "Copy to the editor"
-            </button>
-            <PreparedQuery name=format!("offer-{place}") stream=desk.stream.get_value() query question>
-                <button type="submit" class="bare">"Run it"</button>
-            </PreparedQuery>
-        </div>
-    }
+/// A failure with its hint and the source's own message.
+pub(crate) fn render_reason(heading: &str, reason: Reason) -> AnyView {
+    let summary = format!("{heading}: {}. ", reason.what.trim_end_matches('.'));
+    let detail =
+        (!reason.detail.is_empty()).then(|| view! { <pre class="code">{reason.detail}</pre> });
+    (notice(Tone::Danger, view! { <b>{summary}</b> {reason.todo} }), detail).into_any()
 }
 
-/// The window and the step of a query: `10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s`.
-pub fn asked_for(query: &Query) -> String {
+/// For example, `10 Sep 2026 13:00:00 to 16:00:00 UTC, step 60 s`.
+pub fn describe_range(query: &Query) -> String {
+    let window = query.window.text();
     match &query.ask {
         Ask::PromqlRange { step_secs, piece_secs, .. } => {
-            let pieces = piece_secs
-                .map_or_else(String::new, |secs| format!(", in pieces of {}", duration_text(secs)));
-            format!("{}, step {step_secs} s{pieces}", query.window.text())
+            let pieces = piece_secs.map(|secs| format!(", in pieces of {}", duration_text(secs)));
+            format!("{window}, step {step_secs} s{}", pieces.unwrap_or_default())
         }
         Ask::PromqlInstant { .. } => format!("{} UTC, one point", query.window.end.day_time()),
         Ask::QueryDsl { index, .. } | Ask::QueryString { index, .. } => {
-            format!("{}, index {index}", query.window.text())
+            format!("{window}, index {index}")
         }
-        Ask::Esql { .. } => query.window.text(),
+        Ask::Esql { .. } => window,
     }
 }

@@ -88,7 +88,7 @@ pub(crate) fn StreamQuestions(
 }
 
 /// Records, once per question, that the stream's owner has it on screen.
-fn mark_as_seen(page: PageContext, open: Signal<Vec<QuestionRow>>) {
+pub(crate) fn mark_as_seen(page: PageContext, open: Signal<Vec<QuestionRow>>) {
     let see = Submission::to::<SeeQuestion>();
     let seed = use_context::<CommandSeed>().map(|seed| seed.0).unwrap_or_default();
     Effect::new(move |sent: Option<Vec<QuestionId>>| {
@@ -108,4 +108,3 @@ fn mark_as_seen(page: PageContext, open: Signal<Vec<QuestionRow>>) {
         sent
     });
 }
-pub(crate) use crate::panels::questions::{Questions, end_words};

@@ -1,276 +1,227 @@
-//! A stream's page: its questions, the query runner with what came back, its findings file.
+//! The stream page. The query, the expanded result and the page numbers are all in its URL.
 
-use crate::api::read;
-use crate::features::evidence::card::Cell;
-use crate::features::evidence::material::MaterialForms;
-use crate::features::evidence::result::{AnswerMap, Answers, read_answers};
-use crate::features::findings::list::Findings;
-use crate::features::query::editor::{Door, NamedWindows, Runner};
-use crate::features::query::fields::{Draft, Fields, moment_text};
-use crate::features::query::history::Tries;
-use crate::features::query::paste::{Pasted, is_for, query_in};
-use crate::features::questions::list::Questions;
-use crate::features::streams::owner::Owner;
-use crate::features::streams::source::Source;
-use crate::features::streams::upload_token::UploadToken;
-use crate::layout::frame::{PageContext, Tab, in_frame, use_slug};
-use crate::live::live_view;
+use super::access::{QueryAccess, render_access};
+use super::header::StreamHeader;
+use super::rail::StreamRail;
+use crate::api::read::read_paste;
+use crate::api::streams::{StreamData, StreamSelection, read_workspace};
+use crate::features::evidence::card::ResultCard;
+use crate::features::evidence::result::{PreloadedResults, ResultMap, preload_result};
+use crate::features::findings::quick_form::CurrentQuestion;
+use crate::features::query::editor::{NamedWindows, QueryEditor};
+use crate::features::query::examples::Examples;
+use crate::features::query::fields::{Draft, Fields};
+use crate::features::query::history::History;
+use crate::features::query::paste::{Pasted, extract_query, fits_source};
+use crate::layout::frame::{Tab, in_frame};
+use crate::live::Live;
 use crate::ui::asof::{NotYet, fetched_time};
-use crate::ui::pager::{Pager, use_page_number};
-use crate::ui::prose::InlineProse;
-use crate::ui::stream_context::Desk;
+use crate::ui::page::{PageContext, use_slug};
+use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;
-use api::records::{Page, ParsedPaste};
+use api::records::{Page, ParsedPaste, SourceCard};
+use evidence::query::Query;
 use evidence::time::Micros;
-use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
-use ledger::view::parts::ResultKind;
-use ledger::view::stream::{Chain, PagedStream, StreamPage, paginate_stream};
+use ledger::id::{EvidenceId, Slug, StreamKey};
+use ledger::view::question::QuestionRow;
+use ledger::view::workspace::Workspace;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_params_map, use_query_map};
 use leptos_router::params::ParamsMap;
 use serde::{Deserialize, Serialize};
 
-/// How many chains are shown with their answers; the table below names all.
-const CELLS: usize = 8;
-
-/// A stream's page. All fields of the runner stand in the address, so that a link to a query can be sent.
 #[component]
 pub fn StreamPageView() -> impl IntoView {
-    let slug = use_slug();
-    let params = use_params_map();
-    let query = use_query_map();
+    let (slug, params, query) = (use_slug(), use_params_map(), use_query_map());
     let stream = Memo::new(move |_| StreamKey(params.read().get("stream").unwrap_or_default()));
-    let pasted =
-        query.with_untracked(|query| query.get("paste")).filter(|text| !text.trim().is_empty());
-    let (findings, runs) = (use_page_number("findings"), use_page_number("runs"));
+    // The query string is untracked, because reloading would discard unsent input.
     let page = Resource::new_serde_wb(
-        move || (slug.get(), stream.get(), (findings.get(), runs.get())),
-        move |(slug, stream, pages)| load(slug, stream, pages, pasted.clone(), fetched_time(query)),
+        move || (slug.get(), stream.get()),
+        move |(slug, stream)| load(slug, stream, query.get_untracked(), fetched_time(query)),
     );
-    in_frame(
-        page,
-        move || Tab::Stream(stream.get()),
-        move |context, loaded| bench(context, loaded, query),
-    )
+    in_frame(page, move || Tab::Stream(stream.get()), render)
 }
 
-/// A stream's page with what was read for it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 struct Loaded {
-    stream: PagedStream,
-    /// What the address brought along to be read.
+    data: StreamData,
+    examples: Vec<Query>,
     paste: Option<ParsedPaste>,
-    /// The answers of the cells that are shown.
-    answers: AnswerMap,
+    results: ResultMap,
 }
 
 async fn load(
     slug: Slug,
     stream: StreamKey,
-    (findings, runs): (usize, usize),
-    pasted: Option<String>,
+    query: ParamsMap,
     at: Option<Micros>,
 ) -> Result<Page<Loaded>, ApiError> {
-    let Page { frame, view } = read::stream_page(slug.clone(), stream, findings, runs, at).await?;
-    let paste = match pasted {
-        // What can't be read is said beside the field; the page is there in any case.
-        Some(text) => read::read_paste(Some(slug.clone()), text).await.ok(),
+    let StreamSelection { stream, findings, runs, evidence } = parse_selection(stream, &query);
+    let Page { frame, view: (data, examples) } =
+        read_workspace(slug.clone(), stream, findings, runs, evidence, at).await?;
+    let paste = match query.get("paste").filter(|text| !text.trim().is_empty()) {
+        Some(text) => read_paste(Some(slug.clone()), text).await.ok(),
         None => None,
     };
-    let shown = view.page.tries.iter().take(CELLS).map(|chain| &chain.latest);
-    let answered = shown
-        .filter(|row| !matches!(row.shown.sign, ResultKind::Pending | ResultKind::Ended { .. }))
-        .filter_map(|row| row.id)
-        .collect();
-    let answers = read_answers(&slug, answered).await;
-    Ok(Page { frame, view: Loaded { stream: view, paste, answers } })
+    let results = preload_result(&slug, data.expanded.as_ref().map(|(record, _)| record)).await;
+    Ok(Page { frame, view: Loaded { data, examples, paste, results } })
 }
 
-/// The three columns.
-fn bench(context: PageContext, loaded: Loaded, query: Memo<ParamsMap>) -> AnyView {
-    let Loaded { stream: first, paste, answers } = loaded;
-    let key = first.page.card.key.clone();
-    let source_name = first.page.card.source.clone();
-    let me = context.me();
-    let paged = {
-        let (key, findings, runs) = (key.clone(), first.findings.pin(), first.runs.pin());
-        live_view(first, move |room| {
-            paginate_stream(&room.state, &room.names, &me, &key, findings, runs)
-        })
-    };
-    let page = Memo::new(move |_| paged.with(|paged| paged.page.clone()));
-    let finding_paging = Memo::new(move |_| paged.with(|paged| paged.findings.clone()));
-    let run_paging = Memo::new(move |_| paged.with(|paged| paged.runs.clone()));
-    let chips = Signal::from(Memo::new(move |_| page.with(|page| page.chips.clone())));
-    let desk = Desk::new(context, key.clone(), chips);
-    provide_context(desk);
-    provide_context(Pasted(paste.clone()));
-    provide_context(Answers(StoredValue::new(answers)));
+fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
+    let number = |name| query.get_str(name)?.parse().ok();
+    let evidence = query.get_str("e").and_then(|id| id.parse().ok());
+    StreamSelection { stream, findings: number("findings"), runs: number("runs"), evidence }
+}
 
-    let card = Memo::new(move |_| page.with(|page| page.card.clone()));
-    // One that has an answer takes more of them until it is closed.
-    let open = Memo::new(move |_| {
-        page.with(|page| page.card.open.iter().chain(&page.answered).cloned().collect::<Vec<_>>())
+fn render(page: PageContext, loaded: Loaded) -> AnyView {
+    let Loaded { data, examples, paste, results } = loaded;
+    let initial = data.workspace.card.clone();
+    let (data, selected) = follow_stream(page, data);
+    let workspace = Memo::new(move |_| data.read().workspace.clone());
+    let card = Memo::new(move |_| workspace.read().card.clone());
+    let chips = Memo::new(move |_| workspace.read().chips.clone());
+    let context = StreamContext::new(page, initial.key.clone(), chips.into());
+    let query = use_query_map();
+    let question = Memo::new(move |_| find_current_question(&workspace.read(), &query.read()));
+    provide_context(context);
+    provide_context(Pasted(paste));
+    provide_context(PreloadedResults(StoredValue::new(results)));
+    provide_context(CurrentQuestion(Memo::new(move |_| Some(question.read().as_ref()?.id))));
+
+    let source = initial.source.and_then(|name| context.source(&name)).map(|first| {
+        Memo::new(move |_| context.source(&first.name).unwrap_or_else(|| first.clone()))
     });
-    // A memo: the runner must not be made anew, and lose what is typed, whenever something about the stream changes.
-    let door =
-        Memo::new(move |_| desk.me.with(|me| card.with(|card| Door::of(me, card))).sentence());
-    let question = Memo::new(move |_| {
-        query.with(|query| query.get("q")).and_then(|id| id.parse::<QuestionId>().ok())
-    });
-    let source = source_name
-        .and_then(|name| desk.source(&name))
-        .map(|first| Memo::new(move |_| desk.source(&first.name).unwrap_or_else(|| first.clone())));
-    let name = card.with_untracked(|card| card.name.clone());
-    // The streams in the head are those of the time on screen.
-    let absent = Signal::derive(move || {
-        context.streams.with(|streams| streams.iter().all(|(other, _)| *other != key))
-    });
+    let access = Memo::new(move |_| QueryAccess::of(&context.me.read(), &card.read()));
+    let can_write = Memo::new(move |_| page.can_write());
+    let editor = move || match (access.get(), source) {
+        _ if !can_write.get() => ().into_any(),
+        (QueryAccess::Runs, Some(source)) => {
+            view! { <Editor source question examples=examples.clone()/> }.into_any()
+        }
+        (access, _) => render_access(page, &access, &card.read(), data.read().can_start_solo),
+    };
+    let expanded = Memo::new(move |_| Some(data.read().expanded.as_ref()?.0.id));
+    let absent =
+        Signal::derive(move || page.streams.read().iter().all(|(key, _)| *key != initial.key));
     view! {
-        <NotYet what=format!("The stream {name}") absent/>
-        <main id="main" class="bench" tabindex="-1">
-            <h2 class="vh">"Stream: " {name}</h2>
-            <section aria-labelledby="h-q">
-                <Questions page at_hand=question/>
-                <Owner card page=context/>
-                {source.map(|source| view! { <Source source/> })}
-                <UploadToken/>
-            </section>
-            <section aria-labelledby="h-run">
-                {asked_view(question, page, desk)}
-                {move || match (door.get(), source) {
-                        (None, Some(source)) => runner(context, source, page, question, query, paste.as_ref()),
-                        (None, None) => view! {
-                            <p class="hold warn">
-                                "The source of this stream is not configured on this server, so it can't be asked from here. Ask whoever runs the server to add it."
-                            </p>
-                        }
-                        .into_any(),
-                        (Some(sentence), _) => view! { <p class="hold flat">{sentence}</p> }.into_any(),
-                }}
-                <Show when=move || !desk.reads_only.get()>
-                    <MaterialForms question opened=source.is_none()/>
-                </Show>
-                <For each=move || page.with(|page| newest(&page.tries)) key=|key| *key let(key)>
-                    {chain_cell(key, page, open)}
-                </For>
-                <Tries chains=Signal::derive(move || page.with(|page| page.tries.clone()))/>
-                <Pager paging=run_paging items="runs" anchor="h-tries"/>
-            </section>
-            <section class="file" aria-labelledby="h-file">
-                <Findings
-                    findings=Signal::derive(move || page.with(|page| page.findings.clone()))
-                    total=Signal::derive(move || finding_paging.read().total)
-                />
-                <Pager paging=finding_paging items="findings" anchor="h-file"/>
-            </section>
+        <NotYet what=format!("The stream {}", initial.name) absent/>
+        <main id="main" class="page stack" tabindex="-1">
+            <StreamHeader page card source/>
+            <div class="with-rail">
+                <div class="stack">
+                    {editor}
+                    <For each=move || expanded.get() key=|id| *id let:id>
+                        {render_expanded(id, data, selected)}
+                    </For>
+                    <History workspace expanded selected/>
+                </div>
+                <StreamRail page workspace/>
+            </div>
         </main>
     }
     .into_any()
 }
 
-/// The question at hand, above the runner.
-fn asked_view(
-    question: Memo<Option<QuestionId>>,
-    page: Memo<StreamPage>,
-    desk: Desk,
-) -> impl IntoView {
-    let row = move || {
-        let id = question.get()?;
-        page.with(|page| {
-            page.card
-                .open
-                .iter()
-                .chain(&page.answered)
-                .chain(&page.closed)
-                .find(|row| row.id == id)
-                .cloned()
-        })
+/// Returns the live stream, and the selected result. Without a selection the latest is expanded.
+fn follow_stream(
+    page: PageContext,
+    initial: StreamData,
+) -> (Memo<StreamData>, RwSignal<Option<EvidenceId>>) {
+    let (live, query) = (use_context::<Live>().unwrap_or_default(), use_query_map());
+    let key = initial.workspace.card.key.clone();
+    let selection = Memo::new(move |_| parse_selection(key.clone(), &query.read()));
+    let linked = Memo::new(move |_| selection.read().evidence);
+    let selected = RwSignal::new(linked.get_untracked());
+    let (slug, viewer) = (page.slug(), page.me());
+    let data = Memo::new(move |previous: Option<&StreamData>| {
+        let selection = StreamSelection { evidence: selected.get(), ..selection.get() };
+        let current = live.shown(|room| {
+            let room = room.filter(|room| room.slug == slug)?;
+            StreamData::build(&room.state, &room.names, &viewer, &selection)
+        });
+        current.unwrap_or_else(|| previous.unwrap_or(&initial).clone())
+    });
+    let latest_own = Memo::new(move |_| data.read().workspace.latest_own);
+    for changed in [linked, latest_own] {
+        Effect::watch(move || changed.get(), move |id, _, _| selected.set(*id), false);
+    }
+    (data, selected)
+}
+
+/// The question in the URL, or else the last one that the user took. An empty `q` means none.
+fn find_current_question(workspace: &Workspace, query: &ParamsMap) -> Option<QuestionRow> {
+    let open = workspace.card.open.iter();
+    let question = match query.get_str("q") {
+        Some(id) => open.chain(&workspace.resolved).find(|row| id.parse().ok() == Some(row.id)),
+        None => open
+            .filter(|row| row.taken.as_ref().is_some_and(|taken| taken.by.is_me))
+            .max_by_key(|row| row.taken.as_ref().map(|taken| taken.at)),
     };
-    move || {
-        match row() {
-        Some(row) => view! {
-            <p class="meta">{format!("{} asked by {}, {}", row.id, row.asked.by.name, row.asked.at.short())}</p>
-            <h3 class="asked" id="h-run">
-                <InlineProse text=row.text chips=desk.chips/>
-            </h3>
-        }
-        .into_any(),
-        None => view! { <h3 class="colhead" id="h-run">"Runs"</h3> }.into_any(),
-    }
-    }
+    question.filter(|row| !row.is_closed()).cloned()
 }
 
-/// The runner with the fields of the address, of the pasted text, or of an empty form.
-fn runner(
-    context: PageContext,
-    source: Memo<api::records::SourceCard>,
-    page: Memo<StreamPage>,
-    question: Memo<Option<QuestionId>>,
-    query: Memo<ParamsMap>,
-    paste: Option<&ParsedPaste>,
-) -> AnyView {
-    let kind = source.with_untracked(|source| source.kind);
-    let pasted = paste
-        .and_then(query_in)
-        .filter(|found| source.with_untracked(|source| is_for(*found, source)));
-    let mut fields = pasted
-        .map_or_else(|| query.with_untracked(Fields::of_address), |(query, _)| Fields::of(query));
-    let windows = Signal::derive(move || {
-        let incident = context.header.with(|header| {
-            header.onset.map(|onset| (onset, header.closed.as_ref().map(|(by, _)| by.at)))
-        });
-        let asked = question.get().and_then(|id| {
-            page.with(|page| {
-                page.card.open.iter().find(|row| row.id == id).and_then(|row| row.window)
-            })
-        });
-        NamedWindows { incident, question: asked }
-    });
-    // A question is about its own window, else about the incident.
-    if question.get_untracked().is_some() && fields.from.is_empty() && fields.to.is_empty() {
-        let NamedWindows { incident, question } = windows.get_untracked();
-        let incident = incident.map(|(start, end)| {
-            (moment_text(start), end.map_or_else(|| "now".to_owned(), moment_text))
-        });
-        let window = question
-            .map(|window| (moment_text(window.start), moment_text(window.end)))
-            .or(incident);
-        (fields.from, fields.to) = window.unwrap_or_default();
-    }
-    let draft = Draft::new(fields.settled(kind));
-    let navigate = use_navigate();
-    let on_sent = Callback::new(move |fields: Fields| {
-        let options =
-            NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() };
-        navigate(&fields.address(question.get_untracked()), options);
-    });
-    view! { <Runner source draft question windows on_sent/> }.into_any()
-}
-
-/// What keeps a cell's place in the list: its evidence, or the time of a try that was not sent.
-type CellKey = (Option<EvidenceId>, i64);
-
-fn key_of(chain: &Chain) -> CellKey {
-    (chain.latest.id, chain.latest.id.map_or(chain.latest.by.at.0, |_| 0))
-}
-
-fn newest(chains: &[Chain]) -> Vec<CellKey> {
-    chains.iter().take(CELLS).map(key_of).collect()
-}
-
-fn chain_cell(
-    key: CellKey,
-    page: Memo<StreamPage>,
-    open: Memo<Vec<ledger::view::question::QuestionRow>>,
+fn render_expanded(
+    id: EvidenceId,
+    data: Memo<StreamData>,
+    selected: RwSignal<Option<EvidenceId>>,
 ) -> Option<AnyView> {
-    let find =
-        move || page.with(|page| page.tries.iter().find(|chain| key_of(chain) == key).cloned());
-    // A chain that grew has another newest try, and so another cell; this one shows the last it knew until it goes.
-    let first = untrack(find)?;
-    let chain = Memo::new(move |before: Option<&Chain>| {
-        find().or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
+    let initial = data.read_untracked().expanded.clone()?;
+    let current = Memo::new(move |previous| {
+        let current = data.read().expanded.clone().filter(|(record, _)| record.id == id);
+        current.unwrap_or_else(|| previous.unwrap_or(&initial).clone())
     });
-    Some(view! { <Cell chain open/> }.into_any())
+    let record = Memo::new(move |_| current.read().0.clone());
+    let title = Memo::new(move |_| current.read().1.clone());
+    // Someone else's next result must not replace the one being worked on.
+    let keep = move |_| {
+        if selected.get_untracked().is_none() {
+            selected.set(Some(id));
+        }
+    };
+    Some(view! { <div on:focusin=keep><ResultCard record title/></div> }.into_any())
+}
+
+/// Connects the query editor to the URL.
+#[component]
+fn Editor(
+    source: Memo<SourceCard>,
+    question: Memo<Option<QuestionRow>>,
+    examples: Vec<Query>,
+) -> impl IntoView {
+    let (params, navigate) = (use_query_map(), use_navigate());
+    let kind = source.read_untracked().kind;
+    let linked = Memo::new(move |_| Fields::from_params(&params.read()).for_source(kind));
+    let pasted = use_context::<Pasted>().and_then(|pasted| {
+        let found = extract_query(pasted.0.as_ref()?)?;
+        fits_source(found, &source.read_untracked()).then(|| Fields::of(found.0))
+    });
+    let draft = Draft::new(pasted.unwrap_or_else(|| linked.get_untracked()));
+    let sent = StoredValue::new(Fields::default());
+    let follow_link = move |fields: &Fields, _: Option<&Fields>, _| {
+        if !fields.text.is_empty() && *fields != sent.get_value() {
+            draft.put(fields.clone());
+        }
+    };
+    Effect::watch(move || linked.get(), follow_link, false);
+    let on_sent = Callback::new(move |fields: Fields| {
+        let mut url = fields.to_params();
+        for name in ["q", "findings", "list"] {
+            if let Some(value) = params.read_untracked().get(name) {
+                url.insert(name, value);
+            }
+        }
+        sent.set_value(Fields::from_params(&url));
+        let options = NavigateOptions { replace: true, scroll: false, ..Default::default() };
+        navigate(&url.to_query_string(), options);
+    });
+    let windows = Signal::derive(move || NamedWindows {
+        incident: None,
+        question: question.read().as_ref().and_then(|row| row.window),
+    });
+    let question = Memo::new(move |_| Some(question.read().as_ref()?.id));
+    view! {
+        <QueryEditor source draft question windows on_sent/>
+        <Examples queries=examples draft/>
+    }
 }

@@ -1,66 +1,50 @@
-//! The source of a stream: how it answers, what its limits are, who waits.
+//! The health, queue and limits of a source.
 
+use crate::features::items::details::Properties;
 use crate::format::millis;
-use crate::ui::time::{Age, Form, TimeOf};
+use crate::ui::icon::Icon;
+use crate::ui::status::{Tone, status};
 use api::records::{Health, SourceCard};
-use leptos::either::EitherOf3;
 use leptos::prelude::*;
 
-/// Health and policy in words.
-#[component]
-pub fn Source(
-    /// The source.
-    #[prop(into)]
-    source: Signal<SourceCard>,
-) -> impl IntoView {
-    move || {
-        let source = source.get();
-        let waiting = source.line.iter().filter(|waiting| waiting.place > 0).count();
-        let running = source.line.iter().filter(|run| run.place == 0 && !run.unsaved).count();
-        let limits = source
-            .policy
-            .into_iter()
-            .map(|(name, value)| view! { <dt>{name}</dt> <dd>{value}</dd> })
-            .collect_view();
-        view! {
-            <h2 class="colhead">
-                <span>"Source"</span>
-                <span class="meta">{source.name}</span>
-            </h2>
-            <dl class="kv">
-                <dt>"State"</dt>
-                <dd>{health_view(source.health)}</dd>
-                {source.build.map(|build| view! { <dt>"Version"</dt> <dd>{build}</dd> })}
-                {source.recording.then(|| view! { <dt>"Answers"</dt> <dd>"from a recording, not a live source"</dd> })}
-                <dt>"Line"</dt>
-                <dd>{format!("{running} running, {waiting} waiting")}</dd>
-                {(!source.index.is_empty()).then(|| view! { <dt>"Index"</dt> <dd class="mono-s">{source.index}</dd> })}
-                {limits}
-            </dl>
+pub(super) fn render_health(source: &SourceCard) -> AnyView {
+    match &source.health {
+        _ if source.recording => status(Tone::Neutral, Icon::Play, "Recorded demo data"),
+        Health::Unknown => status(Tone::Neutral, Icon::None, "Not checked yet"),
+        Health::Fails { .. } => status(Tone::Danger, Icon::Stop, "Unavailable"),
+        Health::Answers { skew_millis: Some(skew), .. } if skew.unsigned_abs() >= 1_000 => {
+            let direction = if *skew > 0 { "ahead" } else { "behind" };
+            let text = format!("Connected, clock {} s {direction}", skew.unsigned_abs() / 1_000);
+            status(Tone::Warning, Icon::Warn, &text)
         }
+        Health::Answers { .. } => status(Tone::Success, Icon::Ok, "Connected"),
     }
 }
 
-fn health_view(health: Health) -> impl IntoView {
-    match health {
-        Health::Unknown => EitherOf3::A(view! { <span class="st st-unk">"not asked yet"</span> }),
-        Health::Answers { millis: after, at, skew_millis } => {
-            let skew = skew_millis.filter(|skew| skew.abs() >= 1_000).map(|skew| {
-                let words = if skew > 0 { "ahead" } else { "behind" };
-                let secs = skew.unsigned_abs() / 1_000;
-                view! { <br/> <span class="st st-warn">{format!("its clock is {secs} s {words}")}</span> }
-            });
-            EitherOf3::B(view! {
-                <span class="st st-good">"answers in " {millis(after)}</span>
-                <small class="meta">" seen " <Age at/> " ago"</small>
-                {skew}
-            })
+#[component]
+pub fn SourceDetails(#[prop(into)] source: Signal<SourceCard>) -> impl IntoView {
+    move || {
+        let source = source.get();
+        let mut list = Properties::default();
+        list.add_view("Status", render_health(&source));
+        match &source.health {
+            Health::Unknown => {}
+            Health::Answers { millis: took, at, .. } => {
+                list.add("Last check", format!("{} UTC ({})", at.day_time(), millis(*took)));
+            }
+            Health::Fails { reason, since } => {
+                list.add("Error", format!("{}. {}", reason.what, reason.todo));
+                list.add_time("Since", *since);
+            }
         }
-        Health::Fails { reason, since } => EitherOf3::C(view! {
-            <span class="st st-stop">{reason.what}</span>
-            <br/>
-            {reason.todo}
-            <small class="meta">" since " <TimeOf at=since form=Form::Short/></small>
-        }),
+        let waiting = source.line.iter().filter(|run| run.place > 0).count();
+        let running = source.line.iter().filter(|run| run.place == 0 && !run.unsaved).count();
+        list.add("Queue", format!("{running} running, {waiting} waiting"));
+        list.add("Version", source.build.unwrap_or_default());
+        list.add("Index", source.index);
+        for (name, value) in source.policy {
+            list.add(&name, value);
+        }
+        list.render()
     }
 }

@@ -3,9 +3,8 @@
 use super::category::{render_category, render_milestones};
 use super::rows::edit_items;
 use crate::api::document::Pin;
-use crate::features::findings::list::evidence_table;
 use crate::features::findings::retract::{beside_view, marked_view};
-use crate::features::items::details::{cited_by_view, stream_link};
+use crate::features::items::details::{cited_by_view, render_evidence_list, stream_link};
 use crate::live::live_view;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
@@ -36,7 +35,7 @@ pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
         {entry.fallen.map(|retraction| beside_view(retraction, chips))}
         {entry.marked.map(|warning| marked_view(id, warning, chips))}
         {properties}
-        {(!entry.evidence.is_empty()).then(|| evidence_table(id, entry.evidence, chips))}
+        {(!entry.evidence.is_empty()).then(|| render_evidence_list(id, entry.evidence, chips))}
         {versions}
         {cited_by_view(page.cited_by, chips)}
     }

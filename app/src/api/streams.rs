@@ -1,0 +1,168 @@
+//! The data of stream pages and item pages. The browser rebuilds it from the live state.
+
+use super::codec::Text;
+use api::error::ApiError;
+use api::records::Page;
+use evidence::display::query_title;
+use evidence::query::Query;
+use evidence::time::Micros;
+use ledger::actor::Names;
+use ledger::command::CommandResult;
+use ledger::id::{ActorId, AnyId, CommandId, ContradictionId, EvidenceId, Slug, StreamKey};
+use ledger::rules::can_start_solo;
+use ledger::state::{EvidenceKind, State};
+use ledger::view::discussion::{Discussion, build_discussion};
+use ledger::view::evidence::{EvidencePage, evidence_page};
+use ledger::view::item::{ItemPage, item_page};
+use ledger::view::paging::PageRequest;
+use ledger::view::workspace::{Workspace, build_workspace};
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use super::request::{parse_any_ids, request_context};
+
+const PREVIEW_ROWS: usize = 6;
+const PAGE_ROWS: usize = 25;
+
+/// The visible part of a stream. A list without a page number shows its first few rows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct StreamSelection {
+    pub(crate) stream: StreamKey,
+    pub(crate) findings: Option<usize>,
+    pub(crate) runs: Option<usize>,
+    /// The result to expand; the latest by default.
+    pub(crate) evidence: Option<EvidenceId>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StreamData {
+    pub workspace: Workspace,
+    /// The expanded result and its title.
+    pub expanded: Option<(EvidencePage, String)>,
+    pub can_start_solo: bool,
+}
+
+impl StreamData {
+    pub(crate) fn build(
+        state: &State,
+        names: &Names,
+        viewer: &ActorId,
+        selection: &StreamSelection,
+    ) -> Option<Self> {
+        let request = |page: Option<usize>| match page {
+            Some(number) => PageRequest::new(number, PAGE_ROWS),
+            None => PageRequest::new(1, PREVIEW_ROWS),
+        };
+        let (findings, runs) = (request(selection.findings), request(selection.runs));
+        let workspace = build_workspace(state, names, viewer, &selection.stream, findings, runs)?;
+        let expanded = (selection.evidence.into_iter().chain(workspace.latest))
+            .filter_map(|id| evidence_page(state, names, viewer, id))
+            .find(|record| record.stream.key == selection.stream)
+            .map(|record| {
+                let title = choose_title(state, record.id.into());
+                (record, title)
+            });
+        Some(Self { workspace, expanded, can_start_solo: can_start_solo(state) })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemData {
+    pub id: AnyId,
+    pub page: ItemPage,
+    /// Empty unless the item is evidence.
+    pub title: String,
+    pub discussion: Discussion,
+}
+
+impl ItemData {
+    pub(crate) fn build(state: &State, names: &Names, viewer: &ActorId, id: AnyId) -> Option<Self> {
+        Some(Self {
+            id,
+            page: item_page(state, names, viewer, id)?,
+            title: choose_title(state, id),
+            discussion: build_discussion(state, names, viewer, id),
+        })
+    }
+}
+
+/// The title that a user gave the evidence, or else one derived from its content.
+pub(crate) fn choose_title(state: &State, id: AnyId) -> String {
+    let AnyId::EvidenceId(id) = id else { return String::new() };
+    match (state.title(id), state.evidence.get(&id).map(|record| &record.what)) {
+        (Some(title), _) => title.to_owned(),
+        (None, Some(EvidenceKind::Run(run))) => query_title(&run.query.ask),
+        (None, Some(EvidenceKind::Material { title, .. })) => title.clone(),
+        (None, None) => String::new(),
+    }
+}
+
+/// A stream, with example queries if its source is a recording.
+#[server(prefix = "/rpc", endpoint = "workspace", input = GetUrl, output = Text)]
+pub async fn read_workspace(
+    slug: Slug,
+    stream: StreamKey,
+    #[server(default)] findings: Option<usize>,
+    #[server(default)] runs: Option<usize>,
+    #[server(default)] evidence: Option<EvidenceId>,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<(StreamData, Vec<Query>)>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let examples = pick_examples(backend.list_recorded_queries(&session, &slug, &stream).await?);
+    let selection = StreamSelection { stream, findings, runs, evidence };
+    let viewer = &snapshot.frame.me.actor.id;
+    // A stream created after `at` is loaded anyway; the page hides it behind a notice.
+    let data = [&snapshot.state, &snapshot.now]
+        .into_iter()
+        .find_map(|state| StreamData::build(state, &snapshot.names, viewer, &selection))
+        .ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view: (data, examples) })
+}
+
+/// Keeps one readable query per title, preferring those that draw a chart over time.
+#[cfg(feature = "ssr")]
+fn pick_examples(mut queries: Vec<Query>) -> Vec<Query> {
+    const MAX_EXAMPLES: usize = 12;
+    const MAX_TEXT_BYTES: usize = 500;
+    let mut titles = std::collections::BTreeSet::new();
+    queries.sort_by_key(|query| matches!(query.ask, evidence::query::Ask::PromqlInstant { .. }));
+    queries.retain(|Query { ask, .. }| {
+        ask.text().len() <= MAX_TEXT_BYTES && titles.insert(query_title(ask))
+    });
+    queries.truncate(MAX_EXAMPLES);
+    queries
+}
+
+/// An item with its comments.
+#[server(prefix = "/rpc", endpoint = "item", input = GetUrl, output = Text)]
+pub async fn read_item(
+    slug: Slug,
+    id: AnyId,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<ItemData>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let view = [&snapshot.state, &snapshot.now]
+        .into_iter()
+        .find_map(|state| ItemData::build(state, &snapshot.names, &snapshot.frame.me.actor.id, id))
+        .ok_or(ApiError::Missing)?;
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+/// Explains a contradiction, appending citations of `evidence` to the text.
+#[server(prefix = "/rpc", endpoint = "explain-with-evidence")]
+pub async fn explain_with_evidence(
+    slug: Slug,
+    command_id: CommandId,
+    contradiction: ContradictionId,
+    text: String,
+    evidence: String,
+) -> Result<CommandResult, ApiError> {
+    let ids: Vec<_> = parse_any_ids(&evidence)?.iter().map(AnyId::to_string).collect();
+    let is_incomplete = ids.is_empty() || text.trim().is_empty();
+    let text = if is_incomplete { text } else { format!("{text}\n\nSee {}.", ids.join(", ")) };
+    super::proofs::explain_contradiction(slug, command_id, contradiction, text).await
+}

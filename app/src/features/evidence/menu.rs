@@ -1,0 +1,155 @@
+//! The actions on a piece of evidence.
+
+use super::details::find_run;
+use super::result::{has_chart, has_result};
+use crate::api::incident::PinChart;
+use crate::api::write::{AnswerQuestion, RunQuery};
+use crate::features::items::annotations::pin_menu_item;
+use crate::features::items::context::{can_write, item_url, scope_form_name};
+use crate::features::query::fields::Fields;
+use crate::live::live_view;
+use crate::ui::field::hidden;
+use crate::ui::form::CommandForm;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::MenuItem;
+use crate::ui::stream_context::StreamContext;
+use crate::ui::submission::Submission;
+use api::records::{ResultContent, ResultView};
+use evidence::query::{Ask, Query};
+use ledger::event::{Material, Pin};
+use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
+use ledger::view::evidence::{EvidenceBody, EvidencePage};
+use ledger::view::parts::ResultKind;
+use leptos::prelude::*;
+use server_fn::ServerFn;
+
+/// A button that pins a chart or an image to the overview.
+pub(super) fn render_pin(result: &ResultView) -> Option<AnyView> {
+    let evidence = result.evidence;
+    let is_visual =
+        has_chart(&result.holds) || matches!(result.holds, ResultContent::Picture { .. });
+    (is_visual && can_write()).then(|| view! { <PinButton evidence/> }.into_any())
+}
+
+#[component]
+fn PinButton(evidence: EvidenceId) -> impl IntoView {
+    let pin = Pin { evidence, view: String::new() };
+    let is_pinned = live_view(false, move |room| Some(room.state.overview_pins.contains(&pin)));
+    let name = scope_form_name("pin", evidence.into());
+    view! {
+        <CommandForm action={Submission::to::<PinChart>()} name answers_here=true>
+            {hidden("evidence", evidence)} {hidden("view", "")}
+            <button
+                class="icon-button"
+                name="pinned"
+                value=move || (!is_pinned.get()).to_string()
+                title="Pin to overview"
+                aria-label="Pin to overview"
+                aria-pressed=move || is_pinned.get().to_string()
+            >
+                {icon(Icon::Pin)}
+            </button>
+        </CommandForm>
+    }
+}
+
+pub(super) fn list_actions(
+    record: &EvidencePage,
+    result: Option<&ResultView>,
+    context: StreamContext,
+) -> Vec<MenuItem> {
+    let dialog = |text, name| MenuItem::item_dialog(text, name, record.id);
+    let is_usable = can_write() && has_result(&record.shown) && record.fallen.is_none();
+    let mut items = Vec::new();
+    if let Some(run) = find_run(record).filter(|_| can_write() && context.asks()) {
+        items.extend(list_query_actions(record, &run.query));
+    }
+    if is_usable {
+        items.extend(list_uses(record));
+    }
+    items.extend(result.into_iter().flat_map(list_exports));
+    items.push(MenuItem::copy_link(item_url(record.id)));
+    items.extend(is_usable.then(|| dialog("Retract…", "retract").danger()));
+    let can_redact = can_write() && context.me.read().coordinates && record.raw.is_some();
+    items.extend(can_redact.then(|| dialog("Redact…", "redact").danger()));
+    items
+}
+
+fn list_query_actions(record: &EvidencePage, query: &Query) -> Vec<MenuItem> {
+    let stream = &record.stream.key;
+    let question = record.question.as_ref().map(|(id, _)| *id);
+    let question = question.filter(|id| record.open.iter().any(|row| row.id == *id));
+    let url =
+        format!("/i/{}/s/{stream}{}", expect_context::<Slug>(), Fields::of(query).to_url(question));
+    let is_finished = record.shown.sign != ResultKind::Pending;
+    let mut items = vec![MenuItem::link("Edit query", format!("{url}&e={}", record.id))];
+    items.extend(is_finished.then(|| build_rerun(record.id, stream, query, question)));
+    items.extend(
+        has_result(&record.shown).then(|| MenuItem::item_dialog("Watch", "watch", record.id)),
+    );
+    items
+}
+
+fn list_uses(record: &EvidencePage) -> Vec<MenuItem> {
+    let id = record.id;
+    // A test needs a verdict, which only a finding can give.
+    let question = (record.question.as_ref())
+        .and_then(|(id, _)| record.open.iter().find(|row| row.id == *id && row.refutes.is_none()));
+    let has_timestamps = match &record.body {
+        EvidenceBody::Run(run) => !matches!(run.query.ask, Ask::PromqlInstant { .. }),
+        EvidenceBody::Material { material, .. } => {
+            matches!(material, Material::File { .. } | Material::Paste)
+        }
+    };
+    let mut items = Vec::from_iter(question.map(|row| build_answer(id, row.id)));
+    items.push(MenuItem::item_dialog("Rename", "rename", id));
+    items.push(if has_timestamps {
+        MenuItem::item_dialog("Import into timeline", "import-entries", id)
+    } else {
+        MenuItem::dialog("Add to timeline", "new-entry", &[("evidence", &id.to_string())])
+    });
+    items.push(pin_menu_item(id, record.pinned));
+    items
+}
+
+fn list_exports(result: &ResultView) -> Vec<MenuItem> {
+    let url = item_url(result.evidence);
+    let mut items = match &result.holds {
+        ResultContent::Series { .. } | ResultContent::Table { .. } => {
+            vec![MenuItem::external("Download CSV", format!("{url}/table.csv"))]
+        }
+        _ => Vec::new(),
+    };
+    items.extend(
+        (result.raw_bytes > 0)
+            .then(|| MenuItem::external("Download raw data", format!("{url}/raw"))),
+    );
+    items.extend(result.curl.iter().map(|curl| MenuItem::copy("Copy as curl", curl)));
+    items.extend(result.link_out.iter().map(|url| MenuItem::external("Open in the source", url)));
+    items
+}
+
+/// Repeats a query exactly, as new evidence linked to `id`.
+pub(crate) fn build_rerun(
+    id: EvidenceId,
+    stream: &StreamKey,
+    query: &Query,
+    question: Option<QuestionId>,
+) -> MenuItem {
+    let (id, question) = (id.to_string(), question.map(|id| id.to_string()).unwrap_or_default());
+    let query = Fields::of(query);
+    let mut fields = query.named().to_vec();
+    fields.extend([
+        ("stream", stream.0.as_str()),
+        ("rerun_of", id.as_str()),
+        ("question", question.as_str()),
+    ]);
+    MenuItem::command("Run again", RunQuery::url(), &fields)
+}
+
+/// Answers a question with evidence but no finding.
+pub(crate) fn build_answer(evidence: EvidenceId, question: QuestionId) -> MenuItem {
+    let (evidence, question) = (evidence.to_string(), question.to_string());
+    let fields = [("question", question.as_str()), ("evidence", evidence.as_str()), ("text", "")];
+    MenuItem::command(&format!("Use as answer to {question}"), AnswerQuestion::url(), &fields)
+}

@@ -1,0 +1,76 @@
+//! Everything that limits how far a result can be trusted.
+
+use super::absence::render_absence;
+use super::details::find_run;
+use crate::features::findings::retract::beside_view;
+use crate::features::items::context::can_write;
+use crate::features::query::refusal::render_reason;
+use crate::format::query_end_words;
+use crate::ui::chip::Chip;
+use crate::ui::dialog::dialog_button;
+use crate::ui::status::{Tone, notice};
+use crate::ui::stream_context::StreamContext;
+use evidence::reading::RemarkLevel;
+use ledger::view::chip::Chips;
+use ledger::view::evidence::{AnswerRecord, EvidencePage};
+use ledger::view::parts::{ResultDisplay, ResultKind};
+use leptos::prelude::*;
+
+pub(super) fn render_notices(
+    record: &EvidencePage,
+    context: StreamContext,
+    chips: Signal<Chips>,
+) -> Vec<AnyView> {
+    let mut notices = Vec::new();
+    notices
+        .extend(record.fallen.clone().map(|retraction| beside_view(retraction, chips).into_any()));
+    notices.extend(render_problems(&record.shown));
+    if let Some(absence) = record.shown.absence {
+        let action = (!absence.holds() && context.asks() && can_write()).then(|| {
+            dialog_button(
+                "Run a control query",
+                "link",
+                "control",
+                &[("item", &record.id.to_string())],
+            )
+        });
+        notices.push(render_absence(absence, chips, action));
+    }
+    if let Some(run) = find_run(record) {
+        notices.extend(
+            run.control_of.map(|id| notice(Tone::Info, view! { "Control for " <Chip id chips/> })),
+        );
+        notices.extend(run.answer.iter().flat_map(render_remarks));
+    }
+    notices
+}
+
+/// Failure, cancellation, missing parts and truncation.
+pub(crate) fn render_problems(shown: &ResultDisplay) -> Vec<AnyView> {
+    let mut notices = Vec::new();
+    notices.extend(shown.reason.clone().map(|reason| render_reason("Query failed", reason)));
+    if let ResultKind::Ended { how, why } = &shown.sign {
+        let text = format!("{}, {why}", query_end_words(*how));
+        notices.push(render_labelled(Tone::Neutral, "No result", text.trim_end_matches(", ")));
+    }
+    if !shown.missing.is_empty() {
+        notices.push(render_labelled(Tone::Warning, "Partial result", &shown.missing.join("; ")));
+    }
+    notices.extend(
+        shown.truncated.iter().map(|text| render_labelled(Tone::Warning, "Truncated", text)),
+    );
+    notices
+}
+
+fn render_remarks(answer: &AnswerRecord) -> impl Iterator<Item = AnyView> {
+    let remarks = answer.summary.remarks.iter().map(|remark| match remark.level {
+        RemarkLevel::Warning => render_labelled(Tone::Warning, "Warning", &remark.text),
+        RemarkLevel::Info => render_labelled(Tone::Neutral, "Note", &remark.text),
+    });
+    let late = "it arrived after the query ended or the incident was closed.";
+    remarks.chain(answer.late.then(|| render_labelled(Tone::Warning, "Late result", late)))
+}
+
+fn render_labelled(tone: Tone, label: &str, text: &str) -> AnyView {
+    notice(tone, view! { <b>{format!("{label}: ")}</b> {text.to_owned()} })
+}

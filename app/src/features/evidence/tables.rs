@@ -1,0 +1,65 @@
+//! Result tables. Unlike headlines and charts, they keep the source's exact digits.
+
+use crate::ui::count::{grouped, grouped_len};
+use api::records::SeriesRow;
+use evidence::reading::{Cell, Column, ColumnRole, Table};
+use leptos::prelude::*;
+
+/// One row of statistics per series.
+pub(super) fn render_series(series: &[SeriesRow], total: u64) -> AnyView {
+    let statistics = ["Min", "Max", "Last", "Points", "Gaps", "NaN or Inf"];
+    let columns = std::iter::once(Column::new("Series", ColumnRole::Key))
+        .chain(statistics.map(|name| Column::new(name, ColumnRole::Value)))
+        .collect();
+    let to_cells = |row: &SeriesRow| {
+        let values = [&row.name, &row.lowest, &row.highest, &row.last].map(String::clone);
+        values
+            .into_iter()
+            .chain([row.points, row.gaps, row.odd].map(grouped))
+            .map(Cell::Text)
+            .collect()
+    };
+    render_table(
+        &Table { columns, rows: series.iter().map(to_cells).collect(), total: None },
+        total,
+    )
+}
+
+/// `total` is the number of rows before the table was shortened.
+pub(crate) fn render_table(table: &Table, total: u64) -> AnyView {
+    let class = |column: &Column| if column.role == ColumnRole::Key { "key" } else { "number" };
+    let head = (table.columns.iter())
+        .map(|column| view! { <th scope="col" class=class(column)>{column.name.clone()}</th> });
+    let rows = table.rows.iter().map(|row| {
+        let cells = (row.iter().zip(&table.columns))
+            .map(|(cell, column)| view! { <td class=class(column)>{format_cell(cell)}</td> });
+        view! { <tr>{cells.collect_view()}</tr> }
+    });
+    let shortened = ((table.rows.len() as u64) < total).then(|| {
+        let text = format!(
+            "{} of {} rows. The CSV has all values.",
+            grouped_len(table.rows.len()),
+            grouped(total)
+        );
+        view! { <p class="meta">{text}</p> }
+    });
+    view! {
+        <div class="scroll-box" tabindex="0" role="group" aria-label="Result table">
+            <table class="table">
+                <thead><tr>{head.collect_view()}</tr></thead>
+                <tbody>{rows.collect_view()}</tbody>
+            </table>
+        </div>
+        {shortened}
+    }
+    .into_any()
+}
+
+fn format_cell(cell: &Cell) -> String {
+    match cell {
+        Cell::Number(number) => number.text().to_owned(),
+        Cell::Text(text) => text.clone(),
+        Cell::Time(at) => format!("{} UTC", at.day_time()),
+        Cell::None => "no value".to_owned(),
+    }
+}

@@ -1,0 +1,156 @@
+//! Dialogs that change, retract or dispute a claim.
+
+use crate::api::document::{CheckMend, MendFinding};
+use crate::api::proofs::NoteContradiction;
+use crate::api::streams::ExplainWithEvidence;
+use crate::api::write::{AffirmClaims, AmendFinding, CompleteFinding, RetractClaim};
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{RadioGroup, TextAreaField, TextField, hidden, options};
+use crate::ui::picker::ItemPicker;
+use crate::ui::status::{Tone, notice};
+use crate::ui::submission::Submission;
+use ledger::id::{AnyId, ContradictionId, FindingId};
+use ledger::state::{Finding, State};
+use ledger::view::chip::chip;
+use leptos::prelude::*;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let state = request.state;
+    let finding = || state.findings.get(&request.parse::<FindingId>("item")?);
+    match request.name {
+        "amend" => Some(amend(finding()?)),
+        "add-reasoning" => Some(add_reasoning(finding()?)),
+        "record-fix" => record_fix(state, finding()?.id),
+        "verify-fix" => verify_fix(finding()?),
+        "retract" => retract(state, request.parse("item")?),
+        "reaffirm" => reaffirm(state, request.param("item")?),
+        "new-contradiction" => Some(flag_contradiction(request.parse("item"))),
+        "explain" => explain(state, request.parse("item")?),
+        _ => None,
+    }
+}
+
+/// Shows which item the dialog is about.
+fn quote(state: &State, id: AnyId) -> Option<AnyView> {
+    let text = chip(state, id)?.text;
+    Some(
+        view! { <p class="claim"><span class="chip">{id.to_string()}</span> " " {text}</p> }
+            .into_any(),
+    )
+}
+
+fn amend(finding: &Finding) -> Dialog {
+    let (id, value) = (finding.id, finding.text.clone());
+    let action = Submission::to::<AmendFinding>();
+    let options =
+        options(&[("slip", "Correct a typo"), ("sharper_reading", "Make it more precise")]);
+    let form = view! {
+        <DialogForm action name=format!("amend-{id}") submit="Amend">
+            {hidden("finding", id)}
+            <TextAreaField name="text" label="Finding" value required=true/>
+            <RadioGroup name="why" label="Reason" options value="slip"/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Amend {id}"), form)
+}
+
+fn add_reasoning(finding: &Finding) -> Dialog {
+    let id = finding.id;
+    let action = Submission::to::<CompleteFinding>();
+    let fields = [
+        ("reasoning", "Reasoning", &finding.reasoning),
+        ("ruled_out", "Ruled out", &finding.ruled_out),
+        ("could_not_check", "Could not check", &finding.could_not_check),
+    ]
+    .map(|(name, label, text)| {
+        // The ledger can replace these texts but not clear them.
+        let (required, value) = (text.is_some(), text.clone().unwrap_or_default());
+        view! { <TextAreaField name label value required/> }
+    });
+    let form = view! {
+        <DialogForm action name=format!("complete-{id}") submit="Save">
+            {hidden("finding", id)} {fields}
+        </DialogForm>
+    };
+    Dialog::new(format!("Reasoning for {id}"), form)
+}
+
+fn record_fix(state: &State, id: FindingId) -> Option<Dialog> {
+    let (action, claim) = (Submission::to::<MendFinding>(), quote(state, id.into())?);
+    let form = view! {
+        <DialogForm action name=format!("fix-{id}") submit="Link fix">
+            {hidden("finding", id)} {claim}
+            <TextField name="by" label="Commit, setting or release" required=true/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Link a fix", form))
+}
+
+fn verify_fix(finding: &Finding) -> Option<Dialog> {
+    let (id, fix) = (finding.id, finding.mended.as_ref()?.by.clone());
+    let action = Submission::to::<CheckMend>();
+    let options = options(&[("true", "Yes"), ("false", "No")]);
+    let form = view! {
+        <DialogForm action name=format!("verify-{id}") submit="Save">
+            {hidden("finding", id)} <p class="claim">{fix}</p>
+            <RadioGroup name="holds" label=format!("Does this fix address {id}?") options/>
+            <TextField name="why" label="What you checked"/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Verify the fix", form))
+}
+
+fn retract(state: &State, id: AnyId) -> Option<Dialog> {
+    let (action, claim) = (Submission::to::<RetractClaim>(), quote(state, id)?);
+    let is_cited = state.cited_by.get(&id).is_some_and(|citing| !citing.is_empty());
+    let effect = is_cited.then_some(" Items that depend on it will be flagged for review.");
+    let form = view! {
+        <DialogForm action name=format!("retract-{id}") submit="Retract" danger=true>
+            {hidden("claim", id)} {claim}
+            <TextField name="why" label="Reason" required=true/>
+            <ItemPicker name="killed_by" label="Refuted by" kinds="EF" required=true/>
+            <TextField name="believed" label="Why it seemed right (optional)"/>
+            {notice(Tone::Warning, ("It stays visible, marked as retracted.", effect))}
+        </DialogForm>
+    };
+    Some(Dialog::new(format!("Retract {id}"), form))
+}
+
+fn reaffirm(state: &State, ids: &str) -> Option<Dialog> {
+    let claims: Vec<_> =
+        ids.split(' ').map(|id| quote(state, id.parse().ok()?)).collect::<Option<_>>()?;
+    let name = format!("reaffirm-{}", ids.split(' ').next()?);
+    let ids = hidden("claims", ids);
+    let form = view! {
+        <DialogForm action={Submission::to::<AffirmClaims>()} name submit="Confirm">
+            {ids} {claims}
+            <TextField name="why" label="Why it still holds" required=true/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Confirm it still holds", form))
+}
+
+fn flag_contradiction(side: Option<AnyId>) -> Dialog {
+    let action = Submission::to::<NoteContradiction>();
+    let value = side.map(|id| id.to_string()).unwrap_or_default();
+    let form = view! {
+        <DialogForm action name="contradiction" submit="Flag contradiction">
+            <TextAreaField name="text" label="What conflicts" rows=2 required=true/>
+            <ItemPicker name="sides" label="Items (two or more)" kinds="EFHM" value required=true/>
+        </DialogForm>
+    };
+    Dialog::new("Flag a contradiction", form)
+}
+
+fn explain(state: &State, id: ContradictionId) -> Option<Dialog> {
+    let (action, claim) = (Submission::to::<ExplainWithEvidence>(), quote(state, id.into())?);
+    let placeholder = "How these can all be true, or which was retracted";
+    let form = view! {
+        <DialogForm action name=format!("explain-{id}") submit="Explain">
+            {hidden("contradiction", id)} {claim}
+            <TextAreaField name="text" label="Explanation" placeholder required=true/>
+            <ItemPicker name="evidence" label="Evidence" kinds="EFR"/>
+        </DialogForm>
+    };
+    Some(Dialog::new(format!("Explain {id}"), form))
+}

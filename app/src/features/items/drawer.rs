@@ -1,0 +1,28 @@
+//! The content of the drawer that an ID chip opens.
+
+use super::body::ItemBody;
+use super::context::InDrawer;
+use crate::api::streams::ItemData;
+use crate::live::Live;
+use crate::ui::page::PageContext;
+use ledger::id::AnyId;
+use leptos::context::Provider;
+use leptos::prelude::*;
+
+/// Shows the item as of the time on screen, from the browser's copy of the incident.
+#[component]
+pub(crate) fn ItemDetails(page: PageContext, id: AnyId) -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    // Keeps its first value, because the body follows later changes itself.
+    let initial = Memo::new(move |previous: Option<&Option<ItemData>>| {
+        previous.cloned().flatten().or_else(|| {
+            live.shown(|room| ItemData::build(&room?.state, &room?.names, &page.me(), id))
+        })
+    });
+    let body = move || match initial.get() {
+        Some(initial) => view! { <ItemBody page initial/> }.into_any(),
+        None => view! { <p class="meta">"This item does not exist at the selected time."</p> }
+            .into_any(),
+    };
+    view! { <Provider value=InDrawer>{body}</Provider> }
+}

@@ -1,0 +1,59 @@
+//! An entry of the running note, with its earlier versions.
+
+use super::context::can_write;
+use super::details::{Properties, cited_by_view, render_section};
+use crate::features::findings::retract::{beside_view, marked_view};
+use crate::ui::dialog::dialog_button;
+use crate::ui::prose::Prose;
+use crate::ui::status::{Tone, notice};
+use crate::ui::time::short_time;
+use ledger::id::Slug;
+use ledger::view::chip::Chips;
+use ledger::view::note::{Author, ParagraphPage, VersionView};
+use leptos::prelude::*;
+
+pub(crate) fn render_note(page: ParagraphPage, chips: Signal<Chips>) -> AnyView {
+    let (id, entry) = (page.entry.id, page.entry);
+    let author = match entry.voice {
+        Author::Person(person) => person.name,
+        Author::Stream(stream) => stream.name,
+    };
+    let mut list = Properties::default();
+    list.add("Author", author);
+    list.add_time("Written", entry.at);
+    if page.pass > 0 {
+        list.add("Pass", page.pass.to_string());
+    }
+    let conflict = (!entry.conflict.is_empty()).then(|| {
+        notice(Tone::Warning, "Two people edited this note at once. Edit it to merge them.")
+    });
+    let edit = can_write()
+        .then(|| dialog_button("Edit", "button", "edit-note", &[("item", &id.to_string())]));
+    let url = use_context::<Slug>().map(|slug| format!("/i/{slug}#{id}"));
+    let versions = (page.versions.len() > 1).then(|| render_versions(page.versions, chips));
+    view! {
+        <div class="stack">
+            {conflict}
+            <Prose text=entry.text chips/>
+            {entry.fallen.map(|retraction| beside_view(retraction, chips))}
+            {entry.marked.map(|warning| marked_view(id, warning, chips))}
+            {list.render()}
+            <div class="cluster">{edit} <a class="button" href=url>"Show in the note"</a></div>
+        </div>
+        {versions}
+        {cited_by_view(page.cited_by, chips)}
+    }
+    .into_any()
+}
+
+fn render_versions(versions: Vec<VersionView>, chips: Signal<Chips>) -> AnyView {
+    let rows = versions.into_iter().rev().map(|VersionView { by, at, text, .. }| {
+        view! {
+            <details>
+                <summary class="link">{by.name} " " {short_time(at)}</summary>
+                <Prose text chips/>
+            </details>
+        }
+    });
+    render_section("Versions", rows.collect_view())
+}

@@ -1,0 +1,95 @@
+//! A question with its answers and queries.
+
+use super::context::can_write;
+use super::details::{
+    Properties, render_evidence_list, render_item_list, render_section, stream_link,
+};
+use crate::features::query::history::render_runs;
+use crate::features::questions::forms::QuestionForms;
+use crate::features::questions::row::resolution_label;
+use crate::ui::chip::Chip;
+use crate::ui::dialog::dialog_button;
+use crate::ui::prose::Prose;
+use crate::ui::stream_context::StreamContext;
+use crate::ui::time::short_time;
+use ledger::id::QuestionId;
+use ledger::view::chip::Chips;
+use ledger::view::question::{AnswerView, QuestionPage, QuestionRow, QuestionState};
+use leptos::prelude::*;
+
+pub fn render_question_page(page: QuestionPage, context: StreamContext) -> AnyView {
+    let (row, chips) = (page.row, context.chips);
+    let (id, text) = (row.id, row.text.clone());
+    let (properties, expected) = (render_properties(&row, chips), render_expected(&row, chips));
+    let test =
+        row.refutes.map(|id| view! { <p class="meta"><Chip id chips/> " is ruled out if:"</p> });
+    let answers = page.answers.into_iter().map(|answer| render_answer(id, answer, chips));
+    let runs = page.chain.map(|chain| {
+        let rows = render_runs(std::iter::once(chain.latest).chain(chain.earlier).collect(), chips);
+        render_section("Queries", view! { <div class="item-list scroll-box">{rows}</div> })
+    });
+    view! {
+        <div class="stack">
+            <div class="claim">{test} <Prose text chips/></div>
+            {properties}
+            <QuestionForms id row=Signal::stored(Some(row))/>
+        </div>
+        {answers.collect_view()}
+        {expected}
+        {runs}
+    }
+    .into_any()
+}
+
+fn render_properties(row: &QuestionRow, chips: Signal<Chips>) -> AnyView {
+    let state = match (&row.state, &row.taken) {
+        (QuestionState::Closed { how, .. }, _) => format!("Closed: {}", resolution_label(*how)),
+        (QuestionState::Answered { .. }, _) => "Answered".to_owned(),
+        (_, Some(taken)) => format!("In progress ({})", taken.by.name),
+        (QuestionState::Unseen, None) => "New".to_owned(),
+        (_, None) => "Not answered yet".to_owned(),
+    };
+    let mut list = Properties::default();
+    list.add("Status", state);
+    if let QuestionState::Closed { why, .. } = &row.state {
+        list.add("Reason", why);
+    }
+    if let Some(id) = row.refutes {
+        let text = move || Some(chips.read().get(&id.into())?.text.clone());
+        list.add_view("Hypothesis", text);
+    }
+    list.add_view("Stream", stream_link(&row.stream));
+    list.add_view("Asked by", (row.asked.by.name.clone(), ", ", short_time(row.asked.at)));
+    list.add("Time range", row.window.map(|window| window.text()).unwrap_or_default());
+    list.add("Component", row.component.clone().unwrap_or_default());
+    list.add("Metric", row.metric.clone().unwrap_or_default());
+    list.render()
+}
+
+/// The answer that each hypothesis predicts.
+fn render_expected(row: &QuestionRow, chips: Signal<Chips>) -> Option<AnyView> {
+    let add = (!row.is_closed() && can_write()).then(|| {
+        let link = dialog_button(
+            "Add an expected answer",
+            "link",
+            "expect-answer",
+            &[("item", &row.id.to_string())],
+        );
+        view! { <div>{link}</div> }
+    });
+    let rows = (row.expected.iter().cloned())
+        .map(|(id, answer)| view! { <p>"If " <Chip id chips/> " holds: " {answer}</p> });
+    (add.is_some() || !row.expected.is_empty())
+        .then(|| render_section("Expected answers", (rows.collect_view(), add)))
+}
+
+fn render_answer(question: QuestionId, answer: AnswerView, chips: Signal<Chips>) -> AnyView {
+    let AnswerView { by, finding, text, evidence } = answer;
+    let content = view! {
+        <p class="meta">{by.by.name} ", " {short_time(by.at)}</p>
+        {(!text.0.is_empty()).then(|| view! { <Prose text chips/> })}
+        {finding.map(|id| render_item_list(&[id.into()], chips))}
+        {(!evidence.is_empty()).then(|| render_evidence_list(question, evidence, chips))}
+    };
+    render_section("Answer", content)
+}

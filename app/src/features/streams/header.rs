@@ -1,0 +1,75 @@
+//! The stream's name, source health, owner and menu.
+
+use super::source::render_health;
+use crate::api::write::OwnStream;
+use crate::ui::dialog::dialog_url;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::page::PageContext;
+use api::records::SourceCard;
+use ledger::view::stream::StreamCard;
+use leptos::prelude::*;
+use server_fn::ServerFn;
+
+#[component]
+pub(super) fn StreamHeader(
+    page: PageContext,
+    card: Memo<StreamCard>,
+    source: Option<Memo<SourceCard>>,
+) -> impl IntoView {
+    let health = move || {
+        let source = source?.get();
+        let url = dialog_url("source", &[("stream", &card.read().key.0)]);
+        let health = render_health(&source);
+        Some(view! { <a class="meta" href=url>{source.name}</a> {health} })
+    };
+    view! {
+        <header class="page-header stream-header">
+            <h1>{move || card.read().name.clone()}</h1>
+            {health}
+            <StreamOwner card page/>
+        </header>
+    }
+}
+
+/// The owner's name and the stream's menu.
+#[component]
+pub fn StreamOwner(#[prop(into)] card: Signal<StreamCard>, page: PageContext) -> impl IntoView {
+    let owner = move || match &card.read().owner {
+        Some(owner) if owner.is_me => format!("{} (you)", owner.name),
+        Some(owner) => owner.name.clone(),
+        None => "Unassigned".to_owned(),
+    };
+    view! {
+        <div class="cluster push">
+            <span class="meta">"Owner"</span>
+            <span>{owner}</span>
+            {move || menu("Stream actions", list_actions(page, &card.read()))}
+        </div>
+    }
+}
+
+fn list_actions(page: PageContext, card: &StreamCard) -> Vec<MenuItem> {
+    let key = card.key.0.as_str();
+    let dialog = |text, name| MenuItem::dialog(text, name, &[("stream", key)]);
+    let assign = |text, owner: &str| {
+        MenuItem::command(text, OwnStream::url(), &[("stream", key), ("owner", owner)])
+    };
+    let is_owner = card.owner.as_ref().is_some_and(|owner| owner.is_me);
+    let can_own = card.source.is_none() || !page.coordinates() || page.header.read().solo;
+    let mut items = Vec::new();
+    if page.can_write() {
+        items.push(dialog("Ask a question", "ask"));
+        items.extend(
+            (card.owner.is_none() && can_own).then(|| assign("Assign to me", &page.me().0)),
+        );
+        items.extend(is_owner.then(|| assign("Release stream", "")));
+        items.extend(page.coordinates().then(|| dialog("Change owner", "assign-stream")));
+        items.extend(
+            (is_owner || page.coordinates()).then(|| dialog("Connect an agent", "connect-agent")),
+        );
+        items.push(dialog("Create an upload token", "upload-token"));
+    }
+    items.push(MenuItem::external("Download findings", page.path(&format!("s/{key}/findings.md"))));
+    items.extend(card.source.is_some().then(|| dialog("View source limits", "source")));
+    items
+}
