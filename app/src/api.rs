@@ -14,6 +14,7 @@ pub mod document;
 pub mod hypotheses;
 pub mod incident;
 pub mod leadership;
+pub mod overview;
 pub mod people;
 pub mod proofs;
 pub mod queue_map;

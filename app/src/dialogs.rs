@@ -31,6 +31,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::timeline::dialogs::build,
         crate::features::people::dialogs::build,
         crate::features::note::dialogs::build,
+        crate::features::overview::dialogs::build,
         crate::features::questions::dialogs::build,
     ];
     builders.iter().find_map(|build| build(request))

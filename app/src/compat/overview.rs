@@ -8,17 +8,78 @@ pub mod pages {
 
 pub mod panels {
     pub mod board {
-        pub use crate::features::overview::board::{Board, BoardProps};
+        pub use crate::compat::overview::wrappers::{Board, BoardProps};
     }
     pub mod impact {
-        pub use crate::features::overview::status::{Stand, StandProps};
+        pub use crate::compat::overview::wrappers::{Stand, StandProps};
     }
     pub mod share {
-        pub use crate::features::overview::share::{
-            ChatCopy, ChatCopyProps, InviteLink, InviteLinkProps,
-        };
+        pub use crate::compat::overview::wrappers::{InviteLink, InviteLinkProps};
+        pub use crate::features::overview::summary::{ChatCopy, ChatCopyProps};
     }
     pub mod streams {
-        pub use crate::features::overview::streams::{Streams, StreamsProps};
+        pub use crate::compat::overview::wrappers::{Streams, StreamsProps};
+    }
+}
+
+mod wrappers {
+    use crate::features::overview::summary::{ChatCopy, SummaryCard};
+    use crate::features::questions::list::QuestionList;
+    use crate::ui::chip::Chip;
+    use crate::ui::dialog::dialog_url;
+    use crate::ui::page::PageContext;
+    use crate::ui::prose::InlineProse;
+    use ledger::id::AnyId;
+    use ledger::view::overview::StatusSummary;
+    use ledger::view::room::WarRoom;
+    use leptos::prelude::*;
+
+    #[component]
+    pub fn Board(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+        let chips = Signal::derive(move || room.get().chips);
+        let rows = move || {
+            let room = room.get();
+            (room.actions.into_iter().map(|row| (AnyId::from(row.id), row.text)))
+                .chain(room.hypotheses.into_iter().map(|row| (row.id.into(), row.text)))
+                .chain(room.contradictions.into_iter().map(|row| (row.id.into(), row.text)))
+                .chain(room.findings.into_iter().map(|row| (row.id.into(), row.text)))
+                .chain(room.retractions.into_iter().map(|row| (row.id.into(), row.why)))
+                .chain(room.moments.into_iter().map(|row| (row.id.into(), row.text)))
+                .map(|(id, text)| view! { <li class="row"><Chip id chips/> <InlineProse text chips/></li> })
+                .collect_view()
+        };
+        view! { <section id="board" class="card"><ul>{rows}</ul> <ChatCopy page/></section> }
+    }
+
+    #[component]
+    pub fn Stand(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+        let summary = Memo::new(move |_| {
+            let WarRoom { impact, stand, chips, .. } = room.get();
+            StatusSummary { impact, status: stand, next_step: None, chips }
+        });
+        view! { <SummaryCard page summary/> }
+    }
+
+    #[component]
+    pub fn InviteLink(page: PageContext) -> impl IntoView {
+        let href = page.path("people") + &dialog_url("invite", &[]);
+        view! { <a class="button" href=href>"Invite"</a> }
+    }
+
+    #[component]
+    pub fn Streams(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+        let chips = Signal::derive(move || room.get().chips);
+        move || {
+            let cards = room.get().streams.into_iter().map(|stream| {
+                let href = page.path(&format!("s/{}", stream.key));
+                view! {
+                    <section class="card">
+                        <h2 class="card-header"><a href=href>{stream.name}</a></h2>
+                        <QuestionList page rows=Signal::stored(stream.open) chips/>
+                    </section>
+                }
+            });
+            cards.collect_view()
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! The dashboard of an incident.
 
-pub(crate) mod board;
+pub(crate) mod cards;
+pub(crate) mod dialogs;
+pub(crate) mod first_steps;
 pub(crate) mod page;
-pub(crate) mod share;
-pub(crate) mod status;
-pub(crate) mod streams;
+pub(crate) mod summary;

@@ -1,54 +1,79 @@
-//! The war room: impact and where we stand first, then streams, the running note and the board.
+//! The layout of the dashboard.
 
-use crate::api::read;
+use super::cards::{HypothesesCard, NoteCard, OpenItemsCard, TimelineCard};
+use super::first_steps::FirstSteps;
+use super::summary::SummaryCard;
+use crate::api::overview::{Dashboard, load_overview};
+use crate::features::charts::cards::ChartRow;
 use crate::features::incidents::first_query::AlertQuery;
-use crate::features::overview::board::Board;
-use crate::features::overview::status::Stand;
-use crate::features::overview::streams::Streams;
-use crate::layout::frame::{PageContext, Tab, in_frame, use_slug};
-use crate::live::live_view;
-use crate::panels::note::Note;
+use crate::features::note::list::{is_expanded, note_limit};
+use crate::layout::frame::{Tab, in_frame};
+use crate::live::Live;
 use crate::ui::asof::fetched_time;
-use ledger::view::room::WarRoom;
+use crate::ui::page::{PageContext, use_slug};
+use crate::ui::status::{Tone, notice};
+use ledger::view::overview::{Overview, build_overview};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 
-/// The page.
 #[component]
 pub fn WarRoomPage() -> impl IntoView {
-    let slug = use_slug();
-    let query = use_query_map();
+    let (slug, query) = (use_slug(), use_query_map());
     let page = Resource::new_serde_wb(
         move || slug.get(),
-        move |slug| read::war_room(slug, fetched_time(query)),
+        move |slug| load_overview(slug, query.with_untracked(note_limit), fetched_time(query)),
     );
-    in_frame(page, || Tab::WarRoom, |page, view| room(page, view).into_any())
+    in_frame(page, || Tab::WarRoom, render_dashboard)
 }
 
-fn room(page: PageContext, view: WarRoom) -> impl IntoView {
-    let me = page.me();
-    let room = live_view(view, move |room| {
-        Some(ledger::view::room::war_room(&room.state, &room.names, &me))
-    });
-    let open =
-        move || room.with(|room| room.streams.iter().map(|card| card.open.len()).sum::<usize>());
-    let found = move || room.with(|room| room.findings.len());
+fn render_dashboard(page: PageContext, Dashboard { overview, charts }: Dashboard) -> AnyView {
+    let query = use_query_map();
+    let overview = follow_overview(page, overview);
+    let summary = Memo::new(move |_| overview.read().summary.clone());
+    let setup = Memo::new(move |_| overview.read().setup.clone());
+    let is_blank =
+        move || setup.get().is_some_and(|setup| !setup.has_evidence && !setup.has_question);
+    let is_note_expanded = move || query.with(is_expanded);
+    let handover = move || {
+        let name = overview.read().handover.as_ref()?.by.name.clone();
+        let text = view! {
+            {name} " made you the coordinator. "
+            <a href=page.path("brief")>"Read the handover brief"</a>
+        };
+        Some(notice(Tone::Info, text))
+    };
     view! {
-        <AlertQuery page/>
-        <main id="main" tabindex="-1">
-            <div class="standing">
-                <Stand page room/>
-            </div>
-            <nav class="mtabs" aria-label="Sections of the war room">
-                <a href="#streams">"Streams " <span class="n">{open} " open"</span></a>
-                <a href="#note">"Note"</a>
-                <a href="#board">"Board " <span class="n">{found} " found"</span></a>
-            </nav>
-            <div class="room">
-                <Streams page room/>
-                <Note page room/>
-                <Board page room/>
+        <main id="main" class="page overview" tabindex="-1">
+            <h1 class="sr-only">"Overview"</h1>
+            <AlertQuery page/>
+            {handover}
+            <SummaryCard page summary/>
+            <div class="with-rail" class:note-expanded=is_note_expanded>
+                <div class="overview-main" class:blank=is_blank>
+                    <FirstSteps page setup/>
+                    <div class="overview-charts"><ChartRow initial=charts/></div>
+                    <TimelineCard page overview/>
+                    <HypothesesCard page overview/>
+                    <OpenItemsCard page overview/>
+                </div>
+                <NoteCard page overview/>
             </div>
         </main>
     }
+    .into_any()
+}
+
+/// Like [`live_view`](crate::live::live_view), but also follows the note limit in the URL.
+fn follow_overview(page: PageContext, initial: Overview) -> Memo<Overview> {
+    let live = use_context::<Live>().unwrap_or_default();
+    let (slug, viewer, query) = (page.slug(), page.me(), use_query_map());
+    let limit = Memo::new(move |_| query.with(note_limit));
+    Memo::new(move |previous: Option<&Overview>| {
+        live.shown(|incident| match incident.filter(|incident| incident.slug == slug) {
+            Some(incident) => {
+                build_overview(&incident.state, &incident.names, &viewer, limit.get())
+            }
+            None => previous.unwrap_or(&initial).clone(),
+        })
+    })
 }

@@ -1,0 +1,106 @@
+//! The impact, the current status and the next step.
+
+use crate::features::note::composer::can_add;
+use crate::live::Live;
+use crate::ui::dialog::{dialog_button, dialog_icon_button};
+use crate::ui::icon::Icon;
+use crate::ui::page::PageContext;
+use crate::ui::prose::Prose;
+use crate::ui::status::{Tone, status};
+use crate::ui::time::short_time;
+use ledger::text::Prose as Text;
+use ledger::view::chat::chat_copy;
+use ledger::view::chip::Chips;
+use ledger::view::overview::StatusSummary;
+use ledger::view::room::WrittenView;
+use leptos::prelude::*;
+
+/// About three lines. Longer texts are cut off and link to their full version.
+const MAX_SHORT_TEXT_CHARS: usize = 170;
+
+#[component]
+pub(crate) fn SummaryCard(page: PageContext, summary: Memo<StatusSummary>) -> impl IntoView {
+    let chips = Signal::derive(move || summary.read().chips.clone());
+    let description = Memo::new(move |_| page.header.read().description.clone());
+    let can_edit = Memo::new(move |_| page.coordinates() && can_add(page));
+    let edit = move |label: &'static str, dialog: &'static str| {
+        move || can_edit.get().then(|| dialog_icon_button(Icon::Edit, label, dialog, &[]))
+    };
+    let details = move || {
+        let hides_description = summary.read().status.is_some() && !description.read().is_empty();
+        (hides_description || !page.header.read().labels.is_empty())
+            .then(|| dialog_button("Description", "link", "summary", &[]))
+    };
+    let origin = move || match &summary.read().status {
+        Some(written) => Some(short_time(written.at)),
+        None => (!description.read().is_empty()).then(|| "From the description".into_any()),
+    };
+    let current_status = move || match (summary.get().status, description.get()) {
+        (None, text) if !text.is_empty() => render_text(Text(text), chips),
+        (written, _) => render_field(written, "No status yet.", chips),
+    };
+    view! {
+        <section class="card summary" aria-label="Summary">
+            <div>
+                <header class="cluster">
+                    <h2 class="grow">"Impact"</h2>
+                    {details}
+                    {edit("Edit impact", "edit-impact")}
+                </header>
+                {move || render_field(summary.get().impact, "No impact recorded yet.", chips)}
+            </div>
+            <div>
+                <header class="cluster">
+                    <h2>"Current status"</h2>
+                    <span class="meta grow truncate">{origin}</span>
+                    <ChatCopy page/>
+                    {edit("Edit current status", "edit-status")}
+                </header>
+                {current_status}
+            </div>
+            <div>
+                <header class="cluster">
+                    <h2 class="grow">"Next step"</h2>
+                    {edit("Edit next step", "edit-next-step")}
+                </header>
+                {move || render_field(summary.get().next_step, "No next step yet.", chips)}
+            </div>
+        </section>
+    }
+}
+
+fn render_field(
+    written: Option<WrittenView>,
+    placeholder: &'static str,
+    chips: Signal<Chips>,
+) -> AnyView {
+    let Some(written) = written else {
+        return view! { <p class="meta">{placeholder}</p> }.into_any();
+    };
+    let warning =
+        written.marked.map(|_| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"));
+    view! { {render_text(written.text, chips)} {warning} }.into_any()
+}
+
+fn render_text(text: Text, chips: Signal<Chips>) -> AnyView {
+    let is_long = text.0.chars().count() > MAX_SHORT_TEXT_CHARS
+        || text.0.lines().count() > 3
+        || text.0.contains("![");
+    view! {
+        <div class:excerpt=is_long><Prose text chips/></div>
+        {is_long.then(|| dialog_button("Read more", "link", "summary", &[]))}
+    }
+    .into_any()
+}
+
+/// Copies the status as plain text. Appears once the browser has the live state.
+#[component]
+pub fn ChatCopy(page: PageContext) -> impl IntoView {
+    let live = use_context::<Live>().unwrap_or_default();
+    let slug = page.slug();
+    move || {
+        let incident = live.room.get().filter(|_| !live.past.is_on())?;
+        let text = chat_copy(&incident.state, &slug, &location().origin().ok()?);
+        Some(view! { <button type="button" class="link" data-copy=text>"Copy for chat"</button> })
+    }
+}
