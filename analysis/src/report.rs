@@ -44,6 +44,18 @@ pub(crate) trait Present {
 }
 
 impl Report {
+    /// The latest time that the file mentions.
+    pub fn last_time(&self) -> Option<Micros> {
+        match self {
+            Self::ThreadDumps(report) => report.dumps.last()?.taken_at,
+            Self::RequestLog(report) => report.last,
+            Self::GcLog(report) => report.last,
+            Self::Log(report) => report.last,
+            Self::Entries(report) => report.last,
+            Self::Topics(_) | Self::Groups(_) | Self::Election(_) | Self::Text {} => None,
+        }
+    }
+
     fn as_present(&self) -> Option<&dyn Present> {
         match self {
             Self::ThreadDumps(report) => Some(report),
@@ -114,13 +126,20 @@ impl<'a> Section<'a> {
         names: [&str; N],
         rows: impl Iterator<Item = [Cell; N]>,
     ) -> Self {
-        let rows: Vec<Vec<Cell>> = rows.map(Vec::from).collect();
-        let columns = names.into_iter().enumerate().map(|(index, name)| {
-            let is_numeric = rows.iter().any(|row| matches!(row.get(index), Some(Cell::Number(_))));
-            Column::new(name, if is_numeric { ColumnRole::Value } else { ColumnRole::Key })
-        });
-        Self::from_table(title, Table { columns: columns.collect(), rows, total: None })
+        Self::from_table(title, build_table(names, rows))
     }
+}
+
+pub(crate) fn build_table<const N: usize>(
+    names: [&str; N],
+    rows: impl Iterator<Item = [Cell; N]>,
+) -> Table {
+    let rows: Vec<Vec<Cell>> = rows.map(Vec::from).collect();
+    let columns = names.into_iter().enumerate().map(|(index, name)| {
+        let is_numeric = rows.iter().any(|row| matches!(row.get(index), Some(Cell::Number(_))));
+        Column::new(name, if is_numeric { ColumnRole::Value } else { ColumnRole::Key })
+    });
+    Table { columns: columns.collect(), rows, total: None }
 }
 
 pub(crate) trait ToCell {

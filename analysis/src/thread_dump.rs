@@ -4,6 +4,7 @@ mod collector;
 mod json;
 mod locks;
 mod pools;
+mod series;
 mod stack;
 mod syntax;
 mod text;
@@ -11,6 +12,7 @@ mod thread;
 
 pub use locks::{ContendedLock, Deadlock};
 pub use pools::{Pool, StackGroup};
+pub use series::Series;
 pub use stack::{Stack, shorten_frame};
 pub use thread::{Activity, ThreadState};
 
@@ -20,7 +22,7 @@ use crate::text::format_count;
 use collector::Collector;
 use evidence::time::Micros;
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 pub(crate) const TITLE: &str = "Full thread dump";
@@ -81,6 +83,26 @@ pub(crate) fn read(input: &mut Input<'_>) -> io::Result<Option<Report>> {
 }
 
 impl Dump {
+    /// Orders dumps by deadlocks, then by the waiters of their worst lock.
+    pub fn severity(&self) -> (usize, usize) {
+        (self.deadlocks.len(), self.contended_locks.first().map_or(0, |lock| lock.waiters))
+    }
+
+    /// Splits the `Class.method` names in `text` into those that a busy thread or a lock holder is
+    /// in, and the rest.
+    pub fn match_frames(&self, text: &str) -> (Vec<String>, Vec<String>) {
+        let busy = self.stacks.iter().filter(|group| group.activity != Activity::Idle);
+        let of_locks =
+            self.contended_locks.iter().flat_map(|it| it.stack.iter().chain(&it.owner_stack));
+        let frames =
+            busy.flat_map(|group| group.frames.frames()).chain(of_locks.map(String::as_str));
+        let present: BTreeSet<&str> = frames.map(shorten_frame).collect();
+        stack::find_frame_names(text)
+            .into_iter()
+            .map(str::to_owned)
+            .partition(|name| present.contains(name.as_str()))
+    }
+
     /// States the deadlock, the worst lock and the full queues, or that there are none.
     pub fn describe(&self) -> String {
         let deadlock = self
@@ -108,44 +130,22 @@ impl Dump {
 
 impl Present for ThreadDumps {
     fn summarize(&self) -> String {
-        let severity = |dump: &Dump| {
-            (dump.deadlocks.len(), dump.contended_locks.first().map(|lock| lock.waiters))
-        };
-        match (
-            self.dumps.iter().enumerate().rev().max_by_key(|(_, dump)| severity(dump)),
-            self.dumps.len(),
-        ) {
-            (None, _) => "No thread dumps.".to_owned(),
-            (Some((_, dump)), 1) => {
-                format!("{}. {}", format_count(dump.threads, "thread"), dump.describe())
-            }
-            (Some((index, dump)), count) => {
-                format!("{count} thread dumps. Dump {}: {}", index + 1, dump.describe())
-            }
+        match self.dumps.as_slice() {
+            [dump] => format!("{}. {}", format_count(dump.threads, "thread"), dump.describe()),
+            dumps => Series(dumps.iter().collect()).describe(),
         }
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {
-        let numbered =
-            || (1_usize..).map(|number| (self.dumps.len() > 1).then_some(number)).zip(&self.dumps);
-        let locks = numbered().flat_map(|(number, dump)| {
-            dump.contended_locks.iter().map(move |it| {
-                let (holder, frame) =
-                    (it.owner.as_deref().or(it.owner_note), it.frame.as_deref().map(shorten_frame));
-                row![number, it.id, it.waiters, frame, holder, it.line]
-            })
-        });
-        let pools = numbered().flat_map(|(number, dump)| {
+        let series = Series(self.dumps.iter().collect());
+        let pools = (1_usize..).zip(&self.dumps).flat_map(|(number, dump)| {
+            let number = (self.dumps.len() > 1).then_some(number);
             dump.pools
                 .iter()
                 .map(move |it| row![number, it.name, it.threads, it.waiting, it.running, it.idle])
         });
         vec![
-            Section::table(
-                "Contended locks",
-                ["Dump", "Lock", "Waiters", "Waiting in", "Holder", "Line"],
-                locks,
-            ),
+            Section::from_table("Contended locks", series.list_locks()),
             Section::table(
                 "Thread pools",
                 ["Dump", "Pool", "Threads", "Waiting", "Running", "Idle"],

@@ -78,6 +78,9 @@ pub trait Backend: Send + Sync + 'static {
         });
         Ok(summaries.collect())
     }
+    fn files(&self) -> Result<&dyn crate::files::Files, ApiError> {
+        Err(ApiError::Missing)
+    }
     fn administration(&self) -> Result<&dyn Administration, ApiError> {
         Err(ApiError::Missing)
     }

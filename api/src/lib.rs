@@ -8,5 +8,7 @@ pub mod backend;
 pub mod charts;
 mod compat;
 pub mod error;
+pub mod files;
 pub mod plan;
 pub mod records;
+pub mod thread_dumps;

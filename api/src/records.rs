@@ -6,6 +6,7 @@ mod people;
 mod queue_map;
 mod search;
 mod secrets;
+mod text;
 mod timeline_import;
 mod tokens;
 
@@ -21,6 +22,7 @@ pub use people::{
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
 pub use search::{Hit, Hits, RedactForm, RedactionScope};
 pub use secrets::{ActiveLink, JoinLink, UploadToken};
+pub use text::{TextFilter, TextLine, TextPage};
 pub use timeline_import::{TimelineImportForm, TimestampedEntries, TimestampedRow};
 pub use tokens::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
 

@@ -11,6 +11,7 @@ mod attributes;
 pub mod charts;
 pub mod codec;
 pub mod document;
+pub mod files;
 pub mod hypotheses;
 pub mod incident;
 pub mod leadership;

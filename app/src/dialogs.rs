@@ -30,6 +30,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::hypotheses::dialogs::build,
         crate::features::timeline::dialogs::build,
         crate::features::people::dialogs::build,
+        crate::features::thread_dumps::dialogs::build,
         crate::features::note::dialogs::build,
         crate::features::overview::dialogs::build,
         crate::features::questions::dialogs::build,

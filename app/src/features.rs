@@ -18,4 +18,5 @@ pub(crate) mod post_mortem;
 pub(crate) mod query;
 pub(crate) mod questions;
 pub(crate) mod streams;
+pub(crate) mod thread_dumps;
 pub(crate) mod timeline;

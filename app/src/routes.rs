@@ -19,6 +19,7 @@ use crate::features::people::page::PeoplePage;
 use crate::features::post_mortem::brief::BriefPageView;
 use crate::features::post_mortem::page::PostMortemPageView;
 use crate::features::streams::page::StreamPageView;
+use crate::features::thread_dumps::page::ThreadDumpsPage;
 use crate::features::timeline::page::TimelinePageView;
 use crate::layout::frame::use_address;
 use leptos::prelude::*;
@@ -63,6 +64,7 @@ macro_rules! late {
 late! {
     Stream: StreamPageView in desk, stream_page, fetch_stream;
     Thing: ItemPageView in desk, thing_page, fetch_thing;
+    ThreadDumps: ThreadDumpsPage in desk, thread_dumps_page, fetch_thread_dumps;
     Hypotheses: HypothesesPage in desk, hypotheses_page, fetch_hypotheses;
     Timeline: TimelinePageView in pictures, timeline_page, fetch_timeline;
     Leadership: LeadershipPageView in pictures, leadership_page, fetch_leadership;

@@ -133,7 +133,7 @@ impl From<UploadError> for Problem {
     fn from(error: UploadError) -> Self {
         match error {
             UploadError::Api(error) => error.into(),
-            UploadError::TooLarge => {
+            UploadError::TooLarge(_) => {
                 Self::new(ProblemCode::TooLarge, error.to_string(), "Send a smaller file.")
             }
             _ => Self::invalid(error),

@@ -69,6 +69,10 @@ impl Backend for Engine {
         Ok(summaries.iter().map(|summary| summary.to_record(&names)).collect())
     }
 
+    fn files(&self) -> Result<&dyn api::files::Files, ApiError> {
+        Ok(self)
+    }
+
     fn administration(&self) -> Result<&dyn api::administration::Administration, ApiError> {
         Ok(self)
     }

@@ -7,8 +7,8 @@ mod downloads;
 pub(crate) use cards::CardCache;
 
 use super::effects::series_namer;
-use super::parsing::parse_body;
-use super::readers::TextFile;
+use super::files::{StoredFile, preview};
+use super::parsing::{parse_body, parse_text};
 use super::redact::is_redacted;
 use super::results::{parse_measurement, parse_response, raw_of, step_of};
 use super::selection::query_of;
@@ -230,7 +230,7 @@ fn limit_changes(
 /// Charts a query result or a recognized file.
 fn evidence_option(record: &Evidence, bytes: &[u8], zoom: Option<Window>) -> Option<String> {
     if let EvidenceKind::Material { .. } = record.what {
-        return TextFile::new(record, bytes)?.parse()?.chart();
+        return preview::build_chart(bytes);
     }
     let (query, mut reading) = parse_response(record, bytes)?;
     kafka::reduce_to_measurement(&mut reading, query.ask.text());
@@ -320,7 +320,7 @@ pub(super) fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<Ser
 }
 
 /// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
-/// is absent or redacted, or if `parse` returns `None`.
+/// is absent or redacted, or if `parse` returns `None`. A file is decoded to UTF-8 first.
 pub(super) async fn parse_evidence<T: Send + 'static>(
     bodies: &dyn BlobStore,
     ledger: &LedgerId,
@@ -332,9 +332,12 @@ pub(super) async fn parse_evidence<T: Send + 'static>(
     let raw =
         raw_of(record).filter(|raw| !is_redacted(state, &raw.body)).ok_or(ApiError::Missing)?;
     let record = record.clone();
-    parse_body(bodies, ledger, raw, move |bytes| parse(&record, bytes))
-        .await?
-        .ok_or(ApiError::Missing)
+    let parse = move |bytes: &[u8]| parse(&record, bytes);
+    let parsed = match StoredFile::find(state, id) {
+        Ok(_) => parse_text(bodies, ledger, raw, parse).await?,
+        Err(_) => parse_body(bodies, ledger, raw, parse).await?,
+    };
+    parsed.ok_or(ApiError::Missing)
 }
 
 #[cfg(test)]

@@ -1,10 +1,11 @@
 //! Exports results as CSV, with every value exactly as the source wrote it.
 
 use super::charts::parse_evidence;
-use super::readers::TextFile;
+use super::files::preview::{exports_entries, find_table};
 use super::results::parse_response;
 use super::{Engine, failed};
 use api::error::ApiError;
+use evidence::entries::scan_entries;
 use evidence::reading::{Cell, Data, Line, Series, Table};
 use evidence::time::Micros;
 use futures::stream::BoxStream;
@@ -28,6 +29,12 @@ impl Engine {
         state: &State,
         id: EvidenceId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, ApiError> {
+        if let Ok(analysis) = self.analyze_file(ledger, state, id).await
+            && !exports_entries(&analysis)
+        {
+            let file = write_rows(format_table(&find_table(&analysis).ok_or(ApiError::Missing)?))?;
+            return Ok(Box::pin(futures::stream::iter([Ok(file)])));
+        }
         let spooled = parse_evidence(self.bodies.as_ref(), ledger, state, id, |record, bytes| {
             spool(record, bytes).transpose()
         })
@@ -66,8 +73,12 @@ pub fn write_rows(rows: impl IntoIterator<Item = Vec<String>>) -> Result<Vec<u8>
 fn visit_rows(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Vec<String>)) -> Option<()> {
     match record.what {
         EvidenceKind::Material { .. } => {
-            let file = TextFile::new(record, bytes)?;
-            file.parse()?.visit_csv_rows(&file, &mut visit)?;
+            let (text, recorded) = (std::str::from_utf8(bytes).ok()?, record.recorded.at);
+            // Two passes, because the time format depends on all entries.
+            let zoned = scan_entries(text, recorded, drop).ok()?.zoned;
+            visit(line_header());
+            scan_entries(text, recorded, |entry| visit(format_line(&entry.to_line(), zoned)))
+                .ok()?;
         }
         EvidenceKind::Run(_) => match parse_response(record, bytes)?.1.data {
             Data::Series { series } => format_series(&series).for_each(visit),
@@ -81,12 +92,12 @@ fn visit_rows(record: &Evidence, bytes: &[u8], mut visit: impl FnMut(Vec<String>
     Some(())
 }
 
-pub(super) fn line_header() -> Vec<String> {
+fn line_header() -> Vec<String> {
     ["time", "fields", "message"].map(str::to_owned).to_vec()
 }
 
 /// Omits the UTC suffix if the time zone is unknown.
-pub(super) fn format_line(line: &Line, zoned: bool) -> Vec<String> {
+fn format_line(line: &Line, zoned: bool) -> Vec<String> {
     let time = if zoned { Micros::rfc3339 } else { Micros::day_time };
     let fields = line
         .fields

@@ -7,6 +7,7 @@ use super::Engine;
 use super::charts::parse_evidence;
 use super::refusal::refuse;
 use super::results::{parse_measurement, step_of};
+use crate::files::Corrections;
 use crate::ids;
 use crate::zones::zone;
 use api::error::ApiError;
@@ -20,13 +21,16 @@ use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
 use ledger::actor::Actor;
 use ledger::command::{Command, CommandResult, MAX_MOMENTS, MomentCommand, NewMoment};
-use ledger::event::{CitationKind, Occurred, Precision, Provenance};
+use ledger::event::{CitationKind, MomentKind, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::state::{Evidence, EvidenceKind, Moment, Progress, State};
 use ledger::text::quote_unknown_ids;
 use spans::{is_manually_corrected, update_span};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Nobody can select among the alerts of a webhook, so more of them are imported at once.
+pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_MOMENTS;
 
 impl Engine {
     /// Lists the timestamped entries that contain `filter`, ignoring case.
@@ -107,7 +111,7 @@ impl Engine {
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
         let operation = format!("put entries of {} on the timeline", form.evidence);
         let invalid = |why: &str, hint: &str| refuse(operation.as_str(), why, hint);
-        let found = match self
+        let (found, overview) = match self
             .parse_entries(ledger, &state, form.evidence, &operation, collect_entries)
             .await
         {
@@ -130,7 +134,18 @@ impl Engine {
                 )
             })?,
         };
-        let zone_name = if found.zoned() { "" } else { form.zone.trim() };
+        let file_zone = Corrections::find(&state, form.evidence).zone;
+        let zone_name = match form.zone.trim() {
+            _ if found.zoned() => "",
+            "" => &file_zone,
+            name => name,
+        };
+        if let (Some(name), "", false) = (overview.ambiguous_zone, zone_name, found.zoned()) {
+            return Err(invalid(
+                &format!("{name} is an ambiguous time zone"),
+                "Enter the zone, such as +02:00 or Europe/Berlin.",
+            ));
+        }
         let around = found.entries.first().map_or(Micros(0), |entry| entry.at);
         let time_zone = read_zone(zone_name, |name| zone(name, around)).ok_or_else(|| {
             invalid(
@@ -229,9 +244,10 @@ impl Engine {
                 }
             }
         }
-        if moments.len() > MAX_MOMENTS {
+        let limit = if form.kind == MomentKind::Alert { MAX_IMPORTED_ALERTS } else { MAX_MOMENTS };
+        if moments.len() > limit {
             let why = format!(
-                "{} of its entries are new, but at most {MAX_MOMENTS} can be imported at once",
+                "{} of its entries are new, but at most {limit} can be imported at once",
                 moments.len()
             );
             return Err(invalid(&why, "Select the relevant entries on the evidence page."));
@@ -254,6 +270,9 @@ impl Engine {
                 summary.push_str(&format!(" {label}: {count}."));
             }
         }
+        if form.all {
+            summary = [vec![summary], overview.describe_omissions()].concat().join(" ");
+        }
         for (moment, revised) in ended.into_iter().chain(edited) {
             self.execute(
                 actor,
@@ -269,6 +288,11 @@ impl Engine {
                 hint: Some(summary),
                 ..CommandResult::default()
             });
+        }
+        while moments.len() > MAX_MOMENTS {
+            let batch_id = ids::derive_command(command_id, &format!("batch-{}", moments.len()));
+            let batch = Command::AddMoments { moments: moments.drain(..MAX_MOMENTS).collect() };
+            self.execute(actor, ledger, &batch_id, &batch).await?;
         }
         let done =
             self.execute(actor, ledger, command_id, &Command::AddMoments { moments }).await?;
@@ -311,13 +335,11 @@ fn is_complete_result(record: &Evidence) -> bool {
         && answered.summary.missing.is_empty()
 }
 
-fn collect_entries(record: &Evidence, bytes: &[u8]) -> Option<Result<Entries, Unread>> {
+fn collect_entries(record: &Evidence, bytes: &[u8]) -> Option<Result<(Entries, Overview), Unread>> {
     let mut entries = Vec::new();
     let overview = visit_entries(record, bytes, |entry| entries.push(entry))?;
-    Some(overview.map(|overview| Entries {
-        form: overview.form,
-        entries,
-        left_out: overview.left_out,
+    Some(overview.map(|overview| {
+        (Entries { form: overview.form, entries, left_out: overview.left_out }, overview)
     }))
 }
 

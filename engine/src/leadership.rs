@@ -273,7 +273,12 @@ impl<'a> Loader<'a> {
     }
 
     async fn load_reading(&self, id: EvidenceId) -> Option<LeadershipReading> {
-        parse_evidence(self.bodies, self.ledger, self.state, id, LeadershipReading::read).await.ok()
+        let taken_at = crate::files::captured_at(self.state, self.state.evidence.get(&id)?);
+        parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
+            LeadershipReading::read(record, bytes, taken_at)
+        })
+        .await
+        .ok()
     }
 
     async fn load_series(&self, id: EvidenceId) -> Option<(Query, Vec<Series>)> {

@@ -25,6 +25,7 @@ mod entries;
 mod execute;
 pub mod exports;
 mod feeds;
+mod files;
 pub mod ids;
 mod incident_cache;
 mod leadership;
@@ -35,7 +36,6 @@ mod metric_lookup;
 mod parsing;
 mod paste;
 mod queue_map;
-mod readers;
 mod redact;
 mod refusal;
 mod responses;
@@ -65,7 +65,8 @@ pub use redact::is_redacted;
 pub use results::raw_of;
 pub use subscription::{LiveStatus, Subscription, SubscriptionEnd};
 pub use tokens::{Caller, is_budget_exhausted};
-pub use upload::{NewUpload, UploadError, UploadReceipt};
+pub use upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
+pub use zones::zone as find_zone;
 
 use crate::auth::Auth;
 use crate::drawing::ChartRenderer;
@@ -115,7 +116,9 @@ struct Inner {
     setup_link: setup::SetupLink,
     renderer: ChartRenderer,
     demo_users: OnceLock<Vec<DemoPerson>>,
-    results: parsing::ParseCache<Slug, ResultView>,
+    max_file_mib: OnceLock<u32>,
+    analyses: parsing::ParseCache<files::Corrections, Arc<analysis::Analysis>>,
+    results: parsing::ParseCache<(Slug, files::Corrections), ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
     cards: charts::CardCache,
     summaries: listing::Summaries,
@@ -152,6 +155,8 @@ impl Engine {
             setup_link: setup::SetupLink::default(),
             renderer: ChartRenderer::default(),
             demo_users: OnceLock::new(),
+            max_file_mib: OnceLock::new(),
+            analyses: parsing::ParseCache::new(),
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
             cards: charts::CardCache::new(),

@@ -2,7 +2,10 @@
 //! cached.
 
 use super::failed;
+use crate::refusal::refuse;
+use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;
+use futures::TryStreamExt;
 use ledger::event::BodyRef;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
@@ -10,9 +13,11 @@ use moka::future::Cache;
 use moka::policy::EvictionPolicy;
 use serde::Serialize;
 use std::hash::Hash;
+use std::io::{self, Cursor, Read, Write};
 use std::sync::Arc;
 use store::blobs::BlobStore;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio_util::io::{StreamReader, SyncIoBridge};
 
 /// Larger bodies have their own queue, so that they do not delay ordinary query results.
 const SMALL_BODY_BYTES: u64 = 1024 * 1024;
@@ -30,8 +35,7 @@ pub(super) async fn parse_body<T: Send + 'static>(
     raw: &BodyRef,
     parse: impl FnOnce(&[u8]) -> T + Send + 'static,
 ) -> Result<T, ApiError> {
-    let queue = if raw.size_bytes > SMALL_BODY_BYTES { &LARGE_BODIES } else { &SMALL_BODIES };
-    let permit = queue.acquire().await.map_err(failed)?;
+    let permit = wait_for_turn(raw).await?;
     let bytes = bodies.read(ledger, &raw.body).await.map_err(failed)?;
     let parsing = tokio::task::spawn_blocking(move || {
         let parsed = parse(&bytes);
@@ -40,6 +44,69 @@ pub(super) async fn parse_body<T: Send + 'static>(
         parsed
     });
     parsing.await.map_err(failed)
+}
+
+/// Like [`parse_body`], but streams the body instead of loading it.
+pub(super) async fn scan_body<T: Send + 'static>(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    raw: &BodyRef,
+    scan: impl FnOnce(&mut dyn Read) -> io::Result<T> + Send + 'static,
+) -> Result<T, ApiError> {
+    let permit = wait_for_turn(raw).await?;
+    let chunks = bodies.stream(ledger, &raw.body).await.map_err(failed)?;
+    let mut reader = SyncIoBridge::new(StreamReader::new(chunks.map_ok(Cursor::new)));
+    let scanning = tokio::task::spawn_blocking(move || {
+        let _permit = permit;
+        scan(&mut reader)
+    });
+    scanning.await.map_err(failed)?.map_err(failed)
+}
+
+/// Like [`parse_body`], for the decoded text of a file.
+pub(super) async fn parse_text<T: Send + 'static>(
+    bodies: &dyn BlobStore,
+    ledger: &LedgerId,
+    raw: &BodyRef,
+    parse: impl FnOnce(&[u8]) -> T + Send + 'static,
+) -> Result<T, ApiError> {
+    let too_large = || {
+        refuse(
+            "could not load the whole file",
+            "it has more than 64 MiB of text",
+            "Add the relevant part as a separate file.",
+        )
+    };
+    if raw.size_bytes > MAX_DOCUMENT_BYTES as u64 {
+        return Err(too_large());
+    }
+    let parsed = scan_body(bodies, ledger, raw, |body| {
+        Ok(decode_document(body)?.map(|text| parse(find_json(&text).unwrap_or(&text).as_bytes())))
+    });
+    parsed.await?.ok_or_else(too_large)
+}
+
+async fn wait_for_turn(raw: &BodyRef) -> Result<SemaphorePermit<'static>, ApiError> {
+    let queue = if raw.size_bytes > SMALL_BODY_BYTES { &LARGE_BODIES } else { &SMALL_BODIES };
+    queue.acquire().await.map_err(failed)
+}
+
+/// The size of a value as JSON, but at most half a cache, so that any value can be cached.
+fn weigh(value: &impl Serialize) -> u32 {
+    struct Counter(u64);
+    impl Write for Counter {
+        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+            self.0 += bytes.len() as u64;
+            Ok(if self.0 > CACHE_BYTES / 2 { 0 } else { bytes.len() })
+        }
+
+        fn flush(&mut self) -> io::Result<()> {
+            Ok(())
+        }
+    }
+    let mut counter = Counter(0);
+    let size = serde_json::to_writer(&mut counter, value).map_or(CACHE_BYTES / 2, |()| counter.0);
+    u32::try_from(size).unwrap_or(u32::MAX)
 }
 
 #[derive(PartialEq, Eq, Hash)]
@@ -59,17 +126,11 @@ impl<P: Eq + Hash + Send + Sync + 'static, V: Clone + Serialize + Send + Sync + 
     ParseCache<P, V>
 {
     pub fn new() -> Self {
-        let weigh = |_: &Key<P>, value: &V| {
-            serde_json::to_vec(value)
-                .ok()
-                .and_then(|json| u32::try_from(json.len()).ok())
-                .unwrap_or(u32::MAX)
-        };
         Self(
             Cache::builder()
                 .max_capacity(CACHE_BYTES)
                 .eviction_policy(EvictionPolicy::lru())
-                .weigher(weigh)
+                .weigher(|_: &Key<P>, value: &V| weigh(value))
                 .build(),
         )
     }

@@ -12,9 +12,12 @@ pub(super) use purge::PurgeStatus;
 use super::execute::{check_command_id, too_large, write_conflict};
 use super::refusal::refuse;
 use super::{Engine, failed, raw_of};
+use crate::parsing::scan_body;
+use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{RedactForm, RedactionScope};
 use ledger::actor::Actor;
+use ledger::event::BodyRef;
 use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
@@ -23,9 +26,11 @@ use ledger::state::State;
 use regex::{Captures, Regex};
 use std::borrow::Cow;
 use std::collections::HashSet;
+use std::io::{self, Read};
 use std::sync::LazyLock;
 use store::Appended;
 use store::bundle::read_all;
+use store::chunks::read_chunk;
 
 const REDACTION_FAILED: &str = "could not redact";
 /// Shorter text would match too many unrelated words.
@@ -142,6 +147,7 @@ impl Engine {
         }
         // Clear these after deleting the bodies, or a concurrent request could refill them.
         self.0.leadership.clear();
+        self.0.analyses.clear();
         self.0.results.clear();
         self.0.charts.clear();
         self.0.cards.clear();
@@ -198,8 +204,7 @@ impl Engine {
                 continue;
             }
             if form.evidence == Some(*id)
-                || !form.text.is_empty()
-                    && self.body_contains(ledger, &raw.body, &form.text).await?
+                || !form.text.is_empty() && self.body_contains(ledger, raw, &form.text).await?
             {
                 found.push((*id, raw.body.clone()));
             }
@@ -207,20 +212,49 @@ impl Engine {
         Ok(found)
     }
 
+    /// Searches the stored bytes, and also the decoded text that is shown for a file.
     async fn body_contains(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        raw: &BodyRef,
         text: &str,
     ) -> Result<bool, ApiError> {
-        let bytes = self.bodies.read(ledger, body).await.map_err(failed)?;
-        let text = text.to_owned();
-        tokio::task::spawn_blocking(move || {
-            contains_unescaped(&String::from_utf8_lossy(&bytes), &text)
-        })
-        .await
-        .map_err(failed)
+        for search in [search_bytes, search_decoded] {
+            let text = text.to_owned();
+            if scan_body(self.bodies.as_ref(), ledger, raw, move |body| search(body, &text)).await?
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
+}
+
+fn search_bytes(mut body: &mut dyn Read, text: &str) -> io::Result<bool> {
+    search_chunks(text, || Ok(Some(read_chunk(&mut body)?).filter(|chunk| !chunk.is_empty())))
+}
+
+fn search_decoded(body: &mut dyn Read, text: &str) -> io::Result<bool> {
+    let mut decoder = Decoder::open(body)?;
+    search_chunks(text, || Ok(decoder.read_chunk()?.map(String::into_bytes)))
+}
+
+fn search_chunks(
+    text: &str,
+    mut read: impl FnMut() -> io::Result<Option<Vec<u8>>>,
+) -> io::Result<bool> {
+    /// More than the size of one byte after all levels of escaping.
+    const MAX_ESCAPED_BYTES: usize = 64;
+    let mut window = Vec::new();
+    while let Some(chunk) = read()? {
+        // A match may span two chunks.
+        window.drain(..window.len().saturating_sub(MAX_ESCAPED_BYTES * text.len()));
+        window.extend(chunk);
+        if contains_unescaped(&String::from_utf8_lossy(&window), text) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Searches through up to [`MAX_ESCAPE_DEPTH`] levels of JSON escapes (`\u0026` for `&`). The body

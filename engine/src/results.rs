@@ -1,9 +1,10 @@
 //! Builds the preview of a query result or file from its stored body.
 
-use super::parsing::parse_body;
-use super::readers::TextFile;
+use super::files::{Corrections, StoredFile, preview};
+use super::parsing::{parse_body, scan_body};
 use super::redact::is_redacted;
 use super::{Engine, failed};
+use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
@@ -62,35 +63,51 @@ impl Engine {
         };
         let parse = async {
             let sha256 = Some(self.bodies.facts(ledger, &raw.body).await.map_err(failed)?.sha256);
+            if let EvidenceKind::Material { .. } = record.what {
+                let mut view = ResultView {
+                    sha256,
+                    raw_bytes: raw.size_bytes,
+                    ..parse_result(&record, &[], image_url)
+                };
+                if StoredFile::find(state, evidence).is_ok() {
+                    let analysis = self.analyze_file(ledger, state, evidence).await?;
+                    let head = scan_body(self.bodies.as_ref(), ledger, &raw, |body| {
+                        Decoder::open(body)?.read_chunk()
+                    })
+                    .await?;
+                    view.raw_head =
+                        text_head(head.unwrap_or_default().as_bytes(), RAW_PREVIEW_BYTES);
+                    (view.holds, view.sentence) =
+                        (preview::build_content(&analysis), preview::describe(&analysis));
+                }
+                return Ok(view);
+            }
             let view = parse_body(self.bodies.as_ref(), ledger, &raw, move |bytes| {
                 parse_result(&record, bytes, image_url)
             })
             .await?;
             Ok(ResultView { curl, link_out, sha256, ..view })
         };
-        self.0.results.get_or_parse(ledger, state, evidence, Slug(slug.to_owned()), parse).await
+        let key = (Slug(slug.to_owned()), Corrections::find(state, evidence));
+        self.0.results.get_or_parse(ledger, state, evidence, key, parse).await
     }
 }
 
 /// Fills in the parts of a result that come from its body.
 fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultView {
-    let parsed = TextFile::new(record, bytes).and_then(|file| file.parse());
-    let sentence = parsed.as_ref().map_or_else(String::new, |parsed| parsed.summarize());
     let holds = match &record.what {
         EvidenceKind::Run(_) => preview_response(record, bytes),
         EvidenceKind::Material { raw: None, .. } => ResultContent::Nothing,
         EvidenceKind::Material { material: Material::Picture { .. }, .. } => {
             ResultContent::Picture { address: image_url }
         }
-        EvidenceKind::Material { .. } => {
-            parsed.map_or(ResultContent::Text, |parsed| parsed.preview())
-        }
+        EvidenceKind::Material { .. } => ResultContent::Text,
     };
     let (raw_head, raw_bytes) = (text_head(bytes, RAW_PREVIEW_BYTES), bytes.len() as u64);
     ResultView {
         evidence: record.id,
         holds,
-        sentence,
+        sentence: String::new(),
         raw_head,
         raw_bytes,
         curl: None,

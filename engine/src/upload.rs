@@ -14,7 +14,7 @@ use ledger::event::{BodyRef, Material, MomentKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 
-const MAX_UPLOAD_BYTES: usize = 32 * 1024 * 1024;
+pub const DEFAULT_MAX_FILE_MIB: u32 = 256;
 
 #[derive(Debug)]
 pub struct NewUpload {
@@ -43,9 +43,9 @@ pub struct UploadReceipt {
 #[derive(Debug, thiserror::Error)]
 pub enum UploadError {
     #[error(
-        "The file is larger than 32 MiB; nothing was kept. Split or compress it and send it again."
+        "The file is larger than {0} MiB; nothing was kept. Split or compress it and send it again."
     )]
-    TooLarge,
+    TooLarge(u32),
     #[error("The upload was interrupted; nothing was kept. Send it again.")]
     Interrupted,
     #[error("Taken at: {0}.")]
@@ -86,6 +86,11 @@ fn non_blank(text: &str) -> Option<&str> {
 }
 
 impl Engine {
+    /// Sets the size limit of uploads. Only the first call has an effect.
+    pub fn set_max_file_mib(&self, limit: u32) {
+        self.0.max_file_mib.get_or_init(|| limit);
+    }
+
     /// Adds a file as the issuer of `upload_token` if there is one, otherwise as the session's
     /// user.
     pub async fn upload(
@@ -143,12 +148,13 @@ impl Engine {
         mut chunks: ByteStream,
     ) -> Result<(BodyRef, String), UploadError> {
         let mut writer = self.bodies.begin(ledger, media_type).await.map_err(failed)?;
+        let limit_mib = self.0.max_file_mib.get().copied().unwrap_or(DEFAULT_MAX_FILE_MIB);
         let mut size = 0;
         while let Some(chunk) = chunks.next().await {
             let chunk = chunk.map_err(|_| UploadError::Interrupted)?;
-            size += chunk.len();
-            if size > MAX_UPLOAD_BYTES {
-                return Err(UploadError::TooLarge);
+            size += chunk.len() as u64;
+            if size > u64::from(limit_mib) * 1024 * 1024 {
+                return Err(UploadError::TooLarge(limit_mib));
             }
             writer.write(&chunk).await.map_err(failed)?;
         }

@@ -67,20 +67,24 @@ pub enum ServeError {
 /// # Errors
 /// Fails if the configuration, data folder or listen address is unusable.
 pub async fn run(options: Options) -> Result<(), ServeError> {
-    run_with_default_config(options, "").await
+    run_with_flags(options, Flags::default()).await
 }
 
-/// Like [`run`], with the TOML text to use when `options` names no configuration file.
-pub(crate) async fn run_with_default_config(
-    options: Options,
-    default_config: &str,
-) -> Result<(), ServeError> {
+/// Settings that only the command line provides.
+#[derive(Default)]
+pub(crate) struct Flags {
+    /// The TOML text to use when the options name no configuration file.
+    pub default_config: String,
+    pub max_file_mib: Option<u32>,
+}
+
+pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(), ServeError> {
     if options.demo && !options.listen.ip().is_loopback() {
         return Err(ServeError::DemoInPublic(options.listen));
     }
     let config = match &options.config {
         Some(file) => Config::load(file)?,
-        None => Config::parse(default_config, "the command line".as_ref(), &|_| None)?,
+        None => Config::parse(&flags.default_config, "the command line".as_ref(), &|_| None)?,
     };
     let automation =
         options.config.as_deref().map(AutomationConfig::load).transpose()?.unwrap_or_default();
@@ -128,6 +132,9 @@ pub(crate) async fn run_with_default_config(
         ),
         demo: options.demo,
     });
+    if let Some(limit) = flags.max_file_mib {
+        engine.set_max_file_mib(limit);
+    }
     engine.record_start(&config.digest).await.map_err(|error| StoreError::Folder {
         attempted: "record the server start in",
         path: options.data.clone(),

@@ -2,6 +2,7 @@
 
 use crate::text::{before, contains_any, starts_with_any, truncate};
 use serde::{Serialize, Serializer};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 const MAX_FRAME_BYTES: usize = 500;
@@ -67,4 +68,18 @@ pub(super) fn push_frame(frames: &mut String, printed: &str) {
         frames.push_str(name);
         frames.push('\n');
     }
+}
+
+/// Finds the names of the form `Class.method` in prose.
+pub(super) fn find_frame_names(text: &str) -> BTreeSet<&str> {
+    let words = text.split(|ch: char| !ch.is_alphanumeric() && !matches!(ch, '.' | '$' | '_'));
+    let is_frame = |name: &&str| {
+        name.split_once('.').is_some_and(|(class, method)| {
+            class.len() > 1
+                && class.starts_with(char::is_uppercase)
+                && method.starts_with(|ch: char| ch.is_lowercase() || ch == '$')
+                && !matches!(method, "java" | "scala" | "kt" | "js")
+        })
+    };
+    words.map(|word| shorten_frame(word.trim_matches('.'))).filter(is_frame).collect()
 }

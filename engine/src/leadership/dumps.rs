@@ -3,6 +3,7 @@
 use super::super::charts::parse_evidence;
 use super::MAX_PASTES;
 use super::kinds::is_text;
+use analysis::{FileKind, Options, analyze};
 use evidence::kafka::called;
 use evidence::time::Micros;
 use ledger::event::Material;
@@ -15,8 +16,6 @@ use store::blobs::BlobStore;
 /// A dump added further away than this belongs to another stall. Many are added hours after
 /// capture.
 const NEAR_SECS: u64 = 12 * 3_600;
-/// Appears below every thread name in a JVM thread dump.
-const THREAD_STATE_MARKER: &str = "java.lang.Thread.State:";
 
 /// Lists the thread dumps recorded around a time, oldest first, optionally for one broker.
 pub(crate) async fn dumps_near(
@@ -44,7 +43,7 @@ pub(crate) async fn dumps_near(
 }
 
 fn is_dump(_: &Evidence, bytes: &[u8]) -> Option<()> {
-    String::from_utf8_lossy(bytes).contains(THREAD_STATE_MARKER).then_some(())
+    (analyze(bytes, &Options::default()).ok()?.kind == FileKind::ThreadDump).then_some(())
 }
 
 /// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker

@@ -7,7 +7,7 @@ use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
 use api::error::ApiError;
-use evidence::kafka::{Subscriptions, subscriptions, subscriptions_in};
+use evidence::kafka::{Subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, EvidenceKind};
 use std::sync::Arc;
@@ -53,7 +53,17 @@ impl Loader<'_> {
 
 fn parse_subscriptions(record: &Evidence, bytes: &[u8]) -> Option<Subscriptions> {
     match record.what {
-        EvidenceKind::Material { .. } => std::str::from_utf8(bytes).ok().map(subscriptions),
+        EvidenceKind::Material { .. } => {
+            let groups = analysis::groups::parse(std::str::from_utf8(bytes).ok()?).groups;
+            let described = groups.into_iter().filter(|group| !group.partitions.is_empty());
+            Some(
+                described
+                    .map(|group| {
+                        (group.name, group.partitions.into_iter().map(|it| it.topic).collect())
+                    })
+                    .collect(),
+            )
+        }
         EvidenceKind::Run(_) => {
             series_of(record, bytes).map(|(_, series)| subscriptions_in(&series))
         }

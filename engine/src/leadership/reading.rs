@@ -2,7 +2,6 @@
 //! `kafka-topics --describe` or rpk.
 
 use super::super::results::{parse_response, step_of};
-use evidence::capture_time;
 use evidence::kafka::{Distribution, KnownBrokers, Led, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -43,11 +42,10 @@ enum Content {
 }
 
 impl LeadershipReading {
-    pub fn read(record: &Evidence, bytes: &[u8]) -> Option<Self> {
+    pub fn read(record: &Evidence, bytes: &[u8], taken_at: Option<Micros>) -> Option<Self> {
         let id = record.id;
-        if let EvidenceKind::Material { title, .. } = &record.what {
-            let (listing, taken_at) =
-                (Listing::parse(&String::from_utf8_lossy(bytes))?, capture_time::parse(title));
+        if let EvidenceKind::Material { .. } = &record.what {
+            let listing = Listing::parse(&String::from_utf8_lossy(bytes))?;
             let description = format!(
                 "from output of {}{}",
                 listing.tool(),

@@ -8,7 +8,6 @@ use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, Url};
 use std::path::PathBuf;
 use std::time::Duration;
-use store::blobs::DEFAULT_LIMIT_BYTES;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Long enough to upload the largest file over a slow connection.
@@ -32,7 +31,7 @@ pub(super) struct Arguments {
     /// Stream key, as in its URL
     #[arg(long, value_name = "S")]
     stream: String,
-    /// File to add, at most 32 MiB; - is standard input
+    /// File to add; - is standard input
     #[arg(default_value = "-")]
     file: PathBuf,
     /// Name of the evidence [default: the file name]
@@ -72,14 +71,6 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             "Check the command that produces it.",
         ));
     }
-    if body.len() as u64 > DEFAULT_LIMIT_BYTES {
-        let cause = format!("it has {} bytes, and the limit is 32 MiB", body.len());
-        return Err(CliError::with_cause(
-            context,
-            cause,
-            "Cut out the part that matters, or compress it, and add that.",
-        ));
-    }
     // Fails only if a provider is already installed.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let unreachable = |error: reqwest::Error| {
@@ -113,6 +104,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         401 | 403 => {
             "Copy a new token from the stream's page: a token is valid for one stream until it expires or is revoked."
         }
+        413 => "Add only the relevant part, or compress the file with gzip.",
         404 => {
             "Check the incident and the stream; a token is valid for one stream of one incident."
         }

@@ -3,7 +3,7 @@
 use super::error::CliError;
 use super::logs::LogOptions;
 use super::serve::serve;
-use crate::serve::Options;
+use crate::serve::{Flags, Options};
 use clap::Args;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -37,7 +37,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     arguments.logs.start();
     let Arguments { listen, data, config, .. } = arguments;
     match data {
-        Some(data) => serve(Options { listen, data, config, demo: true }, "").await,
+        Some(data) => serve(Options { listen, data, config, demo: true }, Flags::default()).await,
         None => {
             let folder =
                 tempfile::Builder::new().prefix("inquest-demo-").tempdir().map_err(|error| {
@@ -47,7 +47,11 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
                         "Name a folder with --data.",
                     )
                 })?;
-            serve(Options { listen, data: folder.path().to_owned(), config, demo: true }, "").await
+            serve(
+                Options { listen, data: folder.path().to_owned(), config, demo: true },
+                Flags::default(),
+            )
+            .await
         }
     }
 }

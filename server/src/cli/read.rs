@@ -2,8 +2,12 @@
 
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
+use analysis::{FileKind, Options, analyze};
 use clap::Args;
-use evidence::kind::{Kind, UnknownKind, read_any};
+use evidence::kind::{Kind, read_any};
+use evidence::time::{Zone, read_zone};
+use serde::Serialize;
+use sources::clock::Clock;
 use std::fs;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
@@ -20,24 +24,30 @@ const PARSE_FAILURE_CODES: [&str; 8] = [
     "proxy_error",
 ];
 
-/// Parse and classify a saved response from a source.
+/// Analyze a thread dump, log, command output or saved response, and print JSON.
 ///
-/// Prints JSON with `outcome` (value, zero, no_data or could_not_ask), `proven`, `reason`,
+/// For a file, prints `kind`, `summary`, `warnings`, the lines read and skipped under `input`, and
+/// the analysis. The file may be gzipped, UTF-16 or Windows-1252.
+///
+/// For a response, prints `outcome` (value, zero, no_data or could_not_ask), `proven`, `reason`,
 /// `headline`, `partial`, `truncated`, `warnings` and the data. A zero is never `proven` here,
 /// because that requires a control query.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
+  jstack -l 4711 | inquest read thread-dump
+  inquest read auto server.log.gz --zone Europe/Berlin
   inquest read prometheus answer.json
   curl -s 'http://127.0.0.1:9090/api/v1/query?query=up' | inquest read prometheus
   inquest read search error.json --status 404
 
-Exit codes: 0 parsed, 1 input unreadable, 2 not a valid response; `reason` says why.")]
+Exit codes: 0 parsed, 1 input unreadable, 2 not of that kind; `reason` or `warnings` says why.")]
 pub(super) struct Arguments {
-    /// Source kind: prometheus or search
+    /// auto, thread-dump, topics, groups, leader-election, request-log, gc-log, broker-log, log,
+    /// entries or text; for a response, prometheus or search
     #[arg(value_parser = parse_kind)]
-    kind: Kind,
-    /// File with the response body; - is standard input
+    kind: InputKind,
+    /// File to read; - is standard input
     #[arg(default_value = "-")]
     file: PathBuf,
     /// HTTP status of the response
@@ -46,15 +56,56 @@ pub(super) struct Arguments {
     /// Content-Type of the response
     #[arg(long, value_name = "TYPE")]
     content_type: Option<String>,
+    /// Time zone of a file's times that state none, such as +02:00 or Europe/Berlin
+    #[arg(long, value_parser = parse_zone, allow_hyphen_values = true)]
+    zone: Option<Zone>,
+}
+
+#[derive(Clone, Copy)]
+enum InputKind {
+    Response(Kind),
+    /// `None` detects the kind.
+    File(Option<FileKind>),
 }
 
 pub(super) fn run(arguments: &Arguments) -> Result<u8, CliError> {
-    let body = read_input(&arguments.file)?;
-    let reading =
-        read_any(arguments.kind, arguments.status, arguments.content_type.as_deref(), &body);
-    writeln!(io::stdout().lock(), "{:#}", reading.to_json()).map_err(|error| {
+    match arguments.kind {
+        InputKind::Response(kind) => read_response(arguments, kind),
+        InputKind::File(kind) => read_file(arguments, kind),
+    }
+}
+
+fn read_file(arguments: &Arguments, kind: Option<FileKind>) -> Result<u8, CliError> {
+    let Arguments { file, zone, .. } = arguments;
+    let name = file.file_name().unwrap_or_default().display().to_string();
+    let options = Options { kind, name, recorded_at: Clock::system().now(), zone: zone.clone() };
+    let analysis = match file.to_str() {
+        Some("-") => analyze(io::stdin().lock(), &options),
+        _ => fs::File::open(file).and_then(|file| analyze(file, &options)),
+    };
+    let analysis = analysis.map_err(|error| explain_unreadable(file, &error))?;
+    print_json(&analysis)?;
+    let is_recognized =
+        kind == Some(analysis.kind) || !matches!(analysis.kind, FileKind::Text | FileKind::Binary);
+    Ok(if is_recognized { EXIT_SUCCESS } else { EXIT_CHECK_FAILED })
+}
+
+fn print_json(value: &impl Serialize) -> Result<(), CliError> {
+    let print = || -> io::Result<()> {
+        let mut out = io::BufWriter::new(io::stdout().lock());
+        serde_json::to_writer_pretty(&mut out, value)?;
+        writeln!(out)?;
+        out.flush()
+    };
+    print().map_err(|error| {
         CliError::new("could not print the result", &error, "Check where standard output goes.")
-    })?;
+    })
+}
+
+fn read_response(arguments: &Arguments, kind: Kind) -> Result<u8, CliError> {
+    let body = read_input(&arguments.file)?;
+    let reading = read_any(kind, arguments.status, arguments.content_type.as_deref(), &body);
+    print_json(&reading.to_json())?;
     let parsed =
         reading.reason.is_none_or(|reason| !PARSE_FAILURE_CODES.contains(&reason.code.as_str()));
     Ok(if parsed { EXIT_SUCCESS } else { EXIT_CHECK_FAILED })
@@ -69,15 +120,27 @@ pub(super) fn read_input(file: &Path) -> Result<Vec<u8>, CliError> {
             CliError::new("could not read standard input", &error, "Name a file instead.")
         });
     }
-    fs::read(file).map_err(|error| {
-        CliError::new(
-            format!("could not read {}", file.display()),
-            &error,
-            "Check the path and the permissions of the file.",
-        )
-    })
+    fs::read(file).map_err(|error| explain_unreadable(file, &error))
 }
 
-fn parse_kind(text: &str) -> Result<Kind, UnknownKind> {
-    text.parse()
+fn explain_unreadable(file: &Path, error: &io::Error) -> CliError {
+    CliError::new(
+        format!("could not read {}", file.display()),
+        error,
+        "Check the path and the permissions of the file.",
+    )
+}
+
+fn parse_kind(text: &str) -> Result<InputKind, String> {
+    match (text, text.parse::<Kind>(), text.parse::<FileKind>()) {
+        ("auto", ..) => Ok(InputKind::File(None)),
+        (_, Ok(kind), _) => Ok(InputKind::Response(kind)),
+        (.., Ok(kind)) => Ok(InputKind::File(Some(kind))),
+        (.., Err(error)) => Err(format!("{error}, auto, prometheus or search")),
+    }
+}
+
+fn parse_zone(text: &str) -> Result<Zone, &'static str> {
+    read_zone(text, |name| engine::find_zone(name, Clock::system().now()))
+        .ok_or("write an offset such as +02:00, or a name such as Europe/Berlin")
 }

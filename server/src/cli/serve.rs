@@ -3,7 +3,7 @@
 use super::EXIT_SUCCESS;
 use super::error::CliError;
 use super::logs::LogOptions;
-use crate::serve::{Options, ServeError};
+use crate::serve::{Flags, Options, ServeError};
 use clap::Args;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -35,6 +35,10 @@ pub(super) struct Arguments {
     /// Elasticsearch or OpenSearch to query, instead of a configuration file
     #[arg(long, value_name = "URL", conflicts_with = "config")]
     elasticsearch: Option<String>,
+    /// Largest file that can be uploaded, in MiB
+    #[arg(long, default_value_t = engine::DEFAULT_MAX_FILE_MIB, value_name = "N")]
+    #[arg(value_parser = clap::value_parser!(u32).range(1..))]
+    max_file_mib: u32,
     #[command(flatten)]
     logs: LogOptions,
 }
@@ -51,17 +55,20 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         .chain(&elasticsearch)
         .map(|table| format!("[[source]]\n{table}"))
         .collect();
-    serve(Options { listen, data, config, demo: false }, &sources).await
+    serve(
+        Options { listen, data, config, demo: false },
+        Flags { default_config: sources, max_file_mib: Some(arguments.max_file_mib) },
+    )
+    .await
 }
 
 /// Serves until a shutdown signal arrives.
-pub(super) async fn serve(options: Options, default_config: &str) -> Result<u8, CliError> {
+pub(super) async fn serve(options: Options, flags: Flags) -> Result<u8, CliError> {
     let context = format!("could not serve {} on {}", options.data.display(), options.listen);
-    crate::serve::run_with_default_config(options, default_config)
-        .await
-        .map(|()| EXIT_SUCCESS)
-        .map_err(|error| match &error {
+    crate::serve::run_with_flags(options, flags).await.map(|()| EXIT_SUCCESS).map_err(|error| {
+        match &error {
             ServeError::Store(store) => CliError::from_store(context, store),
             _ => CliError::new(context, &error, "Correct the problem and start again."),
-        })
+        }
+    })
 }

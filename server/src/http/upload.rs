@@ -87,7 +87,7 @@ pub async fn upload(
                 .into_response()
         }
         Err(UploadError::Api(error)) => error_response(&error),
-        Err(error @ UploadError::TooLarge) => {
+        Err(error @ UploadError::TooLarge(_)) => {
             (StatusCode::PAYLOAD_TOO_LARGE, format!("{error}\n")).into_response()
         }
         Err(error @ (UploadError::Interrupted | UploadError::CaptureTime(_))) => {

@@ -671,11 +671,9 @@ mod add {
     }
 
     #[tokio::test]
-    async fn a_file_above_the_limit_is_not_sent() {
-        let (result, requests) =
-            add(StatusCode::CREATED, &[], &vec![b'x'; 32 * 1024 * 1024 + 1]).await;
-        result.check_failure("32 MiB");
-        assert!(requests.lock().unwrap().is_empty());
+    async fn a_file_above_the_limit_of_the_server_gets_advice() {
+        let (result, _) = add(StatusCode::PAYLOAD_TOO_LARGE, &[], b"x").await;
+        result.check_failure("gzip");
     }
 
     #[tokio::test]

@@ -1,7 +1,8 @@
 //! Adds evidence other than query results.
 
 use crate::api::write::{AddDatedPaste, AddMaterial};
-use crate::features::files::upload::FileField;
+use crate::features::files::drop_zone::DropZone;
+use crate::features::files::secrets::SecretWarning;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{Checkbox, TextAreaField, TextField, hidden};
 use crate::ui::icon::{Icon, icon};
@@ -34,7 +35,7 @@ pub(crate) fn AddEvidence(#[prop(into)] question: Signal<Option<QuestionId>>) ->
         let label = "Text, link or code";
         button_menu(label, "button", (label, icon(Icon::Down)).into_any(), items.into())
     };
-    view! { <div class="drop-zone"><FileField/> {menu}</div> }
+    view! { <DropZone stream=stream.get_value()>{menu}</DropZone> }
 }
 
 pub(super) fn build_dialog(request: &DialogRequest<'_>) -> Option<Dialog> {
@@ -63,6 +64,7 @@ fn render_text_fields() -> AnyView {
         <div class="raw-input" on:input=move |event| text.set(event_target_value(&event))>
             <TextAreaField name="text" label="Text" rows=10 required=true/>
         </div>
+        <SecretWarning text/>
         <TextField name="taken_at" label="Captured at (UTC, optional)" placeholder="YYYY-MM-DD HH:MM"/>
     }
     .into_any()

@@ -4,6 +4,7 @@ use super::details::{find_run, list_material, render_query};
 use super::menu::{list_actions, render_pin};
 use super::notices::render_notices;
 use super::result::{LoadedResult, has_result, load_result, render_result};
+use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{CurrentQuestion, FindingForm, suggest_question};
 use crate::features::hypotheses::predictions::Expected;
 use crate::features::items::context::{can_write, is_in_drawer};
@@ -103,10 +104,12 @@ fn render_content(
     let evidence = record.id;
     let is_stored = matches!(&result, Some(Ok(view)) if view.holds != ResultContent::TakenOut);
     let description = match &record.body {
-        EvidenceBody::Material { material: Material::File { .. } | Material::Paste, .. }
-            if is_stored && record.raw.is_some() =>
-        {
-            return view! { <div class="result" id=evidence.to_string() class:compact=compact>{render_result(result, "", cite)}</div> }.into_any();
+        EvidenceBody::Material {
+            material: Material::File { .. } | Material::Paste, title, ..
+        } if is_stored && record.raw.is_some() => {
+            let title = title.clone();
+            let preview = move || render_result(result.clone(), &title, cite);
+            return view! { <FileView evidence compact cite preview/> }.into_any();
         }
         EvidenceBody::Material { title, .. } => title,
         EvidenceBody::Run(_) => &record.shown.sentence,

@@ -1,0 +1,104 @@
+//! The analysis of a file, prepared for display.
+
+use evidence::reading::Table;
+use serde::{Deserialize, Serialize};
+
+#[cfg(feature = "backend")]
+use {
+    crate::backend::Session,
+    crate::error::ApiError,
+    crate::records::{TextFilter, TextPage},
+    crate::thread_dumps::DumpComparison,
+    ledger::command::CommandResult,
+    ledger::id::{CommandId, EvidenceId, Slug},
+    ledger::state::State,
+};
+
+/// Each `state` is the incident at the displayed time.
+#[cfg(feature = "backend")]
+#[async_trait::async_trait]
+pub trait Files: Send + Sync {
+    async fn describe_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<FileReport, ApiError>;
+
+    async fn read_text(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+        filter: &TextFilter,
+    ) -> Result<TextPage, ApiError>;
+
+    /// Compares the dump with the key `selected` to those taken with it. The default is the latest
+    /// upload. Returns `None` if the incident has no dumps.
+    async fn compare_dumps(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        selected: &str,
+    ) -> Result<Option<DumpComparison>, ApiError>;
+
+    async fn correct_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        evidence: EvidenceId,
+        settings: FileSettings,
+    ) -> Result<CommandResult, ApiError>;
+}
+
+/// How a file is read. An empty field means the detected value.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FileSettings {
+    pub kind: String,
+    pub taken_at: String,
+    pub zone: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FileReport {
+    /// The name of its kind, such as `thread-dump`.
+    pub kind: String,
+    /// The kind, encoding, lines read and time zone, as short phrases.
+    pub facts: Vec<String>,
+    pub summary: String,
+    pub warnings: Vec<String>,
+    pub sections: Vec<FileSection>,
+    pub has_text: bool,
+    pub settings: FileSettings,
+    /// The name and label of each kind that can be chosen.
+    pub kinds: Vec<(String, String)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FileSection {
+    pub title: String,
+    pub content: SectionContent,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum SectionContent {
+    /// The first of `total` rows. A column named `Line` holds line numbers of the file.
+    Table {
+        table: Table,
+        total: usize,
+    },
+    Bars(BarChart),
+}
+
+/// Values in consecutive intervals of time.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct BarChart {
+    /// The length of an interval, such as `30s`.
+    pub interval: String,
+    /// The label and value of each interval; `None` if nothing was logged in it.
+    pub bars: Vec<(String, Option<f64>)>,
+}

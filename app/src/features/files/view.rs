@@ -1,0 +1,187 @@
+//! Shows the analysis of a file, and lets the user correct how it is read.
+
+use super::sections::{line_url, render_section};
+use super::viewer::TextViewer;
+use crate::api::files::{CorrectFile, read_file_report};
+use crate::live::Live;
+use crate::ui::dialog::{DialogForm, Modal};
+use crate::ui::error::ErrorPanel;
+use crate::ui::field::{SelectField, TextField, hidden, options};
+use crate::ui::page::PageContext;
+use crate::ui::status::{Tone, notice};
+use crate::ui::submission::Submission;
+use api::error::ApiError;
+use api::files::{FileReport, FileSettings};
+use evidence::time::Micros;
+use ledger::event::Attribute;
+use ledger::id::EvidenceId;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+#[component]
+pub(crate) fn FileView(
+    evidence: EvidenceId,
+    /// Shows only the summary and the first table or chart.
+    #[prop(optional)]
+    compact: bool,
+    /// Receives a citation such as `E-4:17`.
+    #[prop(optional_no_strip)]
+    cite: Option<Callback<String>>,
+    /// The file as a query result, which the server can render. It is shown until the analysis has
+    /// loaded, and stays for the kinds that it shows best.
+    #[prop(optional, into)]
+    preview: ViewFn,
+) -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    let loaded = load_report(page, evidence);
+    let report = Memo::new(move |_| loaded.get().and_then(Result::ok));
+    let first = Memo::new(move |first: Option<&Option<FileReport>>| {
+        first.cloned().flatten().or_else(|| report.get())
+    });
+    let shows_preview = Memo::new(move |_| {
+        let is_current = *first.read() == *report.read();
+        report.read().as_ref().is_none_or(|report| is_current && prefers_preview(report, compact))
+    });
+    let analysis = move || match shows_preview.get() {
+        true => Some(preview.run()),
+        false => report.get().map(|report| render_analysis(report, evidence, compact)),
+    };
+    let viewer = move || {
+        // Citations of a chat or table count its entries, not its lines.
+        let cites_lines =
+            report.get().filter(|report| report.has_text && !compact)?.kind != "entries";
+        Some(view! { <TextViewer evidence cite cites_lines/> })
+    };
+    let error = move || {
+        loaded
+            .get()
+            .and_then(Result::err)
+            .map(|error| view! { <ErrorPanel error what="analyze the file"/> })
+    };
+    let is_correcting = RwSignal::new(false);
+    let facts = move || Some(render_facts(page, &report.get()?, evidence, compact, is_correcting));
+    let dialog = move || {
+        Some(render_correction(
+            is_correcting.get().then(|| report.get_untracked())??,
+            evidence,
+            is_correcting,
+        ))
+    };
+    view! { <div class="stack file-view">{facts} {error} {analysis} {viewer}</div> {dialog} }
+}
+
+fn prefers_preview(report: &FileReport, compact: bool) -> bool {
+    let is_plain = report.has_text && report.sections.is_empty();
+    matches!(report.kind.as_str(), "entries" | "topics") || compact && is_plain
+}
+
+/// Loads the report, and again whenever the file's settings change.
+fn load_report(
+    page: PageContext,
+    evidence: EvidenceId,
+) -> ReadSignal<Option<Result<FileReport, ApiError>>> {
+    let live = use_context::<Live>().unwrap_or_default();
+    let settings = Memo::new(move |_| {
+        let read = |attribute| {
+            live.shown(|room| {
+                Some(room?.state.attribute(Some(evidence.into()), attribute)?.to_owned())
+            })
+        };
+        [Attribute::FileKind, Attribute::CaptureTime, Attribute::TimeZone].map(read)
+    });
+    load_latest(move |at| {
+        settings.track();
+        read_file_report(page.slug(), evidence, at)
+    })
+}
+
+/// Runs `load` with the displayed time whenever its signals change, and ignores outdated responses.
+pub(super) fn load_latest<T, Loading>(
+    load: impl Fn(Option<Micros>) -> Loading + 'static,
+) -> ReadSignal<Option<T>>
+where
+    T: Send + Sync + 'static,
+    Loading: Future<Output = T> + 'static,
+{
+    let live = use_context::<Live>().unwrap_or_default();
+    let (value, set_value) = signal(None);
+    Effect::new(move |_| {
+        // The next run of this effect disposes the marker.
+        let (loading, marker) = (load(live.past.at.get_untracked()), StoredValue::new(()));
+        spawn_local(async move {
+            let loaded = loading.await;
+            if !marker.is_disposed() {
+                set_value.try_set(Some(loaded));
+            }
+        });
+    });
+    value
+}
+
+fn render_analysis(report: FileReport, evidence: EvidenceId, compact: bool) -> AnyView {
+    let warnings = report.warnings.into_iter().map(|warning| notice(Tone::Warning, warning));
+    let sections = report.sections.into_iter().take(if compact { 1 } else { usize::MAX });
+    view! {
+        <p class="prose">{report.summary}</p>
+        {warnings.collect_view()}
+        {sections.map(|section| render_section(section, evidence)).collect_view()}
+    }
+    .into_any()
+}
+
+fn render_facts(
+    page: PageContext,
+    report: &FileReport,
+    evidence: EvidenceId,
+    compact: bool,
+    is_correcting: RwSignal<bool>,
+) -> AnyView {
+    let related = match report.kind.as_str() {
+        "thread-dump" => Some(("Open in Thread dumps", format!("thread-dumps?dump={evidence}"))),
+        "topics" => Some(("Open in Leadership", format!("leadership?of={evidence}"))),
+        "groups" => Some(("Open in Consumer groups", format!("consumer-groups?of={evidence}"))),
+        _ => None,
+    };
+    let text = (compact && report.has_text).then(|| ("View full text", line_url(evidence, 1)));
+    let links = related.map(|(label, path)| (label, page.path(&path))).into_iter().chain(text);
+    let links = links.map(|(label, href)| view! { <a class="button" href=href>{label}</a> });
+    view! {
+        <div class="cluster">
+            <span class="meta file-facts">{report.facts.join(" \u{b7} ")}</span>
+            {links.collect_view()}
+            <Show when=move || page.can_write()>
+                <button type="button" class="button" on:click=move |_| is_correcting.set(true)>
+                    "Read as\u{2026}"
+                </button>
+            </Show>
+        </div>
+    }
+    .into_any()
+}
+
+fn render_correction(report: FileReport, evidence: EvidenceId, is_open: RwSignal<bool>) -> AnyView {
+    let FileSettings { kind, taken_at, zone } = report.settings;
+    let kinds = [options(&[("", "Detect automatically")]), report.kinds].concat();
+    let (action, name) = (Submission::to::<CorrectFile>(), format!("correct-{evidence}"));
+    view! {
+        <Modal title=format!("Read {evidence} as") on_close=move || is_open.set(false)>
+            <DialogForm action name submit="Save">
+                {hidden("evidence", evidence)}
+                <SelectField name="kind" label="Kind" options=kinds value=kind/>
+                <TextField
+                    name="zone"
+                    label="Time zone of the file"
+                    value=zone
+                    placeholder="UTC, +02:00 or Europe/Berlin"
+                />
+                <TextField
+                    name="taken_at"
+                    label="Taken at (UTC)"
+                    value=taken_at
+                    placeholder="2026-09-10 14:10"
+                />
+            </DialogForm>
+        </Modal>
+    }
+    .into_any()
+}

@@ -1,0 +1,29 @@
+//! Records a finding that cites a series of dumps.
+
+use crate::api::write::RecordFinding;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::field::{SelectField, TextAreaField, stream_choices};
+use crate::ui::picker::ItemPicker;
+use crate::ui::submission::Submission;
+use leptos::prelude::*;
+
+pub(super) const FINDING: &str = "dump-finding";
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    (request.name == FINDING).then(|| record_finding(request))
+}
+
+fn record_finding(request: &DialogRequest<'_>) -> Dialog {
+    let [text, evidence, stream] = ["text", "evidence", "stream"]
+        .map(|name| request.param(name).unwrap_or_default().to_owned());
+    let name = format!("{FINDING}-{}", evidence.split(',').next().unwrap_or_default());
+    let streams = stream_choices(request.page);
+    let form = view! {
+        <DialogForm action={Submission::to::<RecordFinding>()} name submit="Record finding">
+            <TextAreaField name="text" label="Finding" value=text required=true/>
+            <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
+            <SelectField name="stream" label="Stream" options=streams value=stream/>
+        </DialogForm>
+    };
+    Dialog::new("Record finding", form)
+}

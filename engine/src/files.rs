@@ -1,0 +1,113 @@
+//! Analyzes uploaded files and pasted text, and caches the result.
+
+mod backend;
+mod dump_details;
+mod dump_series;
+pub(crate) mod preview;
+mod report;
+mod text;
+
+use crate::parsing::scan_body;
+use crate::{Engine, is_redacted, zones};
+use analysis::{Analysis, Options, analyze};
+use api::error::ApiError;
+use evidence::capture_time;
+use evidence::time::{Micros, read_zone};
+use ledger::event::{Attribute, BodyRef, Material};
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::state::{Evidence, EvidenceKind, State};
+use std::sync::Arc;
+
+/// The kind and zone that a user has set for a file. Either may be empty.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) struct Corrections {
+    kind: String,
+    pub zone: String,
+}
+
+impl Corrections {
+    pub fn find(state: &State, id: EvidenceId) -> Self {
+        let read =
+            |attribute| state.attribute(Some(id.into()), attribute).unwrap_or_default().to_owned();
+        Self { kind: read(Attribute::FileKind), zone: read(Attribute::TimeZone) }
+    }
+}
+
+/// Evidence with a stored body that is neither a query result nor an image.
+pub(crate) struct StoredFile<'a> {
+    record: &'a Evidence,
+    title: &'a str,
+    /// Empty for pasted text.
+    name: &'a str,
+    body: &'a BodyRef,
+}
+
+impl<'a> StoredFile<'a> {
+    /// `Missing` for other evidence, and after a redaction.
+    pub fn find(state: &'a State, id: EvidenceId) -> Result<Self, ApiError> {
+        let record = state.evidence.get(&id).ok_or(ApiError::Missing)?;
+        let EvidenceKind::Material { title, material, raw: Some(body) } = &record.what else {
+            return Err(ApiError::Missing);
+        };
+        if matches!(material, Material::Picture { .. }) || is_redacted(state, &body.body) {
+            return Err(ApiError::Missing);
+        }
+        let name = if let Material::File { name } = material { name.as_str() } else { "" };
+        Ok(Self { record, title, name, body })
+    }
+
+    fn build_options(&self, state: &State) -> Options {
+        let Corrections { kind, zone } = Corrections::find(state, self.record.id);
+        let recorded_at = self.record.recorded.at;
+        Options {
+            kind: kind.parse().ok(),
+            name: format!("{} {}", self.title, self.name),
+            recorded_at,
+            zone: read_zone(&zone, |name| zones::zone(name, recorded_at))
+                .filter(|_| !zone.is_empty()),
+        }
+    }
+}
+
+/// The capture time that was given with the upload or set later.
+pub(crate) fn captured_at(state: &State, record: &Evidence) -> Option<Micros> {
+    let EvidenceKind::Material { title, .. } = &record.what else { return None };
+    state.capture_time(record.id).or_else(|| capture_time::parse(title))
+}
+
+impl Engine {
+    /// Analyzes a file or pasted text; `Missing` for any other evidence.
+    pub async fn analyze_file(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+    ) -> Result<Arc<Analysis>, ApiError> {
+        let file = StoredFile::find(state, id)?;
+        let parse = async {
+            let options = file.build_options(state);
+            scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
+                analyze(body, &options).map(Arc::new)
+            })
+            .await
+        };
+        self.0.analyses.get_or_parse(ledger, state, id, Corrections::find(state, id), parse).await
+    }
+
+    /// Analyzes every readable file and pasted text that is not retracted, oldest first.
+    pub async fn analyze_files(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Vec<(EvidenceId, Arc<Analysis>)> {
+        let mut analyses = Vec::new();
+        for &id in state.evidence.keys() {
+            if !state.fallen.contains_key(&id.into())
+                && let Ok(analysis) = self.analyze_file(ledger, state, id).await
+            {
+                analyses.push((id, analysis));
+            }
+        }
+        analyses
+    }
+}

@@ -1,0 +1,101 @@
+//! Authorizes the file operations of the user interface.
+
+use super::{StoredFile, dump_series, report};
+use crate::refusal::refuse;
+use crate::{Engine, zones};
+use analysis::FileKind;
+use api::backend::{Backend, Session};
+use api::error::ApiError;
+use api::files::{FileReport, FileSettings, Files};
+use api::records::{TextFilter, TextPage};
+use api::thread_dumps::DumpComparison;
+use async_trait::async_trait;
+use evidence::time::{Micros, parse_timestamp, read_zone};
+use ledger::command::{Command, CommandResult};
+use ledger::event::Attribute;
+use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::state::State;
+
+#[async_trait]
+impl Files for Engine {
+    async fn describe_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+    ) -> Result<FileReport, ApiError> {
+        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        let file = StoredFile::find(&current, evidence)?;
+        let analysis = self.analyze_file(&ledger, state, evidence).await?;
+        Ok(report::build(state, file.record, &analysis))
+    }
+
+    async fn read_text(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        evidence: EvidenceId,
+        filter: &TextFilter,
+    ) -> Result<TextPage, ApiError> {
+        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        StoredFile::find(&current, evidence)?;
+        self.read_file_text(&ledger, state, evidence, filter).await
+    }
+
+    async fn compare_dumps(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        selected: &str,
+    ) -> Result<Option<DumpComparison>, ApiError> {
+        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        let mut files = self.analyze_files(&ledger, state).await;
+        // A redaction applies to earlier times too.
+        files.retain(|(id, _)| StoredFile::find(&current, *id).is_ok());
+        Ok(dump_series::compare(state, &files, selected))
+    }
+
+    async fn correct_file(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        evidence: EvidenceId,
+        settings: FileSettings,
+    ) -> Result<CommandResult, ApiError> {
+        self.authorize_read(session, slug).await?;
+        let values = parse_settings(&settings, self.clock.now()).map_err(|reason| {
+            refuse(
+                format!("could not change how {evidence} is read"),
+                reason,
+                "Correct it, or leave it empty.",
+            )
+        })?;
+        let command = Command::SetAttributes { item: Some(evidence.into()), values };
+        Backend::execute(self, session, slug, command_id, command).await
+    }
+}
+
+fn parse_settings(
+    settings: &FileSettings,
+    now: Micros,
+) -> Result<Vec<(Attribute, String)>, String> {
+    let (kind, zone) = (settings.kind.trim(), settings.zone.trim());
+    if !kind.is_empty() {
+        kind.parse::<FileKind>().map_err(|error| error.to_string())?;
+    }
+    read_zone(zone, |name| zones::zone(name, now))
+        .ok_or_else(|| format!("\"{zone}\" is not a time zone such as +02:00 or Europe/Berlin"))?;
+    let taken_at = match settings.taken_at.trim() {
+        "" => String::new(),
+        text => parse_timestamp(text, now).map_err(|error| error.to_string())?.rfc3339(),
+    };
+    Ok(vec![
+        (Attribute::FileKind, kind.to_owned()),
+        (Attribute::CaptureTime, taken_at),
+        (Attribute::TimeZone, zone.to_owned()),
+    ])
+}

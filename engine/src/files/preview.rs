@@ -1,0 +1,75 @@
+//! Presents a file like a query result: as a preview, a table to download and a chart.
+
+use crate::entries::MAX_IMPORTED_ALERTS;
+use crate::results::MAX_PREVIEW_ROWS;
+use analysis::{Analysis, Options, Report, SectionContent, analyze};
+use api::records::ResultContent;
+use charts::distribution_json;
+use evidence::entries::Entry;
+use evidence::reading::{Table, Total};
+
+/// The summary, followed by the warnings.
+pub(crate) fn describe(analysis: &Analysis) -> String {
+    let mut sentences = match analysis.report {
+        Report::Text {} => Vec::new(),
+        _ => vec![analysis.summary.clone()],
+    };
+    if analysis.input.assumed_utc {
+        sentences.push("Times without a zone are read as UTC.".to_owned());
+    }
+    sentences.extend_from_slice(&analysis.warnings);
+    // Alertmanager discards the response that reports a failed import.
+    if matches!(&analysis.report, Report::Entries(it) if it.entries > MAX_IMPORTED_ALERTS) {
+        sentences
+            .push("There are too many entries to import into the timeline at once.".to_owned());
+    }
+    sentences.join(" ")
+}
+
+pub(crate) fn build_content(analysis: &Analysis) -> ResultContent {
+    let list = |lines, total| ResultContent::Lines {
+        lines,
+        total: Total::Exact(total),
+        zoned: !analysis.input.assumed_utc,
+    };
+    match &analysis.report {
+        Report::Log(log) => list(log.preview.clone(), log.entries),
+        Report::Entries(it) => {
+            list(it.preview.iter().map(Entry::to_line).collect(), it.entries as u64)
+        }
+        // Exports quote these as text.
+        Report::ThreadDumps(_) | Report::Groups(_) | Report::Election(_) => ResultContent::Text,
+        report => find_table(analysis).map_or(ResultContent::Text, |mut table| {
+            let total = table.rows.len() as u64;
+            table.rows.truncate(MAX_PREVIEW_ROWS);
+            ResultContent::Table { table, total, chart: matches!(report, Report::Topics(_)) }
+        }),
+    }
+}
+
+/// Whether the CSV download lists the file's timestamped entries instead of [`find_table`].
+pub(crate) fn exports_entries(analysis: &Analysis) -> bool {
+    match &analysis.report {
+        Report::Log(_) | Report::Entries(_) | Report::Text {} => true,
+        Report::GcLog(log) => log.first.is_some() || log.pauses == 0,
+        _ => false,
+    }
+}
+
+pub(crate) fn find_table(analysis: &Analysis) -> Option<Table> {
+    if let Report::RequestLog(log) = &analysis.report {
+        return Some(log.percentiles.clone());
+    }
+    analysis.build_sections().into_iter().find_map(|section| match section.content {
+        SectionContent::Table(table) => Some(table),
+        SectionContent::Chart(_) => None,
+    })
+}
+
+/// The chart of a partition listing, as an ECharts option in JSON.
+pub(crate) fn build_chart(text: &[u8]) -> Option<String> {
+    let Report::Topics(topics) = analyze(text, &Options::default()).ok()?.report else {
+        return None;
+    };
+    distribution_json(&topics.distribution)
+}

@@ -1,0 +1,76 @@
+//! Pages and filters the text of a file.
+
+use super::StoredFile;
+use crate::Engine;
+use crate::parsing::scan_body;
+use crate::refusal::refuse;
+use analysis::log::Level;
+use analysis::viewer::{Filter, read_page};
+use api::error::ApiError;
+use api::records::{TextFilter, TextLine, TextPage};
+use evidence::time::{Micros, Zone, parse_timestamp};
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::state::State;
+
+/// A time of day up to this long after the end of a log does not mean the previous day.
+const END_MARGIN_SECS: i64 = 6 * 3_600;
+
+impl Engine {
+    /// Returns a page of the decoded lines of a file.
+    pub async fn read_file_text(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        filter: &TextFilter,
+    ) -> Result<TextPage, ApiError> {
+        let file = StoredFile::find(state, id)?;
+        let analysis = self.analyze_file(ledger, state, id).await?;
+        let end = analysis.report.last_time().unwrap_or(file.record.recorded.at);
+        let (options, start) = (file.build_options(state), filter.line);
+        let filter = parse_filter(filter, end).map_err(|reason| {
+            refuse("could not filter the lines", reason, "Correct it, or leave it empty.")
+        })?;
+        let page = scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
+            read_page(body, &options, &filter, start)
+        })
+        .await?;
+        let lines = page.lines.into_iter().map(|line| TextLine {
+            number: line.number,
+            text: line.text,
+            is_error: line.level == Some(Level::Error),
+            is_warning: line.level == Some(Level::Warn),
+            is_truncated: line.is_truncated,
+        });
+        Ok(TextPage {
+            lines: lines.collect(),
+            total_lines: analysis.input.lines,
+            matches: page.matches,
+            previous: page.previous,
+            next: page.next,
+        })
+    }
+}
+
+fn parse_filter(filter: &TextFilter, end: Micros) -> Result<Filter, String> {
+    let parse_time = |text: &str| match text.trim() {
+        "" => Ok(None),
+        text => (Zone::utc().read(text, end.plus_secs(END_MARGIN_SECS)))
+            .or_else(|_| parse_timestamp(text, end))
+            .map(Some)
+            .map_err(|error| error.to_string()),
+    };
+    let min_level = match filter.level.trim() {
+        "" => None,
+        name => Some(
+            Level::parse(name)
+                .ok_or_else(|| format!("\"{name}\" is not debug, info, warn or error"))?,
+        ),
+    };
+    Ok(Filter {
+        search: filter.search.clone(),
+        min_level,
+        from: parse_time(&filter.from)?,
+        to: parse_time(&filter.to)?,
+    })
+}
