@@ -12,6 +12,7 @@ pub mod input;
 mod kind;
 pub mod log;
 
+pub mod playbooks;
 mod readers;
 mod report;
 pub mod request_log;

@@ -6,6 +6,7 @@ pub use crate::compat::backend::*;
 use super::administration::Administration;
 use super::charts::{ChartCards, LeadershipDashboard};
 use super::error::ApiError;
+use super::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use super::records::{
     ActiveLink, DemoPerson, EffectForm, Frame, Hits, IncidentSummary, Incidents, JoinLink,
     LeadershipPage, LeadershipParams, LeadershipQueryForm, Me, ParsedPaste, QueueMapPage,
@@ -336,6 +337,36 @@ pub trait Backend: Send + Sync + 'static {
         slug: &Slug,
         stream: &StreamKey,
     ) -> Result<u64, ApiError>;
+    /// Evaluates the playbooks against `state`, which must belong to the incident.
+    async fn playbook_report(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+        _selection: RunSelection,
+    ) -> Result<PlaybookReport, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Queues the queries of playbook checks.
+    async fn run_checks(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: &CommandId,
+        _request: &RunChecksRequest,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Adds a playbook's hypotheses and questions.
+    async fn file_playbook(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _playbook: &str,
+        _selection: RunSelection,
+    ) -> Result<CommandResult, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// The pasted texts that the internal post-mortem quotes.
     async fn post_mortem_excerpts(
         &self,

@@ -10,5 +10,6 @@ mod compat;
 pub mod error;
 pub mod files;
 pub mod plan;
+pub mod playbooks;
 pub mod records;
 pub mod thread_dumps;

@@ -17,6 +17,8 @@ pub mod incident;
 pub mod leadership;
 pub mod overview;
 pub mod people;
+pub mod playbooks;
+pub mod post_mortem;
 pub mod proofs;
 pub mod queue_map;
 pub mod read;

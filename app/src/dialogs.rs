@@ -29,6 +29,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::actions::dialogs::build,
         crate::features::hypotheses::dialogs::build,
         crate::features::timeline::dialogs::build,
+        crate::features::post_mortem::dialogs::build,
         crate::features::people::dialogs::build,
         crate::features::thread_dumps::dialogs::build,
         crate::features::note::dialogs::build,

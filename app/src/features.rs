@@ -14,6 +14,7 @@ pub(crate) mod kafka;
 pub(crate) mod note;
 pub(crate) mod overview;
 pub(crate) mod people;
+pub(crate) mod playbooks;
 pub(crate) mod post_mortem;
 pub(crate) mod query;
 pub(crate) mod questions;

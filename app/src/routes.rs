@@ -16,6 +16,7 @@ use crate::features::items::page::ItemPageView;
 use crate::features::kafka::leadership::LeadershipPageView;
 use crate::features::kafka::request_path::QueueMapPageView;
 use crate::features::people::page::PeoplePage;
+use crate::features::playbooks::page::PlaybooksPage;
 use crate::features::post_mortem::brief::BriefPageView;
 use crate::features::post_mortem::page::PostMortemPageView;
 use crate::features::streams::page::StreamPageView;
@@ -71,6 +72,7 @@ late! {
     QueueMap: QueueMapPageView in pictures, queue_map_page, fetch_queue_map;
     PostMortem: PostMortemPageView in papers, post_mortem_page, fetch_post_mortem;
     Brief: BriefPageView in papers, brief_page, fetch_brief;
+    Playbooks: PlaybooksPage in papers, playbooks_page, fetch_playbooks;
     Incidents: IncidentsPage in doors, incidents_page, fetch_incidents;
     NewIncident: NewIncidentPage in doors, new_incident_page, fetch_new_incident;
     Search: SearchPage in doors, search_page, fetch_search;
@@ -120,7 +122,7 @@ impl Parts {
         let part = match path.split('/').skip(1).collect::<Vec<_>>().as_slice() {
             ["" | "new" | "search"] | ["join" | "setup", _] => "doors",
             ["i", _, "timeline" | "leadership" | "queue-map"] => "pictures",
-            ["i", _, "post-mortem" | "brief"] => "papers",
+            ["i", _, "post-mortem" | "brief" | "playbooks"] => "papers",
             ["i", _, _] | ["i", _, "s", _] => "desk",
             _ => return &[],
         };

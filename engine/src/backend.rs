@@ -6,6 +6,7 @@ use crate::zones::zone;
 use api::backend::{Backend, IncidentSnapshot, Session};
 use api::charts::{ChartCards, LeadershipDashboard};
 use api::error::ApiError;
+use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use api::records::{
     ActiveLink, AsOf, DemoPerson, EffectForm, Frame, Health, Hits, IncidentSummary, Incidents,
     JoinLink, LeadershipPage, LeadershipParams, LeadershipQueryForm, LogEnd, Me, ParsedPaste,
@@ -133,6 +134,36 @@ impl Backend for Engine {
         Ok(Engine::execute(self, &signed_in(session)?.actor, &ledger, &command_id, &command)
             .await?
             .made)
+    }
+
+    async fn playbook_report(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        selection: RunSelection,
+    ) -> Result<PlaybookReport, ApiError> {
+        self.evaluate_playbooks(session, slug, Some(state), selection).await
+    }
+
+    async fn run_checks(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: &RunChecksRequest,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        self.run_playbook_checks(session, slug, command_id, request).await
+    }
+
+    async fn file_playbook(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        playbook: &str,
+        selection: RunSelection,
+    ) -> Result<CommandResult, ApiError> {
+        Engine::file_playbook(self, session, slug, playbook, selection).await
     }
 
     async fn post_mortem_excerpts(

@@ -35,6 +35,7 @@ mod measure_action;
 mod metric_lookup;
 mod parsing;
 mod paste;
+mod playbooks;
 mod queue_map;
 mod redact;
 mod refusal;
@@ -121,6 +122,8 @@ struct Inner {
     results: parsing::ParseCache<(Slug, files::Corrections), ResultView>,
     charts: parsing::ParseCache<Option<(Micros, Micros)>, String>,
     cards: charts::CardCache,
+    playbooks: OnceLock<Vec<analysis::playbooks::Playbook>>,
+    checks: parsing::ParseCache<(), analysis::playbooks::Evaluation>,
     summaries: listing::Summaries,
     leadership: leadership::Views,
 }
@@ -160,6 +163,8 @@ impl Engine {
             results: parsing::ParseCache::new(),
             charts: parsing::ParseCache::new(),
             cards: charts::CardCache::new(),
+            playbooks: OnceLock::new(),
+            checks: parsing::ParseCache::new(),
             summaries: listing::Summaries::default(),
             leadership: leadership::Views::default(),
         });

@@ -149,6 +149,7 @@ impl Engine {
         self.0.leadership.clear();
         self.0.analyses.clear();
         self.0.results.clear();
+        self.0.checks.clear();
         self.0.charts.clear();
         self.0.cards.clear();
         self.0.summaries.invalidate(ledger);

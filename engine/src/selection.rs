@@ -2,6 +2,7 @@
 
 use super::refusal::refuse;
 use super::results::parse_response;
+use analysis::playbooks::CheckQuery;
 use api::error::ApiError;
 use evidence::display::query_title;
 use evidence::query::{Ask, Query};
@@ -16,7 +17,9 @@ pub(super) fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
     let is_promql = matches!(run.query.ask, Ask::PromqlInstant { .. } | Ask::PromqlRange { .. });
     let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
         && answered.raw.is_some();
-    (is_promql && has_data).then_some((&run.query, answered.summary.series))
+    // A playbook check returns a derived value, which the Kafka pages would misread.
+    let is_check = CheckQuery::parse(run.query.ask.text()).is_some();
+    (is_promql && has_data && !is_check).then_some((&run.query, answered.summary.series))
 }
 
 /// Parses all series without a limit: a large cluster has tens of thousands, one per partition.

@@ -43,7 +43,7 @@ pub use markdown::{chart_file, markdown, markdown_with_attachments};
 pub use note::running_note;
 pub use profile::{build, for_profile};
 pub use sections::heading;
-pub use summary::written_conclusion;
+pub use summary::{attribute_for, section_text};
 
 #[doc(hidden)]
 pub use crate::compat::post_mortem::*;

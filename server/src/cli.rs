@@ -12,6 +12,7 @@ mod export;
 mod import;
 mod logs;
 mod mcp;
+mod playbook;
 mod read;
 mod reindex;
 mod serve;
@@ -61,6 +62,7 @@ enum Command {
     User(user::Arguments),
     Token(token::Arguments),
     Source(source::Arguments),
+    Playbook(playbook::Arguments),
     Export(export::Arguments),
     Import(import::Arguments),
     Verify(verify::Arguments),
@@ -102,6 +104,7 @@ async fn dispatch(command: Command) -> Result<u8, CliError> {
         Command::User(arguments) => user::run(arguments).await,
         Command::Token(arguments) => token::run(arguments).await,
         Command::Source(arguments) => source::run(arguments).await,
+        Command::Playbook(arguments) => playbook::run(&arguments),
         Command::Export(arguments) => export::run(arguments).await,
         Command::Import(arguments) => import::run(arguments).await,
         Command::Verify(arguments) => verify::run(arguments).await,

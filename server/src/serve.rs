@@ -1,6 +1,7 @@
 //! Server startup, background tasks and graceful shutdown.
 
 use crate::http::{build_id, build_router};
+use analysis::playbooks::{Playbook, load_folder};
 use automation::Notifier;
 use axum::serve::ListenerExt;
 use engine::auth::Auth;
@@ -70,6 +71,14 @@ pub async fn run(options: Options) -> Result<(), ServeError> {
     run_with_flags(options, Flags::default()).await
 }
 
+fn load_playbooks(path: PathBuf) -> Result<Vec<Playbook>, StoreError> {
+    load_folder(&path).map_err(|error| StoreError::Folder {
+        attempted: "load the playbooks in",
+        path,
+        source: io::Error::other(error),
+    })
+}
+
 /// Settings that only the command line provides.
 #[derive(Default)]
 pub(crate) struct Flags {
@@ -135,6 +144,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     if let Some(limit) = flags.max_file_mib {
         engine.set_max_file_mib(limit);
     }
+    engine.set_playbooks(load_playbooks(options.data.join("playbooks"))?);
     engine.record_start(&config.digest).await.map_err(|error| StoreError::Folder {
         attempted: "record the server start in",
         path: options.data.clone(),

@@ -45,9 +45,21 @@ impl From<Reason> for LookupError {
 impl Sources {
     /// Lists the Kafka metrics that have series in the scope.
     pub async fn list_kafka_metrics(&self, scope: LookupScope<'_>) -> Result<Vec<String>, Reason> {
+        let mut names = self.list_metrics(scope, "(?i:.*kafka.*)").await?;
+        names.retain(|name| name.to_ascii_lowercase().contains("kafka"));
+        Ok(names)
+    }
+
+    /// Lists the metric names that match a regular expression, or all names if the source cannot
+    /// filter them.
+    pub async fn list_metrics(
+        &self,
+        scope: LookupScope<'_>,
+        pattern: &str,
+    ) -> Result<Vec<String>, Reason> {
         let target = self.target(scope.source).map_err(|refused| refused.reason)?;
         let separator = if scope.matchers.is_empty() { "" } else { "," };
-        let selector = format!("{{__name__=~\"(?i:.*kafka.*)\"{separator}{}}}", scope.matchers);
+        let selector = format!("{{__name__=~\"{pattern}\"{separator}{}}}", scope.matchers);
         let names = match self.fetch_values(target, scope, NAME_LABEL, vec![selector]).await {
             // Some services, such as Google's managed Prometheus, do not match metric names by
             // regex.
@@ -56,11 +68,7 @@ impl Sources {
             }
             names => names,
         };
-        Ok(names
-            .map_err(|error| *error.reason)?
-            .into_iter()
-            .filter(|name| name.to_ascii_lowercase().contains("kafka"))
-            .collect())
+        names.map_err(|error| *error.reason)
     }
 
     /// Lists the values of a label on these metrics. Empty if the source does not support the

@@ -1,137 +1,132 @@
-// From an empty incident to an exported post-mortem; its parts, profiles, versions and follow-ups; the end of a pass and the brief.
+// Editing, publishing and exporting the post-mortem of a small incident, and its handover brief.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
-import { after, before, test } from "node:test";
+import { after, afterEach, before, test } from "node:test";
+import { hydrated } from "./demo.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
+import { chooseFromMenu, dialog, openDialog, submitDialog } from "./ui.mjs";
 
-let browser;
-let room;
+let browser, room, page, complaints, sheet;
+
+const send = (name, fields) => room.ada.send(name, { slug: room.slug, ...fields });
+const download = async (file) => (await room.ada.get(`/i/${room.slug}/${file}`)).text();
+const follow = (name) => page.getByRole("link", { name, exact: true }).click();
+const openPoints = () => page.getByRole("region", { name: "Open points" });
+
+/** Fills in the open dialog by its labels and submits it. */
+async function complete(button, fields = {}) {
+  for (const [label, value] of Object.entries(fields)) await dialog(page).getByLabel(label).first().fill(value);
+  await submitDialog(dialog(page), button);
+}
+
 before(async () => {
   browser = await launchBrowser();
   room = await startPrometheusRoom(async (request, response) => {
     const name = request.url.includes("buildinfo") ? "buildinfo" : "range";
     response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${name}.json`));
   });
-  const query = { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" };
-  await room.ada.run(room.slug, query);
-  await room.ada.send("record-finding", { slug: room.slug, stream: "prometheus", text: "broker-1 waits longest: E-1", evidence: "E-1" });
-  await room.ada.send("add-moment", { slug: room.slug, at: "2026-09-10 13:05", precision: "minute", text: "broker-1 stalls", evidence: "E-1" });
-  await room.ada.send("add-moment", { slug: room.slug, at: "2026-09-10 13:06", precision: "minute", text: "a dump is taken", evidence: "E-1" });
+  await room.ada.run(room.slug, { stream: "prometheus", language: "promql", text: "up", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
+  await send("record-finding", { stream: "prometheus", text: "broker-1 waits longest: E-1", evidence: "E-1" });
+  await send("add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "broker-1 stalls", evidence: "E-1" });
+  await send("add-moment", { at: "2026-09-10 13:06", precision: "minute", text: "a dump is taken", evidence: "E-1" });
+  ({ page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/post-mortem`));
+  sheet = page.getByRole("article");
 });
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
 after(async () => {
   await browser?.close();
   await room?.stop();
 });
 
-const path = () => `/i/${room.slug}/post-mortem`;
-
-test("prose by hand takes the place of the record, and its uncited number is an open point", async () => {
-  const { context, page, complaints } = await room.open(browser, room.ada, path());
-  await page.getByText("Summary", { exact: true }).last().click();
-  await page.locator("details[open] textarea[name=text]").fill("It took 54 s.");
-  await page.locator("details[open]").getByRole("button", { name: "Save" }).click();
-  await page.locator(".pm-doc").getByText("It took 54 s.", { exact: true }).waitFor();
-  await page.locator(".pm-lint").getByText(/states a number and cites nothing: "It took 54 s\."/).waitFor();
+test("written sections replace the generated ones, and an uncited number is an open point", async () => {
+  await chooseFromMenu(page, "Edit", "Root cause");
+  await complete("Save", { "Root cause": "A lock was held for 54 s." });
+  await sheet.getByText("A lock was held for 54 s.", { exact: true }).waitFor();
+  await chooseFromMenu(page, "Edit", "Key figures");
+  await complete("Save", { "Key figures": "1,240 | Failed orders" });
+  await sheet.getByRole("definition").getByText("1,240").waitFor();
+  await openPoints().getByText("Numbers without a citation").click();
+  await openPoints().getByRole("link", { name: /held for 54 s/ }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
-  await context.close();
-  assert.deepEqual(complaints, []);
 });
 
-test("a follow-up lacks what nobody said, and is closed with a word", async () => {
-  const { context, page } = await room.open(browser, room.ada, path());
-  await page.getByText("Record a follow-up").click();
-  await page.getByLabel("What needs to be done").fill("Bound the fetch sessions.");
-  await page.getByRole("button", { name: "Record it" }).click();
-  await page.locator(".pm-lint").getByText(/^U-1 .*no owner, no due date, no ticket, no claim that it addresses|has no owner/).first().waitFor();
-  await page.goto(`${room.address}/i/${room.slug}/U-1`);
-  await page.getByText("Owner and due date").click();
-  await page.getByLabel("Owner: a team or a role").fill("platform team");
-  await page.getByLabel("Due, UTC").fill("2026-12-24 12:00");
-  await page.getByLabel("Ticket").fill("https://tickets.example.org/7");
-  await page.getByRole("button", { name: "Save" }).click();
-  await page.getByText("platform team, due 24 Dec 2026").waitFor();
-  assert.deepEqual(await findBarriers(page), []);
-  await context.close();
+test("code, screenshots and pasted texts reach the preview and the internal export", async () => {
+  const image = await page.screenshot({ clip: { x: 0, y: 0, width: 40, height: 20 } });
+  const headers = { cookie: room.ada.cookie, origin: room.address, "content-type": "image/png" };
+  await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=a.png&kind=picture`, { method: "PUT", headers, body: image });
+  await send("add-paste", { stream: "prometheus", title: "Stack trace", text: "NullPointerException\n\tat Cart.<init>" });
+  await send("write-part", { part: "what_happened", text: "It crashed (E-3).\n```sh\nundo <now>\n```\n![Dashboard](E-2)" });
+  await sheet.getByText("at Cart.<init>").waitFor();
+  await sheet.getByRole("img", { name: "Dashboard" }).evaluate((element) => element.decode());
+  const html = await download("post-mortem.html");
+  for (const expected of [image.toString("base64"), "<pre><code>undo &lt;now&gt;</code></pre>", "\tat Cart.&lt;init&gt;"]) assert.ok(html.includes(expected), expected);
+  assert.match(await download("post-mortem.tar"), /```sh\nundo <now>\n```\n\n!\[Dashboard\]\(images\/E-2\.png\)[^]*images\/E-2\.png\0/);
+  assert.doesNotMatch(await download("post-mortem.html?profile=customer"), /<img|NullPointer/);
 });
 
-test("a pinned moment stands alone in the timeline, and the file for customers has aliases and no evidence table", async () => {
-  const moment = await room.open(browser, room.ada, `/i/${room.slug}/M-1`);
-  await moment.page.getByRole("button", { name: "Pin to the post-mortem" }).click();
-  await moment.page.getByRole("button", { name: "Unpin from the post-mortem" }).waitFor();
-  await moment.context.close();
-  const { context, page } = await room.open(browser, room.ada, `${path()}?for=customer`);
-  await page.getByText("Set an alias").click();
-  await page.getByLabel("Name, as written in the texts").fill("broker-1");
-  await page.getByLabel("Alias (empty to show the name again)").fill("one server");
-  await page.getByRole("button", { name: "Set", exact: true }).last().click();
-  await page.locator(".pm-doc").getByText("one server stalls").waitFor();
-  const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "Markdown", exact: true }).click()]);
-  const text = await readFile(await file.path(), "utf8");
-  assert.ok(text.includes("one server stalls") && !text.includes("broker-1") && !text.includes("a dump is taken"), text);
-  assert.ok(text.includes("## Timeline") && !text.includes("## Evidence"), text);
-  await context.close();
+test("a follow-up is added, assigned and completed", async () => {
+  await follow("Add follow-up");
+  await complete("Add", { Task: "Limit the fetch sessions." });
+  await sheet.getByText("U-1 has no owner, no due date, no ticket").waitFor();
+  await chooseFromMenu(page, "Actions for U-1", "Edit");
+  await dialog(page).getByLabel("Priority").selectOption("P1");
+  await complete("Save", { Owner: "Platform", Due: "2027-03-24", "Ticket URL": "https://tickets.example.org/7" });
+  await sheet.getByRole("row", { name: /Ticket P1 Platform 24 Mar 2027 To do/ }).waitFor();
+  await chooseFromMenu(page, "Actions for U-1", "Mark as done");
+  await sheet.getByRole("cell", { name: "Done" }).waitFor();
 });
 
-test("a version is published and signed, and says what changed since", async () => {
-  const { context, page } = await room.open(browser, room.ada, path());
-  await page.getByText("Publish a version").click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
-  await page.getByRole("button", { name: "Sign version 1" }).click();
-  await page.getByText(/Version 1, internal, .*signed by Ada/).waitFor();
-  await room.ada.send("record-finding", { slug: room.slug, stream: "prometheus", text: "broker-2 waits as long: E-1", evidence: "E-1" });
-  await page.getByRole("button", { name: "Changes since version 1" }).click();
-  await page.locator("ins").getByText(/broker-2 waits as long/).first().waitFor();
-  await context.close();
+test("rich text keeps headings and tables, without classes", async () => {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"], { origin: room.address });
+  await chooseFromMenu(page, "Export", "Copy as rich text");
+  await page.getByText("Copied").waitFor();
+  const html = await page.evaluate(async () => (await (await navigator.clipboard.read())[0].getType("text/html")).text());
+  assert.ok(html.includes("<h3") && html.includes("<table") && !html.includes("class="), html);
 });
 
-test("rich text goes to the clipboard with its headings and tables, and without classes", async () => {
-  const { context, page } = await room.open(browser, room.ada, path());
-  await context.grantPermissions(["clipboard-read", "clipboard-write"], { origin: room.address });
-  await page.getByRole("button", { name: "Copy as rich text" }).click();
-  await page.getByText("Copied.").waitFor();
-  const html = await page.evaluate(async () => {
-    const [item] = await navigator.clipboard.read();
-    return (await item.getType("text/html")).text();
-  });
-  assert.ok(html.includes("<h3") && html.includes("<table") && !html.includes("class="), html.slice(0, 400));
-  await context.close();
+test("the customer version has aliases and only the pinned entries", async () => {
+  await send("pin", { id: "M-1", pinned: "true" });
+  await follow("Customer");
+  await follow("Add alias");
+  await complete("Add", { "Internal name": "broker-1", "Replace with": "one server" });
+  await sheet.getByText("one server stalls").waitFor();
+  const text = await download("post-mortem.md?profile=customer");
+  assert.match(text, /## Timeline[^]*one server stalls/);
+  assert.doesNotMatch(text, /broker-1|a dump is taken|## Evidence|tickets\.example/);
 });
 
-test("a pass ends with what the record says, and the brief has it", async () => {
-  await room.ada.send("start-pass", { slug: room.slug, title: "Where does the time go?" });
-  await room.ada.send("ask-question", { slug: room.slug, stream: "prometheus", text: "How many wait?" });
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}`);
-  await page.getByText("End the pass").first().click();
-  const form = page.locator("details[open]", { has: page.getByLabel("What is believed now") });
-  assert.equal(await form.getByLabel("What is next").inputValue(), "- Q-1 How many wait?");
-  await form.getByLabel("What is believed now").fill("The lock (F-1).");
-  await form.getByRole("button", { name: "End the pass" }).click();
-  await page.getByText("The lock (F-1).").first().waitFor();
+test("a published version can be signed and compared, and later edits do not change it", async () => {
+  await follow("Publish");
+  await complete("Publish");
+  const published = await download("post-mortem.md?version=1");
+  assert.match(published, /Version 1[^]*A lock was held[^]*one server/);
+  await chooseFromMenu(page, "Actions for version 1", "Sign off");
+  await page.getByText("Signed by Ada").waitFor();
+  await send("write-section", { part: "hypotheses", text: "A disk failed." });
+  await chooseFromMenu(page, "Actions for version 1", "Compare");
+  await page.getByRole("insertion").getByText("A disk failed.").waitFor();
+  await page.keyboard.press("Escape");
+  assert.equal(await download("post-mortem.md?version=1"), published);
+});
+
+test("the brief has the summary of the last pass, the open questions and the owners", async () => {
+  await send("start-pass", { title: "Where does the time go?" });
+  await send("ask-question", { stream: "prometheus", text: "How many wait?" });
   await page.goto(`${room.address}/i/${room.slug}/brief`);
-  await page.getByRole("heading", { name: "Open questions" }).waitFor();
-  await page.locator(".pm-doc").getByText("How many wait?").first().waitFor();
-  assert.deepEqual(await findBarriers(page), []);
-  await context.close();
-  assert.deepEqual(complaints, []);
+  await hydrated(page);
+  const form = await openDialog(page, "end-pass");
+  assert.equal(await form.getByLabel("Next").inputValue(), "- Q-1 How many wait?");
+  await complete("End pass", { Conclusions: "The lock (F-1)." });
+  await sheet.getByText("The lock (F-1).").waitFor();
+  await sheet.getByRole("row", { name: /How many wait\?.*Not answered yet/ }).waitFor();
+  await sheet.getByRole("cell", { name: "Ada" }).waitFor();
 });
 
-test("a comment hangs on its paragraph; a fix is checked against its finding; one source is called one source", async () => {
-  await room.ada.send("write-paragraph", { slug: room.slug, text: "Here." });
-  const { context, page } = await room.open(browser, room.ada, `/i/${room.slug}/N-1`);
-  await page.getByLabel("Add a comment").fill("Where?");
-  await page.getByRole("button", { name: "Comment" }).click();
-  await page.getByText("Where?").waitFor();
-  await page.goto(`${room.address}/i/${room.slug}/F-1`);
-  await page.getByText("Rests on one source").waitFor();
-  await page.getByText("Record a fix for F-1").click();
-  await page.getByLabel("The fix: a commit, a setting, a release").fill("commit 4f2c");
-  await page.getByRole("button", { name: "Record the fix" }).click();
-  await page.getByLabel("Does the fix address the finding?").selectOption("false");
-  await page.getByLabel("What you saw").fill("The second caller still blocks.");
-  await page.getByRole("button", { name: "Record the check" }).click();
-  await page.getByText("the fix does not address it").waitFor();
-  assert.deepEqual(await findBarriers(page), []);
-  await context.close();
+test("the findings file has each finding with its fix and its exact query", async () => {
+  await send("mend-finding", { finding: "F-1", by: "commit 4f2c" });
+  await send("check-mend", { finding: "F-1", holds: "false", why: "The second caller still blocks." });
+  const file = await download("s/prometheus/findings.md");
+  assert.match(file, /### F-1[^]*broker-1 waits longest[^]*commit 4f2c; the fix does not address it/);
+  assert.match(file, /10 Sep 2026 13:00:00 to 13:10:00 UTC[^]*```\nup\n```/);
 });

@@ -1,76 +1,98 @@
-// The post-mortem: readable during the incident, linted, exported.
+// The demo's post-mortem for each audience: its preview, its file and its printed length.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { browser, demo } from "./on-demo.mjs";
 import { findBarriers, openPage } from "./support.mjs";
+import { chooseFromMenu } from "./ui.mjs";
 
-const path = "/i/lock-convoy/post-mortem";
+const PATH = "/i/lock-convoy/post-mortem";
+const ID = /\b[EFHQRNMPXAU]-\d+\b/g;
+/** A4 without its margins, in CSS pixels. */
+const PRINTABLE = { width: 665, height: 994 };
 
-test("the page tells the incident and what is open in it, and bars nobody", async () => {
-  const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
-  await page.getByText("7 claims were withdrawn; the median time to retraction is 40 min.").waitFor();
-  for (const heading of ["Impact", "Predictions", "Actions and their effects", "Timeline", "Evidence"]) {
-    await page.getByRole("heading", { name: heading, exact: true }).waitFor();
-  }
-  await page.locator(".pm-lint li").filter({ has: page.getByRole("link", { name: "X-2" }), hasText: "is not explained" }).waitFor();
-  assert.deepEqual(await findBarriers(page), []);
-  await context.close();
-  assert.deepEqual(complaints, []);
-});
+const fetchAs = async (person, path) => fetch(`${demo.address}${path}`, { headers: { cookie: await demo.be(person) } });
+const countPages = async (page) => (await page.pdf({ preferCSSPageSize: true })).toString("latin1").match(/\/Type \/Page\b/g).length;
 
-for (const [width, height] of [[1440, 900], [390, 844]]) {
-  test(`at ${width} pixels nothing leaves the window`, async () => {
-    const { context, page } = await demo.open(browser, "demo-coordinator", path, { viewport: { width, height } });
-    assert.ok((await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth)) <= 0);
-    await context.close();
+/** The text of a document, without the labels in its charts. */
+const readText = (page) =>
+  page.locator(".sheet").evaluate((sheet) => {
+    const copy = sheet.cloneNode(true);
+    for (const chart of copy.querySelectorAll("svg")) chart.remove();
+    for (const cell of copy.querySelectorAll("th, td")) cell.append(" ");
+    return copy.textContent.replace(/\s+/g, " ").trim();
   });
-}
 
-test("the open points follow what is written, without a reload", async () => {
-  const writer = await demo.open(browser, "demo-coordinator", "/i/lock-convoy");
-  const reader = await demo.open(browser, "demo-metrics", path);
-  await writer.page.keyboard.press("n");
-  await writer.page.keyboard.type("It was 17 times as slow.");
-  await writer.page.keyboard.press("Control+Enter");
-  await reader.page.locator(".pm-lint").getByText("It was 17 times as slow.").waitFor();
-  await writer.context.close();
-  await reader.context.close();
-});
+test("each export matches its preview and opens offline", async (context) => {
+  const editor = await demo.open(browser, "demo-coordinator", PATH);
+  const reader = await openPage(browser, { offline: true, viewport: PRINTABLE });
+  context.after(() => Promise.all([editor.context.close(), reader.context.close()]));
+  const [{ page }, { page: file }] = [editor, reader];
+  await file.emulateMedia({ media: "print" });
 
-test("the HTML file opens without a network, leads from an id to its evidence, and ends with the open points", async () => {
-  const { context, page } = await demo.open(browser, "demo-coordinator", path);
-  const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "HTML file" }).click()]);
-  const text = await readFile(await file.path(), "utf8");
-  await context.close();
-  const alone = await openPage(browser, { offline: true });
-  await alone.page.setContent(text);
-  const appendix = alone.page.locator("section.open:last-of-type");
-  await appendix.getByText("Exported by Coordinator.").waitFor();
-  await appendix.getByText("X-2 is not explained").waitFor();
-  const target = await alone.page.locator("#hypotheses a.id").first().getAttribute("href");
-  assert.equal(await alone.page.locator(`[id="${target.slice(1)}"]`).count(), 1, `${target} leads somewhere`);
-  assert.deepEqual(await findBarriers(alone.page), []);
-  const pdf = await alone.page.pdf({ format: "A4" });
-  assert.equal(pdf.subarray(0, 5).toString(), "%PDF-");
-  await alone.context.close();
-  assert.deepEqual(alone.complaints, []);
-});
-
-test("a file is for readers of the incident only", async () => {
-  for (const ending of ["md", "html", "json"]) {
-    const nobody = await fetch(`${demo.address}${path}.${ending}`, { redirect: "manual" });
-    assert.notEqual(nobody.status, 200, ending);
-    const cookie = await demo.be("demo-metrics");
-    const other = await fetch(`${demo.address}/i/another-incident/post-mortem.${ending}`, { headers: { cookie } });
-    assert.equal(other.status, 404, ending);
+  async function exportFile() {
+    await page.locator(".sheet pre:empty").first().waitFor({ state: "detached" });
+    const [download] = await Promise.all([page.waitForEvent("download"), chooseFromMenu(page, "Export", "HTML")]);
+    await file.setContent(await readFile(await download.path(), "utf8"));
+    const text = await readText(file);
+    assert.equal(text, await readText(page));
+    return text;
   }
+
+  async function chooseAudience(name) {
+    await page.getByRole("link", { name, exact: true }).click();
+    await page.locator(".segmented [aria-current]", { hasText: name }).waitFor();
+  }
+
+  async function assertFirstPageIsComplete() {
+    const sections = await file.locator("section").evaluateAll((all) => all.slice(0, 6).map(({ id }) => id));
+    assert.deepEqual(sections, ["summary", "key-figures", "impact", "root-cause", "resolution", "key-chart"]);
+    const { y, height } = await file.locator("#key-chart svg").first().boundingBox();
+    assert.ok(y + height <= PRINTABLE.height, `the chart ends at ${y + height} px`);
+  }
+
+  await context.test("internal: every ID has a row, and open points come last", async () => {
+    const text = await exportFile();
+    await assertFirstPageIsComplete();
+    assert.match(text, /7 claims were retracted, after a median of 40 min/);
+    assert.match(await file.locator("section").last().innerText(), /open points[^]*X-2 is not explained/);
+    assert.match(await file.locator("footer").innerText(), /Exported by .* Ledger head [0-9a-f]{64}/);
+    const rows = await file.locator("tr[id]").evaluateAll((all) => all.map(({ id }) => id));
+    assert.deepEqual(text.match(ID).filter((id) => !rows.includes(id)), []);
+  });
+
+  await context.test("appendices can be left out", async () => {
+    for (const name of ["Cited evidence", "Actions and charts", "Open points"]) await page.getByRole("checkbox", { name, exact: true }).uncheck();
+    await page.locator("#open-points").waitFor({ state: "detached" });
+    assert.doesNotMatch(await exportFile(), /\bE-\d/);
+    assert.deepEqual(await findBarriers(file), []);
+  });
+
+  await context.test("management: two pages without IDs", async () => {
+    await chooseAudience("Management");
+    assert.equal((await exportFile()).match(ID), null);
+    await assertFirstPageIsComplete();
+    assert.deepEqual([await countPages(file), await countPages(page)], [2, 2]);
+  });
+
+  await context.test("customer: no IDs, links or charts", async () => {
+    await chooseAudience("Customer");
+    assert.equal((await exportFile()).match(ID), null);
+    assert.equal(await file.locator("a, svg, img").count(), 0);
+  });
+  assert.deepEqual([...editor.complaints, ...reader.complaints], []);
 });
 
-test("a bundle read over the network keeps the ratings blind", async () => {
-  const cookie = await demo.be("demo-code-review");
-  const bundle = await (await fetch(`${demo.address}${path}.json`, { headers: { cookie } })).json();
-  const ratings = bundle.records.filter(({ kind }) => kind === "evidence.rated");
+test("an unknown incident, stream, version or appendix is an error", async () => {
+  for (const path of ["/i/other/post-mortem.html", "/i/lock-convoy/s/other/findings.md", `${PATH}.md?version=99`, `${PATH}.md?upto=0`]) {
+    assert.equal((await fetchAs("demo-metrics", path)).status, 404, path);
+  }
+  assert.match(await (await fetchAs("demo-metrics", `${PATH}.md?appendices=notes`)).text(), /"notes" is not an appendix/);
+});
+
+test("a downloaded bundle withholds the ratings", async () => {
+  const { records } = await (await fetchAs("demo-code-review", `${PATH}.json`)).json();
+  const ratings = records.filter(({ kind }) => kind === "evidence.rated");
   assert.ok(ratings.length > 0 && ratings.every(({ body }) => body === null));
 });

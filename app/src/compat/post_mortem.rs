@@ -2,9 +2,19 @@
 
 pub mod pages {
     pub mod post_mortem {
-        pub use crate::features::post_mortem::page::{
-            PostMortemPageView, PostMortemPageViewProps, document_view,
-        };
+        pub use crate::features::post_mortem::page::{PostMortemPageView, PostMortemPageViewProps};
+        use crate::features::post_mortem::preview::render_document;
+        use ledger::id::Slug;
+        use ledger::post_mortem::{Attachments, Document};
+        use ledger::view::chip::Chips;
+        use leptos::prelude::*;
+
+        pub fn document_view(document: &Document, _chips: Signal<Chips>) -> AnyView {
+            let slug = use_context().unwrap_or_else(|| Slug::from(""));
+            let html =
+                render_document(&slug, "Post-mortem", document, &[], &Attachments::default());
+            view! { <div class="sheet" inner_html=html></div> }.into_any()
+        }
     }
     pub mod brief {
         pub use crate::features::post_mortem::brief::{BriefPageView, BriefPageViewProps};
@@ -14,8 +24,11 @@ pub mod pages {
 pub mod panels {
     pub mod papers {
         pub use crate::features::post_mortem::editor::{
-            Aliases, AliasesProps, FollowUps, FollowUpsProps, Parts, PartsProps, Versions,
-            VersionsProps, follow_up_page, profile_word,
+            Aliases, AliasesProps, Parts, PartsProps, audience_name as profile_word,
         };
+        pub use crate::features::post_mortem::follow_ups::{
+            FollowUps, FollowUpsProps, follow_up_page,
+        };
+        pub use crate::features::post_mortem::versions::{Versions, VersionsProps};
     }
 }

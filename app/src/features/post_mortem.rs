@@ -1,5 +1,10 @@
 //! The post-mortem and the handover brief.
 
 pub(crate) mod brief;
+pub(crate) mod dialogs;
 pub(crate) mod editor;
+pub(crate) mod follow_ups;
+mod open_points;
 pub(crate) mod page;
+pub(crate) mod preview;
+pub(crate) mod versions;

@@ -19,12 +19,9 @@ pub(super) fn first_page(state: &State, incident: &Incident) -> Vec<Section> {
     if summary.is_empty() && !incident.description.is_empty() {
         summary.push(prose(&incident.description));
     }
-    let written =
-        |attribute, part| written_conclusion(state, attribute, part).map(|text| vec![prose(text)]);
-    let cause =
-        written(Attribute::RootCause, Part::Hypotheses).unwrap_or_else(|| describe_cause(state));
-    let resolution = written(Attribute::Resolution, Part::Actions)
-        .unwrap_or_else(|| list_completed_actions(state));
+    let written = |part| section_text(state, part).map(|text| vec![prose(text)]);
+    let cause = written(Part::Hypotheses).unwrap_or_else(|| describe_cause(state));
+    let resolution = written(Part::Actions).unwrap_or_else(|| list_completed_actions(state));
     let mut sections = vec![
         section("summary", heading(Part::Summary), summary),
         key_figures(state, &state.key_figures()),
@@ -38,10 +35,25 @@ pub(super) fn first_page(state: &State, incident: &Incident) -> Vec<Section> {
     sections
 }
 
-/// The root cause or resolution. Text written for the corresponding `part` stands in for it, except
-/// in the customer version.
-pub fn written_conclusion(state: &State, attribute: Attribute, part: Part) -> Option<&str> {
-    state.attribute(None, attribute).or_else(|| Some(state.parts.get(&part)?.text.as_str()))
+/// The attribute that holds the root cause or the resolution. Text written for the part itself
+/// stands in for it, except in the customer version.
+pub fn attribute_for(part: Part) -> Option<Attribute> {
+    match part {
+        Part::Hypotheses => Some(Attribute::RootCause),
+        Part::Actions => Some(Attribute::Resolution),
+        _ => None,
+    }
+}
+
+/// The text of a section, unless it is generated.
+pub fn section_text(state: &State, part: Part) -> Option<&str> {
+    let fallback = match part {
+        Part::Summary => state.stand.last(),
+        Part::Impact => state.impact.last(),
+        _ => None,
+    };
+    let attribute = attribute_for(part).and_then(|attribute| state.attribute(None, attribute));
+    attribute.or_else(|| Some(state.parts.get(&part).or(fallback)?.text.as_str()))
 }
 
 /// Severity, status and onset, which every audience may see.

@@ -1,9 +1,10 @@
-//! Downloads of the post-mortem, findings files and the incident bundle.
+//! Downloads of the post-mortem, findings files, alerting rules and the incident bundle.
 
 use super::AppState;
 use super::evidence::{error_response, stream_download};
 use api::backend::Session;
 use api::error::ApiError;
+use api::playbooks::RunSelection;
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Query, State};
@@ -163,6 +164,16 @@ pub(super) async fn findings(
 ) -> Response {
     let body = state.engine.export_findings(&session, &slug, &stream).await.map(Body::from);
     attach(&format!("{slug}-{stream}-findings.md"), Format::Md.media_type(), body)
+}
+
+pub(super) async fn alerting_rules(
+    State(state): State<AppState>,
+    Extension(session): Extension<Session>,
+    Path(slug): Path<Slug>,
+    Query(selection): Query<RunSelection>,
+) -> Response {
+    let body = state.engine.export_alerting_rules(&session, &slug, selection).await.map(Body::from);
+    attach("inquest-rules.yml", "application/yaml", body)
 }
 
 fn attach(file_name: &str, media_type: &str, body: Result<Body, ApiError>) -> Response {

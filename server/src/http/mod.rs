@@ -114,6 +114,7 @@ pub(crate) fn build_router(
         .route("/i/{slug}/post-mortem.html", get(export::as_html))
         .route("/i/{slug}/post-mortem.json", get(export::as_bundle))
         .route("/i/{slug}/s/{stream}/findings.md", get(export::findings))
+        .route("/i/{slug}/playbooks/rules.yml", get(export::alerting_rules))
         .route("/i/{slug}/timeline.csv", get(timeline::as_csv))
         .route("/i/{slug}/timeline.svg", get(timeline::as_svg))
         .route("/i/{slug}/log", get(log::chunk))

@@ -11,7 +11,7 @@ use crate::features::findings::details::render_finding_page;
 use crate::features::findings::retractions::render_retraction_page;
 use crate::features::hypotheses::list::hypothesis_page;
 use crate::features::hypotheses::predictions::prediction_page;
-use crate::features::post_mortem::editor::follow_up_page;
+use crate::features::post_mortem::follow_ups::follow_up_page;
 use crate::features::timeline::item::entry_page;
 use crate::live::live_view;
 use crate::ui::page::PageContext;

@@ -1,27 +1,34 @@
-//! Around the post-mortem: its prose, what is to be done, the versions that went out, names outside the house.
+//! The menus and options of the post-mortem page.
 
-use crate::api::document::{
-    AssignFollowUp, CloseFollowUp, Publish, RecordFollowUp, SetAlias, Sign, WritePart,
-};
-use crate::api::read::changed_since;
-use crate::features::findings::retract::marked_view;
-use crate::ui::chip::Chip;
-use crate::ui::error::FormError;
-use crate::ui::form::CommandForm;
-use crate::ui::prose::{InlineProse, Prose};
-use crate::ui::raw_text::TextArea;
-use crate::ui::submission::Sending;
-use crate::ui::time::{Form, TimeOf};
+use super::preview::PREVIEW_ID;
+use crate::api::document::SetAlias;
+use crate::glue;
+use crate::live::Live;
+use crate::ui::dialog::dialog_button;
+use crate::ui::icon::{Icon, icon};
+use crate::ui::menu::{MenuItem, button_menu, menu};
+use crate::ui::page::PageContext;
+use crate::ui::toast::Toasts;
 use ledger::event::{Part, Profile};
-use ledger::id::{FollowUpId, Slug};
-use ledger::post_mortem::{Difference, heading};
-use ledger::view::chip::Chips;
-use ledger::view::follow_up::{FollowUpPage, FollowUpRow};
-use ledger::view::post_mortem::{PostMortemPage, VersionRow};
+use ledger::post_mortem::{Appendix, heading};
+use ledger::view::post_mortem::{PostMortemEditor, PostMortemPage};
 use leptos::prelude::*;
+use server_fn::ServerFn;
 
-/// The word of a profile, as addresses and forms have it.
-pub fn profile_word(profile: Profile) -> &'static str {
+/// In reading order.
+const SECTIONS: [Part; 8] = [
+    Part::Summary,
+    Part::Impact,
+    Part::Hypotheses,
+    Part::Actions,
+    Part::WhatHappened,
+    Part::FollowUps,
+    Part::NotKnown,
+    Part::Findings,
+];
+
+/// The name of an audience in URLs and forms.
+pub fn audience_name(profile: Profile) -> &'static str {
     match profile {
         Profile::Internal => "internal",
         Profile::Management => "management",
@@ -29,295 +36,121 @@ pub fn profile_word(profile: Profile) -> &'static str {
     }
 }
 
-/// The word of a part, as forms have it.
-fn part_word(part: Part) -> &'static str {
-    match part {
-        Part::Summary => "summary",
-        Part::Impact => "impact",
-        Part::WhatHappened => "what_happened",
-        Part::Findings => "findings",
-        Part::Hypotheses => "hypotheses",
-        Part::Actions => "actions",
-        Part::NotKnown => "not_known",
-        Part::FollowUps => "follow_ups",
+pub(super) fn audience_label(profile: Profile) -> String {
+    crate::format::capitalize(audience_name(profile))
+}
+
+/// The "Edit" menu, with the sections that the selected audience sees.
+#[component]
+pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
+    let profile = page.read_untracked().profile;
+    let visible = SECTIONS.into_iter().filter(|part| match part {
+        Part::Findings => profile == Profile::Internal,
+        Part::NotKnown => profile != Profile::Customer,
+        _ => true,
+    });
+    let mut items: Vec<_> = visible
+        .map(|part| MenuItem::dialog(heading(part), "edit-section", &[("section", part.anchor())]))
+        .collect();
+    if profile != Profile::Customer {
+        items.push(MenuItem::dialog("Key figures and owner", "key-figures", &[]));
     }
+    button_menu("Edit", "button", view! { {icon(Icon::Edit)} "Edit" }.into_any(), items)
 }
 
-/// The prose of each part, one fold each. An empty text leaves the part to the record.
-#[component]
-pub fn Parts(
-    /// The page.
-    page: Memo<PostMortemPage>,
-) -> impl IntoView {
-    let forms = Part::ALL
-        .into_iter()
-        .map(|part| {
-            let (word, name) = (part_word(part), heading(part));
-            let write = Sending::to::<WritePart>();
-            let text = move || {
-                page.with(|page| page.parts.iter().find(|(other, _)| *other == part).map(|(_, text)| text.0.clone())).unwrap_or_default()
-            };
-            let written = move || (!text().is_empty()).then_some(" (written)");
-            view! {
-                <details class="edit">
-                    <summary>{name} {written}</summary>
-                    <CommandForm action=write name=format!("part-{word}")>
-                        <input type="hidden" name="part" value=word/>
-                        <label>
-                            "Text; cite the source of every number (E-17, F-12)" <TextArea text={text()} {..} name="text" id=format!("part-{}", part.anchor()) rows="6" prop:value=text/>
-                        </label>
-                        <button type="submit">"Save"</button>
-                    </CommandForm>
-                </details>
-            }
-        })
-        .collect_view();
-    view! { <div class="folds">{forms}</div> }
-}
-
-/// What is to be done, with a form for one more.
-#[component]
-pub fn FollowUps(
-    /// The page.
-    page: Memo<PostMortemPage>,
-    /// What ids open into.
-    chips: Signal<Chips>,
-    /// Whether the one who looks writes here.
-    writes: Memo<bool>,
-) -> impl IntoView {
-    let record = Sending::to::<RecordFollowUp>();
-    let rows = move || {
-        page.with(|page| page.follow_ups.clone())
-            .into_iter()
-            .map(|row| {
-                let id = row.id;
-                let words = state_words(&row);
-                view! { <li><Chip id chips/> <span><InlineProse text=row.text chips/> <span class="k">{words}</span></span></li> }
-            })
-            .collect_view()
+pub(super) fn export_menu(context: PageContext, editor: Memo<PostMortemEditor>) -> AnyView {
+    let (past, toasts) = (use_context::<Live>().unwrap_or_default().past, Toasts::current());
+    let query = Memo::new(move |_| export_query(&editor.read(), past.is_on()));
+    let is_internal = editor.read_untracked().page.profile == Profile::Internal;
+    let render = move || {
+        let download = |text: &str, extension: &str| {
+            MenuItem::external(
+                text,
+                context.path(&format!("post-mortem.{extension}?{}", query.get())),
+            )
+        };
+        let mut items = vec![
+            MenuItem::action("Print or save as PDF", || drop(window().print())),
+            download("HTML", "html"),
+            download("Markdown", "md"),
+            download("Markdown with images", "tar"),
+            MenuItem::action("Copy as rich text", move || copy_document(toasts)),
+        ];
+        // The bundle ignores the audience.
+        items.extend(is_internal.then(|| download("Whole incident (JSON)", "json")));
+        let face = view! { {icon(Icon::Download)} "Export" {icon(Icon::Down)} };
+        button_menu("Export", "button primary", face.into_any(), items)
     };
-    view! {
-        <ul class="retr">{rows}</ul>
-        {move || page.with(|page| page.follow_ups.is_empty()).then(|| view! { <p class="meta">"No follow-ups yet."</p> })}
-        <Show when=move || writes.get()>
-            <details class="edit">
-                <summary>"Record a follow-up"</summary>
-                <CommandForm action=record name="follow-up">
-                    <label>"What needs to be done" <textarea name="text" rows="2" required></textarea></label>
-                    <label>"The claim it addresses" <input type="text" name="answers" autocomplete="off" placeholder="F-12"/></label>
-                    <OwnerFields row=None/>
-                    <button type="submit">"Record it"</button>
-                </CommandForm>
-            </details>
-        </Show>
-    }
+    render.into_any()
 }
 
-/// Owner, due date and ticket.
+/// The parameters that make a download match the preview.
+fn export_query(editor: &PostMortemEditor, is_past: bool) -> String {
+    let mut query = format!("profile={}", audience_name(editor.page.profile));
+    if editor.appendices != Appendix::defaults() {
+        let names: Vec<&str> = editor.appendices.iter().map(|appendix| appendix.as_str()).collect();
+        query.push_str(&format!("&appendices={}", names.join(",")));
+    }
+    query.extend(is_past.then(|| format!("&upto={}", editor.page.document.seq)));
+    query
+}
+
+pub(super) fn copy_document(toasts: Toasts) {
+    glue::copy_rich(PREVIEW_ID, move |succeeded| {
+        if succeeded {
+            toasts.show("Copied");
+        } else {
+            toasts.warn("The browser did not allow copying.".to_owned());
+        }
+    });
+}
+
 #[component]
-fn OwnerFields(row: Option<FollowUpRow>) -> impl IntoView {
-    let (owner, due, ticket) = row.map_or_else(Default::default, |row| {
-        (row.owner, row.due.map(|due| due.day_time()), row.ticket)
+pub(super) fn Appendices(selected: RwSignal<Vec<Appendix>>) -> impl IntoView {
+    let rows = Appendix::ALL.map(|appendix| {
+        let toggle = move |event: leptos::ev::Event| {
+            selected.update(|selected| {
+                selected.retain(|other| *other != appendix);
+                selected.extend(event_target_checked(&event).then_some(appendix));
+            });
+        };
+        let checked = selected.read_untracked().contains(&appendix);
+        view! {
+            <label class="row compact">
+                <input type="checkbox" autocomplete="off" checked=checked on:change=toggle/>
+                {appendix.label()}
+            </label>
+        }
     });
     view! {
-        <label>"Owner: a team or a role" <input type="text" name="owner" autocomplete="off" value=owner/></label>
-        <label>"Due, UTC" <input type="text" name="due" placeholder="2026-10-01 12:00" value=due/></label>
-        <label>"Ticket" <input type="url" name="ticket" placeholder="https://" value=ticket/></label>
+        <section class="card needs-script" aria-label="Appendices">
+            <header class="card-header"><h2>"Appendices"</h2></header>
+            {rows.collect_view()}
+        </section>
     }
 }
 
-fn state_words(row: &FollowUpRow) -> String {
-    let owner = if row.owner.is_empty() { "no owner" } else { &row.owner };
-    let due = row.due.map_or_else(|| "no due date".to_owned(), |due| format!("due {}", due.day()));
-    match &row.closed {
-        None => format!("{owner}, {due}"),
-        Some((by, true, _)) => format!("done {}", by.at.day()),
-        Some((by, false, _)) => format!("dropped {}", by.at.day()),
-    }
-}
-
-/// The permanent page of a follow-up.
-pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) -> AnyView {
-    let row = page.row;
-    let id = row.id;
-    let open = row.closed.is_none() && writes;
-    let words = state_words(&row);
-    let ticket = (!row.ticket.is_empty()).then(|| {
-        view! { <p><a href=row.ticket.clone() rel="noopener noreferrer" target="_blank">"Ticket"</a></p> }
-    });
-    let closed = row.closed.clone().map(|(_, _, why)| view! { <Prose text=why chips/> });
-    let answers = row.answers.map(|claim| view! { <p>"Addresses " <Chip id=claim chips/> "."</p> });
-    view! {
-        <h2 class="named">{format!("Follow-up {id}")}</h2>
-        <Prose text=row.text.clone() chips/>
-        <p class="meta">{words} ". Recorded by " {row.recorded.by.name.clone()} " " <TimeOf at=row.recorded.at form=Form::Full/></p>
-        {answers}
-        {ticket}
-        {closed}
-        {row.marked.clone().map(|marked| marked_view(id, marked, chips))}
-        {open.then(|| view! { <FollowUpForms id row/> })}
-    }
-    .into_any()
-}
-
+/// Replacements for internal names in the management and customer versions.
 #[component]
-fn FollowUpForms(id: FollowUpId, row: FollowUpRow) -> impl IntoView {
-    let (assign, close) = (Sending::to::<AssignFollowUp>(), Sending::to::<CloseFollowUp>());
-    view! {
-        <div class="folds">
-            <details class="edit">
-                <summary>"Owner and due date"</summary>
-                <CommandForm action=assign name=format!("assign-{id}")>
-                    <input type="hidden" name="follow_up" value=id.to_string()/>
-                    <OwnerFields row=Some(row)/>
-                    <button type="submit">"Save"</button>
-                </CommandForm>
-            </details>
-            <details class="edit">
-                <summary>"Close follow-up"</summary>
-                <CommandForm action=close name=format!("close-{id}")>
-                    <input type="hidden" name="follow_up" value=id.to_string()/>
-                    <label>
-                        "Outcome" <select name="done">
-                            <option value="true">"done"</option>
-                            <option value="false">"will not be done"</option>
-                        </select>
-                    </label>
-                    <label>"Reason (required if it will not be done)" <input type="text" name="why" autocomplete="off"/></label>
-                    <button type="submit">"Close"</button>
-                </CommandForm>
-            </details>
-        </div>
-    }
-}
-
-/// The versions that went out, signing, and publishing the next.
-#[component]
-pub fn Versions(
-    /// The page.
-    page: Memo<PostMortemPage>,
-    /// Whether the one who looks writes here.
-    writes: Memo<bool>,
-) -> impl IntoView {
-    let publish = Sending::to::<Publish>();
-    let profile = page.with_untracked(|page| profile_word(page.profile));
-    let versions = Memo::new(move |_| page.with(|page| page.versions.clone()));
-    view! {
-        <For each=move || versions.get() key=|row| (row.version, row.signed.len()) let(row)>
-            <Version row writes/>
-        </For>
-        {move || versions.with(Vec::is_empty).then(|| view! { <p class="meta">"No version has been published yet."</p> })}
-        <Show when=move || writes.get()>
-            <details class="edit">
-                <summary>"Publish a version"</summary>
-                <CommandForm action=publish name="publish">
-                    <input type="hidden" name="profile" value=profile/>
-                    <p class="meta">{format!("Audience: {profile}. The coordinator and others can sign it afterwards.")}</p>
-                    <label>"What is new (required from the second version on)" <input type="text" name="why" autocomplete="off"/></label>
-                    <button type="submit">"Publish"</button>
-                </CommandForm>
-            </details>
-        </Show>
-    }
-}
-
-#[component]
-fn Version(row: VersionRow, writes: Memo<bool>) -> impl IntoView {
-    let sign = Sending::to::<Sign>();
-    let version = row.version;
-    let slug = use_context::<Slug>();
-    let changes = RwSignal::new(None::<Result<Vec<Difference>, api::error::ApiError>>);
-    let compare = move |_| {
-        let Some(slug) = slug.clone() else { return };
-        leptos::task::spawn_local(
-            async move { changes.set(Some(changed_since(slug, version).await)) },
-        );
+pub fn Aliases(page: Memo<PostMortemPage>) -> impl IntoView {
+    let context = use_context::<PageContext>();
+    let can_edit = Memo::new(move |_| context.is_some_and(PageContext::coordinates));
+    let aliases = Memo::new(move |_| page.read().aliases.clone());
+    let row = move |(name, alias): (String, String)| {
+        let remove = MenuItem::command("Remove", SetAlias::url(), &[("name", &name)]);
+        let actions = can_edit.get().then(|| menu(&format!("Actions for {name}"), vec![remove]));
+        view! { <li class="row"><p class="grow">{name} " → " {alias}</p> {actions}</li> }
     };
-    let signers = row.signed.iter().map(|by| by.by.name.clone()).collect::<Vec<_>>().join(", ");
-    let signed = if signers.is_empty() {
-        "not signed yet".to_owned()
-    } else {
-        format!("signed by {signers}")
+    let note = match page.read_untracked().profile {
+        Profile::Customer => "Customer exports never include notes, open points or links.",
+        _ => "Aliases replace internal names. Charts and images are then left out.",
     };
-    let may_sign = !row.signed_by_me;
-    let why = (!row.why.is_empty()).then(|| view! { <p>{row.why.clone()}</p> });
+    let add = move || can_edit.get().then(|| dialog_button("Add alias", "link push", "alias", &[]));
     view! {
-        <div class="hold flat">
-            <p class="meta">
-                {format!("Version {version}, {}, ", profile_word(row.profile))} <TimeOf at=row.published.at form=Form::Full/> {format!(", {signed}")}
-            </p>
-            {why}
-            <p class="tools">
-                <button type="button" class="bare" on:click=compare>
-                    {format!("Changes since version {version}")}
-                </button>
-            </p>
-            <Show when=move || may_sign && writes.get()>
-                <CommandForm action=sign name=format!("sign-{version}")>
-                    <input type="hidden" name="version" value=version/>
-                    <button type="submit">{format!("Sign version {version}")}</button>
-                </CommandForm>
-            </Show>
-            <div role="status">{move || changes.get().map(differences_view)}</div>
-        </div>
-    }
-}
-
-fn differences_view(found: Result<Vec<Difference>, api::error::ApiError>) -> AnyView {
-    let no_chips = Signal::stored(Chips::default());
-    match found {
-        Err(error) => view! { <FormError error/> }.into_any(),
-        Ok(found) if found.is_empty() => {
-            view! { <p class="meta">"Nothing has changed."</p> }.into_any()
-        }
-        Ok(found) => {
-            let rows = found
-                .into_iter()
-                .map(|one| {
-                    let was =
-                        one.was.map(|text| view! { <del><InlineProse text chips=no_chips/></del> });
-                    let now =
-                        one.now.map(|text| view! { <ins><InlineProse text chips=no_chips/></ins> });
-                    view! { <li><span class="k">{one.section}</span> {was} " " {now}</li> }
-                })
-                .collect_view();
-            view! { <ul class="refuters">{rows}</ul> }.into_any()
-        }
-    }
-}
-
-/// The aliases of names for readers outside the organisation.
-#[component]
-pub fn Aliases(
-    /// The page.
-    page: Memo<PostMortemPage>,
-) -> impl IntoView {
-    let set = Sending::to::<SetAlias>();
-    let rows = move || {
-        page.with(|page| page.aliases.clone())
-            .into_iter()
-            .map(|(name, alias)| view! { <tr><th scope="row">{name}</th> <td>{alias}</td></tr> })
-            .collect_view()
-    };
-    let any = move || page.with(|page| !page.aliases.is_empty());
-    view! {
-        <Show when=any>
-            <table>
-                <caption class="vh">"Aliases for outside readers"</caption>
-                <thead><tr><th scope="col">"Name"</th> <th scope="col">"Alias"</th></tr></thead>
-                <tbody>{rows}</tbody>
-            </table>
-        </Show>
-        <p class="meta">"The versions for management and customers show the alias in place of the name. The ledger keeps the name."</p>
-        <Show when=move || page.with(|page| page.coordinates)>
-            <details class="edit">
-                <summary>"Set an alias"</summary>
-                <CommandForm action=set name="alias">
-                    <label>"Name, as written in the texts" <input type="text" name="name" required autocomplete="off"/></label>
-                    <label>"Alias (empty to show the name again)" <input type="text" name="alias" autocomplete="off"/></label>
-                    <button type="submit">"Set"</button>
-                </CommandForm>
-            </details>
-        </Show>
+        <section class="card" aria-label="Aliases">
+            <header class="card-header"><h2>"Aliases"</h2> {add}</header>
+            <ul>{move || aliases.get().into_iter().map(row).collect_view()}</ul>
+            <p class="card-footer meta">{note}</p>
+        </section>
     }
 }

@@ -1,0 +1,115 @@
+//! Endpoints of the post-mortem editor.
+
+use super::codec::Text;
+use api::error::ApiError;
+use api::records::Page;
+use evidence::time::Micros;
+use ledger::command::CommandResult;
+use ledger::event::{Part, Profile};
+use ledger::id::{AnyId, CommandId, FollowUpId, Slug};
+use ledger::view::post_mortem::PostMortemEditor;
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+
+#[cfg(feature = "ssr")]
+use super::document::{assign_follow_up, record_follow_up, write_part};
+#[cfg(feature = "ssr")]
+use super::request::{execute, request_context};
+#[cfg(feature = "ssr")]
+use ledger::post_mortem::{Appendix, attribute_for};
+#[cfg(feature = "ssr")]
+use ledger::{command::Command, event::Attribute, view::post_mortem::post_mortem_editor};
+
+#[server(prefix = "/rpc", endpoint = "post-mortem-editor", input = GetUrl, output = Text)]
+pub async fn read_editor(
+    slug: Slug,
+    #[server(default)] profile: Profile,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<PostMortemEditor>, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.enter(&session, &slug, at).await?;
+    let viewer = &snapshot.frame.me.actor.id;
+    let view = post_mortem_editor(
+        &snapshot.state,
+        &snapshot.names,
+        viewer,
+        profile,
+        &Appendix::defaults(),
+    );
+    Ok(Page { frame: snapshot.frame, view: view.ok_or(ApiError::Missing)? })
+}
+
+/// The first lines of the pasted texts that the internal post-mortem quotes.
+#[server(prefix = "/rpc", endpoint = "post-mortem-excerpts", input = GetUrl, output = Text)]
+pub async fn read_excerpts(slug: Slug) -> Result<Vec<(AnyId, String)>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.post_mortem_excerpts(&session, &slug).await
+}
+
+/// Like `write-part`, but stores the root cause and the resolution for all audiences.
+#[server(prefix = "/rpc", endpoint = "write-section")]
+pub async fn write_section(
+    slug: Slug,
+    command_id: CommandId,
+    part: Part,
+    #[server(default)] text: String,
+) -> Result<CommandResult, ApiError> {
+    let Some(attribute) = attribute_for(part) else {
+        return write_part(slug, command_id, part, text).await;
+    };
+    let (backend, session) = request_context().await?;
+    let replaces_part =
+        backend.enter(&session, &slug, None).await?.state.attribute(None, attribute).is_none();
+    let second_id = CommandId(format!("{command_id}-part"));
+    let result =
+        execute(slug.clone(), command_id, Command::set_attribute(None, attribute, text)).await?;
+    if replaces_part {
+        write_part(slug, second_id, part, String::new()).await?;
+    }
+    Ok(result)
+}
+
+/// `key_figures` has one `value | label` per line.
+#[server(prefix = "/rpc", endpoint = "set-key-figures")]
+pub async fn set_key_figures(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] key_figures: String,
+    #[server(default)] owner: String,
+) -> Result<CommandResult, ApiError> {
+    let values = vec![(Attribute::KeyFigures, key_figures), (Attribute::PostMortemOwner, owner)];
+    execute(slug, command_id, Command::SetAttributes { item: None, values }).await
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FollowUpForm {
+    /// The follow-up to update. Without it, one is created from `text` and `answers`.
+    id: Option<FollowUpId>,
+    text: String,
+    answers: String,
+    priority: String,
+    owner: String,
+    due: String,
+    ticket: String,
+}
+
+#[server(prefix = "/rpc", endpoint = "save-follow-up")]
+pub async fn save_follow_up(
+    slug: Slug,
+    command_id: CommandId,
+    form: FollowUpForm,
+) -> Result<CommandResult, ApiError> {
+    let FollowUpForm { id, text, answers, priority, owner, due, ticket } = form;
+    let second_id = CommandId(format!("{command_id}-priority"));
+    let result = match id {
+        Some(id) => assign_follow_up(slug.clone(), command_id, id, owner, due, ticket).await?,
+        None => {
+            record_follow_up(slug.clone(), command_id, text, answers, owner, due, ticket).await?
+        }
+    };
+    let item = id.map(AnyId::from).or(result.ids.first().copied());
+    execute(slug, second_id, Command::set_attribute(item, Attribute::Priority, priority)).await?;
+    Ok(result)
+}

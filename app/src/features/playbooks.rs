@@ -1,0 +1,4 @@
+//! Checks for known failures.
+
+mod card;
+pub(crate) mod page;

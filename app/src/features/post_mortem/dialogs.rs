@@ -1,0 +1,183 @@
+//! Dialogs for the post-mortem and its follow-ups.
+
+use crate::api::document::{CloseFollowUp, Publish, SetAlias};
+use crate::api::post_mortem::{SaveFollowUp, SetKeyFigures, WriteSection};
+use crate::api::read::changed_since;
+use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
+use crate::ui::error::FormError;
+use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
+use crate::ui::picker::ItemPicker;
+use crate::ui::submission::Submission;
+use ledger::event::{Attribute, Part};
+use ledger::id::FollowUpId;
+use ledger::post_mortem::{Difference, heading, section_text};
+use ledger::state::{FollowUp, State};
+use ledger::text::{Prose, one_line};
+use leptos::prelude::*;
+
+pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
+    match request.name {
+        "edit-section" => edit_section(request),
+        "key-figures" => Some(edit_key_figures(request.state)),
+        "follow-up" if request.param("item").is_none() => Some(add_follow_up(request.state)),
+        "follow-up" => edit_follow_up(request),
+        "close-follow-up" => request.parse("item").map(close_follow_up),
+        "alias" => Some(add_alias()),
+        "publish" => Some(publish(request)),
+        "compare-version" => compare_version(request),
+        _ => None,
+    }
+}
+
+fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let part =
+        Part::ALL.into_iter().find(|part| request.param("section") == Some(part.anchor()))?;
+    let value = section_text(request.state, part).unwrap_or_default().to_owned();
+    let hint = match part {
+        Part::Findings => "Markdown. Shown in the internal version only.",
+        Part::NotKnown => "Markdown. Not shown to customers.",
+        _ => "Markdown. Shown in every version, including the one for customers.",
+    };
+    let (action, name) = (Submission::to::<WriteSection>(), format!("section-{}", part.anchor()));
+    let form = view! {
+        <DialogForm action name submit="Save">
+            {hidden("part", part.anchor().replace('-', "_"))}
+            <TextAreaField name="text" label=heading(part) value hint rows=12/>
+        </DialogForm>
+    };
+    Some(Dialog::new("Edit section", form).wide())
+}
+
+fn edit_key_figures(state: &State) -> Dialog {
+    let [figures, owner] = [Attribute::KeyFigures, Attribute::PostMortemOwner]
+        .map(|attribute| state.attribute(None, attribute).unwrap_or_default().to_owned());
+    let form = view! {
+        <DialogForm action={Submission::to::<SetKeyFigures>()} name="key-figures" submit="Save">
+            <TextAreaField
+                name="key_figures"
+                label="Key figures"
+                value=figures
+                rows=4
+                placeholder="1,240 | Failed orders"
+                hint="Up to four lines of “value | label”. Durations come from the timeline."
+            />
+            <TextField name="owner" label="Post-mortem owner" value=owner/>
+        </DialogForm>
+    };
+    Dialog::new("Key figures and owner", form)
+}
+
+fn add_follow_up(state: &State) -> Dialog {
+    let assignment = assignment_fields(state, None);
+    let form = view! {
+        <DialogForm action={Submission::to::<SaveFollowUp>()} name="follow-up" submit="Add">
+            <TextAreaField name="form[text]" label="Task" rows=2 required=true/>
+            {assignment}
+            <ItemPicker name="form[answers]" label="Addresses" kinds="FH" single=true/>
+        </DialogForm>
+    };
+    Dialog::new("Add follow-up", form)
+}
+
+fn edit_follow_up(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let id: FollowUpId = request.parse("item")?;
+    let task: &FollowUp = request.state.follow_ups.get(&id)?;
+    let (text, assignment) =
+        (one_line(&task.text, 200), assignment_fields(request.state, Some(task)));
+    let (action, name) = (Submission::to::<SaveFollowUp>(), format!("assign-{id}"));
+    let form = view! {
+        <DialogForm action name submit="Save">
+            {hidden("form[id]", id)} <p class="prose">{text}</p> {assignment}
+        </DialogForm>
+    };
+    Some(Dialog::new("Edit follow-up", form))
+}
+
+fn assignment_fields(state: &State, task: Option<&FollowUp>) -> AnyView {
+    let (owner, ticket) =
+        task.map(|task| (task.owner.clone(), task.ticket.clone())).unwrap_or_default();
+    let due = task
+        .and_then(|task| Some(task.due?.rfc3339().split_once('T')?.0.to_owned()))
+        .unwrap_or_default();
+    let priority = task.and_then(|task| state.attribute(Some(task.id.into()), Attribute::Priority));
+    let priority = priority.unwrap_or_default().to_owned();
+    let mut priorities = options(&[("", "None"), ("P1", "P1"), ("P2", "P2"), ("P3", "P3")]);
+    if priorities.iter().all(|(value, _)| *value != priority) {
+        priorities.push((priority.clone(), priority.clone()));
+    }
+    view! {
+        <TextField name="form[owner]" label="Owner" value=owner placeholder="Team or role"/>
+        <div class="columns">
+            <SelectField name="form[priority]" label="Priority" options=priorities value=priority/>
+            <TextField name="form[due]" label="Due" kind="date" value=due/>
+        </div>
+        <TextField name="form[ticket]" label="Ticket URL" kind="url" value=ticket/>
+    }
+    .into_any()
+}
+
+fn close_follow_up(id: FollowUpId) -> Dialog {
+    let outcomes = options(&[("true", "Done"), ("false", "Dropped")]);
+    let (action, name) = (Submission::to::<CloseFollowUp>(), format!("close-{id}"));
+    let form = view! {
+        <DialogForm action name submit="Close follow-up">
+            {hidden("follow_up", id)}
+            <RadioGroup name="done" label="Outcome" options=outcomes/>
+            <TextField name="why" label="Reason" hint="Required if it was dropped."/>
+        </DialogForm>
+    };
+    Dialog::new(format!("Close {id}"), form)
+}
+
+fn add_alias() -> Dialog {
+    let form = view! {
+        <DialogForm action={Submission::to::<SetAlias>()} name="alias" submit="Add">
+            <TextField name="name" label="Internal name" placeholder="db-prod-7" required=true/>
+            <TextField name="alias" label="Replace with" placeholder="a database" required=true/>
+        </DialogForm>
+    };
+    Dialog::new("Add alias", form)
+}
+
+fn publish(request: &DialogRequest<'_>) -> Dialog {
+    let audience = request.param("for").unwrap_or("internal").to_owned();
+    let audiences = options(&[
+        ("internal", "Internal"),
+        ("management", "Management"),
+        ("customer", "Customer"),
+    ]);
+    let required = !request.state.published.is_empty();
+    let form = view! {
+        <DialogForm action={Submission::to::<Publish>()} name="publish" submit="Publish">
+            <SelectField name="profile" label="Audience" options=audiences value=audience/>
+            <TextField name="why" label="What changed" required/>
+            <p class="meta">"This saves a version for sign-off and download. Nothing is sent."</p>
+        </DialogForm>
+    };
+    Dialog::new("Publish a version", form)
+}
+
+fn compare_version(request: &DialogRequest<'_>) -> Option<Dialog> {
+    let (version, slug): (u32, _) = (request.parse("version")?, request.page.slug());
+    let changes = LocalResource::new(move || changed_since(slug.clone(), version));
+    let content = move || {
+        changes.get().map(|result| match result {
+            Ok(changes) if changes.is_empty() => view! { <p>"Nothing has changed."</p> }.into_any(),
+            Ok(changes) => changes.into_iter().map(render_change).collect_view().into_any(),
+            Err(error) => view! { <FormError error/> }.into_any(),
+        })
+    };
+    let body = view! {
+        <div class="card-body stack version-changes" tabindex="0">
+            <Suspense fallback=|| "Loading…">{content}</Suspense>
+        </div>
+    };
+    Some(Dialog::new(format!("Changes since version {version}"), body).wide())
+}
+
+fn render_change(Difference { section, was, now }: Difference) -> AnyView {
+    let plain = |text: Prose| one_line(&text.0, usize::MAX);
+    let removed = was.map(plain).map(|text| view! { <del>{text}</del> });
+    let added = now.map(plain).map(|text| view! { <ins>{text}</ins> });
+    view! { <div class="stack tight"><b>{section}</b> {removed} {added}</div> }.into_any()
+}

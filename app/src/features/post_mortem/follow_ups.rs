@@ -1,0 +1,98 @@
+//! The list of follow-ups, and the page of one.
+
+use crate::api::document::CloseFollowUp;
+use crate::features::findings::retract::marked_view;
+use crate::ui::chip::{Chip, id_chip};
+use crate::ui::dialog::dialog_button;
+use crate::ui::menu::{MenuItem, menu};
+use crate::ui::prose::{InlineProse, Prose};
+use ledger::view::chip::Chips;
+use ledger::view::follow_up::{FollowUpPage, FollowUpRow};
+use ledger::view::post_mortem::PostMortemPage;
+use leptos::prelude::*;
+use server_fn::ServerFn;
+
+#[component]
+pub fn FollowUps(
+    page: Memo<PostMortemPage>,
+    chips: Signal<Chips>,
+    writes: Memo<bool>,
+) -> impl IntoView {
+    let tasks = Memo::new(move |_| page.read().follow_ups.clone());
+    let rows = move || {
+        tasks.get().into_iter().map(|row| render_row(row, chips, writes.get())).collect_view()
+    };
+    let add =
+        move || writes.get().then(|| dialog_button("Add follow-up", "link push", "follow-up", &[]));
+    view! {
+        <section class="card" aria-label="Follow-ups">
+            <header class="card-header"><h2>"Follow-ups"</h2> {add}</header>
+            <ul>{rows}</ul>
+        </section>
+    }
+}
+
+fn render_row(row: FollowUpRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
+    let (id, status) = (row.id, describe_status(&row));
+    let actions = (can_write && row.closed.is_none()).then(|| {
+        let items = vec![
+            MenuItem::item_dialog("Edit", "follow-up", id),
+            MenuItem::command(
+                "Mark as done",
+                CloseFollowUp::url(),
+                &[("follow_up", &id.to_string()), ("done", "true")],
+            ),
+            MenuItem::item_dialog("Close with a reason", "close-follow-up", id),
+        ];
+        menu(&format!("Actions for {id}"), items)
+    });
+    view! {
+        <li class="row multiline">
+            {id_chip(id)}
+            <div class="grow"><InlineProse text=row.text chips/> <p class="meta">{status}</p></div>
+            {actions}
+        </li>
+    }
+    .into_any()
+}
+
+fn describe_status(row: &FollowUpRow) -> String {
+    let owner = if row.owner.is_empty() { "No owner" } else { &row.owner };
+    match (&row.closed, row.due) {
+        (Some((closed, true, _)), _) => format!("{owner} · Done {}", closed.at.day()),
+        (Some((closed, false, _)), _) => format!("{owner} · Dropped {}", closed.at.day()),
+        (None, Some(due)) => format!("{owner} · Due {}", due.day()),
+        (None, None) => format!("{owner} · No due date"),
+    }
+}
+
+/// The body of a follow-up's page and drawer.
+pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) -> AnyView {
+    let status = describe_status(&page.row);
+    let FollowUpRow { id, text, answers, ticket, recorded, closed, marked, .. } = page.row;
+    let buttons = (writes && closed.is_none()).then(|| {
+        let button =
+            |text, dialog| dialog_button(text, "button", dialog, &[("item", &id.to_string())]);
+        let buttons =
+            vec![button("Edit", "follow-up"), button("Close follow-up", "close-follow-up")];
+        view! { <div class="cluster">{buttons}</div> }
+    });
+    let ticket = (!ticket.is_empty()).then(|| {
+        let href = ticket.clone();
+        view! { <dt>"Ticket"</dt> <dd><a href=href rel="external noreferrer">{ticket}</a></dd> }
+    });
+    let reason = closed.map(|(_, _, reason)| reason).filter(|reason| !reason.0.is_empty());
+    view! {
+        <Prose text chips/>
+        {marked.map(|marked| marked_view(id, marked, chips))}
+        <dl class="properties">
+            <dt>"Status"</dt> <dd>{status}</dd>
+            {reason.map(|text| view! { <dt>"Reason"</dt> <dd><InlineProse text chips/></dd> })}
+            {answers.map(|id| view! { <dt>"Addresses"</dt> <dd><Chip id chips/></dd> })}
+            {ticket}
+            <dt>"Added"</dt> <dd>{format!("{} by {}", recorded.at.day(), recorded.by.name)}</dd>
+        </dl>
+        {buttons}
+    }
+    .into_any()
+}

@@ -1,0 +1,70 @@
+//! Shows a document with the renderer of the HTML export.
+
+use crate::api::post_mortem::read_excerpts;
+use crate::ui::error::describe;
+use crate::ui::toast::Toasts;
+use ledger::id::{AnyId, Slug};
+use ledger::post_mortem::{Article, Attachments, Charts, Document, charts_of};
+use ledger::text::escape_html;
+use ledger::view::post_mortem::PostMortemEditor;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use std::collections::BTreeMap;
+
+pub(super) const PREVIEW_ID: &str = "post-mortem-text";
+
+#[component]
+pub(super) fn Preview(slug: Slug, editor: Memo<PostMortemEditor>) -> impl IntoView {
+    let loaded = load_excerpts(slug.clone(), editor);
+    let html = move || {
+        let editor = editor.read();
+        let excerpt = |id: AnyId| (id, loaded.read().get(&id).cloned().unwrap_or_default());
+        let attachments = Attachments {
+            images: editor.images.iter().map(|id| (*id, format!("/i/{slug}/{id}/raw"))).collect(),
+            excerpts: editor.excerpts.iter().map(|id| excerpt((*id).into())).collect(),
+        };
+        render_document(
+            &slug,
+            "Post-mortem",
+            &editor.page.document,
+            &editor.exported_points,
+            &attachments,
+        )
+    };
+    view! { <article class="sheet" id=PREVIEW_ID inner_html=html></article> }
+}
+
+pub(crate) fn render_document(
+    slug: &Slug,
+    kind: &str,
+    document: &Document,
+    open_points: &[String],
+    attachments: &Attachments,
+) -> String {
+    let url = format!("/i/{slug}");
+    // The caption describes the chart. Without `alt` text, an item that has no chart leaves no gap.
+    let image = |id: AnyId| {
+        format!("<img alt=\"\" src=\"{}/{id}/chart.svg?document=true\">", escape_html(&url))
+    };
+    let charts: Charts = charts_of(document).into_iter().map(|id| (id, image(id).into())).collect();
+    Article { kind, open_points, charts: &charts, attachments, incident_url: Some(&url) }
+        .render(document)
+}
+
+fn load_excerpts(slug: Slug, editor: Memo<PostMortemEditor>) -> RwSignal<BTreeMap<AnyId, String>> {
+    let (loaded, toasts) = (RwSignal::new(BTreeMap::new()), Toasts::current());
+    let wanted = Memo::new(move |_| editor.read().excerpts.clone());
+    Effect::new(move |_| {
+        if wanted.read().is_empty() {
+            return;
+        }
+        let request = read_excerpts(slug.clone());
+        spawn_local(async move {
+            match request.await {
+                Ok(excerpts) => drop(loaded.try_set(excerpts.into_iter().collect())),
+                Err(error) => toasts.warn(describe(&error)),
+            }
+        });
+    });
+    loaded
+}

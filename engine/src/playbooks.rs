@@ -1,0 +1,50 @@
+//! Runs playbook checks, reports their results and files their hypotheses.
+//!
+//! Results are computed from the incident's evidence, so viewing them sends no query.
+
+mod file;
+mod history;
+mod report;
+mod run;
+
+use crate::Engine;
+use crate::refusal::refuse;
+use analysis::playbooks::{Playbook, alerting_rules, built_in};
+use api::backend::Session;
+use api::error::ApiError;
+use api::playbooks::RunSelection;
+use ledger::id::Slug;
+
+impl Engine {
+    /// Replaces the built-in playbooks. Has no effect once a playbook has been used.
+    pub fn set_playbooks(&self, playbooks: Vec<Playbook>) {
+        self.0.playbooks.get_or_init(|| playbooks);
+    }
+
+    /// Exports the checks as Prometheus alerting rules, with the metric names of the selected run.
+    pub async fn export_alerting_rules(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        selection: RunSelection,
+    ) -> Result<String, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        let runs = history::list_runs(&state);
+        let queries = history::select(&runs, selection).into_iter().flat_map(|run| &run.queries);
+        let executed: Vec<_> = queries.map(|recorded| recorded.query).collect();
+        Ok(alerting_rules(self.playbooks(), &executed))
+    }
+
+    fn playbooks(&self) -> &[Playbook] {
+        self.0.playbooks.get_or_init(built_in)
+    }
+
+    fn find_playbook(&self, id: &str) -> Result<&Playbook, ApiError> {
+        self.playbooks().iter().find(|playbook| playbook.id == id).ok_or_else(|| {
+            let ids: Vec<&str> =
+                self.playbooks().iter().map(|playbook| playbook.id.as_str()).collect();
+            let hint = format!("Choose one of: {}.", ids.join(", "));
+            refuse("use the playbook", format!("there is no playbook \"{id}\""), &hint)
+        })
+    }
+}

@@ -1,0 +1,118 @@
+//! Adds a playbook's hypotheses, tests and questions to an incident.
+
+use crate::Engine;
+use crate::backend::signed_in;
+use crate::refusal::refuse;
+use analysis::playbooks::{Playbook, StreamRole, Test};
+use api::backend::Session;
+use api::error::ApiError;
+use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
+use evidence::query::SourceKind;
+use ledger::command::{Command, CommandResult, NewRefuter};
+use ledger::id::{CommandId, Slug, StreamKey};
+use ledger::may::{Act, may};
+use ledger::state::State;
+
+const MAX_CITATIONS: usize = 12;
+
+impl Engine {
+    /// Files a playbook once per incident: repeating the call returns the same items. The
+    /// hypotheses start untested, and cite the evidence of the key checks that matched.
+    pub async fn file_playbook(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        playbook: &str,
+        selection: RunSelection,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        let playbook = self.find_playbook(playbook)?;
+        let report = self.evaluate_playbooks(session, slug, Some(&state), selection).await?;
+        let commands = self.build_filing(&state, playbook, &report).ok_or_else(|| {
+            refuse("file the hypothesis", "the incident has no stream to test it", "Add a stream.")
+        })?;
+        for command in &commands {
+            may(&state, actor, Act::Write(command))?;
+        }
+        let mut result =
+            CommandResult { seq: state.seq, ids: Vec::new(), hint: None, cites: Vec::new() };
+        for (index, command) in commands.iter().enumerate() {
+            let command_id = CommandId(format!("playbook-{}-{index}", playbook.id));
+            let executed = self.execute(actor, &ledger, &command_id, command).await?.made;
+            result.seq = result.seq.max(executed.seq);
+            result.ids.extend(executed.ids);
+        }
+        Ok(result)
+    }
+
+    /// Returns `None` if the incident has no stream.
+    fn build_filing(
+        &self,
+        state: &State,
+        playbook: &Playbook,
+        report: &PlaybookReport,
+    ) -> Option<Vec<Command>> {
+        let stream = |role| match &report.run {
+            Some(run) if role == StreamRole::Metrics => Some(run.stream.clone()),
+            _ => self.find_stream_for(state, role),
+        };
+        let to_refuter = |test: &Test| {
+            let observation = test.refuted_if.clone();
+            Some(NewRefuter::Ask {
+                observation,
+                stream: stream(test.stream)?,
+                component: None,
+                window: None,
+            })
+        };
+        let hypotheses = playbook.hypotheses.iter().map(|hypothesis| {
+            Some(Command::ProposeHypothesis {
+                hunch: None,
+                text: format!("{}{}", hypothesis.text.trim(), cite_matches(playbook, report)),
+                refuters: hypothesis.tests.iter().map(to_refuter).collect::<Option<_>>()?,
+            })
+        });
+        let questions = playbook.questions.iter().map(|question| {
+            Some(Command::AskQuestion {
+                stream: stream(question.stream)?,
+                text: question.text.clone(),
+                window: report.run.as_ref().map(|run| run.window),
+                component: None,
+                metric: None,
+            })
+        });
+        hypotheses.chain(questions).collect()
+    }
+
+    /// Prefers a stream with the right kind of source, then one without a source, then one that has
+    /// an owner.
+    fn find_stream_for(&self, state: &State, role: StreamRole) -> Option<StreamKey> {
+        let wanted = match role {
+            StreamRole::Metrics => Some(SourceKind::Prometheus),
+            StreamRole::Logs => Some(SourceKind::Search),
+            StreamRole::Manual => None,
+        };
+        let best = state.streams.iter().min_by_key(|stream| {
+            let kind =
+                stream.source.as_ref().and_then(|name| Some(self.find_source(name).ok()?.kind));
+            (kind != wanted, kind.is_some(), stream.owner.is_none())
+        });
+        best.map(|stream| stream.key.clone())
+    }
+}
+
+fn cite_matches(playbook: &Playbook, report: &PlaybookReport) -> String {
+    let checks = report
+        .playbooks
+        .iter()
+        .filter(|result| result.id == playbook.id)
+        .flat_map(|result| &result.checks);
+    let matched = checks.filter(|check| check.key && check.status == CheckStatus::Matched);
+    let ids: Vec<String> = matched
+        .flat_map(|check| &check.evidence)
+        .take(MAX_CITATIONS)
+        .map(ToString::to_string)
+        .collect();
+    if ids.is_empty() { String::new() } else { format!(" ({})", ids.join(", ")) }
+}

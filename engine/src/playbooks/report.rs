@@ -1,0 +1,205 @@
+//! Evaluates every playbook against an incident's evidence.
+
+use super::history::{self, RecordedQuery, RecordedRun};
+use crate::Engine;
+use crate::backend::signed_in;
+use crate::charts::parse_evidence;
+use crate::files::captured_at;
+use crate::results::parse_response;
+use analysis::playbooks::{
+    AnalyzedFile, Check, Evaluation, Playbook, Status, evaluate_files, evaluate_query,
+};
+use api::backend::Session;
+use api::error::ApiError;
+use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
+use evidence::query::SourceKind;
+use ledger::actor::Actor;
+use ledger::command::Command;
+use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
+use ledger::may::{Act, may};
+use ledger::state::{Progress, State};
+use ledger::view::chip::{Chips, chip};
+
+impl Engine {
+    /// Reports each check as matched, not matched or lacking data. `as_of` is an earlier state of
+    /// the same incident.
+    pub async fn evaluate_playbooks(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        as_of: Option<&State>,
+        selection: RunSelection,
+    ) -> Result<PlaybookReport, ApiError> {
+        let (ledger, current, _) = self.authorize_read(session, slug).await?;
+        let state = as_of.unwrap_or(&current);
+        let runs = history::list_runs(state);
+        let run = history::select(&runs, selection);
+        let analyses = self.analyze_files(&ledger, state).await;
+        let mut files = Vec::new();
+        for (id, analysis) in &analyses {
+            let captured_at = state.evidence.get(id).and_then(|record| captured_at(state, record));
+            files.push(AnalyzedFile { id: *id, report: &analysis.report, captured_at });
+        }
+        let evaluator = Evaluator { engine: self, ledger: &ledger, state, run, files };
+        let mut playbooks = Vec::new();
+        for playbook in self.playbooks() {
+            playbooks.push(evaluator.evaluate_playbook(playbook).await?);
+        }
+        playbooks.sort_by_key(|playbook| !playbook.suggested);
+        let actor = &signed_in(session)?.actor;
+        let proposal =
+            Command::ProposeHypothesis { hunch: None, text: String::new(), refuters: Vec::new() };
+        Ok(PlaybookReport {
+            run: run.map(|run| run.summary.clone()),
+            runs: runs.iter().map(|run| run.summary.clone()).collect(),
+            streams: self.list_check_streams(&current, actor),
+            can_file: may(&current, actor, Act::Write(&proposal)).is_ok(),
+            chips: collect_chips(state, &playbooks),
+            playbooks,
+        })
+    }
+
+    fn list_check_streams(&self, state: &State, actor: &Actor) -> Vec<(StreamKey, String)> {
+        let streams = state.streams.iter().filter_map(|stream| {
+            let source = self.find_source(stream.source.as_ref()?).ok()?;
+            may(state, actor, Act::GetHelp(&stream.key)).ok()?;
+            (source.kind == SourceKind::Prometheus && !source.recording)
+                .then(|| (stream.key.clone(), stream.name.clone()))
+        });
+        streams.collect()
+    }
+}
+
+struct Evaluator<'a> {
+    engine: &'a Engine,
+    ledger: &'a LedgerId,
+    state: &'a State,
+    run: Option<&'a RecordedRun<'a>>,
+    files: Vec<AnalyzedFile<'a, EvidenceId>>,
+}
+
+impl Evaluator<'_> {
+    async fn evaluate_playbook(&self, playbook: &Playbook) -> Result<PlaybookResult, ApiError> {
+        let mut checks = Vec::new();
+        for check in &playbook.checks {
+            checks.push(self.evaluate_check(playbook, check).await?);
+        }
+        let hypotheses: Vec<String> =
+            playbook.hypotheses.iter().map(|entry| entry.text.trim().to_owned()).collect();
+        let filed = self
+            .state
+            .hypotheses
+            .values()
+            .filter(|known| hypotheses.iter().any(|text| known.text.starts_with(text)));
+        let tests = playbook.hypotheses.iter().flat_map(|hypothesis| &hypothesis.tests);
+        Ok(PlaybookResult {
+            id: playbook.id.clone(),
+            title: playbook.title.clone(),
+            description: playbook.description.clone(),
+            suggested: checks.iter().any(|check| check.key && check.status == CheckStatus::Matched),
+            checks,
+            filed: filed.map(|known| known.id).collect(),
+            hypotheses,
+            tests: tests.map(|test| test.refuted_if.clone()).collect(),
+            questions: playbook.questions.iter().map(|question| question.text.clone()).collect(),
+            mitigations: playbook.mitigations.clone(),
+            follow_ups: playbook.follow_ups.clone(),
+        })
+    }
+
+    fn find_query(&self, playbook: &Playbook, check: &Check) -> Option<&RecordedQuery<'_>> {
+        self.run?.queries.iter().find(|recorded| {
+            recorded.query.playbook == playbook.id && recorded.query.check == check.id
+        })
+    }
+
+    /// A check with both a query and files takes the more conclusive result.
+    async fn evaluate_check(
+        &self,
+        playbook: &Playbook,
+        check: &Check,
+    ) -> Result<CheckResult, ApiError> {
+        let query = self.find_query(playbook, check);
+        let from_query = match query {
+            Some(query) => Some((self.evaluate_recorded(check, query).await?, vec![query.id])),
+            None => None,
+        };
+        let from_files = evaluate_files(check, &self.files, self.run.map(|run| run.summary.window));
+        let best = from_files.into_iter().chain(from_query).max_by_key(|(result, _)| result.status);
+        let (evaluation, evidence) = best.unwrap_or_else(|| {
+            let was_run =
+                playbook.checks.iter().any(|other| self.find_query(playbook, other).is_some());
+            let reason = if was_run {
+                "Not queried: needs a metric that was not found"
+            } else {
+                "Not queried"
+            };
+            (Evaluation::without_data(reason), Vec::new())
+        });
+        let is_running = query.is_some_and(|query| *query.progress == Progress::Pending);
+        Ok(CheckResult {
+            id: check.id.clone(),
+            title: check.title.clone(),
+            key: check.key,
+            status: match evaluation.status {
+                _ if is_running => CheckStatus::Running,
+                Status::Matched => CheckStatus::Matched,
+                Status::NotMatched => CheckStatus::NotMatched,
+                Status::NotEnoughData => CheckStatus::NotEnoughData,
+            },
+            threshold: check.describe_threshold(),
+            value: evaluation.value,
+            measured: evaluation.value.map(|value| check.format_value(value)),
+            detail: evaluation.detail,
+            note: check.note.clone(),
+            evidence,
+        })
+    }
+
+    async fn evaluate_recorded(
+        &self,
+        check: &Check,
+        query: &RecordedQuery<'_>,
+    ) -> Result<Evaluation, ApiError> {
+        let Self { engine, ledger, state, .. } = *self;
+        let obstacle = match query.progress {
+            _ if state.retraction_of(query.id).is_some() => {
+                Some("The result was retracted".to_owned())
+            }
+            Progress::Pending => Some("Waiting for the source".to_owned()),
+            Progress::Ended { why, .. } => Some(format!("The query did not finish: {why}")),
+            Progress::Answered(answer) => answer
+                .summary
+                .reason
+                .as_ref()
+                .map(|reason| format!("Query failed: {}", reason.what)),
+        };
+        if let Some(reason) = obstacle {
+            return Ok(Evaluation::without_data(reason));
+        }
+        let check = check.clone();
+        let parse = parse_evidence(
+            engine.bodies.as_ref(),
+            ledger,
+            state,
+            query.id,
+            move |record, bytes| {
+                parse_response(record, bytes)
+                    .map(|(query, reading)| evaluate_query(&check, query, &reading))
+            },
+        );
+        match engine.0.checks.get_or_parse(ledger, state, query.id, (), parse).await {
+            Err(ApiError::Missing) => {
+                Ok(Evaluation::without_data("The response is no longer stored"))
+            }
+            result => result,
+        }
+    }
+}
+
+fn collect_chips(state: &State, playbooks: &[PlaybookResult]) -> Chips {
+    let checks = playbooks.iter().flat_map(|playbook| &playbook.checks);
+    let evidence = checks.flat_map(|check| &check.evidence).map(|id| AnyId::from(*id));
+    let filed = playbooks.iter().flat_map(|playbook| &playbook.filed).map(|id| AnyId::from(*id));
+    evidence.chain(filed).filter_map(|id| Some((id, chip(state, id)?))).collect()
+}
