@@ -65,7 +65,7 @@ fn load_dialogs() -> Result<Builder, SplitLoaderError> {
     Ok(build)
 }
 
-#[wasm_split(desk, fallible)]
+#[wasm_split(investigation, fallible)]
 fn load_drawer() -> Result<Builder, SplitLoaderError> {
     Ok(build_drawer)
 }

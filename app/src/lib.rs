@@ -72,7 +72,7 @@ pub fn App() -> impl IntoView {
                 <Route path=path!("/i/:slug/thread-dumps") view={Lazy::<routes::ThreadDumps>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/brief") view={Lazy::<routes::Brief>::new()} ssr=SsrMode::Async/>
                 <Route path=path!("/i/:slug/playbooks") view={Lazy::<routes::Playbooks>::new()} ssr=SsrMode::Async/>
-                <Route path=path!("/i/:slug/:id") view={Lazy::<routes::Thing>::new()} ssr=SsrMode::Async/>
+                <Route path=path!("/i/:slug/:id") view={Lazy::<routes::Item>::new()} ssr=SsrMode::Async/>
             </Routes>
             <GlobalHandlers/>
         </Router>

@@ -2,7 +2,7 @@
 
 pub mod pages {
     pub mod late {
-        pub use crate::routes::*;
+        pub use crate::routes::{Item as Thing, *};
     }
 }
 

@@ -77,12 +77,16 @@ fn list_notifications(state: &State, names: &Names, me: &ActorId) -> Vec<Message
             }
         }
     }
+    // Ending a pass takes stock of the answers so far.
+    let pass_start = state.passes.last().map_or(0, |pass| pass.started.seq);
     for question in state.questions.values().filter(|question| question.asked.by == *me) {
-        let subject = Subject::Item(question.id.into());
-        if let Some(answer) = question.answers.last() {
-            add("Your question was answered", subject, &answer.stamp);
-        } else if let Some((stamp, ..)) = &question.closed {
-            add("Your question was closed", subject, stamp);
+        let (title, stamp) = match (question.answers.last(), &question.closed) {
+            (Some(answer), _) => ("Your question was answered", &answer.stamp),
+            (None, Some((stamp, ..))) => ("Your question was closed", stamp),
+            (None, None) => continue,
+        };
+        if stamp.seq > pass_start {
+            add(title, Subject::Item(question.id.into()), stamp);
         }
     }
     for entry in &state.lifecycle {

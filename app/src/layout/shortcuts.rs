@@ -23,7 +23,7 @@ const SHORTCUTS: &[(&str, &str)] = &[
     ("t", "Add a timeline entry"),
     ("h", "Add a hypothesis"),
     ("a", "Add an action"),
-    ("r", "Retract your last finding"),
+    ("r", "Retract the finding on this page"),
     ("i", "New incident, in the incident list"),
     ("b", "View an earlier time"),
     ("[ ]", "Previous or next event"),
