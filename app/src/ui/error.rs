@@ -33,7 +33,7 @@ pub fn FormError(#[prop(into)] error: Signal<Option<ApiError>>) -> impl IntoView
 }
 
 /// Formats the error as a sentence.
-pub(super) fn describe(error: &ApiError) -> String {
+pub(crate) fn describe(error: &ApiError) -> String {
     crate::format::capitalize(&format!("{error}."))
 }
 
